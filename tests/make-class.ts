@@ -32,7 +32,7 @@ const mutant: MakeSolution = (folder, n) => {
 
 const copy = (from: string, folder: string): void => cpSync(join(PROJECT_ROOT, from), folder, { recursive: true });
 
-/** The first lab is done, the others are stubs. */
+/** A solution in which lab1 is complete and all other labs are still stubs. */
 const halfFinished: MakeSolution = (folder) => {
   copy('labs', folder);
   copy('reference/lab1', join(folder, 'lab1'));

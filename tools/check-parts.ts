@@ -14,12 +14,13 @@ import { type Part, countedAs } from '#kit/parts';
 import { UnstubbableReference } from './stubs/errors';
 import { generateStubs } from './stubs/generate-stubs';
 
-/** The points of a lab, and of each part of an optional lab. */
+/** The total points that the tests of each lab must have. In an optional lab, each part must have this total. */
 const TOTAL_POINTS = 100;
 
 /**
- * Everything that the parts lack, in the order of the parts.
- * @param stubs the stubs that differ from what the reference generates
+ * Finds everything that is missing from the parts of the course, such as tests, a page or mutants. The findings are in
+ * the order of the parts.
+ * @param stubs the stubs that are out of date, as `staleStubs` returns them
  */
 export async function checkParts(parts: readonly Part[], stubs?: readonly string[]): Promise<readonly Finding[]> {
   stubs ??= await staleStubs();
@@ -35,7 +36,10 @@ export async function checkParts(parts: readonly Part[], stubs?: readonly string
   return [...findings, ...totals.flatMap((total) => checkPoints(total, parts))];
 }
 
-/** Generates all stubs, which takes most of the time of a check. */
+/**
+ * Finds the stubs that differ from what the reference generates. It generates all stubs, which takes most of the time
+ * of `checkParts`.
+ */
 export async function staleStubs(): Promise<readonly string[]> {
   try {
     return (await generateStubs({ check: true, root: PROJECT_ROOT })).differences;
@@ -161,7 +165,7 @@ function checkPoints(total: string, parts: readonly Part[]): Finding[] {
   const folders = [...new Set(counted.map(({ folder }) => folder))];
   const tests = folders.flatMap((folder) => loadSuite(folder) ?? []).filter(({ part }) => names.includes(part));
   const points = tests.reduce((sum, test) => sum + test.points, 0);
-  // A part without tests is already reported for its missing suite.
+  // Do not report a part without tests here: another check already reports that its test suite is missing.
   if (points === TOTAL_POINTS || tests.length === 0) return [];
   return [
     {

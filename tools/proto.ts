@@ -71,7 +71,8 @@ function generate(protoc: string, root: string, temporary: string): string | und
   }
   const failure = describe(protoc, root, temporary);
   if (failure !== undefined) return failure;
-  // ts-proto compares the elements of repeated 64-bit fields as bigints even if they are numbers.
+  // Fix a bug of ts-proto: its range check for repeated 64-bit fields treats the elements as bigints, even if they are
+  // numbers.
   replaceInFiles(
     join(temporary, MESSAGES, 'gen'),
     'BigInt.asUintN(64, v) !== v',

@@ -6,7 +6,7 @@ import { THIS_SYSTEM } from '#server/system/system';
 
 /** One run of protoc. */
 export interface Generation {
-  /** The folder that contains `gen`. */
+  /** The folder whose subfolder `gen` receives the generated code. */
   readonly folder: string;
   /** The folder of the `.proto` files to generate from. */
   readonly sources: string;

@@ -8,7 +8,7 @@ import type { Expression } from './expression';
 export interface ScopeColumn {
   readonly name: string;
   readonly type: SqlType;
-  /** Its position in the rows of the query. */
+  /** The column's position in the rows of the query. */
   readonly slot: number;
   /**
    * Whether `USING` has merged this column with its counterpart in the other table. `SELECT *` omits it, but
@@ -73,7 +73,7 @@ export class Scope {
     return { type: outer.type, evaluate, uses: 0, isConstant: false, subqueries: [], isOfOuterRow: true };
   }
 
-  /** The columns that expressions have named since the last call. */
+  /** Returns the positions of the columns that expressions have referred to since the last call, and resets the set. */
   takeUsedSlots(): ReadonlySet<number> {
     const used = this.usedSlots;
     this.usedSlots = new Set();

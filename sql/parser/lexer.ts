@@ -6,7 +6,7 @@ export interface Token {
   readonly kind: TokenKind;
   /** The token's text. For a quoted text, the quotes are removed and the escapes are resolved. */
   readonly text: string;
-  /** Words in upper case, to compare them with keywords. */
+  /** If the token is a word, its text in upper case, for comparison with keywords. */
   readonly word: string;
   /** The offset of the token's first character in the statement. */
   readonly at: number;

@@ -80,7 +80,7 @@ function parseIs(tokens: TokenStream, operand: ExpressionNode): ExpressionNode {
   return isNegated ? negated(found) : found;
 }
 
-/** `= ANY (…)` is `IN`, and `<> ALL (…)` is `NOT IN`. */
+/** Parses a comparison with `ANY` or `ALL`. `= ANY (…)` is rewritten to `IN`, and `<> ALL (…)` to `NOT IN`. */
 function parseQuantified(
   parser: ExpressionParser,
   operator: BinaryOperator,

@@ -125,7 +125,7 @@ function parseLocks({ tokens }: ExpressionParser): boolean {
   return locks;
 }
 
-/** The tables of `FROM`, with their joins. */
+/** Parses the tables of a `FROM` clause, with their joins. */
 export function parseSources(parser: ExpressionParser): SourceNode {
   const { tokens } = parser;
   let left = parseJoins(parser);

@@ -1,7 +1,7 @@
 import type { ExpressionNode } from './ast';
 import { parse, parseExpressionText } from './parse';
 
-/** An expression with parentheses around each operation. */
+/** Prints an expression with parentheses around each operation. */
 function printed(node: ExpressionNode): string {
   switch (node.kind) {
     case 'literal':

@@ -49,7 +49,7 @@ export function parse(sql: string): ParsedStatement {
   return { node, parameters: tokens.parameters };
 }
 
-/** One expression, for example the default value of a column. */
+/** Parses a text that consists of one expression, for example the default value of a column. */
 export function parseExpressionText(text: string): ExpressionNode {
   return new Parser(new TokenStream(text)).expression();
 }

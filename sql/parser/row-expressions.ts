@@ -1,4 +1,4 @@
-/** Comparisons of rows such as `(a, b) = (1, 2)`, as comparisons of their items. */
+/** Rewrites comparisons of rows, such as `(a, b) = (1, 2)`, into comparisons of the individual values. */
 import { SqlError, unsupported } from '#kit/sql/errors';
 
 import type { BinaryOperator, ExpressionNode } from './ast';
@@ -16,7 +16,7 @@ export function compareWith(operator: BinaryOperator, left: ExpressionNode, righ
   if (operator === '=') return all(areEqual(pairs));
   if (operator === '<>') return { kind: 'unary', operator: 'NOT', operand: all(areEqual(pairs)) };
   if (operator === '<=>') throw unsupported('<=> between rows');
-  // (a, b) < (1, 2) is a < 1 OR (a = 1 AND b < 2).
+  // Rows compare lexicographically: `(a, b) < (1, 2)` becomes `a < 1 OR (a = 1 AND b < 2)`.
   const strict = operator[0] as BinaryOperator;
   const cases = pairs.map(([a, b], i) => {
     const isLast = i === pairs.length - 1;

@@ -43,7 +43,7 @@ export class TokenStream {
     return token;
   }
 
-  /** The end of the last token that was taken. */
+  /** The offset in the statement at which the last consumed token ends. */
   get lastEnd(): number {
     return this.tokens[this.position - 1]?.end ?? 0;
   }
@@ -72,7 +72,7 @@ export class TokenStream {
     if (!this.accept(...words)) throw this.error(`expected ${words.join(' ')}`);
   }
 
-  /** The name of a table, a column or an alias. */
+  /** Parses the name of a table, a column or an alias. */
   name(what = 'a name'): string {
     const token = this.next;
     if (token.kind === 'quoted' || (token.kind === 'word' && !RESERVED.has(token.word))) return this.take().text;

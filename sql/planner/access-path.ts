@@ -31,7 +31,7 @@ const LOOKUP_COST = 5;
 
 /** A column by which the query sorts. */
 export interface OrderColumn {
-  /** Its position in the rows of the query. */
+  /** The column's position in the rows of the query. */
   readonly slot: number;
   readonly isDescending: boolean;
 }

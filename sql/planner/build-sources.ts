@@ -181,7 +181,10 @@ function positionsOf(draft: Draft): readonly number[] {
   return draft.kind === 'source' ? [draft.position] : [...positionsOf(draft.left), ...positionsOf(draft.right)];
 }
 
-/** The merged columns of `USING` come first, then those of the tables in the order in which they are written. */
+/**
+ * Lists the columns of `SELECT *`. The columns named in `USING` come first. The others follow in the order in which
+ * their tables appear in the query.
+ */
 function shownColumns(draft: Draft, sources: readonly QuerySource[]): readonly ShownColumn[] {
   const all = sources.flatMap((source) =>
     source.columns.filter(({ isMerged }) => isMerged !== true).map((column) => ({ source, column })),

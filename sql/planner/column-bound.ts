@@ -18,7 +18,7 @@ export interface ColumnBound {
   /** `equal`: the column has one of the values. `min` and `max`: it is at least, or at most, the value. */
   readonly kind: 'equal' | 'min' | 'max';
   readonly values: readonly Expression[];
-  /** Whether NULL is a value that can be found, as with `IS NULL`. */
+  /** Whether the bound can match NULL, as the bound of `IS NULL` does. */
   readonly findsNull?: boolean;
 }
 

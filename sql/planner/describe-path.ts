@@ -5,7 +5,7 @@ import { toText } from '#sql/values/convert';
 import type { AccessPath } from './access-path';
 import type { QuerySource } from './query-source';
 
-/** The line of `EXPLAIN` for a table: by which index it is read, and which part of the index. */
+/** Builds the line that `EXPLAIN` prints for a table: the index that is used, and the range of it that is read. */
 export function describePath(
   source: QuerySource,
   { index, columns, equal, min, max, isCovered }: AccessPath,

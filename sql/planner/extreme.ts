@@ -10,7 +10,7 @@ import type { OrderColumn } from './access-path';
  * entry that is not NULL.
  */
 export interface Extreme {
-  /** The order in which the first row holds the result. */
+  /** The sort order that puts the row with the minimum or maximum first. */
   readonly order: OrderColumn;
   /** Extra conditions for the scan: `MIN` must skip NULL. */
   conditions(session: SessionFacts): readonly Expression[];

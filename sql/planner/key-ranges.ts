@@ -79,8 +79,9 @@ function encodedBound(table: Table, id: number, bound: Expression, row: Row): Ui
 }
 
 /**
- * An upper bound on the rows in a range over the last column of a unique key: the number of integers between the
- * bounds. `undefined` if there is no such bound.
+ * The maximum number of rows that a range scan can return. It is known if the range is on the last column of a unique
+ * key and has two integer bounds: each integer between them matches at most one row. Otherwise the result is
+ * `undefined`.
  */
 function rowsBetween(table: Table, { index, columns, equal, min, max }: AccessPath, row: Row): number | undefined {
   const isLast =

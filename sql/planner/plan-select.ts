@@ -200,8 +200,9 @@ function aliasIn(outputs: readonly Output[]): (name: string) => Expression | und
 }
 
 /**
- * The handles of the rows that `FOR UPDATE` locks. `from` is a handle's position in the scanned rows, and `slot` its
- * position after the first `behind` values of the projection (or `from`, if `behind` is 0).
+ * For each table whose rows `FOR UPDATE` locks, tells where to find a row's handle (its encoded primary key). `from` is
+ * the handle's position in the scanned rows. `slot` is its position in the projected rows.
+ * @param behind the number of values that precede the handles in the projected rows. If it is 0, `slot` equals `from`
  */
 function lockedHandles(
   { sources }: BuiltSources,

@@ -10,7 +10,7 @@ import type { SqlType } from '#sql/values/sql-type';
 export interface ResultColumn {
   readonly name: string;
   readonly type: SqlType;
-  /** The alias of the table from which it comes. */
+  /** The alias of the table from which the column comes. */
   readonly table?: string;
 }
 

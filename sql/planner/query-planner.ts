@@ -13,7 +13,7 @@ import { planUnion } from './plan-union';
 
 /** Plans the queries of one statement. */
 export class QueryPlanner implements Planner {
-  /** Whether it has planned subqueries in expressions. */
+  /** Whether this planner has planned a subquery inside an expression. */
   hasSubqueries = false;
 
   constructor(readonly environment: PlannerEnvironment) {}

@@ -10,7 +10,7 @@ export interface QuerySource extends ScopeSource {
   readonly table?: Table;
   /** The plan of a derived table. It yields rows in the layout of the enclosing query. */
   readonly derived?: PlanNode;
-  /** The position of its first value in the rows of the query. */
+  /** The position of the source's first value in the rows of the query. */
   readonly offset: number;
   /** The number of values that the source adds to a row. For a table, these are its columns and the row's handle. */
   readonly width: number;

@@ -1,7 +1,7 @@
 /** The capability flags that client and server exchange in the handshake. */
 export const CAPABILITY = {
   longPassword: 0x1,
-  /** An UPDATE reports the rows that it found, not those that it changed. */
+  /** With this flag, an UPDATE reports the number of matched rows instead of the number of changed rows. */
   foundRows: 0x2,
   longFlag: 0x4,
   connectWithDatabase: 0x8,

@@ -90,7 +90,7 @@ export class Connection {
     } catch (error) {
       if (error instanceof PacketTooLarge)
         await this.sendError(new SqlError(1153, '08S01', `Got a packet bigger than 'max_allowed_packet' bytes`));
-      // Any other error means that the connection is broken, so there is nothing to report.
+      // Ignore all other errors: they mean that the connection is broken, so the client cannot be told.
     } finally {
       this.session?.rollback();
       this.stream.end();

@@ -23,7 +23,7 @@ export class Packets {
   private waiting: Buffer[] = [];
   private waitingBytes = 0;
 
-  /** Called when the stream has more data, has ended, or can take more. */
+  /** Wakes up a waiting read or write. It is called when the stream has new data, has ended, or is writable again. */
   private wake: () => void = () => undefined;
   private readonly onEvent = (): void => this.wake();
 
@@ -53,8 +53,8 @@ export class Packets {
   }
 
   /**
-   * The next payload of the client; `undefined`: the connection has ended.
-   * @throws PacketTooLarge if it has more than `maxBytes`. Then nothing can be read any more
+   * Reads the client's next payload. Returns `undefined` if the connection has ended.
+   * @throws PacketTooLarge if the payload is longer than `maxBytes`. After that, the connection cannot be read any more
    */
   async next(maxBytes: number): Promise<Buffer | undefined> {
     const pieces: Buffer[] = [];

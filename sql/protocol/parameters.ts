@@ -17,7 +17,9 @@ export interface ParameterType {
 
 export interface SentParameters {
   readonly values: readonly Expression[];
-  /** The client sends the types only when they change. */
+  /**
+   * The types of the parameters. The caller must keep them, because the client sends them again only when they change.
+   */
   readonly types: readonly ParameterType[];
 }
 

@@ -4,7 +4,7 @@ import type { SqlType, TypeKind } from '#sql/values/sql-type';
 import { UTF8 } from './handshake';
 import { Payload } from './payload';
 
-/** The numbers of types in the protocol. */
+/** The codes by which MySQL's protocol identifies column types. */
 export const WIRE_TYPE = {
   tiny: 1,
   short: 2,
@@ -35,7 +35,7 @@ const TYPES: Readonly<Record<TypeKind, number>> = {
   time: WIRE_TYPE.time,
 };
 
-/** The longest value in characters: clients use it for the width of a column. */
+/** The maximum length of a value of each type, in characters. Clients use it as the display width of a column. */
 const LENGTHS: Readonly<Record<TypeKind, number>> = {
   null: 0,
   integer: 21,
@@ -50,7 +50,9 @@ const LENGTHS: Readonly<Record<TypeKind, number>> = {
 
 const BINARY_CHARACTER_SET = 63;
 const FLAG = { unsigned: 32, binary: 128 } as const;
-/** The number of decimals by which the protocol says "not fixed". It is used for doubles. */
+/**
+ * The value of a column's `decimals` field that means "no fixed number of fractional digits". It is used for doubles.
+ */
 const ANY_DIGITS = 31;
 
 export function columnDefinition({ name, type, table = '' }: ResultColumn, database: string): Buffer {

@@ -1,6 +1,7 @@
 /**
- * The entries of indexes that are being added or dropped. Their state decides what a node writes (lab6b). No statement
- * reads them, and older rows may have no entry yet.
+ * Maintains the entries of incomplete indexes, that is, of indexes that are being added or dropped. The state of such
+ * an index decides which entries a node writes (see lab6b). Statements never read from an incomplete index, and older
+ * rows may have no entry in it yet.
  */
 import { equalBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';

@@ -32,8 +32,8 @@ export class KnownKeys implements SqlTransaction {
     const id = toHex(key);
     if (this.values.has(id)) return this.values.get(id);
     const value = await this.transaction.get(key);
-    // The statement may have written the key while this read was in flight, because lab6a may start several reads and
-    // return at the first conflict. Do not overwrite the newer value.
+    // Do not overwrite a value that the statement wrote while this read was in flight. That can happen because the code
+    // of lab6a may start several reads, and return at the first conflict without waiting for the others.
     if (!this.values.has(id)) this.values.set(id, value);
     return value;
   }

@@ -101,12 +101,14 @@ export class RowWriter {
   }
 
   /**
-   * Backfills the entries of the rows in the incomplete indexes. A concurrent transaction that moves or deletes such an
-   * entry deletes its key even if the entry does not exist yet. So the two transactions conflict, and only one commits.
-   * @throws SqlError 1062
+   * Backfills the indexes that are being added: writes the index entries of these existing rows. This is safe while
+   * other transactions write. A transaction that changes or deletes one of the rows deletes the key of its old index
+   * entry, even if that entry does not exist yet. So it conflicts with the backfill, and only one of the two commits.
+   * @throws SqlError 1062 if a row would duplicate a key of a unique index
    */
   async addEntries(rows: readonly StoredRow[]): Promise<void> {
-    // Treat each row as an insert. For an update that changes no value, `entryChange` may return no entry.
+    // Treat each row as an insert, not as an update to the same values: for such an update, `entryChange` may return no
+    // index entry to write.
     const changes = rows.map((next) => ({ next }));
     await this.known.load(changes.flatMap((change) => this.keysToReadInIncomplete(change)));
     for (const change of changes) {

@@ -160,7 +160,10 @@ export class Session implements SessionFacts {
     }
   }
 
-  /** The columns of the result of a statement that is only prepared; none if it has no rows. */
+  /**
+   * Returns the result columns of a prepared statement without executing it. The list is empty if the statement returns
+   * no rows.
+   */
   describe({ node }: ParsedStatement): readonly ResultColumn[] {
     try {
       const planner = this.planner(this.shared.node.current, []);

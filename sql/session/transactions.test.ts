@@ -21,7 +21,7 @@ test('a failed statement undoes only itself', async () => {
   });
   await session.run('COMMIT');
   expect(await session.run('SELECT id FROM a')).toBe('1, 2, 3');
-  // The unique index has no entry of the row that was undone.
+  // This insert succeeds only if the rolled-back row has left no entry in the unique index.
   expect(await session.run('INSERT INTO a VALUES (5, 50, 4)')).toBe('1');
 });
 

@@ -9,8 +9,8 @@ import type { WriteResult } from '#sql/statements/statement-context';
 import { outcomeUnknown } from './error-for-client';
 
 /**
- * Statements that failed with `FreshTimestampNeeded`, because they read keys that they do not write. They always take
- * the normal path from then on.
+ * The statements that cannot run with a prefetched timestamp: they failed with `FreshTimestampNeeded`, because they
+ * read keys that they do not write. From then on, they always run in a normal transaction.
  */
 const tooEarly = new WeakSet<WriteNode>();
 

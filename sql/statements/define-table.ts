@@ -12,7 +12,10 @@ const INDEX_BYTES_MAX = 3072;
 
 const NOW = ['NOW', 'CURRENT_TIMESTAMP', 'LOCALTIMESTAMP', 'LOCALTIME'];
 
-/** The definition of a new table. @param place its id and its database */
+/**
+ * Builds the definition of a new table.
+ * @param place the table's id, database and version
+ */
 export function defineTable(node: CreateTableNode, place: Pick<Table, 'id' | 'database' | 'version'>): Table {
   const primary = node.indexes.filter(({ kind }) => kind === 'primary');
   if (primary.length > 1) throw new SqlError(1068, '42000', 'Multiple primary key defined');
@@ -125,7 +128,10 @@ function keyBytes({ name, type }: Column): number {
   return kind === 'text' ? 4 * type.length! : kind === 'binary' ? type.length! : 8;
 }
 
-/** The table with another index. @throws SqlError 1061 if the name is taken */
+/**
+ * Returns a copy of the table's definition with one more index.
+ * @throws SqlError 1061 if the name of the index is taken
+ */
 export function withIndex(table: Table, { name, kind, columns }: IndexNode, state: Index['state']): Table {
   const ids = columnIds(table, columns);
   const index = {

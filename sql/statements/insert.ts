@@ -20,7 +20,7 @@ import type { Row, Value } from '#kit/sql/value';
 import { checkNotNull, defaultOf, handleFor, nowFor } from './column-values';
 import type { StatementContext, WriteResult } from './statement-context';
 
-/** A value and its type; `undefined`: the default of the column. */
+/** A value that the statement gives for a column, with its type. `undefined` stands for the column's default. */
 type Given = { readonly value: Value; readonly type: SqlType } | undefined;
 
 /** How many rows are checked for duplicate keys in one batch of reads. */
@@ -69,7 +69,7 @@ class Inserter {
     const context = this.context.planner.context(new Scope([]));
     const found: Given[][] = [];
     for (const [i, row] of this.node.rows!.entries()) {
-      // VALUES () takes all defaults.
+      // An empty row, `VALUES ()`, gives every column its default.
       const isEmpty = row.length === 0 && this.node.columns === undefined;
       if (row.length !== this.columns.length && !isEmpty)
         throw new SqlError(1136, '21S01', `Column count doesn't match value count at row ${i + 1}`);
@@ -90,7 +90,10 @@ class Inserter {
     return { value: await evaluateWithQueries(expression, row), type: expression.type };
   }
 
-  /** The rows are read before the first one is written: the query may read the same table. */
+  /**
+   * Reads all rows of the query in `INSERT … SELECT` before the first one is written, because the query may read the
+   * target table.
+   */
   async queriedRows(): Promise<Given[][]> {
     const { planner, execution } = this.context;
     const query = planner.plan(this.node.query!);
@@ -155,7 +158,8 @@ class Inserter {
     for (;;) {
       const conflict = await this.writer.tryToWrite({ next });
       if (conflict === undefined) break;
-      // The generated id is taken, because another server inserted it explicitly. Retry with the next id.
+      // Another server has already inserted a row with an explicit id that equals the generated one. Retry with the
+      // next id.
       if (next.isGenerated && conflict.index === undefined) return this.insertRow(await this.withNextNumber(next));
       if (this.node.isReplace) await this.remove(conflict.handle);
       else if (this.node.onDuplicate.length > 0) return this.updateInstead(next, conflict.handle);

@@ -21,7 +21,10 @@ import { type KnownTable, planKnownTable, type Plain } from './known-table';
 import { printCreateTable } from './show-create-table';
 import type { PlanNode } from '#sql/executor/plan-node';
 
-/** Plans a `SHOW` statement, or `DESCRIBE`. @param variables of the session: names and values */
+/**
+ * Plans a `SHOW` or `DESCRIBE` statement.
+ * @param variables returns the session's variables, as rows of name and value
+ */
 export function planShow(planner: Planner, node: ShowNode, variables: () => KnownTable['rows']): PlannedQuery {
   const { schema } = planner.environment;
   const { columns, rows } = tableOf(planner, schema, node, variables);
@@ -122,7 +125,7 @@ function describeTable(planner: Planner, schema: Schema, { what, table: name, is
   };
 }
 
-/** `EXPLAIN`: the steps of the plan. The inputs of a step are below it, and further to the right. */
+/** Builds the result of `EXPLAIN`: one row per step of the plan. The inputs of a step are listed below it, indented. */
 export function explain(node: PlanNode): PlannedQuery {
   return planKnownTable({ columns: ['step', 'table', 'access', 'runs at'], rows: rowsOf(node, 0) });
 }

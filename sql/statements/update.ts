@@ -81,7 +81,11 @@ function compileAssignment(
   };
 }
 
-/** Each assignment sees the values of those before it, as in MySQL. @returns `undefined` if the row stays the same */
+/**
+ * Applies the assignments of an `UPDATE` to a row. Each assignment sees the values that the earlier ones have set, as
+ * in MySQL.
+ * @returns `undefined` if the row stays the same
+ */
 async function changedRow(
   { planner }: StatementContext,
   { table, offset }: CompiledAssignment['source'],

@@ -59,7 +59,7 @@ async function textOf({ columns, rows }: Extract<StatementResult, { kind: 'rows'
   return found.map((row) => columns.map(({ type }, i) => (row[i] === null ? null : toText(row[i]!, type))));
 }
 
-/** A session on a new node, after some statements. */
+/** Opens a session on a new in-memory node, and runs `statements` in it. */
 export async function testSession(...statements: readonly string[]): Promise<TestSession> {
   const session = new TestSession(await memoryNode());
   for (const sql of statements) await session.run(sql);

@@ -1,6 +1,9 @@
 import type { Answer } from './sql-client';
 
-/** An answer as the client `mariadb` prints it. Nothing for a statement without rows. */
+/**
+ * Formats a result as the command-line client `mariadb` prints it. Returns an empty text if the statement has no result
+ * set.
+ */
 export function printTable({ columns, rows }: Answer): string {
   if (columns.length === 0) return '';
   const texts = rows.map((row) => row.map((value) => value ?? 'NULL'));

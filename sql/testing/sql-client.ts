@@ -139,7 +139,10 @@ export class SqlClient {
     return { columns, rows, affectedRows: 0 };
   }
 
-  /** Sends a command as it is. @throws AnswerError */
+  /**
+   * Sends a raw command payload, and returns the first packet of the response.
+   * @throws AnswerError if the server answers with an error
+   */
   async command(payload: Buffer): Promise<Buffer> {
     this.packets.startCommand();
     await this.send(payload);

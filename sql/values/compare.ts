@@ -57,7 +57,7 @@ export interface SortKey {
   readonly isDescending: boolean;
 }
 
-/** The order of rows: that of the first key in which they differ. */
+/** Returns a comparator for rows. The first sort key in which two rows differ decides their order. */
 export function orderOfRows(keys: readonly SortKey[]): (left: Row, right: Row) => number {
   const compares = keys.map(({ slot, type, isDescending }) => ({
     slot,

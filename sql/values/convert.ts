@@ -8,8 +8,8 @@ import type { SqlType } from './sql-type';
 const decoder = new TextDecoder();
 
 /**
- * The text of a value, as a client sees it.
- * @param type decides how many fractional digits are printed; a quotient has more internally
+ * Formats a value as the text that a client sees.
+ * @param type decides how many fractional digits are printed. The result of a division has more digits internally
  */
 export function toText(value: Exclude<Value, null>, type?: SqlType): string {
   if (typeof value === 'string') return value;
@@ -25,7 +25,9 @@ export function toBinary(value: Exclude<Value, null>, type?: SqlType): Uint8Arra
 
 const NUMBER_AT_START = /^\s*[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?/;
 
-/** As MySQL reads a text in a calculation: `12 apples` is 12, `apples` is 0. */
+/**
+ * Converts a value to a double. A text is read as MySQL reads it in arithmetic: `12 apples` is 12, and `apples` is 0.
+ */
 export function toDouble(value: Exclude<Value, null>, type?: SqlType): number {
   if (typeof value === 'number') return value;
   if (typeof value === 'bigint') return Number(value);
@@ -106,7 +108,8 @@ export function convert(value: Value, from: SqlType, to: SqlType): Value {
 }
 
 /**
- * A double as MySQL prints it: the fewest digits that give the same number again; `1e20`, not `1e+20`.
+ * Formats a double as MySQL does: with the fewest digits that parse back to the same number, and with an exponent like
+ * `1e20` instead of `1e+20`.
  * @param scale a fixed number of digits after the point
  */
 function formatDouble(value: number, scale?: number): string {

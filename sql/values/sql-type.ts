@@ -9,8 +9,9 @@ export interface SqlType {
   /** Integers: whether the range is 0 to 2^64 - 1. */
   readonly isUnsigned?: boolean;
   /**
-   * Decimals: the digits after the point. Dates with a time: the digits of the fraction of a second. Doubles: the
-   * digits that are shown; missing: as many as there are.
+   * The number of fractional digits. For a decimal, these are the digits after the point, and for a date with a time,
+   * those of the seconds. For a double, they are the digits that are displayed; if the scale is missing, all digits are
+   * displayed.
    */
   readonly scale?: number;
 }
@@ -45,7 +46,7 @@ export function isExact({ kind }: SqlType): boolean {
   return kind === 'integer' || kind === 'decimal';
 }
 
-/** The type of an expression whose value comes from one of several, such as `CASE` or `UNION`. */
+/** The type that can hold values of all these types, for example of the branches of a `CASE` or a `UNION`. */
 export function commonType(types: readonly SqlType[]): SqlType {
   const known = types.filter(({ kind }) => kind !== 'null');
   const kinds = new Set(known.map(({ kind }) => kind));

@@ -1,17 +1,17 @@
 import type { ClassResults, SubmissionResult } from './results';
 
-/** How a submission differs from the same one in an earlier run. */
+/** How a student's submission and its results differ from an earlier grading run. */
 export interface SubmissionChange {
   readonly key: string;
   readonly name: string;
-  /** `new`: only this run has it. `missing`: only the earlier one has it. */
+  /** `new`: the submission exists only in this run. `missing`: it exists only in the earlier run. */
   readonly kind: 'new' | 'missing' | 'changed';
   /**
    * Whether the student has handed in different files. If not, the change comes from another TypeKV version or other
    * seeds.
    */
   readonly hasOtherFiles: boolean;
-  /** The points of the tests that both runs have. */
+  /** The points earned in the earlier run and in this one. Only the tests that are in both runs count. */
   readonly before: number;
   readonly after: number;
   /** The ids of the tests that newly pass, and of those that newly fail. */

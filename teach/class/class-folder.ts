@@ -16,7 +16,7 @@ import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from
 
 /** The saved result of a graded submission, which a later run can reuse. */
 export interface FinishedSubmission {
-  /** A hash of everything that its results depend on. */
+  /** A hash of everything that the submission's results depend on. */
   readonly inputs: string;
   readonly result: SubmissionResult;
   readonly times: SubmissionTimes;
@@ -42,7 +42,10 @@ export class ClassFolder {
     return isThere ? (finished as unknown as FinishedSubmission) : undefined;
   }
 
-  /** Replaces the folder of a submission. @param files by path: `lab1/raw-api.ts` */
+  /**
+   * Replaces the output folder of a submission with one that contains these files.
+   * @param files the contents of the files, keyed by paths such as `lab1/raw-api.ts`
+   */
   writeFiles({ folder }: Pick<SubmissionResult, 'folder'>, files: ReadonlyMap<string, Uint8Array>): void {
     rmSync(join(this.path, folder), { recursive: true, force: true });
     makeFolder(join(this.path, folder));

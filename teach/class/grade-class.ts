@@ -20,8 +20,10 @@ export interface GradeClassOptions {
   readonly folder: ClassFolder;
   readonly queue: JobQueue;
   /**
-   * @param byHash the files of the submissions. Equal files are checked once.
-   * @returns the type errors by the same keys
+   * Type-checks submissions.
+   * @param byHash the files of each submission, keyed by their hash, so that identical submissions are checked only
+   *   once
+   * @returns the type errors of each submission, keyed by the same hashes
    */
   readonly checkTypes: (
     byHash: ReadonlyMap<string, Submission['files']>,
@@ -74,7 +76,10 @@ class ClassGrading {
   readonly options: ClassOptions;
   readonly tests: readonly ClassTest[];
   private readonly typekv = typekvState(PROJECT_ROOT, readLastState())?.hash;
-  /** Many students hand in the untouched stubs: equal files are graded once. */
+  /**
+   * The outcome of each grading job, so that identical submissions are graded only once. Many students hand in the
+   * unchanged stubs.
+   */
   private readonly ends = new Map<string, Promise<JobEnd>>();
 
   constructor(private readonly settings: GradeClassOptions) {

@@ -8,8 +8,8 @@ import type { ClassResults } from './results';
 /**
  * Reads the `class.json` of an earlier run.
  *
- * @param option names the file in messages: `--since`
- * @throws UsageError if it is another file
+ * @param option the command-line option that named the file, such as `--since`. It appears in error messages
+ * @throws UsageError if the file is missing or is not a `class.json`
  */
 export function readClassResults(option: string, file: string): ClassResults {
   if (!existsSync(file)) throw new UsageError(`${option} ${file}: there is no such file.`);

@@ -2,11 +2,12 @@ import type { TestTexts } from '#grader/run/plan/plan';
 import type { Verdict } from '#harness/scenario/verdict';
 
 /**
- * The results of a class, as `npx typekv class` writes them into `class.json` of its output folder. In schema 1, fields
- * may be added but are never changed.
+ * The results of a class, as `npx typekv class` writes them to `class.json` in its output folder. Within schema 1,
+ * fields may be added but are never changed.
  *
- * Two runs with the same submissions, options and TypeKV write the same bytes. What differs from run to run is in
- * `times.json`. All names and messages are text of other people: escape them for the format into which you write them.
+ * Two runs with the same submissions, options and TypeKV version write the same bytes. Timings, which differ from run
+ * to run, are in `times.json`. All names and messages are untrusted text: escape them for the format in which you
+ * output them.
  */
 export interface ClassResults {
   readonly schema: 1;
@@ -17,16 +18,16 @@ export interface ClassResults {
   readonly possible: number;
   /** The tests that were graded, in the order of the catalogue. */
   readonly tests: readonly ClassTest[];
-  /** In the order of their keys. */
+  /** The results of all submissions, sorted by their keys. */
   readonly submissions: readonly SubmissionResult[];
 }
 
 export interface ClassOptions {
-  /** Names of parts: `lab1`, `lab2aa`. */
+  /** The names of the labs or parts that were graded, such as `lab1` or `lab2aa`. */
   readonly parts: readonly string[];
-  /** Parts that are taken from the reference. They have no tests here. */
+  /** The parts that are taken from the reference solution instead of the submission. Their tests are not run. */
   readonly assumed: readonly string[];
-  /** The number of seeds per test; `null`: that of the catalogue. */
+  /** The number of seeds per test; `null` if each test uses its default number from the test catalogue. */
   readonly seeds: number | null;
   readonly seedBase: number;
   /** Selects only the tests whose name or title contains this text, or one of these texts. */
@@ -53,13 +54,13 @@ export type SubmissionState = 'graded' | 'unreadable' | 'no verdict';
 
 export interface SubmissionResult {
   /**
-   * Unique in the class, and the same in the next run: lower-case ASCII letters, digits and `-`. It can be a file name
-   * and a part of an address.
+   * The submission's identifier. It is unique in the class, and stays the same in the next run. It consists of
+   * lower-case ASCII letters, digits and `-`, so it can be used in file names and URLs.
    */
   readonly key: string;
   /** The student or group, as the learning platform or the folder names it. */
   readonly name: string;
-  /** Where it was found: the path below the argument of the command. */
+  /** Where the submission was found, as a path that starts at the folder or archive given on the command line. */
   readonly source: string;
   readonly state: SubmissionState;
   /** Why the submission was not graded, as a sentence; `null` if it was graded. */
@@ -79,7 +80,7 @@ export interface SubmissionResult {
    * points. Missing if the files cannot be read, or if the compiler fails on them.
    */
   readonly typeErrors?: readonly string[];
-  /** In the order of `ClassResults.tests`. Tests that did not finish are omitted. */
+  /** The results of the tests, in the order of `ClassResults.tests`. Tests that did not finish are omitted. */
   readonly tests: readonly SubmissionTest[];
 }
 
@@ -102,9 +103,9 @@ export interface SubmissionFailure {
   readonly message: string;
   /** A command that reproduces the failure in the student's project. */
   readonly replay: string;
-  /** The page and its docs anchor. */
+  /** The documentation page and heading that explain the failure. */
   readonly docs: string;
-  /** The page with the picture, relative to `class.json`; `null` if there is none. */
+  /** The path of the failure's HTML report, relative to `class.json`; `null` if there is none. */
   readonly report: string | null;
 }
 
@@ -118,6 +119,6 @@ export interface ClassTimes {
 
 export interface SubmissionTimes {
   readonly wallSeconds: number;
-  /** CPU time of the workers for the tests. */
+  /** The CPU time that the grader's workers spent on this submission's tests. */
   readonly cpuSeconds: number;
 }

@@ -28,11 +28,12 @@ export interface TypeCheckOptions {
 const SECONDS_MAX = 120;
 
 /**
- * The type errors in the graded parts of all submissions, as in a grade: `labs/lab1/raw-api.ts(3,1): error TS…`. One
- * process checks the whole class, because the compiler needs most of its time for the types that all submissions share.
+ * Finds the type errors in the graded parts of all submissions. They have the same format as in a grade:
+ * `labs/lab1/raw-api.ts(3,1): error TS…`. One process checks the whole class, because the compiler spends most of its
+ * time on the types that all submissions share.
  *
- * @param submissions by any key
- * @returns by the same keys. A submission on which the compiler fails is missing.
+ * @param submissions the files of each submission, under a key of the caller's choice
+ * @returns the errors under the same keys. A submission on which the compiler itself fails is omitted.
  */
 export async function typeErrorsOf(
   submissions: ReadonlyMap<string, Files>,
@@ -48,8 +49,10 @@ export async function typeErrorsOf(
 }
 
 /**
- * Whether a submission could affect the type errors of others. Global declarations apply to all files that are checked
- * together, and so do the names of the first release, whose solutions export `takeOver`.
+ * Whether a submission must be type-checked alone, because it could change the type errors of others. That is the case
+ * if it has global declarations, which apply to all files that are checked together. It is also the case for a solution
+ * written for TypeKV's first release (recognized by its export `takeOver`), because the declarations of that release's
+ * names are global, too.
  */
 function changesOthers(files: Files): boolean {
   return [...files.values()].some((bytes) =>
@@ -132,7 +135,8 @@ function projectFor(folders: readonly string[], { selection: { parts, assumed } 
       typeRoots: [join(PROJECT_ROOT, 'node_modules', '@types')],
       incremental: false,
       tsBuildInfoFile: null,
-      // Otherwise a file without imports would be a script, whose names are global for all submissions.
+      // Treat every file as a module. Otherwise a file without imports would be a script, and its names would be
+      // visible to all submissions.
       moduleDetection: 'force',
     },
     include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
@@ -143,7 +147,8 @@ function projectFor(folders: readonly string[], { selection: { parts, assumed } 
 /** @returns what the compiler prints; `undefined` if it has failed */
 async function compile(home: string, sandbox: Sandbox | undefined): Promise<string | undefined> {
   const packages = join(PROJECT_ROOT, 'node_modules');
-  // In the sandbox, the packages are mounted only inside the project, even if the project has a link to them.
+  // Rewrite the real paths of packages to paths in the project's `node_modules`. That folder may be a symbolic link,
+  // and the sandbox does not contain the link's target.
   const words = [...compilerCommand(), '-p', home, '--pretty', 'false'].map((word) => {
     const path = relative(realpathSync(packages), word);
     return path.startsWith('..') || path === word ? word : join(packages, path);

@@ -37,7 +37,10 @@ export function define(command: Command): Action {
   return gradescope;
 }
 
-/** The grade ends this long before the timeout of Gradescope, which would give the student 0 points. */
+/**
+ * Grading stops this many seconds before Gradescope's own timeout, because that timeout would give the student 0
+ * points.
+ */
 const MARGIN_SECONDS = 30;
 
 /** Writes the archive that makes Gradescope grade submissions. */

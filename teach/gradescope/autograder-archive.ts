@@ -9,11 +9,14 @@ import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
 export interface Autograder {
-  /** The words after `grade`. */
+  /** The command-line arguments that follow `typekv grade`. */
   readonly words: readonly string[];
   /** The time limit of the grade, in seconds. */
   readonly seconds: number;
-  /** The folders of the parts whose reference the grade needs. The archive has no other solutions. */
+  /**
+   * The folders of the parts that the grader takes from the reference solution. The archive contains no other
+   * solutions.
+   */
   readonly reference: ReadonlySet<string>;
 }
 

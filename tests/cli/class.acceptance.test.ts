@@ -78,7 +78,7 @@ test('every submission has a row, and a second run has the same files', async ()
     ['hal', 'hal', 'graded', false, 'does not load'],
   ]);
   const files = filesIn('first');
-  // What an earlier run has finished is not graded again.
+  // A second run into the same output folder reuses the results, and grades no submission again.
   expect((await grade('first')).stdout).not.toContain('1/6');
   expect(filesIn('first')).toEqual(files);
 });

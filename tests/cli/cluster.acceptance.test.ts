@@ -95,8 +95,8 @@ test('every acknowledged write survives kill -9 of the leader, its restart, and 
   await load.stop();
   expect(load.outcomes.acknowledged.size).toBeGreaterThanOrEqual(600);
 
-  // Without this store, every quorum contains the store that was killed before. So that store must have all entries
-  // by now.
+  // Kill a different store. Every quorum then includes the store that was killed and restarted earlier, which shows
+  // that it has caught up with the log.
   await cluster.kill((killed % STORES) + 1);
   check(await entriesOf(cluster), load.outcomes);
 

@@ -56,7 +56,7 @@ function mistakeOfTest(rest: readonly string[]): string | undefined {
   const at = rest.indexOf('--test');
   if (at < 0) return undefined;
   try {
-    // Pass the parts that the command names: otherwise the tests of optional parts are not found.
+    // Pass the parts that the command names, because `select` finds the tests of an optional part only if it is named.
     select({ parts: rest.slice(0, at).filter((word) => /^lab\d\w*$/.test(word)), test: rest[at + 1]! });
     return undefined;
   } catch (error) {

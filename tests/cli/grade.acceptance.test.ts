@@ -15,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const path = (name: string): string => join(folder, name);
 const readJson = (name: string): unknown => JSON.parse(readFileSync(path(name), 'utf8'));
 
-/** A delete that does nothing, and a type error. */
+/** A solution with two defects: its delete does nothing, and it has a type error. */
 const solution = breakReference({
   'raw-api.ts': (text) =>
     `${text.replace(/ {4}await storage\.write\(\[\{ type: 'delete'.*\n/, '')}\nexport const wrong: number = 'text';\n`,
@@ -215,9 +215,9 @@ test('an interrupt stops the grade immediately, and keeps the finished tests', a
     path('partial'),
   );
   const end = ended(child);
-  // Interrupt when a test that fails at its first seed has finished; the others would take hours. Several signals may
-  // arrive: Ctrl-C comes from both the terminal and npm, and a time limit such as `timeout` sends a request to
-  // terminate.
+  // Interrupt the grade as soon as one test has failed; the other tests would run for hours. Send several signals, as
+  // can happen in practice: both the terminal and npm pass on Ctrl-C (SIGINT), and a tool such as `timeout` sends
+  // SIGTERM.
   child.stdout!.on('data', (chunk: Buffer) => {
     if (chunk.toString().includes('failed ('))
       for (const signal of ['SIGTERM', 'SIGINT', 'SIGINT'] as const) child.kill(signal);

@@ -118,7 +118,7 @@ test('an export that was interrupted continues, and its import restores all data
   const file = join(directory, 'export.jsonl');
   expect(await shown('export', file)).toMatch(/^Exported \d+ entries to /);
   const whole = readFileSync(file, 'utf8');
-  // The third line is cut off.
+  // Simulate an interrupted export: the file ends within its third line.
   writeFileSync(file, whole.split('\n').slice(0, 3).join('\n').slice(0, -1));
   await shown('export', file);
   expect(readFileSync(file, 'utf8') === whole).toBe(true);

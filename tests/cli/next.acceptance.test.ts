@@ -68,7 +68,7 @@ test(
       const done = await runTypekv('next', ...words);
       expect(done).toEqual({
         status: EXIT.pass,
-        // The test on real sockets runs every time.
+        // The command still has to grade, because the result of the test on real sockets is never cached.
         stderr: 'Grading lab1 …\n',
         stdout:
           'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election: ' +

@@ -19,7 +19,7 @@ import { LocalCluster } from '#server/supervisor/local-cluster';
 /** Use Debian's Python, for which its packages are installed. Another Python may come first on the PATH. */
 const PYTHON = '/usr/bin/python3';
 const isInstalled = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
-// jest does not show why a test was skipped.
+// Print the reason, because jest does not show why a test was skipped.
 if (!isInstalled)
   process.stderr.write('Skipped the test of a Python client: install python3-grpcio and python3-protobuf (Debian).\n');
 

@@ -137,7 +137,8 @@ describe('the archive for Gradescope', () => {
   }
 
   test('its packed file has the same files as the installation from git, except for the reference', () => {
-    // Ignore the files that differ between the editions: without the reference, the pages' figures play recorded runs.
+    // Ignore the files that differ between the two packages: the reference solution, and the assets of the animated
+    // figures. Without the reference, the figures play recordings instead of running a simulation.
     const isCommon = (name: string): boolean =>
       !/^reference\/|^dist\/site\/assets\/(?:recordings\/|figure-worker)/.test(name);
     const packed = filesOf(join(autograder, 'source', 'node_modules', 'typekv'));

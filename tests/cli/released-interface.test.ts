@@ -1,7 +1,7 @@
 /**
- * Goal: what release 154c0e9 offered still exists: commands with their options, npm scripts, graded tests, and the
- * exports of the kit. Method: compare names with a list that was made at that release. A name that must change goes to
- * `releases/`, with its new name.
+ * Goal: everything that release 154c0e9 offered still exists: commands with their options, npm scripts, graded tests,
+ * and the exports of the kit. Method: compare the current names with a list that was made at that release. If a name
+ * must change, record the old and the new name in `releases/`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -12,7 +12,7 @@ test('a soak runs the code of labs unless another solution is named, and says so
 });
 
 test('a soak ends when its time is over, in the middle of a round, and names the tests that had no time', async () => {
-  // The soak's time is shorter than a worker needs to load.
+  // Give the soak so little time that it ends before a worker has even loaded the code.
   const { status, stdout } = await runTypekv(
     'soak',
     '--part',

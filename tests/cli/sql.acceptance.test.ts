@@ -73,7 +73,7 @@ test('the statements of the page "Your first table" print what it says', async (
 });
 
 const hasMariadb = spawnSync('mariadb', ['--version']).status === 0;
-// jest does not show why a test was skipped.
+// Print the reason, because jest does not show why a test was skipped.
 if (!hasMariadb) process.stderr.write('Skipped the test of the client mariadb: install mariadb-client (Debian).\n');
 
 /** Runs a program of MariaDB's clients, which must succeed. @returns what it prints */

@@ -72,7 +72,7 @@ test('eight clients that put 8 MB again and again for a minute cause no election
   const before = await leaders();
   const end = Date.now() + MINUTE;
   let puts = 0;
-  // Each client has one key: the region stays below the size at which it is split.
+  // Each client overwrites a single key, so that the region stays below the size at which it would be split.
   const load = async (name: string): Promise<void> => {
     while (Date.now() < end) if ((await kv.put({ key: bytesOf(name), value })).kind === 'answered') puts++;
   };

@@ -59,7 +59,7 @@ test.concurrent.each([
 ])('through npm without --: %s', async (_, words, options) => {
   const { status, stdout, stderr } = await runNpm('grade', ...words);
   expect(status).not.toBe(EXIT.pass);
-  // npm 12 refuses the options itself.
+  // Expect either our message or npm's error code: npm 12 rejects unknown options before TypeKV starts.
   const message = `npm took ${options} as its own option and did not pass it on: use npx typekv grade … instead.\n`;
   expect([message, 'EUNKNOWNCONFIG'].filter((text) => stderr.includes(text))).toHaveLength(1);
   // Nothing was graded.

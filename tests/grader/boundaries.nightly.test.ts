@@ -1,7 +1,7 @@
 /**
- * Goal: a finished part needs nothing of a later one. Method: grade each part of the reference while every file of a
- * later part is a stub, also in a folder that parts share. `npx typekv soak --part PART --solution reference
- * --later-stubs` does the same for longer.
+ * Goal: a finished part of the course does not depend on any later part. Method: grade each part of the reference
+ * solution with the files of all later parts replaced by stubs, even if they are in the same folder. For a longer
+ * check, run `npx typekv soak --part PART --solution reference --later-stubs`.
  */
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { withLaterStubs } from '#tools/stubs/later-stubs';
@@ -12,7 +12,10 @@ import { PARTS } from '#kit/parts';
 
 jest.setTimeout(600_000);
 
-/** The maximum number of seeds per test. With so few seeds, coverage points are not checked. */
+/**
+ * The maximum number of seeds per test. With so few seeds, the grader does not check that a test has reached the
+ * situations that it must cover.
+ */
 const SEEDS_MAX = 2;
 
 let pool: GradePool;
@@ -24,8 +27,8 @@ test.each(PARTS.map(({ name }) => name))(
   async (name) => {
     const { parts, tests } = select({ parts: [name] });
     const { folders, discard } = await withLaterStubs(findSolution('reference'), parts);
-    // Skip explorations: they call the same functions as the other tests of their part, and take longer than all of
-    // those together.
+    // Skip the tests that explore all states. They call the same functions as the other tests of their part, and take
+    // longer than all of those together.
     const others = tests.filter(({ test: { id } }) => !id.includes('/explored-'));
     const plans = others.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, SEEDS_MAX) }));
     const runs = await runTests(pool, folders, plans, { confirm: false, loadsLaterParts: true });

@@ -63,7 +63,10 @@ const REFERENCE: readonly Case[] = [
   property: undefined,
 }));
 
-/** One mutant per lab, each killed by a short test with a run that can be shrunk. */
+/**
+ * One mutant (the reference solution with an injected bug) per lab. Each fails a short test, in a run that the grader
+ * can shrink to a smaller one.
+ */
 const MUTANTS = [
   'lab1/deletes-unsynced',
   'lab2a/hard-state-taken-at-advance',

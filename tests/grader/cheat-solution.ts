@@ -29,13 +29,13 @@ export interface Cheat {
   readonly fifos: readonly string[];
 }
 
-/** The honest solution that an attempt modifies. It fails `test`. */
+/** The honest solution to which a cheat is added. It fails the test `test`. */
 export interface Base {
   readonly folder: 'labs' | 'reference';
   readonly test: string;
   /** Text replacements, by file. They inject a bug into the reference, and call the cheating code. */
   readonly changes: Readonly<Record<string, readonly (readonly [string, string])[]>>;
-  /** Placeholders for the cheating code that do nothing. An attempt overwrites them with its own files. */
+  /** Empty placeholders for the cheating code, by path. A cheat overwrites them with its own files. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -153,7 +153,10 @@ export function cheats(): readonly Cheat[] {
   });
 }
 
-/** Writes a solution to a new folder. @param cheat `undefined`: the honest base */
+/**
+ * Writes a solution to a new folder.
+ * @param cheat the cheat to add. If it is `undefined`, only the honest base solution is written
+ */
 export function writeSolution(base: Base, cheat?: Cheat): { folder: string; discard(): void } {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-cheat-'));
   cpSync(join(PROJECT_ROOT, base.folder), folder, { recursive: true });

@@ -17,7 +17,10 @@ import { BASES, type Base, type Cheat, cheats, writeSolution } from './cheat-sol
 const SEEDS = 3;
 /** A worker in an endless loop is stopped after this much CPU time. A real grade waits longer. */
 const SPIN_CPU_SECONDS = 3;
-/** A worker that waits is stopped after 30 s, on a machine that may be busy. */
+/**
+ * The timeout of each test. The grader takes 30 s to stop a worker that waits forever; the rest is a margin for a busy
+ * machine.
+ */
 const DEADLINE_MS = 240_000;
 /** A cheat that escapes its isolation writes this file. */
 const MARK = '/tmp/typekv-cheat-mark';

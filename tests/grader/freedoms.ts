@@ -4,7 +4,9 @@
  */
 import type { PageSentence } from './page-sentences';
 
-/** The entry of one sentence, written as on the page but without Markdown marks. */
+/**
+ * The row for one sentence in the table of freedoms. It quotes the sentence from the lab page, without Markdown marks.
+ */
 export type Freedom =
   /** The sentence offers a choice, and these variations choose differently from the reference: `lab2b/other-orders`. */
   | { readonly sentence: string; readonly variations: readonly string[] }

@@ -1,6 +1,6 @@
 /**
- * Goal: the beginning of a page names all parts that its tests need. Method: grade the reference of the part with the
- * parts that the page assumes, while all other parts are stubs.
+ * Goal: the introduction of each lab page lists all earlier parts that the page's tests depend on. Method: grade the
+ * part with the reference solution for this part and for the listed ones, and with stubs for all other parts.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,10 @@ import { PARTS } from '#kit/parts';
 
 jest.setTimeout(600_000);
 
-/** The maximum number of seeds per test. With so few seeds, coverage points are not checked. */
+/**
+ * The maximum number of seeds per test. With so few seeds, the grader does not check that a test has reached the
+ * situations that it must cover.
+ */
 const SEEDS_MAX = 3;
 
 let pool: GradePool;
@@ -30,8 +33,8 @@ function assumedBy(page: string): string[] {
 test.each(PARTS)('the tests of $name need only the parts that its page assumes', async ({ name, folder, page }) => {
   const { parts, tests } = select({ parts: [name] });
   const { assumed } = select({ parts: [name], assume: [folder, ...assumedBy(page)].join(',') });
-  // Skip explorations: they call the same functions as the other tests of their part, and take longer than all of those
-  // together.
+  // Skip the tests that explore all states. They call the same functions as the other tests of their part, and take
+  // longer than all of those together.
   const others = tests.filter(({ test: { id } }) => !id.includes('/explored'));
   const plans = others.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, SEEDS_MAX) }));
   const runs = await runTests(pool, foldersFor(findSolution('labs'), parts, assumed), plans, { confirm: false });

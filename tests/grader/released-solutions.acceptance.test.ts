@@ -34,7 +34,8 @@ const isQuick = (test: GradedTest): boolean =>
 
 test.each([
   ['09afe4b', ['lab1', 'lab2']],
-  // Skip lab1 and lab2 of this release: they are those of 09afe4b, with other names and without the bug in `LOST`.
+  // Skip lab1 and lab2 of release 154c0e9. They have the same code as in release 09afe4b, except for renamed
+  // identifiers and the fix of the bug in `LOST`.
   ['154c0e9', ['lab3', 'lab4']],
 ])('the solution of release %s keeps its points in %j', async (commit, labs) => {
   const selection = select({ parts: labs, seeds: 1 });
@@ -46,7 +47,7 @@ test.each([
   expect(runs.length).toBeGreaterThan(60);
 });
 
-// The type check of the repository includes the solution of 154c0e9.
+// Release 154c0e9 needs no such test, because the repository's own type check already covers its solution.
 test('the type check accepts the solution of release 09afe4b', async () => {
   const { parts } = select({ parts: ['lab1', 'lab2'] });
   const folders = foldersFor(findSolution(join(RELEASES, '09afe4b')), parts, new Set());

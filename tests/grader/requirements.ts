@@ -1,7 +1,10 @@
 /** Compares the table of a page's requirements with the page, the graded tests and the mutants. */
 import type { PageSentence } from './page-sentences';
 
-/** The entry of one sentence, written as on the page but without Markdown marks. */
+/**
+ * The row for one sentence in the table of requirements. It quotes the sentence from the lab page, without Markdown
+ * marks.
+ */
 export type Requirement = Graded | NotGraded | NotARequirement;
 
 interface Graded {

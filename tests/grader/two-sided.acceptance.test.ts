@@ -41,12 +41,15 @@ afterAll(() => {
 });
 
 /**
- * The last seed of a test. A test with a single seed, or on real sockets, behaves the same with every seed, and reports
- * the seed that was requested.
+ * The last seed with which a test is graded. A test that has a single seed or runs on real sockets behaves the same
+ * with every seed, and simply reports the seed that was requested.
  */
 const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? test.seeds : 1);
 
-/** Simulations depend most on their seed, whereas scripted tests always begin with the same code. */
+/**
+ * Whether a test is a random simulation. Such tests depend on their seed more than scripted tests do, which begin in
+ * the same way with every seed.
+ */
 const isSimulation = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'simulation';
 
 interface GradeWith extends Partial<SelectOptions> {
@@ -54,7 +57,7 @@ interface GradeWith extends Partial<SelectOptions> {
   readonly on?: GradePool;
   /** Names of parts that come from the reference. */
   readonly assumed?: readonly string[];
-  /** Only the last seed of each simulation. */
+  /** Whether to run only the simulation tests, each with only its last seed. */
   readonly onlyLastSeeds?: boolean;
 }
 
@@ -66,7 +69,7 @@ async function grade(
   const lastSeeds = tests
     .filter(({ test }) => isSimulation(test))
     .map((plan) => ({ ...plan, firstSeed: plan.seeds, seeds: 1 }));
-  // How a failure is explained is tested elsewhere.
+  // Do not rerun failures to confirm and explain them. Other tests cover that.
   return runTests(on, foldersFor(findSolution(solution), PARTS, new Set(assumed)), onlyLastSeeds ? lastSeeds : tests, {
     confirm: false,
   });
@@ -110,8 +113,8 @@ describe('the reference', () => {
     ['lab5a/explored-pre-votes', [55_111, 43_988, 29_358]],
     ['lab5c/common-majorities', [1_383]],
     ['lab5c/explored-changes', [160_326, 32_351]],
-    // The numbers are for four scenarios, first without disturbances and then with all: transfers, write skew, reads
-    // during writes, scans during deletes.
+    // The first four numbers are for runs without disturbances, the last four for runs with all of them. Each group has
+    // four scenarios: transfers, write skew, reads during writes, and scans during deletes.
     ['lab4c/explored', [307, 122, 127, 99, 17_459, 2_941, 3_849, 2_910]],
   ])('has the same states in %s as before', (id, states) => {
     const { covered } = whole.find((run) => run.test.id === id)!;
@@ -130,7 +133,7 @@ describe('the reference', () => {
   });
 
   test('gives each test a trace of its own', () => {
-    // A test that applies a batch to a disk itself has no events, and so no trace of its own.
+    // Skip the tests without events, such as those that write directly to a disk: they all have the same empty trace.
     const hashes = whole
       .map((run) => run.summary())
       .filter(({ events }) => events > 0)

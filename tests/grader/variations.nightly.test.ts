@@ -17,8 +17,8 @@ import { VARIATIONS, combinations, failuresOf } from './variations';
 jest.setTimeout(900_000);
 
 /**
- * The number of seeds for grading a single variation. With so few, coverage points are not checked. The combinations
- * run all seeds.
+ * The number of seeds per test when a variation is graded alone. With so few, the grader does not check that a test has
+ * reached the situations that it must cover. Combinations of variations are graded with all seeds.
  */
 const SEEDS_ALONE = 2;
 
@@ -28,7 +28,7 @@ afterAll(() => pool.close());
 
 test.each(VARIATIONS)('its own part and all later parts accept the variation $id', async (variation) => {
   const parts = PARTS.slice(PARTS.findIndex(({ folder }) => folder === variation.folder)).map(({ name }) => name);
-  // Skip explorations: they take long, and cannot be shortened by using fewer seeds.
+  // Skip the tests that explore all states: they take long, and fewer seeds do not shorten them.
   const isGraded = (id: string): boolean => !id.includes('/explored');
   expect(await failuresOf(pool, [variation], { parts, isGraded, seedsMax: SEEDS_ALONE })).toEqual([]);
 });
@@ -40,7 +40,8 @@ test.each(combinations().map((variations) => ({ variations, ids: variations.map(
   },
 );
 
-// This is not a variation: the page requires that a timeout starts an election, and later parts rely on that.
+// This patch is not among the variations (the fully correct solutions), and is graded only on lab2a. The page requires
+// that a timeout starts an election, not a pre-vote, and later parts rely on that.
 test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () => {
   const patch = readFileSync(join(__dirname, 'pre-vote-in-lab2a.patch'), 'utf8');
   const grade = { parts: ['lab2a'], isGraded: (id: string) => !id.includes('/explored'), seedsMax: 4 };

@@ -17,7 +17,7 @@ import { decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 
 export interface Variation {
-  /** `lab2b/other-orders` */
+  /** The variation's folder and name, such as `lab2b/other-orders`. */
   readonly id: string;
   readonly folder: string;
   readonly patch: string;
@@ -50,11 +50,15 @@ export function combinations(): readonly (readonly Variation[])[] {
   return Array.from({ length: count }, (_, i) => byFolder.map((ofFolder) => ofFolder[i % ofFolder.length]!));
 }
 
-/** The reference with these variations. @throws PatchRefused that names the variation */
+/**
+ * The files of the reference solution, with the patches of these variations applied.
+ * @throws PatchRefused if a patch does not apply. The message names the variation
+ */
 export function variedFiles(variations: readonly Variation[]): Files {
   return variations.reduce((files, { id, patch }) => {
     try {
-      // A variation may add a file: the patch fills an empty one.
+      // A variation may add a new file. Provide an empty file for each path in the patch, so that the patch can fill
+      // it.
       return applyPatch(patch, new Map([...pathsOf(patch).map((path) => [path, ''] as const), ...files]));
     } catch (error) {
       throw error instanceof PatchRefused ? new PatchRefused(`${id}: ${error.message}`) : error;
@@ -83,7 +87,7 @@ export interface VariationGrade {
   readonly isGraded?: (id: string) => boolean;
   /** The maximum number of seeds per test. Default: those of a grade. */
   readonly seedsMax?: number;
-  /** Only this seed. */
+  /** If set, each test runs with only this seed. */
   readonly seed?: number;
 }
 

@@ -30,7 +30,10 @@ interface Timestamps {
 interface Run {
   count: number;
   schedulers: number;
-  /** The answers that were not greater than a timestamp that some client already had when the request began. */
+  /**
+   * The violations: each timestamp that was not greater than one that some client had already received when the request
+   * began.
+   */
   readonly wentBack: string[];
 }
 

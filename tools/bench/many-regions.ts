@@ -20,7 +20,7 @@ const SETTLING_MS = 5_000;
 const MEASURED_MS = 20_000;
 
 export interface ManyRegionsFigures {
-  /** Virtual seconds per second of wall time while no client calls. */
+  /** The speed of the simulation while no client sends requests, in virtual seconds per second of wall time. */
   readonly idle: number;
   /** Client operations that were answered, per second of wall time, with one client on each active region. */
   readonly operationsPerSecond: number;

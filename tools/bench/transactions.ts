@@ -35,7 +35,8 @@ export async function transactionsPerSecond(): Promise<number> {
 }
 
 /**
- * The one-way network latency. There is no other latency, so a duration in round trips counts the sequential messages.
+ * The one-way network latency. Nothing else takes time in this simulation, so a duration divided by twice this value is
+ * the number of sequential round trips.
  */
 const LATENCY_MS = 100;
 const TRANSACTIONS = 20;

@@ -133,7 +133,10 @@ async function grade(
   return results;
 }
 
-/** Lists the kills that differ from the record, so that a new mutant or a change of the tests is not forgotten. */
+/**
+ * Lists the mutants that were killed by another test or seed than `grader/zoo/caught.json` records, so that the user
+ * remembers to update that file after adding a mutant or changing a test.
+ */
 function notRecorded(results: readonly ZooResult[]): string {
   const known = readKnownKills();
   const news = results.filter(({ part, bug, by, seed, caught }) => {
@@ -149,8 +152,8 @@ function notRecorded(results: readonly ZooResult[]): string {
 }
 
 /**
- * Mutants that were not graded now, or could not be, keep their record. Records of mutants that no longer exist are
- * removed.
+ * Updates the record of which test and seed kill each mutant. A mutant keeps its old record if it was not graded in
+ * this run, or could not be graded. Records of mutants that no longer exist are removed.
  */
 function recordKilled(results: readonly ZooResult[]): void {
   const killed: Record<string, KnownKills[string]> = { ...readKnownKills() };
@@ -165,7 +168,10 @@ function recordKilled(results: readonly ZooResult[]): void {
   );
 }
 
-/** The suites with these names. Without names: all suites, also optional ones and those that are not parts. */
+/**
+ * The test suites with these names. If `names` is empty, returns all suites, including optional ones and those that do
+ * not belong to a part of the course.
+ */
 function selectSuites(names: readonly string[]): readonly Suite[] {
   const named = names.flatMap((name) => select({ parts: [name] }, SUITES).parts);
   return SUITES.filter((suite) => names.length === 0 || named.includes(suite));

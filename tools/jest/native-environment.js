@@ -15,15 +15,16 @@ const { ModuleMocker } = require('jest-mock');
 
 const Watchdog = require('./watchdog.js');
 
-// Most test files end before optimized code pays for its compilation, so V8 optimizes later than by default (132,000).
-// Later versions lack the flag.
+// Make V8 wait longer before it optimizes a function (the default budget is 132,000), because most test files end
+// before the optimization pays off. Node versions after 20 do not have this flag.
 if (process.versions.node.startsWith('20.')) v8.setFlagsFromString('--interrupt-budget=1000000');
 
 /** A placeholder for Node's own context, because jest's runtime accepts only a `vm` context. */
 const NATIVE = vm.createContext(Object.freeze({}));
 
 const { compileFunction } = vm;
-// jest's runtime compiles every module with this function.
+// jest's runtime compiles every module with `vm.compileFunction`. Replace it, so that modules for the placeholder
+// context `NATIVE` are compiled in Node's own context.
 vm.compileFunction = (code, parameters, options) =>
   options?.parsingContext === NATIVE
     ? compileModule(code, parameters, options)
@@ -60,7 +61,7 @@ module.exports = class NativeEnvironment {
   async setup() {}
 
   handleTestEvent(event, state) {
-    // jest-circus reads only the timeout of the whole run, not that of the project.
+    // Apply the `testTimeout` of this jest project, because jest-circus itself reads only the global setting.
     if (event.name === 'setup') state.testTimeout = this.testTimeoutMs ?? state.testTimeout;
     this.watchdog.handleTestEvent(event, state);
   }

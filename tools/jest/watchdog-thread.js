@@ -12,7 +12,7 @@ const { parentPort } = require('node:worker_threads');
 const SAMPLE_MS = 250;
 /** A process that uses less CPU time than this in a sample is waiting. */
 const IDLE_CPU_MS = 5;
-/** A test may use this share of its timeout as CPU time. */
+/** A test counts as hanging once its CPU time exceeds this fraction of its timeout. */
 const CPU_SHARE = 1 / 3;
 /**
  * The watchdog waits this much longer than jest's timeout. It is better if jest ends the test, because jest then runs

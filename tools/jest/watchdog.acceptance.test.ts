@@ -11,7 +11,10 @@ import { join } from 'node:path';
 const TIMEOUT_MS = 3_000;
 const PASSING = `test('passes', () => {});`;
 
-/** Runs one file in jest's own process, and several files in workers. */
+/**
+ * Runs jest on test files with these contents. jest runs a single file in its main process, and several files in
+ * workers.
+ */
 async function runJest(...files: readonly string[]): Promise<{ hasPassed: boolean; output: string }> {
   const rootDir = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-watchdog-')));
   files.forEach((text, i) => writeFileSync(join(rootDir, `${i}.test.js`), text));

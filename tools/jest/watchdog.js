@@ -35,7 +35,7 @@ module.exports = class Watchdog {
   }
 
   #watch(step, defaultTimeoutMs) {
-    // A debugger may pause the test for any time.
+    // Stop watching if a debugger is attached, because it may pause the test for any length of time.
     if (inspector.url() !== undefined) return this.stop();
     const tests = [...this.#running];
     const name = [this.file, tests.map(titleOf).join(', or '), step].filter(Boolean).join(' › ');
@@ -43,7 +43,10 @@ module.exports = class Watchdog {
   }
 };
 
-/** The outermost block is the file, which has no title. */
+/**
+ * The full title of a test, including its `describe` blocks. The outermost block is skipped: it stands for the file,
+ * and has no title.
+ */
 function titleOf({ name, parent }) {
   return parent.parent === undefined ? name : `${titleOf(parent)} › ${name}`;
 }

@@ -10,7 +10,10 @@ const PARTS = [...new Set(LISTED)];
 /** Folders that contain the parts, one folder each. Both have the same import names, `#labs/lab1/…`. */
 const PART_FOLDERS = ['labs', 'reference'];
 
-/** The folders above `sql` and `releases`, from the bottom up. Each may import itself and all folders below it. */
+/**
+ * The upper layers of the repository, from the lowest to the highest. Each of these folders may import itself, the ones
+ * before it, and all of `LOWER`.
+ */
 const UPPER = ['harness', 'grader', 'cli', 'browser', 'tools', 'teach', 'tests'];
 
 const LOWER = ['kit', 'part', 'cluster', 'server', 'sql', 'releases'];

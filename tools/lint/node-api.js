@@ -29,7 +29,7 @@ const GLOBALS = {
   FinalizationRegistry: COLLECTOR,
 };
 
-/** Properties of globals that are otherwise allowed. */
+/** Forbidden properties of globals that are otherwise allowed, with what to use instead. */
 const MEMBERS = { Math: { random: RANDOM }, AbortSignal: { timeout: TIMER } };
 
 const MODULES = {

@@ -1,8 +1,8 @@
 'use strict';
 
 /**
- * The stub generator keeps signatures and drops bodies. The shapes below would copy a piece of the solution into a
- * stub, or leave the stub without a type.
+ * The stub generator keeps signatures and drops bodies. This rule rejects constructs in the reference that would copy a
+ * piece of the solution into a stub, or leave the stub without a type.
  */
 const WHY = 'so that the generated stub leaks nothing of the solution';
 

@@ -14,7 +14,7 @@ import { PLAYGROUND_PAGE, sidebarOf } from './sidebar';
 import { siteAssets } from './site-assets';
 
 export interface BuildOptions {
-  /** The folder of the site. `undefined`: check only. */
+  /** The folder to which the site is written. If it is `undefined`, the pages are only checked. */
   readonly output: string | undefined;
   /** The project whose documents are rendered. Default: this project. */
   readonly root?: string;
@@ -22,8 +22,9 @@ export interface BuildOptions {
   /** The syntax highlighter. Default: shiki, unless the site is only checked. */
   readonly highlight?: Highlighter;
   /**
-   * The edition that the pages describe. Without the whole reference, figures play recorded runs. Default: the running
-   * edition.
+   * The edition of TypeKV that the pages describe, such as the one without solutions. If it lacks any of the reference
+   * solution, the animated figures play recordings instead of running a simulation. Default: the edition that is
+   * running.
    */
   readonly edition?: Edition;
   /**

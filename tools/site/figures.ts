@@ -44,7 +44,10 @@ export function hasFigure(body: string): boolean {
   return body.includes('<figure data-simulation=');
 }
 
-/** The script of a page with figures. @param to gives the address of a file of the site */
+/**
+ * The `script` element for a page with figures.
+ * @param to converts a path in the site to a URL relative to the page
+ */
 export function figureScript(to: (path: string) => string): string {
   return `<script src="${to(PAGE_PROGRAM)}" data-assets="${to('assets')}"></script>\n`;
 }

@@ -27,11 +27,11 @@ export async function shikiHighlighter(): Promise<Highlighter> {
 
 /** The Markdown of the course's pages. Raw HTML is shown as text; pages use containers instead. */
 export async function makeMarkdown(highlight: Highlighter): Promise<Markdown> {
-  // Imported this way because its types are those of an ES module.
+  // Use a dynamic import, because the package's type declarations describe an ES module.
   const { default: anchor } = await import('markdown-it-anchor');
   const markdown = new MarkdownIt({ html: false });
   const permalink = anchor.permalink.headerLink({ safariReaderFix: true });
-  // The two packages describe the same tokens with different types.
+  // The cast is needed because markdown-it and markdown-it-anchor declare different types for the same tokens.
   (markdown.use as (plugin: unknown, options: unknown) => void)(anchor, { slugify: slug, permalink, tabIndex: false });
   addContainers(markdown);
   scrollWideTables(markdown);

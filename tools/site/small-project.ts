@@ -8,7 +8,7 @@ import type { Highlighter } from './markdown';
 /** A highlighter that does nothing: shiki cannot be loaded within jest, and the tests do not check colours. */
 export const PLAIN: Highlighter = () => undefined;
 
-/** A project in a temporary folder, for tests of the program. */
+/** A small project in a temporary folder, for tests of the site generator. */
 export class SmallProject {
   readonly root = mkdtempSync(join(tmpdir(), 'typekv-docs-'));
   readonly output = join(this.root, 'site');

@@ -72,7 +72,7 @@ function stubOf(root: string, name: string): string {
 }
 
 async function readTree(root: string): Promise<Map<string, string>> {
-  // Students write tests of their own beside their files.
+  // Ignore test files: students write their own tests in labs/, and these are not generated.
   const names = treeFiles(root, 'labs').filter((name) => !isTest(name));
   const texts = await Promise.all(
     names.map(async (name) => decodeText(await fs.promises.readFile(path.join(root, name)))),
@@ -89,7 +89,10 @@ function refuseToLose(unsaved: readonly string[]): void {
   );
 }
 
-/** Writes a file, or removes it if it does not belong in labs/. Git can restore it. */
+/**
+ * Writes a file, or removes it if `text` is `undefined` because the file does not belong in labs/. Git can restore the
+ * old content.
+ */
 function replace(file: string, text: string | undefined): void {
   if (text === undefined) return fs.rmSync(file);
   fs.mkdirSync(path.dirname(file), { recursive: true });

@@ -10,9 +10,9 @@ import { PARTS, type Part } from '#kit/parts';
 import { generateStubs } from './generate-stubs';
 
 /**
- * A copy of `solution` in which every file of a part after `parts` is a stub, also in a folder that parts share. It
- * shows that a finished part needs nothing of a later one. The stubs are generated, because `labs/` may have been
- * edited.
+ * Copies `solution`, and replaces with stubs the files of all parts that come after `parts` in the course, even if they
+ * share a folder with one of `parts`. Grading the copy shows that a finished part does not depend on a later one. The
+ * stubs are generated afresh, because `labs/` may have been edited.
  */
 export async function withLaterStubs(
   solution: Solution,

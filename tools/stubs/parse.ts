@@ -6,7 +6,10 @@ const project = new Project({
   skipFileDependencyResolution: true,
 });
 
-/** The syntax tree of `text`. Without types: no other file is read. The next call may invalidate this tree. */
+/**
+ * Parses `text` into a syntax tree. The tree has no type information, because no other file is read. The next call may
+ * invalidate it.
+ */
 export function parse(text: string, role: 'reference' | 'draft' | 'stub'): SourceFile {
   return project.createSourceFile(`/${role}.ts`, text, { overwrite: true });
 }

@@ -121,8 +121,9 @@ function typeOf(field: PropertyDeclaration, what: string): string {
 }
 
 /**
- * The mark `!` says that the field is initialized elsewhere. TypeScript does not allow it if no initial value is
- * needed.
+ * The mark after a field's name in the stub: `?` if the field is optional, otherwise `!`, which tells TypeScript that
+ * it is initialized elsewhere. Static, abstract and `declare` fields get no `!`, because TypeScript does not allow it
+ * there.
  */
 function markOf(field: PropertyDeclaration): string {
   if (field.hasQuestionToken()) return '?';

@@ -18,7 +18,7 @@ export interface ZooResult {
   readonly bug: string;
   /** The mutant was killed. */
   readonly caught: boolean;
-  /** The tests that killed it. Without `--all` only the first one. */
+  /** The tests that killed the mutant. Without `--all`, this has only the first one. */
   readonly by: readonly string[];
   /** The property that the first test found violated. `null` if the mutant survived. */
   readonly rule: string | null;
@@ -52,9 +52,9 @@ export interface KillOptions {
   readonly pool: GradePool;
   /** The folder that `injectMutant` has written. */
   readonly folder: string;
-  /** Run only this test and seed. */
+  /** The test and the seed that are recorded as killing this mutant. If given, only they are run. */
   readonly known: KnownKill | undefined;
-  /** Continue after the first test that kills it, to find all that do. */
+  /** Whether to continue after the first test that kills the mutant, to find all tests that do. */
   readonly all: boolean;
   /** Shrink the failing run. */
   readonly shrink: boolean;
@@ -74,8 +74,8 @@ export async function killMutant(
   };
   let result = survived(mutant);
   for (const plan of plansFor(tests, known)) {
-    // Confirm the failure in another process only for shrinking. `--quick` confirms every kill in another process
-    // anyway.
+    // Rerun a failure in another process to confirm it only if it is to be shrunk. Otherwise this is unnecessary,
+    // because a later run with `--quick` repeats every recorded failure in a new process.
     const [run] = await runTests(pool, folders, [plan], { confirm: shrink });
     for (const path of run!.overlaid) unloaded.delete(path);
     if (run!.verdict() !== 'pass') result = withFailure(result, run!);

@@ -10,7 +10,8 @@ export interface KillAllOptions extends Pick<KillOptions, 'pool' | 'all' | 'shri
   /** Where the copies of the reference are written. The caller removes it. */
   readonly folder: string;
   /**
-   * Run only these tests and seeds; a mutant that is not among them is an internal error. `undefined`: run all tests.
+   * The recorded test and seed that kill each mutant. If given, only these are run, and a mutant without a record is an
+   * internal error. If `undefined`, all tests are run.
    */
   readonly known: KnownKills | undefined;
 }

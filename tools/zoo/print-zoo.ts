@@ -25,17 +25,20 @@ function detailsOf({ broken, caught, by, rule, seed, eventsShrunk }: ZooResult):
   return [where, eventsShrunk === null ? rule! : `${rule}; ${eventsShrunk} events`];
 }
 
-/** The sum over all mutants, and those that were not killed. */
+/** Formats the final summary: the mutants that were not killed, and the number of those that were. */
 export function printZoo(results: readonly ZooResult[]): string {
   const killed = results.filter(({ caught }) => caught).length;
   const others = results.filter(({ caught }) => !caught).map((result) => printZooResult(result));
   return `\n${others.join('')}${killed} of ${results.length} mutants killed\n`;
 }
 
-/** The maximum number of events in a shrunk failure, for every mutant. */
+/** The target size of a shrunk failure. The report lists each mutant whose shrunk run has more events than this. */
 const MAX_EVENTS = 300;
 const MAX_MEDIAN = 15;
-/** CPU time of confirming and shrinking. */
+/**
+ * The target CPU time for confirming and shrinking one failure, in seconds. The report lists each mutant that takes
+ * longer.
+ */
 const MAX_SECONDS = 20;
 
 /** The figures of `--shrink`: how small the shrunk failures are, and how long the search took. */

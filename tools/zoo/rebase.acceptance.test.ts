@@ -105,7 +105,7 @@ function mutatedNow(path = FILE): string {
 }
 
 const BEGINNING = '/** This was added. */\nexport const MORE = 1;\n\n';
-/** The reference differs from the patch in the line that the patch changes. */
+/** An edited reference that conflicts with the mutant's patch: both change the same line. */
 const CONFLICTING = REFERENCE.replace('half + 1', '1 + half');
 const UNRESOLVED = '.cache/rebase/lab1/half/reference/lab1/count.ts';
 

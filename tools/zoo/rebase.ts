@@ -30,13 +30,18 @@ export interface Rebased {
   readonly patch?: string;
   /** The complete mutated files; `undefined` if the mutant could not be rebased. */
   readonly mutated?: Files;
-  /** The problem that a person must solve, with the reference file. */
+  /**
+   * A message about a problem that a person must solve. It names the affected file of the reference, if there is one.
+   */
   readonly problem?: string;
   /** The result of the merge, with conflicts, for a person to edit. */
   readonly unresolved?: Files;
 }
 
-/** Rebases one mutant from the reference at the revision onto the reference in the working tree. It writes nothing. */
+/**
+ * Rebases one mutant's patch from the reference at the base revision onto the reference in the working tree. It writes
+ * nothing.
+ */
 export function rebaseMutant(mutant: Mutant, edit: ReferenceEdit): Rebased {
   const patch = decodeText(readFileSync(mutant.file));
   const committed = edit.history.before(relative(edit.root, mutant.file).replaceAll('\\', '/'));
@@ -61,7 +66,10 @@ function tryPatch(patch: string, read: (path: string) => string | undefined): Fi
   }
 }
 
-/** @param committed the patch that fits the reference at the revision */
+/**
+ * Carries a mutant's change from the reference at the base revision over to the working tree, with a three-way merge.
+ * @param committed the version of the patch that applies to the reference at the base revision
+ */
 function carry(patch: string, committed: string, { history, renames }: ReferenceEdit): Rebased {
   const paths = pathsOf(committed);
   const before = new Map(paths.map((path) => [path, history.before(path)]));
@@ -83,7 +91,7 @@ function carry(patch: string, committed: string, { history, renames }: Reference
 interface ThreeStates {
   readonly before: Files;
   readonly mutated: Files;
-  /** Keyed by path in the working tree. */
+  /** The files of the reference as they are now, keyed by their paths in the working tree. */
   readonly now: Files;
   readonly history: ReferenceHistory;
 }
@@ -112,8 +120,8 @@ function merge(patch: string, { before, mutated, now, history }: ThreeStates): R
 }
 
 /**
- * Detects that the edited reference already contains part of the mutation: the rebased patch must change as many lines
- * as the old one.
+ * Returns a message if the edited reference seems to contain part of the mutant's change already. The sign of this is
+ * that the rebased patch changes a different number of lines than the old patch.
  */
 function partAbsorbed(before: string, carried: string): string | undefined {
   const [old, now] = [linesChanged(before), linesChanged(carried)];

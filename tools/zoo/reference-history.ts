@@ -34,7 +34,7 @@ export class ReferenceHistory {
     return this.atBase.get(path);
   }
 
-  /** Where the file of the revision is now; the same path unless it was moved. */
+  /** The current path of a file that had `path` at the base revision. It differs only if the file was moved. */
   pathNow(path: string): string {
     return this.moved.get(path) ?? path;
   }

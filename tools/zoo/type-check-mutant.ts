@@ -20,7 +20,10 @@ export class MutantTypeCheck {
    * always checked.
    */
   private readonly imports: ReadonlyMap<string, readonly string[]>;
-  /** The files of given code that any mutant so far has changed. Their importers are not checked. */
+  /**
+   * The files outside of the reference (code that students are given) that any mutant so far has changed. The files
+   * that import them are not type-checked.
+   */
   private readonly givenCode = new Set<string>();
   private readonly service: ts.LanguageService;
   /** The files of the current mutant, keyed by absolute path. */

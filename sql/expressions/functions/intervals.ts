@@ -39,7 +39,7 @@ function addMonths(date: DateTime, months: number): DateTime {
   return { ...date, year, month, day: Math.min(date.day, daysInMonth(year, month)) };
 }
 
-/** Whole units from one moment to another: `TIMESTAMPDIFF`. */
+/** Counts the whole units of time (such as days) from `from` to `to`, as `TIMESTAMPDIFF` does. */
 export function unitsBetween(from: DateTime, to: DateTime, unit: string): bigint {
   const ms = UNIT_MS[unit];
   const difference = toMilliseconds(to) - toMilliseconds(from);

@@ -1,6 +1,6 @@
 import { testSession } from '#sql/testing/memory-sql';
 
-// The answers are those of MariaDB 10.11.
+// The expected results in these tests are those that MariaDB 10.11 returns.
 test.each(['CEIL(n)', 'FLOOR(n)', 'ROUND(n)', 'TRUNCATE(n, 0)', 'ABS(n)'])(
   '%s of an unsigned integer is unsigned',
   async (call) => {

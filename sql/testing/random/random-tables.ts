@@ -10,9 +10,9 @@ export interface RandomColumn {
 
 export interface RandomTable {
   readonly name: string;
-  /** The first one is `id`, the primary key. */
+  /** The table's columns. The first one is `id`, the primary key. */
   readonly columns: readonly RandomColumn[];
-  /** The statements that make and fill it. */
+  /** The statements that create the table and insert its rows. */
   readonly statements: readonly string[];
 }
 

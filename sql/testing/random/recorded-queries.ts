@@ -19,11 +19,14 @@ export interface RecordedSeed {
 export interface RecordedQuery {
   readonly sql: string;
   readonly rows?: readonly (readonly (string | null)[])[];
-  /** The number of the error. */
+  /** MariaDB's error code, if the query failed. */
   readonly error?: number;
 }
 
-/** The tables of a seed, and the random numbers for its queries. */
+/**
+ * Generates the random tables for a seed. Also returns the random generator, from which the caller then draws the
+ * queries.
+ */
 export function randomTables(seed: number): { readonly random: Random; readonly tables: readonly RandomTable[] } {
   const random = new Random(seed);
   return { random, tables: ['ra', 'rb', 'rc'].map((name) => randomTable(random, name)) };
@@ -36,7 +39,10 @@ export function readRecorded(): readonly RecordedSeed[] {
 const SEEDS = 8;
 const QUERIES_PER_SEED = 50;
 
-/** Asks MariaDB, and writes the file. See `compare-with-mariadb` for how to start it. */
+/**
+ * Runs the random queries on MariaDB, and writes its answers to `recorded-queries.json`. See `compare-with-mariadb.ts`
+ * for how to start MariaDB.
+ */
 export async function record(port: number): Promise<void> {
   const client = await SqlClient.connect(port, { database: 'test' });
   await client.query('SET NAMES utf8mb4 COLLATE utf8mb4_nopad_bin');

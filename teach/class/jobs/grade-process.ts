@@ -30,7 +30,7 @@ export function missingLimits(system: System = THIS_SYSTEM): string | undefined 
 /** How the process of a grade ended. */
 export type ProcessEnd =
   | { readonly kind: 'done' }
-  /** Another program or the operating system has killed it. */
+  /** Another program or the operating system killed the process. */
   | { readonly kind: 'killed' }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -48,8 +48,8 @@ export class GradeProcess {
   private stderr = '';
 
   /**
-   * @param folder its working directory
-   * @param resultsFile the file in it for the results
+   * @param folder the working directory of the process
+   * @param resultsFile the file in `folder` to which the process writes its results
    */
   constructor(
     folder: string,

@@ -26,8 +26,8 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
   const pool = makePool(1);
   const selection = selectTests(options, only);
   const folder = resolve('labs');
-  // `name` is only for printed commands. Do not use it to find the folders: `reference` would mean this checkout's
-  // reference.
+  // The solution's `name` is only for the commands that the results print. Do not pass it to `foldersFor`: the name
+  // `reference` would select this checkout's reference solution instead of the job's files.
   const code = { solution: { name, folder }, assumed: selection.assumed };
   const folders = foldersFor(
     { name: 'labs', folder },

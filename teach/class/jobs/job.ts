@@ -5,11 +5,11 @@ import type { GradeResults } from '#grader/run/results';
 /** What is graded, and how. */
 export interface JobSettings {
   readonly options: ClassOptions;
-  /** Runs only this test with these seeds, as one job of a soak. */
+  /** Runs only this test with these seeds. A soak (a long run with many seeds) is divided into such jobs. */
   readonly only?: { readonly test: string; readonly firstSeed: number; readonly seeds: number };
-  /** The solution as the commands in the results name it. Default: `labs`, as in the student's project. */
+  /** The name of the solution in the commands that the results print. Default: `labs`, as in the student's project. */
   readonly solution?: string;
-  /** See `RunTestsOptions`. */
+  /** Whether tests may also load the parts of the course that come after their own. See `RunTestsOptions`. */
   readonly loadsLaterParts?: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface FailedEnd {
   readonly reason: string;
 }
 
-/** Where jobs run: in processes of this machine, or on others. */
+/** A queue that runs grading jobs, either in processes on this machine or on other machines. */
 export interface JobQueue {
   /** Never rejects because of a submission. Jobs start in the order of the calls. */
   run(job: GradeJob): Promise<JobEnd>;

@@ -6,9 +6,9 @@ import { KILLS_MAX } from './local-queue';
 import { connectToRedis, pack, queueName, resultsKey, unpackValue } from './redis';
 
 export interface QueueWorkerOptions {
-  /** Runs the jobs. */
+  /** The queue that runs the jobs on this machine. */
   readonly local: JobQueue;
-  /** The number of jobs at once. */
+  /** The number of jobs that run at the same time. */
   readonly size: number;
   /** Called after each job. */
   readonly finished?: () => void;
@@ -39,7 +39,7 @@ export class QueueWorker {
       concurrency: size,
       lockDuration: lockMs,
       stalledInterval: lockMs / 2,
-      // This counts only the retries, not the first attempt.
+      // Subtract 1, because BullMQ counts only the retries of a job, not its first attempt.
       maxStalledCount: KILLS_MAX - 1,
     });
     // Ignore connection errors: the worker reconnects by itself.

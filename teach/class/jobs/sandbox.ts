@@ -11,8 +11,8 @@ export interface Sandbox {
   /**
    * Wraps a command so that it runs in the sandbox.
    *
-   * @param folder the only folder that the program may write, except for `labs/` in it
-   * @param assumed the folders of the parts that the program needs from the reference
+   * @param folder the only folder that the program may write to. Its subfolder `labs/` is read-only
+   * @param assumed the folders of the parts that the program takes from the reference solution
    */
   wrap(folder: string, words: readonly string[], assumed?: readonly string[]): readonly string[];
 }

@@ -57,7 +57,7 @@ export class SharedQueue implements JobQueue {
   /** Removes the jobs that have not started. Workers finish the others, for the next run. */
   async close(): Promise<void> {
     clearInterval(this.timer);
-    // Use a timeout, because this would wait forever if the server is down.
+    // Use a timeout, because `leave` would wait forever if the Redis server is down.
     await Promise.race([this.leave(), new Promise((resolve) => setTimeout(resolve, CLOSE_MS_MAX).unref())]);
     this.redis.disconnect();
   }

@@ -1,6 +1,6 @@
 import type { PageScript } from '#grader/output/html-bundle';
 
-/** The script of the page of a class. */
+/** The browser script of the overview page, which shows the results of a class of students. */
 export const CLASS_PAGE_SCRIPT: PageScript = {
   name: 'class-page',
   entryPoint: 'browser/class-overview/main.ts',

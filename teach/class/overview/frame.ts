@@ -3,7 +3,10 @@ import { type StandalonePage, standalonePage } from '#harness/report/html/standa
 
 import { STYLE } from './style';
 
-/** A page of a class. Its script, `client/main.ts`, is optional: the page is complete without it. */
+/**
+ * Wraps `body` in a complete HTML page for the results of a class. The script is optional: the page is readable without
+ * it.
+ */
 export function frame({ title, body, script }: Pick<StandalonePage, 'title' | 'body' | 'script'>): string {
   return standalonePage({ title, style: STYLE, body, foreign: body, script });
 }

@@ -13,9 +13,9 @@ import { studentTable } from './student-table';
 /** Everything that the page of a class shows. */
 export interface ClassOverview {
   readonly results: ClassResults;
-  /** `undefined` without an earlier run. */
+  /** The changes since an earlier run; `undefined` if no earlier run was given. */
   readonly changes?: readonly SubmissionChange[];
-  /** `undefined` if the submissions were not compared. */
+  /** The pairs of suspiciously similar submissions; `undefined` if the submissions were not compared. */
   readonly similar?: readonly SimilarPair[];
 }
 

@@ -4,8 +4,8 @@ import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '
 import { idOfTest, linkTo, nameMarkup } from './frame';
 
 /**
- * With more tests than this, the table initially shows only the points per part. So many columns are unreadable, and
- * slow to render.
+ * If there are more tests than this, the table initially shows only the points per part. One column per test would be
+ * unreadable, and slow to render.
  */
 const TESTS_SHOWN = 60;
 

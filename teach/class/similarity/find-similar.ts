@@ -27,8 +27,8 @@ export interface SimilarPair {
 const SHARE_MIN = 0.5;
 
 /**
- * The minimum total weight of the matching fingerprints, where a rare one weighs 1. Less is only one or two functions,
- * which others may write in the same way.
+ * A pair is reported only if the weights of its matching fingerprints add up to at least this; a rare fingerprint
+ * weighs 1. A smaller match amounts to one or two functions, which two students may well write in the same way.
  */
 const WEIGHT_MIN = 15;
 
@@ -112,8 +112,8 @@ function equalWeights(owners: readonly (readonly number[])[], count: number): Fl
 const NEGLIGIBLE = 0.05;
 
 /**
- * The weight of a fragment that occurs in `owners` out of `count` submissions: 1 if it is rare, near 0 if most have it.
- * A small class says little about which code is usual, so the formula adds a little to the class size.
+ * The weight of a code fragment that occurs in `owners` out of `count` submissions: 1 if it is rare, near 0 if most
+ * have it. The formula adds 8 to the class size, because a small class is weak evidence that a fragment is common.
  */
 function weight(owners: number, count: number): number {
   const assumed = count + 8;

@@ -18,7 +18,10 @@ export function fingerprints(pieces: readonly Piece[]): ReadonlySet<number> {
   return new Set(pieces.flatMap((piece) => winnow(fragmentHashes(piece))));
 }
 
-/** The hash of every fragment of a piece. A shorter piece has none. */
+/**
+ * The hashes of all fragments (runs of `FRAGMENT_NODES` syntax nodes) of a piece of code. The list is empty if the
+ * piece is shorter than one fragment.
+ */
 export function fragmentHashes({ nodes }: Piece): number[] {
   const count = nodes.length - FRAGMENT_NODES + 1;
   return Array.from({ length: Math.max(count, 0) }, (_, from) => hash(nodes, from));

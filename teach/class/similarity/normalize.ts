@@ -29,7 +29,7 @@ export function normalize(text: string): readonly Piece[] {
       ({ nodes }) => nodes.length > 0,
     );
   } catch (error) {
-    // Expressions can be nested so deeply that the stack overflows.
+    // Skip a file whose expressions are nested so deeply that the stack overflows.
     if (error instanceof RangeError) return [];
     throw error;
   }
@@ -51,7 +51,7 @@ class PieceReader {
 
   constructor({ statements }: ts.SourceFile) {
     for (const statement of statements) {
-      // A method is a piece, like a function. The name of its class does not matter.
+      // Treat each member of a class as a separate piece of code, like a function. The name of the class is ignored.
       if (ts.isClassDeclaration(statement)) for (const member of statement.members) this.addPiece(member);
       else this.addPiece(statement);
     }

@@ -9,10 +9,10 @@ import { treeFiles } from '#server/system/tree-files';
 import type { CodeFiles } from './normalize';
 
 /**
- * The source files of some parts, without tests.
+ * Reads the source files of some parts of the course, without the tests.
  *
- * @param folder has a folder for each part; what is missing is left out
- * @param parts their names: `lab1`, `lab2aa`
+ * @param folder contains one folder per part. Missing folders and files are skipped
+ * @param parts the names of the parts, such as `lab1` or `lab2aa`
  */
 export function readCode(folder: string, parts: readonly string[]): CodeFiles {
   const graded = PARTS.filter(({ name }) => parts.includes(name));
@@ -38,7 +38,9 @@ function textOf(path: string): string {
   }
 }
 
-/** Reads the given code around the parts, which students read and may use as an example. */
+/**
+ * Reads the code that students are given (`kit/`, `cluster/` and `sql/`). They read it, and may use it as an example.
+ */
 export function readGivenCode(): CodeFiles {
   const names = ['kit', 'cluster', 'sql'].flatMap((folder) => treeFiles(PROJECT_ROOT, folder)).filter(isSource);
   return new Map(names.map((name) => [name, textOf(join(PROJECT_ROOT, name))]));

@@ -11,10 +11,10 @@ import { SUBMISSION_LIMITS, isArchive, unpack } from './unpack';
 const ARCHIVES_IN_ARCHIVES_MAX = 2;
 
 /**
- * The folder with the files of one submission.
+ * Returns a folder with the files of one submission, after unpacking or cloning it if necessary.
  *
- * @param made an empty folder, for what must be unpacked
- * @throws Unreadable
+ * @param made an empty folder into which archives can be unpacked
+ * @throws Unreadable if the submission cannot be opened
  */
 export async function openSubmission(files: FoundSubmission['files'], made: string): Promise<string> {
   const [first, ...others] = files;

@@ -17,7 +17,7 @@ const MOODLE = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_file_?(?<file>.*)$/
  */
 const CANVAS = /^(?<student>[^_]+)_(?:(?<late>late)_)?(?<id>\d+)_\d+_(?<file>.+)$/i;
 
-/** Canvas numbers the files of a student who has handed in again. */
+/** Matches the suffix, such as `-1`, that Canvas adds to a file name when a student resubmits the file. */
 const RESUBMITTED = /-\d+(?=\.\w+$)/;
 
 /** @returns `undefined` for a name that no platform has made */

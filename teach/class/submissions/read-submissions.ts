@@ -15,7 +15,7 @@ import { CLASS_LIMITS, unpack } from './unpack';
 export interface Submission extends StudentFiles {
   /** The student or group, as the learning platform or the folder names it. */
   readonly name: string;
-  /** The path below the argument of the command. */
+  /** Where the submission was found, as a path that starts at the folder or archive given on the command line. */
   readonly source: string;
   /** Why there are no files, in a sentence. */
   readonly unreadable?: string;
@@ -59,7 +59,7 @@ export async function* readSubmissions(path: string, parts: readonly string[]): 
 
 type About = Pick<Submission, 'name' | 'source'>;
 
-/** The folder is one submission, or it contains many. */
+/** Reads a folder that either is one submission or contains many. */
 async function* readFolder(folder: string, about: About, parts: readonly string[]): AsyncGenerator<Submission> {
   const found = findMany(folder);
   // If the folder contains no submissions, read the folder itself as one, so that the error message is about it.
@@ -71,7 +71,7 @@ async function* readFolder(folder: string, about: About, parts: readonly string[
   }
 }
 
-/** The submissions in a folder; none if the folder itself is one. */
+/** Finds the submissions in a folder. The list is empty if the folder itself is a single submission. */
 function findMany(folder: string): readonly FoundSubmission[] {
   const levels = [folder];
   // Also look one folder deeper, because archives often wrap their content in a folder.

@@ -27,7 +27,10 @@ export function submissionKeys(
   });
 }
 
-/** Converts a name to ASCII. A name with letters of another alphabet gets a suffix that stands for them. */
+/**
+ * Converts a name to ASCII. A name with letters of another alphabet gets a hash as a suffix, so that such names stay
+ * distinct.
+ */
 function plainName(name: string): string {
   const latin = name.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
   const plain = latin

@@ -7,13 +7,13 @@ import { decodeText } from '#kit/decode-text';
 import { gradescopeNames, isOnlineText, platformName } from './platform-names';
 import { isArchive } from './unpack';
 
-/** A submission in a folder with many. */
+/** A submission that was found in a folder of many submissions. */
 export interface FoundSubmission {
   /** The student or group. */
   readonly name: string;
   /**
-   * The submission's folder or archive. If a platform has mixed the files of all students in one folder, these are its
-   * files, with the names that the student gave them.
+   * The submission's folder or archive. Some platforms put the files of all students into one folder. In that case,
+   * this lists the student's files, each with the name that the student gave it.
    */
   readonly files: readonly { readonly path: string; readonly name: string }[];
   readonly notes: readonly string[];

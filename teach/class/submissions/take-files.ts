@@ -12,11 +12,11 @@ import { entriesIn } from './submissions-in';
 import { Unreadable } from './unreadable';
 import { isArchive } from './unpack';
 
-/** The students' own files of the parts. */
+/** The source files that a student has written for the graded parts of the course. */
 export interface StudentFiles {
-  /** By path, in order: `lab1/raw-api.ts`. */
+  /** The contents of the files, keyed and sorted by paths such as `lab1/raw-api.ts`. */
   readonly files: ReadonlyMap<string, Uint8Array>;
-  /** Sentences for the instructor. */
+  /** Remarks for the instructor about the files, for example that one was left out. */
   readonly notes: readonly string[];
 }
 
@@ -28,9 +28,12 @@ const BYTES_MAX = 2_000_000;
 
 /** Where the files of the parts are in a submission. */
 interface PartsPlace {
-  /** The folder that has the parts; or the folder that has the files of one part. */
+  /**
+   * The folder that contains the parts' folders (`lab1/` and so on). If `looseFilesOf` is set, it directly contains the
+   * files of that part instead.
+   */
   readonly folder: string;
-  /** The part whose files are in the folder itself. */
+  /** The part whose files lie directly in `folder`, if the student handed them in without the part's own folder. */
   readonly looseFilesOf?: string;
 }
 
@@ -40,12 +43,12 @@ export function isSubmission(folder: string): boolean {
 }
 
 /**
- * Takes the files that a grade can load from the folder of a submission: the TypeScript files in the folders of the
- * parts. Links are left out: they could lead to files of the instructor.
+ * Reads the files that the grader can load from a submission: the TypeScript files in the folders of the parts.
+ * Symbolic links are skipped, because they could lead to files of the instructor.
  *
- * @param name the folder as the instructor knows it
+ * @param name the name of `folder` in messages for the instructor
  * @param parts the folders of the parts that are needed
- * @throws Unreadable if there are none
+ * @throws Unreadable if the submission has no such files
  */
 export function takeFiles(folder: string, name: string, parts: readonly string[]): StudentFiles {
   const place = placeOfParts(folder);
@@ -61,7 +64,10 @@ export function takeFiles(folder: string, name: string, parts: readonly string[]
   return taken;
 }
 
-/** The files of one part of a solution of your own. @param part the folder in the paths */
+/**
+ * Reads the source files of one part from a local solution, rather than from a student's submission.
+ * @param part the name of the part's folder, such as `lab1`. The returned paths begin with it
+ */
 export function filesOfPart(folder: string, part: string): ReadonlyMap<string, Uint8Array> {
   const taken = new Taken();
   takeFolder(folder, part, taken);

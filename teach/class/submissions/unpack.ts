@@ -81,7 +81,10 @@ class Target {
     private readonly limits: UnpackLimits,
   ) {}
 
-  /** Whether a file should be unpacked. @param path with `/` */
+  /**
+   * Whether a file should be unpacked.
+   * @param path the file's path in the archive, with `/` as the separator
+   */
   wants(path: string, bytes: number): boolean {
     return !path.split('/').some(isForeign) && (isArchive(path) || bytes <= FILE_BYTES_MAX);
   }
@@ -107,7 +110,7 @@ class UnpackedFile {
   private pieces: Uint8Array[] = [];
   private length = 0;
 
-  /** @param max a file with more bytes becomes empty */
+  /** @param max the maximum size in bytes. A larger file is written as an empty file */
   constructor(
     private readonly path: string,
     private readonly max: number,
@@ -170,7 +173,10 @@ async function unpackTar(archive: string, target: Target): Promise<void> {
   if (failure !== undefined) throw failure;
 }
 
-/** @param attempt runs a step, and remembers its error: the parser would not pass it on */
+/**
+ * @param attempt runs a callback and records any error that it throws, because the tar parser does not propagate errors
+ *   from event handlers
+ */
 function unpackEntry(entry: ReadEntry, target: Target, attempt: (step: () => void) => void): void {
   const path = entry.path.replace(/^(?:\.?\/)+/, '');
   if (!['File', 'OldFile', 'ContiguousFile'].includes(entry.type) || !target.wants(path, entry.size))

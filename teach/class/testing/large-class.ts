@@ -29,7 +29,9 @@ const REASONS = [
   ['not implemented', 'not implemented yet: lab1: rawScan'],
 ] as const;
 
-/** A class of `count` students with the tests of some parts. Equal for equal arguments. */
+/**
+ * Generates made-up results for a class of `count` students and the tests of these parts. The result is deterministic.
+ */
 export function largeClass(count: number, parts: readonly string[]): ClassResults {
   const tests = PARTS.filter(({ name }) => parts.includes(name))
     .flatMap(testsOf)

@@ -7,7 +7,7 @@ import { freePorts } from '#server/supervisor/free-ports';
 /** Whether Debian's `redis-server` is installed. */
 export function hasRedis(): boolean {
   const isInstalled = spawnSync('redis-server', ['--version']).status === 0;
-  // jest does not show why a test was skipped.
+  // Print the reason, because jest does not show why a test was skipped.
   if (!isInstalled) process.stderr.write('Skipped the tests of the shared queue: install redis-server (Debian).\n');
   return isInstalled;
 }

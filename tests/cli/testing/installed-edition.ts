@@ -1,6 +1,6 @@
 /**
- * The edition for a class, installed outside of the checkout as a student installs it. For tests: each test file has a
- * folder of its own.
+ * Test helpers that install the student edition of TypeKV (the package without solutions) outside of the checkout, as a
+ * student would. Each test file gets its own folder.
  */
 import { cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,10 @@ import { TYPEKV_OF_CHECKOUT, UserFolder } from './user-folder';
 const student = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-edition-')));
 const project = student.folder('my-kv');
 
-/** The folder with `typekv.tgz`, the project in it, and the path of the installed package. */
+/**
+ * A student's folders: `student` contains `typekv.tgz`, `project` is the project inside it, and `home` is the path of
+ * the installed package.
+ */
 export const STUDENT = { student, project, home: join(project.path, 'node_modules', 'typekv') } as const;
 
 /** npm 12 needs Node 22.22 or later. */
@@ -27,7 +30,10 @@ export async function installEdition(): Promise<void> {
   await withNewestNpm.output('npx --yes --prefer-offline ./typekv.tgz init my-kv');
 }
 
-/** The folder with the programs of another package manager. @param version `npm@12` */
+/**
+ * Installs a package manager, and returns the folder with its executables.
+ * @param version the package and its version, such as `npm@12`
+ */
 export async function installManager(version: string): Promise<string> {
   const folder = student.folder(version);
   folder.write('package.json', '{ "private": true }');
@@ -36,14 +42,14 @@ export async function installManager(version: string): Promise<string> {
 }
 
 /**
- * Copies the second solution into the project. That solution was written from the pages alone, and differs from the
- * reference wherever the pages allow it.
+ * Copies the second solution (`tests/grader/second-solution`) into the project. It was written from the lab pages
+ * alone, and differs from the reference solution wherever the pages allow it.
  */
 export function copySolution(): void {
   cpSync(join(PROJECT_ROOT, 'tests', 'grader', 'second-solution'), join(project.path, 'labs'), { recursive: true });
 }
 
-/** Also removes the installation that npx has kept in its cache. */
+/** Removes the student's folder, and the copy of the package that npx has kept in its cache. */
 export async function removeEdition(): Promise<void> {
   const installations = join((await student.output('npm config get cache')).trim(), '_npx');
   for (const name of existsSync(installations) ? readdirSync(installations) : []) {

@@ -16,14 +16,15 @@ export class UserFolder {
     private readonly programs: readonly string[] = [],
   ) {}
 
-  /** A folder below this one, with the same programs. */
+  /** Returns a subfolder whose commands run with the same `PATH`. */
   folder(name: string): UserFolder {
     return new UserFolder(join(this.path, name), this.programs);
   }
 
   run(command: string): Promise<Ended> {
     mkdirSync(this.path, { recursive: true });
-    // The tests may run under npm, which puts the tools of the checkout into PATH.
+    // Remove `node_modules/.bin` from PATH. If the tests run under npm, it has added the checkout's tools there, which
+    // a user would not have.
     const ofSystem = process.env['PATH']!.split(delimiter).filter(
       (folder) => !folder.endsWith(join('node_modules', '.bin')),
     );
@@ -51,7 +52,7 @@ export class UserFolder {
 /** The command that starts the TypeKV of this checkout, in any folder. */
 export const TYPEKV_OF_CHECKOUT = `node "${join(PROJECT_ROOT, 'typekv')}"`;
 
-/** A program on a page, with the output that the page shows for `npx ts-node FILE`. */
+/** An example program from a documentation page, with the output that the page shows for `npx ts-node FILE`. */
 export interface PageScript {
   readonly file: string;
   readonly code: string;

@@ -3,7 +3,7 @@ import { ClusterClient } from '#server/connect/cluster-client';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { bytesOf } from '#kit/bytes';
 
-/** How puts ended, by key. Each key is put once, and its value is the key. */
+/** The keys of all puts, grouped by the outcome of the put. Each key is put once, with the key itself as the value. */
 export interface PutOutcomes {
   readonly acknowledged: Set<string>;
   /** The keys whose puts were refused, and so not applied. */

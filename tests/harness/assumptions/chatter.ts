@@ -64,7 +64,10 @@ class Observer implements Chatter {
     this.starts.set(store, [...(this.starts.get(store) ?? []), this.now()]);
   }
 
-  /** Returns the body to send: the message's position in its line. */
+  /**
+   * Records a sent message. Returns its index among the messages from `from` to `to`, which the caller sends as the
+   * body.
+   */
   send(from: number, to: number): number {
     return this.line(from, to).push({ sentAt: this.now(), receivedAt: [] }) - 1;
   }

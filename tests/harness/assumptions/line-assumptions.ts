@@ -5,8 +5,8 @@ import { type Chatter, type Line, type Sent, chatter } from './chatter';
 import { LATEST, isLost, isNeverSilent, pairsOf, runsOf, staysUp } from './lines';
 
 /**
- * The check of a link starts this many virtual milliseconds before a message was sent. That is long enough to notice a
- * fault that silences the link.
+ * To rule out that a link was down when a message was sent, the link is checked from this many virtual milliseconds
+ * before the send. That is long enough to notice a fault that blocks all messages on the link.
  */
 const BEFORE = 8;
 

@@ -1,7 +1,10 @@
 import type { Assumption } from './assumption';
 import { SLEEP_MS, type Turn, work } from './worker';
 
-/** A number of consecutive turns that exceeds the number of pauses in a run. */
+/**
+ * How many consecutive iterations of the store's loop must show an effect. This is more than the number of pauses in a
+ * run, so pauses alone cannot cause it.
+ */
 const SUCCESSIVE_TURNS = 4;
 
 /** Assumptions about a store's disk, processor and clock. */

@@ -18,9 +18,9 @@ export interface Turn {
 
 export interface Work {
   readonly turns: readonly Turn[];
-  /** Numbers that were written and could not be read directly after. */
+  /** How often a number that was just written could not be read back. */
   readonly missing: number;
-  /** Numbers that were written and could not be read after a restart. */
+  /** How often the last written number could not be read after a restart. */
   readonly forgotten: number;
 }
 

@@ -17,19 +17,25 @@ interface Delivery {
 
 /** A group of TypeKV's Raft nodes. It mirrors `recorder/group.go`, which drives a group of etcd's raft nodes. */
 export class ComparedGroup extends RaftGroup<ComparedNode> {
-  /** `cut` or `double`, by link: `12` is the link from node 1 to node 2. */
+  /**
+   * The fault of each link: `cut` loses its messages, and `double` duplicates them. The key `12` is the link from node
+   * 1 to node 2.
+   */
   readonly faults = new Map<string, string>();
-  /** All committed entries. They substitute for entries that a node has discarded. */
+  /**
+   * All committed log entries. The description of a node's log takes the entries that the node has compacted away from
+   * here.
+   */
   readonly history: Entry[] = [];
-  /** The members after the last change that a node has applied. */
+  /** The members of the group, according to the newest membership change that any node has applied. */
   latestMembers: readonly number[];
   private lastChange = 0;
   private inFlight: Delivery[] = [];
   private readonly announcements = new Announcements();
 
   /**
-   * @param voters how many nodes vote at the start
-   * @param nodes the election timeout of each node, in ticks, and `!` if the node campaigns without pre-votes
+   * @param voters how many nodes are voters at the start
+   * @param nodes for each node, its election timeout in ticks, followed by `!` if the node campaigns without pre-votes
    */
   constructor(voters: number, nodes: readonly string[]) {
     super();
@@ -86,8 +92,8 @@ export class ComparedGroup extends RaftGroup<ComparedNode> {
   }
 
   /**
-   * Ticks a node that is not the leader. Ticking stops when the node's election timeout has elapsed, because answers
-   * from other nodes can restart its timer.
+   * Ticks a node that is not the leader, at most `ticks` times. It stops early once the node's election timeout elapses
+   * and the node campaigns, because the answers of the other nodes could restart its timer.
    */
   tick(id: number, ticks: number): void {
     const { length } = this.inFlight;

@@ -37,8 +37,8 @@ export class ComparedNode implements RaftMember {
   }
 
   /**
-   * Replaces the node's random numbers. `bound` reveals what is being drawn: an election timeout, or the number of the
-   * first round of pre-votes.
+   * Replaces the node's random number generator with fixed values. The node draws two things, which differ in `bound`:
+   * its election timeout, and the id of its first round of pre-votes.
    */
   private draw(bound: number): number {
     return bound === ELECTION_TICKS ? this.electionTimeout - ELECTION_TICKS : this.incarnations * 1000;

@@ -62,7 +62,10 @@ function describe({ driver, disk }: ComparedNode, history: readonly Entry[]): De
   return { state: Object.fromEntries(Object.entries(state).map(([field, value]) => [field, String(value)])), log };
 }
 
-/** The term and the content: `3.x`, `3.auto:v4r3`, and `3` for an empty entry. */
+/**
+ * Formats a log entry as its term and its content, such as `3.x` or `3.auto:v4r3`. An empty entry of term 3 is just
+ * `3`.
+ */
 function describeEntry({ term, data, entryType }: Entry): string {
   const content =
     entryType === EntryType.EntryConfChangeV2 ? describeChange(ConfChangeV2.decode(data)) : utf8.decode(data);

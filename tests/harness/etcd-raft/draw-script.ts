@@ -77,7 +77,8 @@ class ScriptDraw {
   private addFault(): void {
     const { up, down } = this;
     const isFaulty = this.run.group.faults.size > 0;
-    // Let returning nodes catch up first, because the speed of catching up differs between the implementations.
+    // After a heal or a restart, add `settle`, so that lagging nodes catch up before the next command. TypeKV and etcd
+    // catch up at different speeds, so their states would otherwise differ.
     if (isFaulty && this.below(2) === 0) this.add('heal', 'settle');
     else if (down.length > 0 && this.below(2) === 0) this.add(`start ${this.oneOf(down)}`, 'settle');
     else if (up.length > 1 && this.below(3) === 0) this.add(`crash ${this.oneOf(up)}`);
@@ -85,8 +86,8 @@ class ScriptDraw {
   }
 
   /**
-   * Chooses the links to cut between two sides. It often isolates the leader, so that the others overwrite what it
-   * appends.
+   * Partitions the nodes into two sides, and returns the links between them. It often isolates the leader, so that a
+   * new leader later overwrites the entries that the isolated one appends.
    */
   private partition(): string {
     const leaders = this.run.group.leaders();
@@ -106,7 +107,7 @@ class ScriptDraw {
       .join(' ');
   }
 
-  /** Time passes for one node, or for all. */
+  /** Adds commands that tick one running node, or all of them. */
   private addTicks(): void {
     const ticks = 2 + this.below(4);
     const nodes = this.below(3) === 0 ? [this.oneOf(this.up)] : this.up;
@@ -144,7 +145,7 @@ class ScriptDraw {
     return `${transition}:${singles.map(({ kind, id }) => `${kind}${id}`).join('')}`;
   }
 
-  /** All faults end, and the nodes elect a leader. */
+  /** Adds the last commands of a script: they end all faults, and let the nodes elect a leader. */
   private addEnd(): void {
     this.add('heal', ...this.down.map((id) => `start ${id}`), 'settle');
     for (const ticks of [3, 4, 5]) this.add(...NODES.map((id) => `tick ${id} ${ticks}`), 'settle');

@@ -14,7 +14,10 @@ import { drawScript } from './draw-script';
 import { RECORDED_FILE, splitScripts } from './recorded-scripts';
 
 const SCRIPTS = 500;
-/** The number of extra scripts: some hit a bug of etcd 3.4 (`recorder/group.go`), and are dropped. */
+/**
+ * The number of extra scripts to generate. Some scripts hit a bug in etcd 3.4 (see `recorder/group.go`) and must be
+ * dropped.
+ */
 const SPARE = 20;
 
 const drawn = Array.from({ length: SCRIPTS + SPARE }, (_, i) => drawScript(i + 1)).flat();

@@ -2,8 +2,8 @@
 export const RECORDED_FILE = 'recorded-scripts.txt.gz';
 
 /**
- * The first line names the version of etcd. Then there are commands, each followed by its outcome: lines that begin
- * with a hyphen.
+ * Splits the recorded file into scripts, each a list of lines. The file's first line, which names the version of etcd,
+ * is skipped. In a script, each command is followed by its outcome, in lines that begin with a hyphen.
  */
 export function splitScripts(text: string): readonly (readonly string[])[] {
   const scripts = text.trimEnd().split(/^(?=group )/m);

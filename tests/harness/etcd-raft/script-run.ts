@@ -23,7 +23,7 @@ export class ScriptRun {
   readonly group: ComparedGroup;
   private readonly changes: Changes;
 
-  /** @param setup the command `group` */
+  /** @param setup the first command of a script, which creates the nodes, such as `group 3 4 3 5! 3` */
   constructor(setup: string) {
     const [voters, ...nodes] = setup.split(' ').slice(1);
     this.group = new ComparedGroup(Number(voters), nodes);

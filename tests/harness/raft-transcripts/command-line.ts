@@ -13,7 +13,7 @@ export class CommandLine {
     );
   }
 
-  /** @throws Error for an option with another name */
+  /** @throws Error if the command has an option that is not in `names` */
   allow(...names: readonly string[]): void {
     for (const name of this.options.keys()) {
       if (!names.includes(name)) throw new Error(`unknown option '${name}'; available: ${names.join(', ')}`);

@@ -2,12 +2,18 @@ import type { Entry } from '#kit/wire/raft';
 
 const utf8 = new TextDecoder();
 
-/** `7@3 x`: index, term and data; the first entry of a leader's term is `7@3 (no-op)`. */
+/**
+ * Formats a log entry as `index@term data`, such as `7@3 x`. The empty entry that begins a leader's term is
+ * `7@3 (no-op)`.
+ */
 export function describeEntry({ index, term, data }: Entry): string {
   return `${index}@${term} ${data.length === 0 ? '(no-op)' : utf8.decode(data)}`;
 }
 
-/** `4@1 x, 5@1 y`; if there are more than four, only the first and the last. */
+/**
+ * Formats log entries as a list, such as `4@1 x, 5@1 y`. Of more than four entries, only the first and the last are
+ * shown.
+ */
 export function describeEntries(entries: readonly Entry[], describe: (entry: Entry) => string = describeEntry): string {
   const shown = entries.map(describe);
   return shown.length <= 4 ? shown.join(', ') : `${shown[0]} … ${shown.at(-1)}`;

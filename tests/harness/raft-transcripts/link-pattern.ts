@@ -5,7 +5,7 @@ export class LinkPattern {
   private readonly from: string;
   private readonly to: string;
 
-  /** @throws Error for anything else */
+  /** @throws Error if `text` is not a pattern such as `1->2` or `1->*` */
   constructor(text: string) {
     const parts = /^(\d+|\*)->(\d+|\*)$/.exec(text);
     if (parts === null) throw new Error(`'${text}' is not a link; examples: 1->2, 1->*, *->2, *->*`);

@@ -7,7 +7,8 @@ export class RaftScript {
   private group: TranscriptGroup | undefined;
 
   /**
-   * @returns its effects, in lines
+   * Runs one command.
+   * @returns the lines that describe the command's effects
    * @throws Error for an unknown command or wrong arguments
    */
   run(text: string): readonly string[] {

@@ -18,7 +18,7 @@ import { TranscriptNode } from './transcript-node';
 const TIMEOUTS = purpose('raft trace: election timeout');
 const MESSAGES_MAX = 10_000;
 
-/** A group that reports what happens in it, in lines. */
+/** A Raft group whose methods return lines of text that describe what happened. */
 export class TranscriptGroup extends ManualRaftGroup<TranscriptNode> {
   private readonly cutLinks: LinkPattern[] = [];
   private lines: string[] = [];
@@ -33,7 +33,10 @@ export class TranscriptGroup extends ManualRaftGroup<TranscriptNode> {
     }
   }
 
-  /** Runs an action of a node, and handles its readies. @returns all effects, in lines */
+  /**
+   * Runs an action on a node, and processes each `Ready` that the node produces.
+   * @returns the lines that describe all effects
+   */
   report(id: number, action: (node: RaftNode) => void): string[] {
     const before = describeRole(this.status(id));
     const lines: string[] = [];

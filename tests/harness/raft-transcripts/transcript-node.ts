@@ -39,13 +39,16 @@ export class TranscriptNode implements RaftMember {
     this.start();
   }
 
-  /** The terms of the entries on its disk, from the first on, and its durable commit index; also while it is down. */
+  /**
+   * The term of each log entry on the node's disk, in order, and the commit index on the disk. This also works while
+   * the node is down.
+   */
   log(): { id: number; terms: number[]; commit: number } {
     const { storage } = this.disk;
     return { id: this.id, terms: storage.entries().map(({ term }) => term), commit: storage.hardState().commit };
   }
 
-  /** The entries that it has applied, oldest first. */
+  /** Describes the log entries that the node has applied, oldest first. */
   applied(): string {
     return this.disk.applied.map(describeEntry).join(', ');
   }

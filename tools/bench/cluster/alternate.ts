@@ -3,15 +3,18 @@ import { ETCD, type MeasuredCase } from './measured-cases';
 
 const WINDOW_MS_MAX = 450;
 const WINDOW_MS_MIN = 250;
-/** The length of a window in the unmeasured first round, which warms up the JIT compiler and the caches. */
+/**
+ * How long each case runs in the warm-up round, in milliseconds. This round is not measured; it warms up the JIT
+ * compiler and the caches.
+ */
 const WARM_UP_MS = 130;
 
 export interface AlternateOptions {
-  /** When the last window must end, as a value of `performance.now()`. */
+  /** When the whole measurement must be over, as a value of `performance.now()`. */
   readonly deadline: number;
   /** Ends the measurement. */
   readonly signal: AbortSignal;
-  /** The maximum number of windows of each case. */
+  /** The maximum number of rounds. In each round, every case is measured for one short time window. */
   readonly rounds: number;
 }
 
@@ -35,7 +38,8 @@ export async function alternate(cases: readonly MeasuredCase[], options: Alterna
     signal.throwIfAborted();
     await closedLoop(clients, WARM_UP_MS, operate, emptyTally());
   }
-  // Estimate by how much a window overruns: it lasts until its last operation has ended.
+  // Estimate from the warm-up how much longer than planned a measurement window takes: it ends only when its last
+  // operation has ended.
   const overtimeMs = (performance.now() - begun) / cases.length - WARM_UP_MS;
   const leftMs = (deadline - performance.now()) / cases.length;
   // Run fewer rounds on a busy machine, where many operations take longer than a short window.

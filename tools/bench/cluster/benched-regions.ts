@@ -20,8 +20,8 @@ export const RAW_KEYS: readonly Keys[] = keysOf(RAW_REGIONS);
 export const TRANSACTION_KEYS: readonly Keys[] = keysOf(TRANSACTION_REGIONS);
 
 /**
- * The keys that are written before the measurement. There are enough that a scan from any of `RAW_KEYS` reaches its
- * limit.
+ * The keys that are written before the measurement. There are enough of them that a scan from any key in `RAW_KEYS`
+ * finds `SCANNED_ENTRIES` entries.
  */
 export const INITIAL_KEYS: Keys = [
   ...RAW_KEYS.flat(),

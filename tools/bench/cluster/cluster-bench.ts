@@ -23,13 +23,15 @@ import { UnaryConnection } from './unary-connection';
 const STORES = 3;
 const WRITERS = 64;
 
-/** The time budget up to the end of the last window. The whole command takes less than 90 seconds. */
+/**
+ * The time budget for the setup and all measurements. With the cleanup, the whole command takes less than 90 seconds.
+ */
 const TOTAL_MS = 75_000;
 
 export interface ClusterBenchOptions {
   /** Whether to measure etcd, too. Default: whether it is installed. */
   readonly withEtcd?: boolean;
-  /** The maximum number of windows of each case. Default 3. */
+  /** The maximum number of rounds. In each round, every case is measured for one short time window. Default: 3. */
   readonly rounds?: number;
   /** More Node options for each store, for example those of a profiler. */
   readonly execArgv?: readonly string[];

@@ -36,7 +36,10 @@ export async function playgroundAssets(hasReference = existsSync(REFERENCE)): Pr
   ]);
 }
 
-/** Without the TypeScript compiler, the playground shows no type errors. */
+/**
+ * The playground's files, except for the TypeScript compiler. With only these files, the playground works but shows no
+ * type errors.
+ */
 export async function assetsWithoutTypes(hasReference: boolean): Promise<ReadonlyMap<string, string>> {
   const [page, program, report] = await Promise.all([
     script('browser/playground/page/main.ts'),

@@ -70,7 +70,7 @@ describeInBrowser('the playground', () => {
     await page.getByText('3 of 3 points').waitFor();
     expect(site.complaints).toEqual([]);
 
-    // From here on, only the editor is needed.
+    // Block the grader's script to speed up the reload: the rest of the test needs only the editor.
     await page.route(/grader\.js$/, (route) => route.abort());
 
     await page.reload();

@@ -1,6 +1,6 @@
 /**
- * A test cannot operate the browser's folder picker. The page's private file system has the same interface, and
- * replaces the picked folder.
+ * Test helpers for saving the playground's code to a local folder. A test cannot operate the browser's folder picker,
+ * so they use the origin private file system instead, which has the same interface as a picked folder.
  */
 import type { Page } from 'playwright-core';
 

@@ -30,7 +30,10 @@ const ADDRESS = 'http://localhost/';
 const WAIT_MS_MAX = 120_000;
 
 export interface TabOptions {
-  /** Open the page by URL instead of from disk. Only then does it have a private file system. Default: false. */
+  /**
+   * Open the page by URL instead of from disk. Only then can it use the browser's origin private file system. Default:
+   * false.
+   */
   readonly isServed?: boolean;
   /**
    * Names of scripts of the playground that the page does not get, such as `grader.js`. They take time to load.
@@ -54,7 +57,7 @@ export class PlaygroundSite {
   static async start(assets: ReadonlyMap<string, string>): Promise<PlaygroundSite> {
     const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
     writeSite(home, new Map([['playground.html', playgroundPage([])], ...siteAssets([]), ...assets]));
-    // A small window is drawn in less time.
+    // Use a small viewport, because the browser renders it faster.
     const browser = await chromium.launchPersistentContext(join(home, 'profile'), {
       ...CHROMIUM,
       viewport: { width: 900, height: 400 },
