@@ -13,6 +13,7 @@ export type ColumnFamily = (typeof COLUMN_FAMILIES)[number];
 export const DEFAULT_COLUMN_FAMILY: ColumnFamily = 'default';
 
 /**
- * The column families with the data of clients, and therefore of regions. The other one belongs to the store itself.
+ * The column families that hold the data of clients, which regions replicate. The remaining family, `raft`, holds the
+ * store's own records.
  */
 export const DATA_COLUMN_FAMILIES: readonly ColumnFamily[] = ['default', 'lock', 'write'];

@@ -2,8 +2,9 @@
 export const MAX_KEY_BYTES = 4096;
 
 /**
- * The maximum length of a key in a transaction, in bytes. Encoded and with a timestamp, it still fits into
- * `MAX_KEY_BYTES`: 454 groups of 8 bytes become 9 bytes each, and the last group has at most 7.
+ * The maximum length of a key in a transaction, in bytes. The encoded key and its 8-byte timestamp must fit into
+ * `MAX_KEY_BYTES`. That leaves room for 454 encoded groups of 9 bytes: 453 with 8 bytes of the key, and a last one with
+ * at most 7.
  */
 export const MAX_TRANSACTION_KEY_BYTES = 3631;
 

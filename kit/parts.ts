@@ -18,21 +18,21 @@ export interface Part {
    */
   readonly files?: readonly string[];
   /**
-   * Whether the part belongs to an optional lab. Commands, totals and overviews leave it out unless someone names it:
-   * `grade lab5`. A part of the course never needs it. Default false.
+   * Whether the part belongs to an optional lab. Commands, totals and overviews leave such a part out unless the user
+   * names it, as in `grade lab5`. No required part depends on it. Default false.
    */
   readonly optional?: boolean;
 }
 
 /**
- * All parts, in the order of the course: a part may import the parts before it. This list is the only one. The
- * catalogue of graded tests, the loader, the lint rules, the handout and the site read it.
+ * All parts, in the order of the course: a part may import the parts before it. This is the single source of truth,
+ * which the catalogue of graded tests, the loader, the lint rules, the handout and the site all read.
  */
 export const PARTS: readonly Part[] = parts;
 
 /**
- * The name of the unit that is worth 100 points: the part's lab, or the part itself in an optional lab, where students
- * choose among the parts.
+ * The name of the 100-point score to which a part contributes. That is the part's lab, except in an optional lab: there
+ * students choose among the parts, so each part has 100 points of its own.
  */
 export function countedAs({ lab, name, optional }: Part): string {
   return optional === true ? name : lab;

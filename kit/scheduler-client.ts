@@ -96,7 +96,10 @@ export interface RegionHeartbeat {
   readonly term: number;
   /** The peers that are too far behind to count as replicas. */
   readonly pendingPeers: readonly Peer[];
-  /** How many kilobytes of snapshots the leader has sent to the pending peers. Missing at first. */
+  /**
+   * How many kilobytes of snapshots the leader has sent to the pending peers. Reported only after peers have been
+   * pending for a while.
+   */
   readonly snapshotKilobytes?: number;
   /** The size of the region's data, in bytes. */
   readonly approximateSize: number;

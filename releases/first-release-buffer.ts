@@ -1,17 +1,17 @@
 declare const harden: (<Value>(value: Value) => Value) | undefined;
 
 /**
- * The members of Node's `Buffer` that are not copied, because they would expose that class itself. `subarray` is
- * inherited.
+ * The members of Node's `Buffer.prototype` that our replacement class does not copy, because they would give a solution
+ * access to the real `Buffer` class. The replacement inherits `subarray` from `Uint8Array`.
  */
 const NOT_TAKEN = ['constructor', 'parent', 'offset', 'slice', 'subarray'];
 
 let made: unknown;
 
 /**
- * A `Buffer` class for solutions of the first release, which allowed that name. Node's small buffers share a memory
- * pool, through which stores could share state; these buffers do not. The class is frozen if the process is locked
- * down, so stores cannot keep state on it.
+ * A replacement for the global `Buffer`, which solutions of the first release were allowed to use. Node's small buffers
+ * share a memory pool, through which simulated stores could share state; these buffers do not. If the process is
+ * hardened (`harden` exists), the class is frozen, so that stores cannot keep state on it.
  */
 export function bufferOfFirstRelease(): unknown {
   return (made ??= typeof harden === 'function' ? harden(makeBuffer()) : makeBuffer());

@@ -17,8 +17,8 @@ interface Apply {
 
 /**
  * Adapts the first release's `applyCommitted` to the current contract. That version did not call `checkApply`, and
- * expected `applyAdmin` to return only the response. A command that this affects is applied on its own; the others are
- * applied together.
+ * expected `applyAdmin` to return only the response. So admin commands, and commands that `checkApply` rejects, are
+ * adapted and applied one at a time. All other commands are applied in batches.
  */
 export function adaptApplyCommitted({ applyCommitted }: Apply): Apply['applyCommitted'] {
   return async (engine, work) => {
@@ -52,7 +52,7 @@ function whatToApplyAlone(engine: Engine, peer: StorePeer, entry: Entry): Alone 
   const error = peer.checkApply(command);
   if (error !== undefined) {
     answerWith(peer, entry, refusal(entry.term, error));
-    // Replace the command with a read, which changes nothing.
+    // The rejected command must not take effect, so give the solution a read command instead, which changes nothing.
     return { engine, peer, entry: { ...entry, data: encodeCommand(readCommand(command.header!)) } };
   }
   return command.adminRequest === undefined ? undefined : adminCommand(engine, peer, entry);

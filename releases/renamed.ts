@@ -25,7 +25,7 @@ export function currentBenchmark(name: string): string {
 }
 
 /**
- * Converts the variation of a replay file to the current fields. Commit 09afe4b uses the name `tame` for
+ * Converts the `variation` object of an old replay file to the current format. Commit 09afe4b uses the name `tame` for
  * `minimalLatency`, and lists the operations without their earliest start times.
  */
 export function currentVariation({ tame, ...variation }: Readonly<Record<string, unknown>>): Record<string, unknown> {

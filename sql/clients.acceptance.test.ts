@@ -1,6 +1,6 @@
 /**
- * Goal: programs that use MySQL run on this server. Method: the client mysql2 and the library Sequelize, on data in
- * memory.
+ * Goal: programs that use MySQL run on this server. Method: use the client mysql2 and the library Sequelize against a
+ * server with in-memory data.
  */
 import { type Connection, createConnection } from 'mysql2/promise';
 import { DataTypes, Sequelize } from 'sequelize';

@@ -3,7 +3,8 @@ import { bytesOf, compareBytes, concatBytes, toHex } from '#kit/bytes';
 import { decodeBytes, encodeBytes } from './memcomparable';
 
 /**
- * Use few distinct bytes, so that prefixes, padding and marker values often collide. The lengths are around two groups.
+ * Use few distinct bytes, so that prefixes, padding and marker values often collide. Lengths up to 20 cover one to
+ * three of the encoding's 8-byte groups.
  */
 const byteStrings = fc.uint8Array({ maxLength: 20 }).chain((bytes) =>
   fc.constantFrom(

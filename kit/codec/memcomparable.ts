@@ -53,7 +53,8 @@ export function encodedLength({ length }: Uint8Array): number {
 }
 
 /**
- * `decodeBytes` without the rest. A view of a short array is expensive: V8 must first move the array out of its heap.
+ * Like `decodeBytes`, but does not return the bytes that follow the encoded ones. That is faster, because returning
+ * them needs a view of the array, for which V8 must first move a short array out of its heap.
  */
 export function decodeFirstBytes(encoded: Uint8Array): Uint8Array {
   const groups = countGroups(encoded);

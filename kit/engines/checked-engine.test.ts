@@ -64,7 +64,8 @@ test('a backend is closed once, after its writes complete and its cursors and vi
   const iterator = snapshot.iterator('default');
   const write = engine.write([], NO_SYNC);
   const closing = [engine.close(), engine.close()];
-  // Give `close` time to complete, which it would if it did not wait.
+  // Wait for one turn of the event loop. If `close` did not wait for the write in flight, it would complete in this
+  // time.
   await new Promise((resolve) => setImmediate(resolve));
   finishWriting();
   await Promise.all([write, ...closing, engine.close()]);

@@ -1,10 +1,11 @@
 import type { IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
 
 /**
- * The part of an engine that `CheckedEngine` does not implement. `CheckedEngine` checks that the engine and its readers
- * are open, waits for writes in flight, and closes open readers. It calls the backend only between `open` and `close`.
+ * The implementation-specific part of an engine, which `CheckedEngine` wraps. `CheckedEngine` checks that the engine
+ * and its readers are open, waits for writes in flight, and closes open readers. It calls the backend only between
+ * `open` and `close`.
  *
- * Results can be values or promises. Column families are not checked by the caller.
+ * Methods may return values or promises. The backend must validate column families itself.
  */
 export interface EngineBackend {
   /** May be called again after a failure. @throws TypeKVError `DiskError` */

@@ -39,7 +39,8 @@ describe.each([{ writesBehind: false }, { writesBehind: true }])('%j', ({ writes
      */
     async crash(engine) {
       const copy = join(root, String(databases++));
-      // Copy the number of the last synced write first, because the log may grow while it is copied.
+      // Copy the file SYNCED before LevelDB's log. Writes may continue meanwhile, and the copy of SYNCED must not name
+      // a write that is missing from the copy of the log.
       await cp(join(directories.get(engine)!, 'SYNCED'), join(copy, 'SYNCED')).catch(() => undefined);
       await cp(directories.get(engine)!, copy, { recursive: true, force: false });
       await engine.close();

@@ -27,8 +27,8 @@ export class LevelCursor implements BackendCursor {
   #isClosed = false;
 
   /**
-   * @param iterator with the option `highWaterMarkBytes` of `FETCH_BYTES`
-   * @param requireIntact called before each fetch. @throws TypeKVError `DiskError` if the database is damaged
+   * @param iterator a LevelDB iterator whose option `highWaterMarkBytes` is set to `FETCH_BYTES`
+   * @param requireIntact called before each fetch; throws TypeKVError `DiskError` if the database is damaged
    * @param firstFetch how many entries to fetch first
    */
   constructor(

@@ -15,7 +15,7 @@ export interface SyncEvents {
 }
 
 /**
- * A callback that runs after a group is written.
+ * A callback that runs after a group of batches was written to LevelDB.
  * @param lost the error, if a batch that was already acknowledged could not be written
  */
 type Follower = (lost: TypeKVError | undefined) => void;
@@ -58,7 +58,7 @@ export class LevelWriter {
   private lost: TypeKVError | undefined;
   private readonly snapshots: SharedSnapshots;
 
-  /** @param last the number of the last write that the database has */
+  /** @param last the sequence number of the last write in the database */
   constructor(
     private readonly database: Database,
     private readonly synced: SyncedFile,
@@ -69,8 +69,10 @@ export class LevelWriter {
   }
 
   /**
-   * Writes a batch without a sync, and completes before it is written: the round trip to LevelDB's threads takes longer
-   * than the write. A second such batch waits for the first one. @throws TypeKVError `UnknownColumnFamily`, `DiskError`
+   * Queues a batch without a sync, and completes before LevelDB has written it, because the round trip to LevelDB's
+   * threads takes longer than the write. While such a batch is unwritten, further calls complete only when their own
+   * batch is written.
+   * @throws TypeKVError `UnknownColumnFamily`, `DiskError`
    */
   async writeBehind(batch: WriteBatch): Promise<void> {
     const group = this.add(batch, false);
@@ -122,7 +124,8 @@ export class LevelWriter {
   }
 
   /**
-   * The group that a batch joins. An unsynced batch may wait for the sync of other batches, but never causes a sync.
+   * Returns the group commit that a new batch joins: the last queued group, or a new one. A batch without `sync` may
+   * have to wait for the sync of other batches in its group, but never causes a sync.
    */
   private groupFor(sync: boolean): Group {
     const last = this.groups.at(-1);

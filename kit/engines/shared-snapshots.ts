@@ -7,8 +7,8 @@ export interface OpenSnapshot {
 }
 
 /**
- * Shares one LevelDB snapshot among all readers that start between two writes. There are many of them, and each
- * snapshot costs as much as a read.
+ * Shares one LevelDB snapshot among all readers that start between two writes. This saves time, because there are many
+ * such readers, and creating a snapshot costs as much as a read.
  */
 export class SharedSnapshots {
   private current: { readonly snapshot: LevelSnapshot; users: number } | undefined;

@@ -80,7 +80,7 @@ test('no user key is between a key and the next one, or the last one before it',
 test('exactly the user keys from the first one on are in a region that begins at any bytes', () => {
   const bytes = fc.constantFrom(0, 1, 2, 3, 0xf6, 0xf7, 0xf8, 0xfe, 0xff);
   const anyStart = fc.array(bytes, { maxLength: 20 }).map((some) => Uint8Array.from(some));
-  // Generate bytes that begin like an encoded key, so that the start is often close to one.
+  // Generate region start keys that begin with a part of an encoded user key, to hit the boundary cases often.
   const near = fc
     .tuple(userKeys, fc.nat({ max: 27 }), anyStart)
     .map(([key, length, rest]) => concatBytes(lockKey(key).subarray(0, length), rest));

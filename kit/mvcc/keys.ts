@@ -124,8 +124,8 @@ function isEncodedKey(key: Uint8Array): boolean {
 }
 
 /**
- * The smallest user key whose encoding is at or after `key`: the first one of a region that begins there. A region can
- * begin at any bytes, because keys outside of transactions are not encoded.
+ * The smallest user key whose encoding is at or after `key`. It is the first user key in a region that starts at `key`.
+ * `key` need not be a valid encoding, because a region can also start at a raw, non-transactional key.
  */
 export function firstUserKeyFrom(key: Uint8Array): Uint8Array {
   return concatBytes(...piecesFrom(key));
@@ -136,11 +136,11 @@ function piecesFrom(key: Uint8Array): Uint8Array[] {
   const marker = key[GROUP_BYTES] ?? 0;
   const rest = key.subarray(GROUP_BYTES + 1);
   if (marker === MARKER_MORE) return [group, ...piecesFrom(rest)];
-  // The encoding pads a group with zeros. So the smallest user key that encodes to these bytes is the one without the
-  // trailing zeros.
+  // The encoding pads the last group with zeros, so trailing zeros may be padding. The user key needs at least the
+  // bytes up to the last non-zero one.
   const filled = group.findLastIndex((byte) => byte !== 0) + 1;
-  // If more bytes follow the last group, `key` sorts after the encoding of this user key. The next user key has one
-  // more zero.
+  // The marker tells how many bytes of the last group belong to the user key. If more bytes follow the marker, `key`
+  // sorts after that user key's encoding, so take the next user key, which is one zero byte longer.
   const marked = marker - (MARKER_MORE - GROUP_BYTES) + (rest.length > 0 ? 1 : 0);
   return [key.slice(0, Math.max(filled, marked))];
 }

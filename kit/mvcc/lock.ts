@@ -26,7 +26,7 @@ export interface Lock {
   readonly kind: WriteKind;
   /** Only if the transaction uses async commit. The labs never set it. */
   readonly asyncCommit?: AsyncCommitLock;
-  /** See `Write.origin`. The labs never set it. */
+  /** Marks a write that is replicated from another cluster: see `Write.origin`. The labs never set it. */
   readonly origin?: number;
 }
 
@@ -47,7 +47,10 @@ const HAS_ASYNC_COMMIT = 0x80;
 /** A flag in the kind byte: one byte with the origin precedes that byte. */
 const HAS_ORIGIN = 0x40;
 
-/** The primary key, one byte for the kind, then start timestamp and TTL, both big-endian: the format of TinyKV. */
+/**
+ * Encodes a lock in TinyKV's format: the primary key, one byte for the kind, then the start timestamp and the TTL, both
+ * big-endian.
+ */
 export function encodeLock({ primary, kind, startTimestamp, ttlMs, asyncCommit, origin }: Lock): Uint8Array {
   const marked = kind | (asyncCommit === undefined ? 0 : HAS_ASYNC_COMMIT) | (origin === undefined ? 0 : HAS_ORIGIN);
   return concatBytes(
@@ -65,7 +68,7 @@ function encodeAsyncCommit({ minCommitTimestamp, secondaries }: AsyncCommitLock)
   return [fields, encodeIndex(fields.length)];
 }
 
-/** Whether an encoded lock has an origin. */
+/** Whether an encoded lock has the field `origin`, which marks a write that is replicated from another cluster. */
 export function hasOrigin(bytes: Uint8Array): boolean {
   return ((bytes[bytes.length - FIXED_BYTES] ?? 0) & HAS_ORIGIN) !== 0;
 }

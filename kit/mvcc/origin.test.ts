@@ -1,4 +1,7 @@
-/** Goal: copied records are marked with their origin, and all other records are encoded as in earlier releases. */
+/**
+ * Goal: records that were replicated from another cluster are marked with an origin, and all other records are encoded
+ * as in earlier releases.
+ */
 import { bytesOf, toHex } from '#kit/bytes';
 
 import { type Lock, decodeLock, encodeLock, hasOrigin } from './lock';

@@ -28,8 +28,8 @@ export interface Write {
   /** The start timestamp of the transaction. The value of a `Put` is stored under it. */
   readonly startTimestamp: bigint;
   /**
-   * Only if the write was copied from another cluster: the number of the copier, from 1 to 255. Labs 1 to 5 never set
-   * it.
+   * Marks a write that was replicated from another cluster: a number from 1 to 255 that the replicating client chose.
+   * Missing for all other writes. Labs 1 to 5 never set it.
    */
   readonly origin?: number;
 }

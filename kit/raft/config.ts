@@ -52,11 +52,16 @@ export interface RaftConfig {
   readonly changesMembers?: boolean;
 
   /**
-   * How this node uses PreVote (part lab5a). `none`: it calls nothing of that part. `answers`: it answers pre-votes,
-   * and ignores vote requests while it hears from a leader, but campaigns without a pre-vote. `asks`: it also asks for
-   * pre-votes before it campaigns. As long as one member has `none`, no member may have `asks`, because it would wait
-   * for answers forever. Needs `checkQuorum`: a leader that gets no answers must step down, because its members ignore
-   * all vote requests while they hear from it. Default `none`.
+   * How this node uses PreVote (part lab5a). Default `none`.
+   *
+   * - `none`: it calls no code of lab5a.
+   * - `answers`: it answers pre-votes, and ignores vote requests while it hears from a leader, but campaigns without a
+   *   pre-vote.
+   * - `asks`: it also asks for pre-votes before it campaigns. No member may have `asks` while another has `none`,
+   *   because it would wait for answers forever.
+   *
+   * PreVote needs `checkQuorum`: a leader that gets no answers must step down, because its followers ignore all vote
+   * requests while they hear from it.
    */
   readonly preVote?: 'none' | 'answers' | 'asks';
 

@@ -5,8 +5,8 @@ import type { Message } from '#kit/wire/raft';
 export const TRANSFER_CONTEXT: Uint8Array = bytesOf('CampaignTransfer');
 
 /**
- * The context of the requests of a round. The receivers send it back, so that the sender knows to which round an answer
- * belongs.
+ * Encodes the number of a round of pre-votes or heartbeats for the `context` field of its requests. The receivers send
+ * it back, so that the sender knows to which round an answer belongs.
  */
 export function contextOf(round: number): Uint8Array {
   return bytesOf(`${round}`);

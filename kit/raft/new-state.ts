@@ -5,7 +5,7 @@ import { ascending, newConfState } from '#kit/raft/conf-state';
 import type { LogState, RaftState } from '#kit/raft/state';
 import type { RaftStorage } from '#kit/raft/storage';
 
-/** The number of possible starting values for the round counter of an incarnation. */
+/** At each start, a node begins to number its rounds of pre-votes at a random value below this bound. */
 const ROUNDS = 2 ** 30;
 
 /**
@@ -49,9 +49,9 @@ export function newRaftState(config: RaftConfig, storage: RaftStorage): RaftStat
 }
 
 /**
- * A copy of `fields` whose properties cannot be redefined as accessors, so that the invariant checks read the same
- * values as the parts. A solution may still add fields of its own. It is a copy because defining a new property costs a
- * quarter of redefining one, and explorations create many thousand states.
+ * Returns a copy of `fields` whose properties cannot be redefined as getters, so that the invariant checks read the
+ * same values as the solution's code. A solution may still add fields of its own. It copies the object for speed:
+ * defining a new property costs a quarter of redefining one, and state-space explorations create thousands of states.
  */
 function fixed<State extends object>(fields: State): State {
   const state = {};

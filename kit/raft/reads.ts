@@ -30,15 +30,15 @@ export interface LeaseClock {
  * heartbeats: at most one round is in flight, and all reads that arrive meanwhile share the next one.
  */
 export interface Reads {
-  /** Leader only: the reads that wait for the next round, oldest first. */
+  /** Leader only: the reads that wait for the next round of heartbeats, oldest first. */
   waiting: ReadRequest[];
-  /** Leader only: the number of the latest round. Never decreases. */
+  /** Leader only: the number of the latest round of heartbeats that confirms reads. Never decreases. */
   round: number;
-  /** Leader only: the reads of the round in flight. Empty if there is none. */
+  /** Leader only: the reads that the current round of heartbeats will confirm. Empty if no round is in flight. */
   confirming: ReadRequest[];
-  /** Leader only: the commit index when the round in flight began. */
+  /** Leader only: the commit index when the current round of heartbeats began. */
   index: number;
-  /** Leader only: the nodes that have answered in the round in flight, this node included. */
+  /** Leader only: the nodes that have answered the current round of heartbeats, this node included. */
   answered: Set<number>;
   /** The reads of this node whose index is known. They stay here until that index is applied. */
   confirmed: ReadState[];
@@ -48,7 +48,7 @@ export interface Reads {
    * Initially, the time at which it started.
    */
   promisedAt: number;
-  /** Leader only, with leases: when the latest round began, on its clock. */
+  /** Leader only, with leases: when the latest round of heartbeats began, on the leader's clock. */
   roundBeganAt: number;
   /** Leader only, with leases: when its lease ends, on its clock. -Infinity if it has none. */
   leaseEndsAt: number;

@@ -49,7 +49,7 @@ export interface RaftState {
   /** The messages to send, oldest first. */
   messages: Message[];
 
-  /** The hard state that was last persisted: that of the last ready that was advanced. */
+  /** The hard state that was last persisted. It is updated when a `Ready` is passed to `advance`. */
   persisted: HardState;
 
   /** A snapshot that was received and is not installed yet; `undefined` if there is none (lab2c). */
@@ -67,9 +67,9 @@ export interface RaftState {
   pendingConfIndex: number;
 
   /**
-   * The number of this node's latest round of pre-votes (lab5a). It begins at a random number, so that answers to an
-   * earlier incarnation match no round of this one. `RaftNode` also increases it when this node forgets its leader and
-   * may not ask for pre-votes, so that earlier answers no longer count.
+   * The number of this node's latest round of pre-votes (lab5a). It begins at a random number, so that answers to
+   * requests from before a restart match no current round. `RaftNode` also increases it to invalidate earlier answers,
+   * when this node forgets its leader but is not allowed to ask for pre-votes.
    */
   preVoteRound: number;
   /** The nodes that granted a pre-vote in round `preVoteRound`, this node included (lab5a). */

@@ -20,8 +20,8 @@ export class RegionTree {
   }
 
   /**
-   * Adds `info`, and removes every region that overlaps it, and the region with the same id. The caller decides before
-   * whether `info` is newer than those.
+   * Adds `info`, and removes every region that overlaps it or has the same id. The caller must have checked that `info`
+   * is newer than those regions.
    * @returns the regions that were removed
    */
   put(info: RegionInfo): RegionInfo[] {

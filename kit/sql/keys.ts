@@ -3,8 +3,8 @@ import { bytesOf, concatBytes } from '#kit/bytes';
 import type { Index, Table } from './table';
 
 /**
- * The keys of a table: `t`, its id, then `r` for rows or `i` with the id of an index. The **handle** of a row ends the
- * key of the row.
+ * Builds a key of a table: `t`, the table's id, then `r` for rows or `i` with the id of an index. A row's key ends with
+ * its **handle**: the encoded primary key, or a generated number if the table has none.
  */
 function tableKey(tableId: number, ...rest: readonly number[]): Uint8Array {
   return Uint8Array.of(0x74, tableId >>> 24, tableId >>> 16, tableId >>> 8, tableId, ...rest);

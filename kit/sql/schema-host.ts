@@ -53,9 +53,10 @@ export interface BackfillBatch {
   addEntries(index: Index, rows: readonly KeyValue[]): Promise<void>;
 
   /**
-   * Makes all entries take effect together. @returns `false` if nothing was written, because another transaction has
-   * changed one of the rows since this one began. It waits for a moment before, so you can try again at once
-   * @throws SqlError 1205 if too many batches have failed, one after the other. Then the index cannot be built
+   * Commits the batch, so that all of its index entries take effect together.
+   * @returns `false` if nothing was written, because another transaction has changed one of the rows since this one
+   *   began. The call has then already backed off, so you can retry at once
+   * @throws SqlError 1205 if too many batches have failed in a row. Then the index cannot be built
    */
   commit(): Promise<boolean>;
 }

@@ -8,8 +8,8 @@ export interface SchemaLease {
   /** The version of the schema that new transactions of the node use. */
   readonly version: number;
   /**
-   * Open transactions that write a table with an older definition: the id of the table, and the version of that
-   * definition.
+   * The tables that the node's open transactions still write with an outdated definition. Maps the id of each table to
+   * the version of that definition.
    */
   readonly older: Readonly<Record<number, number>>;
   /** When the lease expires: a physical time of the cluster's timestamps, in milliseconds. */

@@ -15,7 +15,7 @@ export interface IndexJob extends Job {
 export interface ColumnJob extends Job {
   readonly kind: 'addColumn' | 'dropColumn';
   readonly column: number;
-  /** The column after which a new one is shown; -1: it is the first one; missing: the last one. */
+  /** The id of the column after which the new column is placed. -1 places it first. If missing, it is placed last. */
   readonly after?: number;
 }
 
@@ -34,8 +34,8 @@ export interface Schema {
   readonly nextTableId: number;
   readonly jobs: readonly SchemaJob[];
   /**
-   * The row encoding of the tables: each solution of lab6a has its own. If missing, it is the encoding of the
-   * reference.
+   * A fingerprint of the tables' row encoding, which differs between solutions of lab6a. If missing, the rows have the
+   * encoding of the reference solution.
    */
   readonly rowFormat?: string;
 }

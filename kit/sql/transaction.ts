@@ -17,7 +17,9 @@ export interface SqlTransaction {
 
   put(key: Uint8Array, value: Uint8Array): void;
 
-  /** Deletes the key if it exists. Also if it does not, the transaction conflicts with others that write the key. */
+  /**
+   * Deletes the key if it exists. Even if it does not exist, the transaction conflicts with others that write the key.
+   */
   delete(key: Uint8Array): void;
 
   /** Makes the transaction conflict with others that write or lock the key, without changing it. */

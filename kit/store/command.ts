@@ -26,7 +26,8 @@ function toRequest(operation: WriteBatch[number]): Request {
 }
 
 /**
- * A read command. Its answer has a reader that sees every write that was acknowledged before the command was proposed.
+ * A read command. Its answer includes a snapshot reader, which sees every write acknowledged before the command was
+ * proposed.
  */
 export function readCommand(header: Header): RaftCmdRequest {
   return { header, requests: [{ cmdType: CmdType.Snap, snap: {} }] };

@@ -1,4 +1,7 @@
-/** Goal: every record of a store is described in words. Method: records made by the functions that write them. */
+/**
+ * Goal: every record of a store is described in words. Method: create each record with the function that the store
+ * uses, and check its description.
+ */
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';

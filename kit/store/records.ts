@@ -58,11 +58,11 @@ export function putRegion(region: Region): PutOperation {
 }
 
 /**
- * Writes the tombstone of a region whose peer `removed` was removed from this store. The store deletes the region's
- * keys. The tombstone names the removed peer, so that no late message creates it again.
+ * Returns the operation that writes a region's tombstone, after the peer `removed` was removed from this store. The
+ * store deletes the region's keys. The tombstone names the removed peer, so that no late message creates it again.
  *
- * @param committed the last entry that the peer knew to be committed. Only the store passes it, when it has deleted the
- *   peer's log
+ * @param committed the last log entry that the peer knew to be committed. Solutions omit it; the store passes it when
+ *   it deletes the peer's log
  */
 export function putTombstone(region: Region, removed: Peer, committed?: CommittedEntry): PutOperation {
   const tombstone = withRemoved(region, removed);

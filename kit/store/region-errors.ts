@@ -35,7 +35,10 @@ export function storeNotMatch(requestStoreId: number, actualStoreId: number): Re
   return RegionError.create({ message, storeNotMatch: { requestStoreId, actualStoreId } });
 }
 
-/** The error for a request to an earlier peer of the region on this store. */
+/**
+ * The error for a request that is addressed to a former peer of the region, which this store has since replaced with a
+ * new peer.
+ */
 export function peerNotMatch(regionId: number, requestPeerId: number, actualPeerId: number): RegionError {
   const requested = `peer ${requestPeerId} of region ${regionId}`;
   const message = `the request is for ${requested}, and this store has peer ${actualPeerId}`;

@@ -13,16 +13,16 @@ export interface RegionPeer extends StorePeer {
   readonly raft: RegionRaft;
 
   /**
-   * The hard state that this store has persisted for its peer of the region `regionId`. All zero if there is none:
-   * usually a split creates the peer. But messages of the region's other peers can arrive earlier. Then the store
-   * already has a peer without data, and it may have voted.
+   * The hard state that this store has persisted for its peer of the new region `regionId`. It is usually all zero,
+   * because the peer does not exist before the split. But if messages from the region's other peers arrived before the
+   * split was applied, the store has already created a peer without data, which may have voted.
    */
   hardStateOf(regionId: number): HardState;
 
   /**
-   * The tombstone of this store's peer of `region`, which is a region that a split creates. `undefined` if the peer was
-   * not removed. The tombstone is a region with the epoch at which the peer was removed. Its peer on this store is the
-   * removed one; its other peers are those at that epoch, as far as they are known.
+   * Returns this store's tombstone for `region`, a new region of a split; `undefined` if the store's peer of that
+   * region was never removed. The tombstone is a `Region` with the epoch at which the peer was removed. It lists the
+   * removed peer for this store, and the other peers of that epoch, as far as they are known.
    */
   tombstoneOf(region: Region): Region | undefined;
 

@@ -10,14 +10,15 @@ import type { PeerRaft } from './store-peer';
  */
 export interface ReplicatorHost {
   /**
-   * The Raft node of this store. The host passes ticks and messages to it. A ready can be advanced before it is
-   * processed. The next ready then contains only new work, so the replicator must remember the unfinished work itself.
+   * The Raft node of this store. The host passes ticks and messages to it. The replicator may call `advance` before it
+   * has finished the work of a `Ready`. The next `Ready` contains only new work, so the replicator must track the
+   * unfinished work itself.
    */
   readonly raft: Pick<PeerRaft, 'hasReady' | 'ready' | 'advance' | 'status'>;
 
   /**
-   * The number of commands that have arrived and were not proposed yet. 0 unless this store leads: the host sends other
-   * clients to the leader.
+   * The number of commands that have arrived and were not proposed yet. Always 0 if this store is not the leader,
+   * because the host then redirects clients to the leader.
    */
   waiting(): number;
 

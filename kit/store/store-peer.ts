@@ -24,9 +24,11 @@ export interface StorePeer {
   /** The Raft node. Its members are the ids of the region's peers. */
   readonly raft: PeerRaft;
 
-  /** The state of the log on disk, including the batch that is being built. */
+  /** The hard state and the last log entry, as they will be on disk once the current write batch is written. */
   raftState: DurableRaftState;
-  /** The state of the data on disk, including the batch that is being built. */
+  /**
+   * The applied index and the log's truncation point, as they will be on disk once the current write batch is written.
+   */
   applyState: DurableApplyState;
 
   /**
@@ -48,8 +50,8 @@ export interface StorePeer {
   checkApply(command: RaftCmdRequest): RegionError | undefined;
 
   /**
-   * Applies a command that has an `adminRequest`: calls the part that owns it, which adds its operations to `batch`. It
-   * does not change the applied index.
+   * Applies a command that has an `adminRequest`. It calls the lab code that handles this kind of request, which adds
+   * its operations to `batch`. It does not change the applied index.
    */
   applyAdmin(entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]): AppliedAdmin;
 

@@ -1,12 +1,14 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 
-/** A larger buffer is not kept for the next message. */
+/**
+ * The maximum size of a message whose writer is reused. The writer of a larger message is dropped, to free its buffer.
+ */
 const KEPT_BYTES_MAX = 64 * 1024;
 
 /**
- * Whether writers are reused. Only the process of a real store sets this global, before it loads anything else
- * (cli/reuse-writers). In a graded run, the stores share this module, so a solution could use a reused writer to keep
- * state across a crash.
+ * Whether protobuf writers are reused. Only the process of a real store sets this global, before it loads anything else
+ * (cli/reuse-writers). Graded runs must not reuse writers: their simulated stores share this module, so a solution
+ * could hide state in a writer and keep it across a crash.
  */
 const REUSES_WRITERS = (globalThis as { readonly typekvReusesWriters?: boolean }).typekvReusesWriters === true;
 

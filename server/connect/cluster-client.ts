@@ -53,7 +53,8 @@ export class ClusterClient {
   readonly connection: GrpcConnection;
   /** Missing if the cluster has one region, which never changes. */
   readonly scheduler: SchedulerAccess | undefined;
-  // The error callback is empty: it handles only exceptions of timer callbacks, and a client sets no timers.
+  // The runtime gets a no-op error callback. It would be called only for exceptions in timer callbacks, and a client
+  // sets no timers.
   private readonly runtime = new ProcessRuntime(() => undefined);
   private readonly regions: RegionSource;
 

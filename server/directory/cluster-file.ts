@@ -34,8 +34,8 @@ function clusterIn(text: string): ClusterFile {
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
   const found = network === undefined ? storesIn(stores) : networkIn(network);
-  // The first release did not record this list. Treat all of its stores as initialized, so that none can start on an
-  // empty disk.
+  // The first release did not record which stores are initialized. Treat all stores in such a file as initialized, so
+  // that none can start on an empty disk.
   const ids = initialized ?? [...found.addresses.keys()];
   if (!isIds(ids)) throw new Error('its list of initialized stores is not a list of ids');
   return { ...found, initialized: new Set(ids), ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }) };

@@ -14,7 +14,10 @@ export interface ClusterFile {
   readonly removed?: ReadonlySet<number>;
   /** The scheduler's configuration. Missing if the cluster has no scheduler, and so only one fixed region. */
   readonly scheduler?: SchedulerRecord;
-  /** Missing as long as all stores of the cluster are in this directory, and listen on loopback without TLS. */
+  /**
+   * The network configuration. Missing as long as all stores of the cluster are in this directory, and listen on
+   * loopback without TLS.
+   */
   readonly network?: NetworkRecord;
 }
 

@@ -19,8 +19,9 @@ export function securityOf({ network }: Reachable): Security | undefined {
 }
 
 /**
- * The network record as JSON, including the addresses of the directory's stores. They are stored here and not under
- * `stores`, because an earlier release would start those stores without TLS.
+ * Converts the network configuration to JSON, including the addresses of the directory's stores. The addresses are kept
+ * here instead of in the `stores` field of `cluster.json`, because an earlier release would read that field and start
+ * the stores without TLS.
  */
 export function networkJson({ addresses, removed = new Set(), network }: ClusterFile): object {
   const { listen, others, security } = network!;

@@ -57,7 +57,8 @@ function checkIdentity(
   const isOld = Date.parse(own.validTo) < Date.now();
   if (isOld || Date.parse(own.validFrom) > Date.now())
     throw new ClusterError(`--cert ${files.cert}: the certificate ${periodProblem(isOld, own.validFrom, own.validTo)}`);
-  // Check the signature only for single certificates. A file with several may contain intermediate certificates.
+  // Verify the CA's signature only if both files hold a single certificate. With several, the chain may include
+  // intermediate certificates, which this check cannot follow.
   if (countOf(certificate) === 1 && countOf(authority) === 1 && !own.verify(new X509Certificate(authority).publicKey))
     throw new ClusterError(`--cert ${files.cert} is not signed by the authority in ${files.ca}`);
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: the handlers that are built from our method table implement the scheduler's protocol. Method: the generated
- * client, on a real socket.
+ * Goal: the handlers that are built from our method table implement the scheduler's protocol. Method: call them with
+ * the generated gRPC client over a real socket.
  */
 import { once } from 'node:events';
 

@@ -1,6 +1,6 @@
 /**
- * Goal: a store that runs as a real process serves all kinds of client requests. Method: one store on LevelDB, and
- * clients over gRPC.
+ * Goal: a store that runs as a real process serves all kinds of client requests. Method: run one store on LevelDB, and
+ * call it over gRPC.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -111,7 +111,8 @@ export async function runStore(
       transport: eventLog.withLogging(transport),
       failed,
       observer: observers(watch, eventLog.regions),
-      // Collect a batch until the I/O events of this turn of the event loop have been handled.
+      // Before each iteration of the store's main loop, let Node handle the pending I/O events, so that their requests
+      // are processed as one batch.
       collectBatch: () => new Promise<void>((resolve) => setImmediate(resolve)),
       scheduler: scheduler?.client,
       member: member && {
@@ -135,8 +136,8 @@ export async function runStore(
     }
   };
   const calls = await assembled.start();
-  // Start the server only after the initialization is recorded. Until then the store receives nothing, so it cannot
-  // vote, accept an entry, or win an election.
+  // Start the server only after the supervisor has recorded that this store's disk is initialized. Until then the store
+  // receives nothing, so it cannot vote, accept a log entry, or win an election.
   await events.initialized();
   const inspect = async (): Promise<StoreInspection> => {
     const inspected = await group?.inspect();

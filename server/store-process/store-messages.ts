@@ -11,14 +11,15 @@ export interface StoreProcessOptions {
   readonly addresses: readonly (readonly [storeId: number, address: string])[];
   /** Where the store listens. Default: its address. */
   readonly listen?: string;
-  /** Default: connections are not encrypted. */
+  /** The files with the TLS certificates and the token. Default: connections are not encrypted. */
   readonly security?: SecurityFiles;
   /** Default: no log. */
   readonly log?: LogOptions;
   /** The directory of the store's data. Created if it does not exist. */
   readonly directory: string;
   /**
-   * Whether this member's disk was initialized before. If so, it must not start on an empty disk: see `StoreConfig`.
+   * Whether the disk in `directory` was initialized before. If so, starting on an empty disk is an error: see
+   * `StoreConfig`.
    */
   readonly wasInitialized: boolean;
   /** The size above which a region is split, in bytes. Default: see `StoreConfig`. */
@@ -38,7 +39,8 @@ export interface SchedulerMemberOptions {
   /** The directory of this member's data. Created if it does not exist. */
   readonly directory: string;
   /**
-   * Whether this member's disk was initialized before. If so, it must not start on an empty disk: see `StoreConfig`.
+   * Whether the disk in `directory` was initialized before. If so, starting on an empty disk is an error: see
+   * `StoreConfig`.
    */
   readonly wasInitialized: boolean;
   /** The number of peers that each region should have. */
@@ -47,7 +49,7 @@ export interface SchedulerMemberOptions {
 
 export type FromStore =
   /**
-   * The store's disk is initialized. The store takes no part in the cluster until it is told that this was recorded.
+   * The store's disk is initialized. The store does not join the cluster until the supervisor answers with `recorded`.
    */
   | { readonly kind: 'initialized' }
   /** The store accepts requests. */

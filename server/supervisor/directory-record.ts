@@ -10,8 +10,8 @@ import { OtherStores } from './other-stores';
 import { type PlaceOptions, placeStores } from './place-stores';
 
 /**
- * The stores of a cluster's directory, kept in sync with `cluster.json`. After the start, each change is durable when
- * its call returns.
+ * The stores of a cluster's directory, kept in sync with `cluster.json`. Once the cluster has started, every method
+ * that changes them writes the file durably before it returns.
  */
 export class DirectoryRecord {
   addresses: StoreAddresses;
@@ -48,8 +48,8 @@ export class DirectoryRecord {
   }
 
   /**
-   * Writes the file before the stores start, so that their number is recorded. The ports of the previous start are kept
-   * until this start succeeds (`savePlaces`).
+   * Writes `cluster.json` before the stores start, so that the number of stores is recorded. The file keeps the ports
+   * of the previous start until this start succeeds (`savePlaces`).
    */
   begin(known: ClusterFile | undefined, scheduler: SchedulerRecord | undefined): void {
     this.save({ ...(known ?? { ...this.places(), initialized: new Set() }), ...(scheduler && { scheduler }) });

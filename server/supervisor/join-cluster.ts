@@ -15,8 +15,8 @@ export interface JoinOptions extends PlaceOptions {
 }
 
 /**
- * Prepares a directory for one store that joins a running cluster. The next start of the directory is the start of this
- * store. Does nothing if the directory has such a store already.
+ * Prepares a directory for one new store that joins a running cluster. The store starts the next time that a cluster is
+ * started in this directory. Does nothing if the directory already has such a store.
  * @param at the address of a store of the cluster
  * @throws ClusterError if the cluster cannot be reached, or cannot reach the new store
  */
@@ -25,8 +25,8 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   const known = readClusterFile(directory);
   if (known !== undefined && known.network === undefined)
     throw new ClusterError(`${directory} has a cluster of its own. Use another directory with --directory.`);
-  // The store has already joined. If the directory has no address, its store has left the cluster, and a new one may
-  // join.
+  // Do nothing if the directory's store has already joined. If no address is recorded, that store has since left the
+  // cluster, so a new one may join.
   if (known !== undefined && known.initialized.size > 0 && known.addresses.size > 0) return;
   const { addresses, network } = placeStores({ ...options, stores: 1 }, undefined);
   const [address] = addresses.values();

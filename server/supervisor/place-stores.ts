@@ -70,8 +70,8 @@ function addressesOf({ stores, basePort, listen, advertise }: PlaceOptions, know
       : [...known.addresses.keys()];
   const first = addressIn('--listen', listen ?? '127.0.0.1', basePort ?? DEFAULTS.basePort);
   const firstAdvertised = advertise === undefined ? first : addressIn('--advertise', advertise, first.port);
-  // Stores that joined from this machine have large ids from the scheduler, so their ports follow their position
-  // instead.
+  // A store's port is normally the first port plus its id minus 1. A store that joined a remote cluster has a large id
+  // from the scheduler, so use its position in the list instead.
   const offsetOf = (id: number, i: number): number => (id < FIRST_ALLOCATED_ID ? id - 1 : i);
   const from = ({ host, port }: ListenAddress): StoreAddresses =>
     new Map(ids.map((id, i) => [id, formatListenAddress({ host, port: port + offsetOf(id, i) })]));

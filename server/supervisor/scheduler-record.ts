@@ -27,7 +27,8 @@ export function schedulerRecord(
     ...(regionMaxBytes !== undefined && { regionMaxBytes }),
   };
   if (changesRegions) {
-    // An existing cluster without a scheduler has a replica on every store, so it keeps that number of replicas.
+    // If an existing cluster gets a scheduler for the first time, its region already has a replica on every store. Keep
+    // that number of replicas.
     const first = {
       founders,
       initialized: new Set<number>(),

@@ -99,7 +99,8 @@ export class StoreChanges {
   }
 
   private async addNow(): Promise<number> {
-    // On a machine that has joined, only the scheduler knows which ids are free.
+    // If this machine has joined a remote cluster, its stores have ids from the scheduler, so the new id must come from
+    // there too. Otherwise `addStore` takes the next unused id.
     const id =
       Math.max(...this.cluster.addresses.keys()) < FIRST_ALLOCATED_ID
         ? undefined

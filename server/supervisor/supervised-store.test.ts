@@ -1,6 +1,6 @@
 /**
- * Goal: on Windows, a store's process can be stopped, and its exit is interpreted correctly. Method: a small program in
- * place of a store, and a fake Windows.
+ * Goal: on Windows, a store's process can be stopped, and its exit is interpreted correctly. Method: run a small
+ * program in place of a store, and fake the behaviour of Windows.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -15,7 +15,7 @@ import { type Exit, NO_WINDOW, type System, THIS_SYSTEM } from '#server/system/s
 export interface StoreProgram {
   /** A module that calls `serveStoreProcess` with the options in the first argument of its command line. */
   readonly script: string;
-  /** The arguments after the options. */
+  /** The command-line arguments for the script, which follow the JSON argument with the store's options. */
   readonly words: readonly string[];
   /** Whether the code can split and move regions. Otherwise the cluster has one region and no scheduler. */
   readonly changesRegions: boolean;
@@ -39,7 +39,7 @@ export interface StoreEnd {
 }
 
 export interface StoreProcessEvents {
-  /** The store's disk is initialized. If this throws, the store does not start. */
+  /** Called when the store has initialized its disk. If it throws, the store does not start. */
   readonly initialized: () => void;
   /** Called when the store becomes the leader of a region, or when a region that it leads changes. */
   readonly leads: (region: PeerInspection) => void;
@@ -143,8 +143,9 @@ export class StoreProcess {
   }
 
   /**
-   * Interprets the exit of the process. A started store reports every error in a message, so a silent exit can mean a
-   * kill. Before the start, Node may only print an error.
+   * Determines how the process ended. On Windows, a kill and an uncaught error can have the same exit code. A started
+   * store reports every error in a message, so its exit without one can be a kill. Before the start, errors may go
+   * unreported, so no kill is assumed.
    */
   private endOf(exit: Exit): StoreEnd {
     const { failure, hasStarted } = this;

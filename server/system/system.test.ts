@@ -1,4 +1,7 @@
-/** Goal: `System` uses only calls that exist on each platform. Method: fake calls, with the outputs of real systems. */
+/**
+ * Goal: `System` uses only calls that exist on each platform. Method: replace the system calls with fakes that return
+ * the outputs of real systems.
+ */
 import type { ChildProcess } from 'node:child_process';
 
 import { System } from './system';

@@ -82,8 +82,9 @@ export class System {
   }
 
   /**
-   * Options for a child that `killTree` can end. A detached child leads a new process group. On Windows, Node puts the
-   * children that are not detached into a job object, which ends them with their parent.
+   * The spawn options that allow `killTree` to end a child with its descendants. On Linux and macOS, the child is
+   * detached, so that it leads a new process group. On Windows it is not detached, so that Node puts it into a job
+   * object, which ends it together with its parent.
    */
   get treeOptions(): { readonly detached: boolean; readonly windowsHide: boolean } {
     return { detached: !this.isWindows, ...NO_WINDOW };

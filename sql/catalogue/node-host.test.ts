@@ -58,7 +58,8 @@ test('a batch ends when addEntries fails: later table changes do not wait, and i
 
 test('a change of the schema does not wait for a table of which edit returns an equal copy', () =>
   withTables(async (host) => {
-    // The batch uses an old definition of the first table.
+    // Leave a backfill batch open, and then change its table. The batch now holds an outdated definition, which would
+    // block another change of that table.
     await host.beginBatch((await host.readSchema()).tables[0]!);
     await host.changeSchema((schema) => touch(schema, 0));
     const edit = jest.fn((schema: Schema) =>

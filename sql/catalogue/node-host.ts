@@ -56,8 +56,8 @@ export class NodeHost implements SchemaHost {
   }
 
   private batch(use: TransactionUse, table: Table): BackfillBatch {
-    // lab6b may make concurrent calls. We serialize them, so that each `addEntries` sees the unique entries that
-    // earlier calls wrote.
+    // The student's code of lab6b may call the batch concurrently. Serialize the calls, so that each `addEntries` sees
+    // the unique index entries that earlier calls wrote.
     let previous: Promise<unknown> = Promise.resolve();
     const inTurn = <Result>(call: () => Promise<Result>): Promise<Result> => {
       const result = previous.then(call);
@@ -91,7 +91,10 @@ export class NodeHost implements SchemaHost {
     return false;
   }
 
-  /** An unknown outcome counts as not committed. That is safe, because writing the same entries again has no effect. */
+  /**
+   * Commits the backfill batch, and returns whether that succeeded. An unknown outcome counts as a failure. That is
+   * safe, because writing the same index entries again has no effect.
+   */
   private async isCommitted(use: TransactionUse): Promise<boolean> {
     try {
       return (await this.node.commit(use)).kind === 'committed';

@@ -1,7 +1,7 @@
 /**
- * Goal: an index stays complete while it is added and dropped, whatever others write. Method: three nodes on one
- * cluster in virtual time. They learn of each version at different times. Writers insert, update and delete random
- * rows, with short and long transactions.
+ * Goal: an index stays consistent with its table while it is added and dropped, whatever other sessions write. Method:
+ * run three SQL nodes on one cluster in virtual time. They learn of each schema version at different times. Writers
+ * insert, update and delete random rows, with short and long transactions.
  */
 import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';

@@ -57,9 +57,9 @@ export class SchemaNode {
   }
 
   /**
-   * Begins a transaction without waiting for a timestamp, for a statement that can be retried: see
-   * `PrefetchedTransaction`. Its result equals that of a transaction that begins later, so it may use the current
-   * schema.
+   * Begins a transaction with a prefetched start timestamp, for a statement that can be retried: see
+   * `PrefetchedTransaction`. The timestamp may be older than the current schema. Using that schema is still safe,
+   * because the transaction commits only if a fresh timestamp would have given the same result.
    * @returns `undefined` if the lease has expired, or if the client cannot begin such a transaction now
    */
   beginPrefetched(): TransactionUse | undefined {
@@ -71,9 +71,9 @@ export class SchemaNode {
   }
 
   /**
-   * Calls `read` with the current schema. `read` must read the data, or fetch the timestamp of its snapshot. If the
-   * schema changes during the call, the data may be more than one version ahead of the schema, so `read` is called
-   * again.
+   * Calls `read` with the current schema. `read` must fix its snapshot before it returns, by reading data or by
+   * fetching a start timestamp. If the schema changes during the call, that snapshot may be more than one version ahead
+   * of the schema, so `read` is called again.
    */
   async withSchema<Result>(read: (schema: Schema) => Promise<Result>): Promise<Result> {
     for (;;) {

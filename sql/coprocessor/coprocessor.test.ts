@@ -1,6 +1,6 @@
 /**
- * Goal: a query has the same result, whether stores compute parts of it or not. Method: a table over several regions in
- * memory, in virtual time.
+ * Goal: a query has the same result, whether stores compute parts of it or not. Method: query an in-memory table that
+ * spans several regions, in virtual time.
  */
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';

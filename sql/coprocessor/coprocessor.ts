@@ -52,7 +52,7 @@ class ScanRun {
   }
 
   /**
-   * Processes the entries.
+   * Decodes the key-value entries into rows, and adds the rows that pass the filter to the result.
    * @returns the key of the last processed entry if a limit was reached, otherwise `undefined`
    */
   take(entries: readonly KeyValue[]): Uint8Array | undefined {

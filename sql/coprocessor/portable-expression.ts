@@ -65,8 +65,8 @@ function valueOf({ isConstant, isOfOuterRow, evaluate }: Expression): Value | un
 }
 
 /**
- * An operation may be a node of the syntax tree, which contains its operands. Copy only the fields of the operation
- * itself.
+ * Returns a copy of the operation without its operands. This is needed because the object may be a node of the syntax
+ * tree, which has the operands as additional fields.
  */
 function withoutOperands(operation: Operation): Operation {
   const { kind, operator, what, escape, type, length, name } = operation as Operation &

@@ -6,7 +6,7 @@ import type { Execution, PlanLine, PlanNode } from './plan-node';
 
 export interface LockedHandle {
   readonly table: Table;
-  /** The position in a result row of the handle, which identifies the stored row. */
+  /** The position in each result row of the table's handle, which is the encoded primary key of the stored row. */
   readonly slot: number;
 }
 

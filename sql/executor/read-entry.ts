@@ -8,7 +8,7 @@ import type { Value } from '#kit/sql/value';
 /** The parts of a table's definition that are needed to decode its rows. */
 export type StoredTable = Pick<Table, 'id' | 'columns' | 'primaryKey'>;
 
-/** Where the entries of a table are read: in the table itself, or in an index. */
+/** The source of a scan's key-value entries: the table itself, or one of its indexes. */
 export interface EntrySource {
   readonly table: StoredTable;
   /** The index to read. If missing, the table itself is read, in the order of the primary key. */

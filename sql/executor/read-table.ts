@@ -8,22 +8,22 @@ import { type EntrySource, readEntry } from './read-entry';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { AssertionError, assert } from '#kit/assert';
 
-/** Where a statement finds rows: in the table itself, or by an index. */
+/** The access path through which a statement reads rows: the table itself, or an index. */
 export interface TableAccess extends EntrySource {
   readonly table: Table;
   /** Whether the index is a covering index: it has all columns that the statement needs, so the rows are not read. */
   readonly isCovered: boolean;
 }
 
-/** Some keys, or all keys of a range. */
+/** What a scan reads: a list of single keys, or a key range. */
 export type KeysToRead =
   | { readonly keys: readonly Uint8Array[] }
   /** `maxRows` is an upper bound on the rows in the range, if one is known. */
   | { readonly range: Required<KeyRange>; readonly maxRows?: number };
 
 /**
- * The size of the first page if the number of rows is unknown. It is small, because a store does not know where the
- * range ends and may read past it.
+ * How many rows the first request of a range scan asks for, if their total is unknown. It is small, because a store
+ * does not know where the range ends and may read past it.
  */
 const FIRST_PAGE = 16;
 const PAGE_MAX = 256;

@@ -39,7 +39,7 @@ export interface Aggregate {
   start(): Accumulator;
 }
 
-/** The order of `GROUP_CONCAT(… ORDER BY …)`. */
+/** One sort key of `GROUP_CONCAT(… ORDER BY …)`. */
 export interface OrderedBy {
   readonly expression: Expression;
   readonly isDescending: boolean;

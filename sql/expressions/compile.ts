@@ -69,7 +69,7 @@ function variable(name: string, isSystem: boolean, { session }: CompileContext):
   return constant(value, typeOfValue(value));
 }
 
-/** The type of a value from outside: a parameter, or a variable. */
+/** The SQL type of a value that is not part of the statement's text: a parameter, or a variable. */
 export function typeOfValue(value: Value): SqlType {
   if (value === null) return NULL_TYPE;
   if (typeof value === 'bigint') return value >= 2n ** 63n ? { kind: 'integer', isUnsigned: true } : INTEGER;

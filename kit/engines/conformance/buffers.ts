@@ -12,7 +12,10 @@ class SharingBytes extends Uint8Array {
   }
 }
 
-/** Returns the bytes of `text`, in the kinds of buffers that callers use. */
+/**
+ * The kinds of buffers in which callers pass bytes. Each has a name, and a function that puts the bytes of `text` into
+ * such a buffer.
+ */
 const HOLDERS: readonly (readonly [name: string, hold: (text: string) => Uint8Array])[] = [
   ['an array of their own', bytesOf],
   ['a part of a larger buffer', (text) => bytesOf(`before ${text} after`).subarray(7, 7 + text.length)],

@@ -38,7 +38,7 @@ export function describeIterators<E extends Engine>(subject: EngineSubject<E>): 
     subject,
     'an iterator gives the keys from start, up to but without end, in both directions',
     async (engine) => {
-      // No range may return a key of another column family.
+      // Add keys to the other column families, to check that no range returns them.
       const others = ['lock', 'write', 'raft'].flatMap((cf) => ['', 'c', 'e', 'z'].map((key) => put(key, 'other', cf)));
       await engine.write(
         [...'fbd'].map((key) => put(key, 'x')),

@@ -80,7 +80,8 @@ async function play(engine: Engine, history: readonly Step[]): Promise<void> {
   let model = new ModelEngine();
   const views: { snapshot: EngineSnapshot; model: ModelEngine }[] = [{ snapshot: engine.snapshot(), model }];
   for (const step of history) {
-    // A step may read any open view, including old ones. The first view is never closed.
+    // A step may read any open snapshot, including old ones. The first snapshot is never closed, so there is always
+    // one.
     const at = 'which' in step ? step.which % views.length : 0;
     const view = views[at]!;
     if (step.type === 'write') {

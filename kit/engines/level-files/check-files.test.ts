@@ -77,8 +77,9 @@ test.each([/^CURRENT/, /^MANIFEST/, /\.log$/, /\.ldb$/])('a missing file %s is n
 
 describe('the end of a log that cannot be read', () => {
   /**
-   * Syncs 9 writes, then writes one more, and changes the log.
-   * @param change gets the length of the log after the sync
+   * Writes 9 operations with a sync and one more without, modifies LevelDB's log file, and then verifies the database.
+   * @param change returns the modified log. It receives the log's bytes, and the length that the log had after the last
+   *   sync
    */
   async function after(change: (bytes: Buffer, synced: number) => Buffer): Promise<number> {
     await write(4, 600);
@@ -126,7 +127,8 @@ test('tables that passed at the last start are not read again, unless somebody h
   await write(1, 10);
   const [table] = files(/\.ldb$/);
   const path = join(directory, table!);
-  // Wait, because a file that has just changed is not cached as verified.
+  // Wait for more than a second, because the file CHECKED does not list tables that have changed within the last
+  // second.
   await new Promise((resolve) => setTimeout(resolve, 1_100));
   await check();
   const remembered = readFileSync(join(directory, 'CHECKED'), 'latin1');

@@ -61,7 +61,7 @@ class FilesCheck {
       const name = fileName(number, 'log');
       const { records, rest } = await readDatabaseFile(this.directory, name, readLog);
       for (const { first, count } of records.map(writesIn)) {
-        // The first log can begin with writes that are in tables already.
+        // The first log file may begin with writes that LevelDB has already moved into its table files.
         const isNext = last === undefined ? first <= lastSequence + 1 : first === last + 1;
         if (!isNext) throw new Damage(`${name} is damaged: the writes before number ${first} are missing`);
         last = first + count - 1;
@@ -75,8 +75,8 @@ class FilesCheck {
   private suspect(name: string, rest: UnreadableRest | undefined): void {
     if (rest === undefined) return;
     const damage = `${name} is damaged: ${rest.reason}`;
-    // Accept a power failure as the cause only if the last synced write is known. Otherwise the lost write may have
-    // been synced.
+    // Tolerate what looks like a power failure only if the number of the last synced write is known. Without that
+    // number, we cannot rule out that the unreadable write had been synced and acknowledged.
     if (rest.interruptedBy === undefined || (rest.interruptedBy === 'power' && this.synced === undefined))
       throw new Damage(damage);
     this.suspicion ??= damage;

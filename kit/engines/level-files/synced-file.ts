@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { crc32c } from './crc32c';
 
 /**
- * The file beside LevelDB's own with the number of the last write that was synced. With it, a missing end of LevelDB's
- * log is noticed: from the log alone, it looks like a write that was interrupted.
+ * The name of the file, next to LevelDB's own files, that records the sequence number of the last synced write. It
+ * reveals a truncated LevelDB log, which would otherwise look like a log whose last write was interrupted.
  *
- * The file is not synced itself, so that it costs nothing. It survives the death of the process. After a power failure
+ * The file itself is not synced, so that it costs nothing. It survives the death of the process. After a power failure
  * it can have an older number, never a later one.
  */
 const NAME = 'SYNCED';

@@ -6,7 +6,7 @@ import { bytesOf } from '#kit/bytes';
 import { put, SYNC } from '#kit/engines/conformance/engine-helpers';
 import { LevelEngine } from '#kit/engines/level-engine';
 
-/** The pauses of the patrol end when the test says so. */
+/** Ends the current pause of `patrolTables`, so that the test controls when the next table is checked. */
 let endPause: () => void = () => undefined;
 
 jest.mock('node:timers/promises', () => ({

@@ -17,7 +17,7 @@ export async function patrolTables(
   signal: AbortSignal,
   found: (damage: Damage) => void,
 ): Promise<void> {
-  // Without `ref`, the patrol alone does not keep the process running.
+  // The timer is unreferenced, so that these background checks do not keep the process running.
   const pause = (): Promise<void> => sleep(PAUSE_MS, undefined, { ref: false, signal });
   try {
     for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Goal: requests that share a stream do not disturb each other. Method: a store with handlers of this test, on a real
- * socket.
+ * Goal: requests that share a stream do not disturb each other. Method: run a server with fake request handlers on a
+ * real socket.
  */
 import { Server } from '@grpc/grpc-js';
 import { bytesOf } from '#kit/bytes';

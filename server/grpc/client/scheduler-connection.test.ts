@@ -1,6 +1,6 @@
 /**
- * Goal: a client finds the scheduler on a store that did not exist when the client started. Method: fake schedulers on
- * real sockets.
+ * Goal: a client finds the scheduler on a store that did not exist when the client started. Method: run fake schedulers
+ * on real sockets.
  */
 import { Server } from '@grpc/grpc-js';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
@@ -36,7 +36,8 @@ test('a store that joined later is asked when all the others are gone; a tombsto
   const next = async (): Promise<number> => (await connection.calls.allocID({ header: undefined })).id;
   try {
     expect([await next(), await next()]).toEqual([1, 1]);
-    // On a busy machine, the first call may have tried the tombstone before the client knew of it.
+    // Reset the count: on a busy machine, the first call may have gone to the removed store before the client learned
+    // of its removal.
     askedTombstone = 0;
     await first.stop();
     expect(await next()).toBe(3);

@@ -1,5 +1,6 @@
 /**
- * Goal: Raft messages and snapshots get from one store to another. Method: both ends of the streams, on real sockets.
+ * Goal: Raft messages and snapshots get from one store to another. Method: connect a sender and a receiver over real
+ * sockets.
  */
 import type { RawCalls } from '#cluster/services/store-methods';
 import { bytesOf, concatBytes } from '#kit/bytes';

@@ -115,7 +115,8 @@ export class StoreService {
 }
 
 /**
- * Calls `ended` once when the stream ends; with true if the sender expects an answer.
+ * Calls `ended` once when the stream ends. Its argument is true if the sender still expects a response, and false if
+ * the stream was cancelled or failed.
  * @returns a function that ends the stream from this side
  */
 function onceEnded<Message>(call: ServerReadableStream<Message, Done>, ended: (answer: boolean) => void): () => void {

@@ -1,4 +1,7 @@
-/** Goal: recovery finds all data that survived. Method: the disks of a released cluster, with some of them deleted. */
+/**
+ * Goal: recovery finds all data that survived. Method: copy the disks of a cluster that an earlier release wrote,
+ * delete some of them, and run the recovery.
+ */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -37,8 +37,8 @@ const SKIPPED_IDS = 1_000_000;
 const SKIPPED_TIMESTAMPS_MS = 10_000;
 
 /**
- * Makes a cluster of one new store from what the disks of a stopped cluster still contain. It is for a cluster that has
- * lost the majority of its stores. The old folders stay.
+ * Rebuilds a stopped cluster that has lost the majority of its stores. It copies the data from the surviving disks into
+ * one new store, which forms the new cluster. The old folders are kept.
  * @throws ClusterError if there is no such cluster, or if it has a majority and needs no recovery
  */
 export async function recoverCluster(directory: string): Promise<Recovery> {
@@ -86,8 +86,8 @@ async function openDisks(directory: string, kind: 'store' | 'scheduler', { addre
     try {
       if (!existsSync(join(folder, 'CURRENT'))) throw new Error(`${folder} has no data`);
       await engine.open();
-      // A database without a store identity is empty. Starting a cluster creates one for a lost store, before it
-      // rejects that store.
+      // Skip a database without a store identity, because it is empty. An attempt to start a store whose disk was lost
+      // leaves such a database behind.
       if (!(await hasIdentity(engine))) throw new Error(`${folder} has no data`);
       copies.push(...(await loadPeers(engine)).flatMap((peer) => copiesOf(storeId, peer)));
       engines.set(storeId, engine);

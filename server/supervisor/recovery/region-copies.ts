@@ -41,7 +41,8 @@ export function copiesOf(
     if (cmdType === AdminCmdType.Split) {
       const [left, right] = halves(region, split!);
       region = left;
-      // The right half starts with an empty log, so a real copy of it on another store counts as newer.
+      // Give the split-off right half an empty log, so that a store which has really applied the split counts as having
+      // the newer copy.
       splitOff.push({ storeId, region: right, lastTerm: 0, lastIndex: 0, writes: [...writes] });
     }
     writes.push(...writesOf(region, command));
@@ -58,7 +59,7 @@ function isValid(region: Region, { header, adminRequest }: RaftCmdRequest): bool
   const sent = header?.regionEpoch;
   // The command that leaves a joint configuration is valid in any epoch.
   if (adminRequest?.changePeerV2?.changes.length === 0) return true;
-  // A cluster with one region checks no epochs.
+  // The command has no epoch, as in a cluster with one fixed region. Accept it, unless it is an admin command.
   if (sent === undefined) return adminRequest === undefined;
   const isSameVersion = sent.version === versionOf(region);
   return adminRequest === undefined ? isSameVersion : isSameVersion && sent.confVer === confVerOf(region);

@@ -19,7 +19,10 @@ export function macos(ps: () => string | undefined, kill: SystemCalls['kill'] = 
   return new System('darwin', { ...NO_CALLS, run: (program) => (program === 'ps' ? ps() : undefined), kill });
 }
 
-/** Lets `kill` of every child throw for SIGSTOP and SIGCONT, as on Windows. @returns a function that undoes it */
+/**
+ * Makes `ChildProcess.kill` throw for SIGSTOP and SIGCONT, as it does on Windows.
+ * @returns a function that restores the original method
+ */
 export function removePauseSignals(): () => void {
   const original = Object.getOwnPropertyDescriptor(ChildProcess.prototype, 'kill')!;
   ChildProcess.prototype.kill = function (this: ChildProcess, signal) {

@@ -6,7 +6,7 @@ import { toHex } from '#kit/bytes';
 
 const BLOCK_BYTES = 64;
 
-/** MD5 uses the first four words. */
+/** The initial state of both hashes, as 32-bit words. SHA-1 uses all five words, and MD5 the first four. */
 const INITIAL_STATE = [0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0];
 
 /** Four rotations for each of the four rounds. */
@@ -29,7 +29,7 @@ export function sha1(message: Uint8Array): string {
 interface Algorithm {
   readonly stateWords: number;
   readonly isLittleEndian: boolean;
-  /** The words to add to the state for a block of 16 words. */
+  /** The hash's compression function. It processes one block of 16 words, and returns the words to add to the state. */
   compress(state: readonly number[], block: readonly number[]): readonly number[];
 }
 
