@@ -3,7 +3,10 @@
 const tseslint = require('typescript-eslint');
 const typekv = require('./tools/lint');
 
-/** Generated files, and files of others. */
+/**
+ * Files that are not linted: generated files, packages, earlier releases, and the cheating solutions that test the
+ * grader.
+ */
 const IGNORED = [
   'tests/grader/cheats/',
   'releases/*/',
@@ -78,7 +81,10 @@ const MISTAKES = {
   'valid-typeof': 'error',
 };
 
-/** People save files in several encodings, and with two kinds of line ends. */
+/**
+ * Forbids reading a file directly as UTF-8, because users save files in several encodings and with either kind of line
+ * ending.
+ */
 const TEXT_FILES = {
   selector:
     ':matches(CallExpression[callee.name=/^readFile(Sync)?$/], ' +
@@ -130,7 +136,7 @@ module.exports = [
   },
   { files: SIMULATED, ignores: [...TESTS, ...RUNTIMES], rules: { 'typekv/no-node-api': 'error' } },
   { files: ['kit/engines/mem-tree.ts'], rules: { 'typekv/no-node-api': ['error', { allow: ['Buffer'] }] } },
-  // Arithmetic of the calendar. It never reads the clock.
+  // This file uses `Date` only for calendar arithmetic, and never reads the clock.
   { files: ['sql/values/dates.ts'], rules: { 'typekv/no-node-api': ['error', { allow: ['Date'] }] } },
   // RAND() and UUID() use the Web Crypto API, which browsers have, too.
   {

@@ -32,13 +32,13 @@ export type RaftKind = (typeof RAFT_KINDS)[number];
 
 /** Which parts a solution has. */
 export interface RaftParts {
-  /** lab3. */
+  /** Whether the solution has lab3: membership changes, leader transfers and splits. */
   readonly changesRegions: boolean;
-  /** lab5a. */
+  /** Whether the solution has lab5a: PreVote. */
   readonly preVote: boolean;
-  /** lab5b. */
+  /** Whether the solution has lab5b: reads that bypass the log (ReadIndex). */
   readonly readsWithoutLog: boolean;
-  /** lab5c. */
+  /** Whether the solution has lab5c: learners and joint consensus. */
   readonly jointConsensus: boolean;
 }
 

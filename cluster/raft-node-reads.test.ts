@@ -181,7 +181,8 @@ class LeasedGroup extends Group {
 }
 
 function leased(): LeasedGroup {
-  // A node that has just started does not know its earlier lease promises.
+  // A node that has just started does not know whether it promised a lease to a leader before. So the group waits until
+  // any such promise has expired before it holds an election.
   const clock = { ms: 0 };
   const group = new LeasedGroup(clock);
   group.wait(1000);

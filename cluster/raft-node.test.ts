@@ -189,7 +189,7 @@ test('without replication, append responses and appends reach no function of par
   expect(leader.inspect().progress.get(2)!.active).toBe(false);
   const follower = makeNode({ replicates: false });
   follower.step(from(2, MessageType.MsgAppend));
-  // Its term and its leader are handled by part 2aa.
+  // The append is not processed, but part 2aa still takes the term and the leader from it.
   expect(follower.status()).toMatchObject({ term: 1, leader: 2 });
   expect(follower.takeMessages()).toEqual([]);
 });

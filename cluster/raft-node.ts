@@ -21,9 +21,9 @@ import { type Quorum, quorumOf } from './raft/quorum';
 import { fixFields } from './raft/fix-fields';
 
 /**
- * Hosts the parts of Raft: passes ticks, messages and proposals to the functions of the parts, and collects their
- * effects. Only this file and the folder `raft/` call across parts of Raft. Synchronous, without a clock and without
- * I/O.
+ * A Raft node assembled from the lab parts that implement Raft. It passes ticks, messages and proposals to their
+ * functions, and collects the effects. Only this file and the folder `raft/` connect one part with another. The node is
+ * synchronous, and has no clock and no I/O.
  */
 export class RaftNode {
   readonly #state: RaftState;
@@ -37,7 +37,7 @@ export class RaftNode {
   constructor(config: RaftConfig, storage: RaftStorage) {
     this.#state = newRaftState(config, storage);
     this.#quorum = quorumOf(this.#state);
-    // Draws the first election timeout. Term and vote stay.
+    // This call only picks the first random election timeout. The term and the vote do not change.
     becomeFollower(this.#state, this.#state.term, 0);
     fixFields(this, []);
   }
@@ -131,8 +131,8 @@ export class RaftNode {
   }
 
   /**
-   * Runs a call of the host that can move the commit index, but cannot change the role: a proposal or a membership
-   * change.
+   * Runs a proposal or a membership change, and fills in the sender and the term of its messages. Such a call can move
+   * the commit index, so it runs inside `Quorum.committing`.
    */
   private committed<Result>(act: () => Result): Result {
     return this.stamped(() => this.#quorum.committing(this.#state, act));
@@ -140,8 +140,8 @@ export class RaftNode {
 
   /**
    * Appends an entry with `data` to the log, if this node is the leader.
-   * @returns the index and term of the entry. It is committed if the entry that is committed at this index has this
-   *   term
+   * @returns the index and term of the entry. The proposal has succeeded if an entry with this index and this term is
+   *   later committed
    * @throws TypeKVError `NotLeader`
    */
   propose(data: Uint8Array): { index: number; term: number } {
@@ -182,14 +182,18 @@ export class RaftNode {
   }
 
   /**
-   * The host applies the entry of `change`. See `applyConfChange`.
+   * Like `applyConfChange`, for a change of several members or of learners. The host calls it when it applies the entry
+   * of `change`.
    */
   applyConfChangeV2(change: ConfChangeV2): void {
     if (this.#state.pendingSnapshot !== undefined) return;
     this.reconfigure(() => applyConfChangeV2(this.#state, change));
   }
 
-  /** A leader that removes or demotes itself steps down. Its pending reads must not be confirmed in a later term. */
+  /**
+   * Applies a membership change. A leader that removes or demotes itself steps down. Its pending reads are then
+   * dropped, because they must not be confirmed in a later term.
+   */
   private reconfigure(apply: () => void): void {
     const wasLeader = this.#state.role === 'leader';
     this.committed(apply);
@@ -222,13 +226,17 @@ export class RaftNode {
   }
 
   /**
-   * Takes the waiting messages from `position` on, so that no ready contains them. See `Outbox` for when that is safe.
+   * Removes and returns the queued outgoing messages from `position` on, so that the host can send them without waiting
+   * for the next `ready`. See `Outbox` for when that is safe.
    */
   takeMessagesFrom(position: number): Message[] {
     return this.#state.messages.splice(position);
   }
 
-  /** Takes the waiting appends, like `takeMessagesFrom`. */
+  /**
+   * Removes and returns the queued `MsgAppend` messages, so that the host can send them without waiting for the next
+   * `ready`.
+   */
   takeAppends(): Message[] {
     const { messages } = this.#state;
     this.#state.messages = messages.filter(({ msgType }) => msgType !== MessageType.MsgAppend);

@@ -12,7 +12,10 @@ import type {
   RawScanResponse,
 } from '#kit/wire/kvrpc';
 
-/** Hosts lab1: the standalone storage on an engine, and the raw requests on top of it. */
+/**
+ * A single node without replication. It runs lab1: the standalone storage on an engine, and the handlers of raw
+ * requests on that storage.
+ */
 export class RawNode {
   readonly storage: StandaloneStorage;
 

@@ -1,6 +1,6 @@
 /**
- * Goal: raw data and transactions do not disturb each other. Method: a store with raw data in all column families, and
- * transactions whose keys have the prefix.
+ * Goal: raw data and transactions do not disturb each other. Method: run transactions with `TRANSACTION_PREFIX` on a
+ * store that has raw data in all column families.
  */
 import { RAW_KEYS_END, TRANSACTION_PREFIX } from './key-ranges';
 import { bytesOf, compareBytes } from '#kit/bytes';

@@ -5,7 +5,7 @@ import { checkKeyLength } from '#kit/mvcc/keys';
 import { contains, rangeOfPrefix } from '#kit/store/key-range';
 
 /**
- * Translates between the keys of a program and those on the stores, which have a prefix. See
+ * Translates between the keys that an application uses and the keys on the stores, which have an added prefix. See
  * `TransactionOptions.keyPrefix`.
  */
 export class KeySpace {

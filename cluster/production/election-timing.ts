@@ -23,9 +23,12 @@ export class ElectionTiming {
   private ticks = 0;
   /** The latest `MsgPreVote` to each member, by the member's id. */
   private readonly requests = new Map<number, Message>();
-  /** The term in which this peer has abandoned a round (rule 5); `undefined` again as soon as it has a leader. */
+  /**
+   * The term in which this peer gave up its round of pre-votes for a better candidate (rule 5 of the class comment). It
+   * is reset to `undefined` when the peer has a leader.
+   */
   private yieldedInTerm: number | undefined;
-  /** The tick until which the candidate that has this peer's vote gets time to win. */
+  /** After this peer has voted for a candidate, it treats that election as still in progress until this tick. */
   private voteDeadline = 0;
 
   /** @param send sends a message to another peer of the region */
@@ -34,7 +37,10 @@ export class ElectionTiming {
     private readonly send: (message: Message) => void,
   ) {}
 
-  /** Advances the time of the Raft node by one tick (rules 2 and 4). */
+  /**
+   * Advances the time of the Raft node by one tick. Retransmits unanswered pre-vote requests, and speeds up the
+   * election timer while there is no leader (rules 2 and 4 of the class comment).
+   */
   tick(): void {
     this.ticks++;
     this.raft.tick();
@@ -48,13 +54,19 @@ export class ElectionTiming {
     if (this.ticks % config.heartbeatTicks === 0) for (const request of requests) this.send(request);
   }
 
-  /** Rule 1. A peer that may not campaign only forgets its leader, so that it answers the pre-votes of the others. */
+  /**
+   * Starts a round of pre-votes at once, because the leader's store is silent (rule 1 of the class comment). A peer
+   * that may not campaign only forgets its leader, so that it answers the pre-votes of the others.
+   */
   leaderIsSilent(): void {
     this.raft.forgetLeader();
     this.raft.campaign();
   }
 
-  /** Called after the Raft node has handled `message` (rules 3 and 5). */
+  /**
+   * Called after the Raft node has handled `message`. If another member asks for a pre-vote, this peer may start its
+   * own round, or give up its round for a better candidate (rules 3 and 5 of the class comment).
+   */
   received({ msgType, from, term, index, logTerm }: Message): void {
     const state = this.raft.inspect();
     const { config } = state;
@@ -79,7 +91,7 @@ export class ElectionTiming {
     if (message.msgType === MessageType.MsgPreVote) this.requests.set(message.to, message);
   }
 
-  /** The requests of the round in progress to the members that have not agreed yet. */
+  /** Returns the requests of the current round of pre-votes whose receivers have not agreed yet. */
   private openRequests(): Message[] {
     const { term, preVoteRound, preVotes } = this.raft.inspect();
     const round = contextOf(preVoteRound);

@@ -1,4 +1,4 @@
-/** 4 MB. The false positive rate is 1 % at three million keys. */
+/** The size of the Bloom filter in bits (4 MB). Its false positive rate is 1 % at three million keys. */
 const BITS = 2 ** 25;
 const BITS_PER_KEY = 7;
 
@@ -12,7 +12,7 @@ export class KeyFilter {
       this.bits[(at % BITS) >>> 5]! |= 1 << (at & 31);
   }
 
-  /** `false`: the key was never added. */
+  /** Whether the key may have been added. `false` means that it certainly was not. */
   mayHave(name: string): boolean {
     const { first, step } = hashOf(name);
     for (let i = 0, at = first; i < BITS_PER_KEY; i++, at = (at + step) >>> 0)

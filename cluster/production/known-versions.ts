@@ -13,7 +13,7 @@ export interface Versions {
 }
 
 interface Known {
-  /** `undefined` if only the time of the last write is known. */
+  /** The cached versions of the key; `undefined` if the cache knows only when the key was last written. */
   versions: Versions | undefined;
   /** The versions are valid for snapshots that were taken at or after this time. */
   since: number;
@@ -21,7 +21,9 @@ interface Known {
    * The number of batches in flight that change the key. While there is one, the entry is not valid for any snapshot.
    */
   writes: number;
-  /** The reference bit of the eviction: whether the entry was read since it was added or last spared. */
+  /**
+   * The reference bit for second-chance eviction. A read sets it, and eviction clears it instead of evicting the entry.
+   */
   isUsed: boolean;
 }
 
@@ -42,7 +44,7 @@ export class KnownVersions {
   /** An upper bound for the time of the last write to any key that is not in the cache. */
   private forgottenAt = 0;
   private readonly written = new KeyFilter();
-  /** Whether the warm-up has finished, so that the filter has every key on the disk. */
+  /** Whether the initial scan of the disk (the warm-up) has finished, so that the Bloom filter has every stored key. */
   private knowsAll = false;
 
   constructor(private readonly keysMax = KEYS_MAX) {}

@@ -1,4 +1,4 @@
-/** Goal: reading ahead changes no result. Method: compare with the reader below, for random reads. */
+/** Goal: reading ahead changes no result. Method: compare random reads with those of the underlying reader. */
 import * as fc from 'fast-check';
 
 import { bytesOf, toHex } from '#kit/bytes';
@@ -26,7 +26,7 @@ async function entriesOf(reader: EngineSnapshot, cf: string, range: IteratorRang
 test('every get and every iterator returns what the reader below returns', async () => {
   const engine = new MemEngine();
   await engine.open();
-  // More entries than are read at once.
+  // Store more entries than one prefetch can read.
   const stored = fc.sample(fc.tuple(families, keys, keys), { seed: 1, numRuns: 1_400 });
   await engine.write(
     stored.map(([cf, key, value]) => ({ type: 'put', cf, key, value })),

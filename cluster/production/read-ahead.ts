@@ -23,7 +23,8 @@ export class ReadAhead implements EngineSnapshot {
   ) {}
 
   async get(cf: string, key: Uint8Array): Promise<Uint8Array | undefined> {
-    // Values are not prefetched: those of all other versions lie between the ones that are needed, and can be large.
+    // The column family `default` is not prefetched. It holds the values of all versions, so unneeded and possibly
+    // large values lie between the needed ones.
     if (cf === 'default' || !contains(this.bounds, key)) return this.reader.get(cf, key);
     const found = this.windowsOf(cf).firstFrom(key);
     const entry = found instanceof Promise ? await found : found;

@@ -3,14 +3,14 @@ import type { EngineIterator, IteratorRange, KeyValue } from '#kit/engine';
 import type { MaybePromise } from '#kit/engines/engine-backend';
 import { nextUserKey as nextKey } from '#kit/mvcc/keys';
 
-/** The limits of one prefetch. Its last entry may exceed the bytes. */
+/** The maximum number of entries and of bytes that one prefetch reads. Its last entry may exceed the byte limit. */
 const WINDOW_ENTRIES_MAX = 128;
 const WINDOW_BYTES = 64 * 1024;
 
 /**
- * A round trip to LevelDB's threads costs as much as reading this many entries. So the next window has this many
- * entries per entry that was used since the last one. Unused entries are mostly old versions, and a key can have
- * thousands.
+ * The number of entries to prefetch for each entry that the request has used since the last prefetch. Reading this many
+ * entries costs as much as one round trip to LevelDB's threads. Prefetching more could be wasteful: unused entries are
+ * mostly old versions, and a key can have thousands.
  */
 const ENTRIES_PER_USE = 16;
 
@@ -18,7 +18,9 @@ const ENTRIES_PER_USE = 16;
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 const OBJECT_BYTES = 256;
 
-/** Consecutive entries: all from `start` on, and before `end`. */
+/**
+ * A prefetched key range, from `start` (inclusive) to `end` (exclusive), with all entries that the engine has in it.
+ */
 interface Window {
   readonly start: Uint8Array;
   /** `undefined` if the window reaches to the end of the keys. */

@@ -1,6 +1,6 @@
 /**
- * Goal: the cache changes no result. Method: compare it with the engine below, for snapshots before, during and after
- * random writes.
+ * Goal: the cache changes no result. Method: compare it with the underlying engine, for snapshots taken before, during
+ * and after random writes.
  */
 import * as fc from 'fast-check';
 
@@ -90,7 +90,7 @@ test('a request reads no versions of a key that the cache knows, or that was nev
   const engine = new FilledEngine([put(old, 3n)]);
   const cache = new VersionCache(engine, Uint8Array.of());
   await cache.open();
-  // The keys that are stored are read in the background.
+  // Wait for the cache's warm-up, which reads the stored keys in the background.
   await new Promise((resolve) => setImmediate(resolve));
   const opened = jest.spyOn(CheckedSnapshot.prototype, 'iterator');
   const count = async (key: Uint8Array): Promise<number> =>

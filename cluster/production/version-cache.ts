@@ -15,7 +15,10 @@ import { nextUserKey as after } from '#kit/mvcc/keys';
 
 import { KnownVersions, VERSIONS_MAX, type Versions, nameOf } from './known-versions';
 
-/** The warm-up stops after this many versions, because it would take too long. The filter is then not used. */
+/**
+ * The warm-up (the initial scan of all stored keys) gives up after this many versions, because it would take too long.
+ * The Bloom filter of keys is then not used.
+ */
 const STORED_MAX = 5_000_000;
 const FETCHED = 1_000;
 

@@ -1,4 +1,7 @@
-/** Hosts elections: those of part 2aa, and what later parts change about them. */
+/**
+ * Calls the election code of the labs: the basic elections of part 2aa, or their variants from later parts (membership
+ * changes, PreVote, leases), depending on the node's configuration.
+ */
 import { becomeFollower, campaign, checkTerm, tickElection, tickHeartbeat } from '#labs/lab2a/election';
 import { tickTransfer } from '#labs/lab3a/leader-transfer';
 import { ignoresVoteRequest, tickWithoutCampaign } from '#labs/lab3a/membership';
@@ -10,7 +13,10 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { quorumOf } from './quorum';
 
-/** Part 5a gives these messages their terms: a pre-vote is about a later term than that of its sender. */
+/**
+ * The PreVote messages. Part 5a sets their `term` itself, because a pre-vote carries the term of a future election and
+ * not the sender's current term.
+ */
 export const PRE_VOTE_MESSAGES: ReadonlySet<MessageType> = new Set([
   MessageType.MsgPreVote,
   MessageType.MsgPreVoteResp,
@@ -28,7 +34,8 @@ function tickLeader(state: RaftState): void {
   quorumOf(state).prepareTick(state);
   if (state.config.readsWithoutLog) tickWithReads(state);
   else tickHeartbeat(state);
-  // A leader that steps down ends its transfer.
+  // The call above may have made the leader step down. That cancels its leadership transfer, so `transferTarget` is
+  // then 0.
   if (state.transferTarget !== 0) tickTransfer(state);
 }
 

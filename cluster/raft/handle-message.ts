@@ -31,9 +31,10 @@ const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set([
 /**
  * Handles a message of the current term.
  *
- * Without replication (part 2aa), only votes and heartbeats have an effect. A leader that also led an earlier term can
- * receive rejections of its delayed heartbeats of that term, stamped with the current term like all messages. They are
- * append responses, and must not reach part 2ab.
+ * If replication is off (the solution is graded on part 2aa only), only votes and heartbeats have an effect. Append
+ * responses can arrive even then: a follower uses one to reject a delayed heartbeat of an earlier term, and the node
+ * that sent the heartbeat may be the leader again in the current term. They must not reach the replication code of part
+ * 2ab.
  */
 export function handleMessage(state: RaftState, message: Message): void {
   const { replicates, readsWithoutLog } = state.config;

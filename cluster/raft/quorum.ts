@@ -6,31 +6,49 @@ import type { ConfChange, Message } from '#kit/wire/raft';
 import { JOINT_QUORUM } from './joint/joint-consensus';
 
 /**
- * The points at which a quorum matters. `RaftNode` wraps its calls of the parts in these hooks. They do nothing special
- * for a simple majority; with lab5c they are the adapter in `joint/`.
+ * Hooks for the places where Raft needs a quorum. `RaftNode` calls the lab code through them. For a simple majority
+ * they just run that code. With joint consensus (lab5c), the adapter in `joint/` implements them, and corrects the
+ * majority decisions of the earlier labs.
  */
 export interface Quorum {
-  /** Whether the node may start an election. Without membership changes, `campaign` itself checks all that matters. */
+  /**
+   * Whether the node may start an election. Always true if membership changes are off, because `campaign` then makes
+   * all necessary checks.
+   */
   mayCampaign(state: RaftState): boolean;
   /** Whether the node may start an election on `MsgTimeoutNow`. */
   mayTakeOver(state: RaftState): boolean;
   isVoter(state: RaftState, member: number): boolean;
-  /** Wraps an event that can decide an election or a round of pre-votes. */
+  /**
+   * Runs `act`, an event that can decide an election or a round of pre-votes. With joint consensus, the hook then
+   * counts the votes itself.
+   */
   deciding(state: RaftState, act: () => void): void;
-  /** Wraps an event that can move the commit index. */
+  /** Runs `act`, an event that can move the commit index. With joint consensus, the hook then recomputes that index. */
   committing<Result>(state: RaftState, act: () => Result): Result;
-  /** Wraps the handling of a message, before its term is checked. */
+  /**
+   * Runs `handle`, which checks the term of `message` and handles it. With joint consensus, the hook also exchanges
+   * commit indexes through rejected votes.
+   */
   receiving(state: RaftState, message: Message, handle: () => void): void;
-  /** Wraps the recording of a vote, a pre-vote or a heartbeat response. */
+  /**
+   * Runs `act`, which records a vote, a pre-vote or a heartbeat response. With joint consensus, the hook keeps `act`
+   * from deciding by a simple majority.
+   */
   recording(state: RaftState, act: () => void): void;
-  /** Wraps the confirmation of reads without the log. */
+  /**
+   * Runs `act`, which confirms ReadIndex reads. With joint consensus, the hook lets it confirm them only if the joint
+   * quorum has answered.
+   */
   confirming(state: RaftState, act: () => void): void;
-  /** Called before each tick of a leader. */
+  /**
+   * Called before each tick of a leader. With joint consensus, it makes the leader's quorum check use the joint quorum.
+   */
   prepareTick(state: RaftState): void;
   handleSnapshot(state: RaftState, message: Message): void;
   sendSnapshots(state: RaftState): void;
   applyConfChange(state: RaftState, change: ConfChange): void;
-  /** Called after each event. */
+  /** Called after each event. With joint consensus, it lets a leader leave a joint configuration as soon as it can. */
   settle(state: RaftState): void;
 }
 

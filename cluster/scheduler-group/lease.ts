@@ -48,8 +48,9 @@ export class Lease {
   async hold(): Promise<void> {
     const waitMs = this.startsAt - this.runtime.now();
     if (waitMs > 0) await this.runtime.sleep(waitMs);
-    // A renewal in flight may have started before the request arrived, so check the lease again after it. A renewal
-    // that starts after that is sufficient for this request, even if it takes longer than the lease lasts.
+    // A renewal in flight may have started before the request arrived, so its lease may already be over when it
+    // completes. In that case start a new renewal. That one began after the request arrived, so it is sufficient even
+    // if it takes longer than the lease lasts.
     if (this.remaining() <= 0) await this.renewing;
     if (this.remaining() <= 0) await this.renew();
     // Renew in the background at half time, so that requests rarely wait. If this fails, the next request that needs a

@@ -78,7 +78,7 @@ export class SchedulerSearch<Store extends Candidate> {
         // A concurrent call may have chosen the next store already.
         if (this.current === current)
           this.current = this.stores[(this.stores.indexOf(current) + 1) % this.stores.length]!;
-        // Usually one of the other stores is the scheduler, so there is no pause within a round.
+        // Pause only after all stores were tried, because the next store may well be the scheduler.
         if (attempts % this.stores.length === 0) await runtime.sleep(runtime.random(2 * PAUSE_MS));
       }
     }

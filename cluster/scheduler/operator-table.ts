@@ -8,7 +8,7 @@ import { OperatorStatus } from '#kit/wire/scheduler';
 import { type Operator, isDone, isOvertaken } from './operator';
 import { OperatorProgress } from './operator-progress';
 
-/** How the operators in progress will change a store. */
+/** The net change in size and in leaders that the operators in progress will make to a store. */
 export interface Influence {
   /** The change of the store's size in bytes; negative if the store loses regions. */
   readonly size: number;
@@ -21,11 +21,14 @@ export interface OperatorRecord {
   readonly status: OperatorStatus;
 }
 
-/** The operators in progress: at most one per region. They are not durable: see `resumeMove`. */
+/**
+ * The operators (planned changes of regions) in progress: at most one per region. They are lost when the scheduler
+ * restarts; `resumeMove` then continues interrupted moves.
+ */
 export class OperatorTable {
   private readonly operators = new Map<number, Operator>();
   private readonly progress = new WeakMap<Operator, OperatorProgress>();
-  /** The id of the peer that the region's last abandoned operator was adding, keyed by region id. */
+  /** For each region id: the id of the peer that the region's most recently abandoned operator tried to add. */
   private readonly givenUp = new Map<number, number>();
   /** The last operator that has ended, keyed by region id. */
   private readonly ended = new Map<number, OperatorRecord>();
@@ -109,8 +112,8 @@ export class OperatorTable {
       if (add?.storeId === storeId && !hasPeer(info.region, add.id)) size += info.approximateSize;
       if (remove?.storeId === storeId && hasPeer(info.region, remove.id)) size -= info.approximateSize;
       const removesLeader = remove?.id === info.leader.id;
-      // If the leader is removed, the new peer takes over, unless it is a learner. Then an existing voter takes over,
-      // and we do not know which.
+      // If the operator removes the leader, the added peer becomes the leader. But if that peer joins as a learner, one
+      // of the existing voters becomes the leader, and we do not know which.
       const newLeader = transferTo ?? (removesLeader && usesLearners !== true ? add : undefined);
       if (newLeader?.storeId === storeId) leaders++;
       if ((newLeader !== undefined || (removesLeader && add !== undefined)) && info.leader.storeId === storeId)

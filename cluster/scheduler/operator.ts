@@ -148,6 +148,7 @@ function ownChanges({ add, remove }: Operator, { region }: RegionInfo): number[]
   if (isJoint(region)) return [2];
   if (old !== undefined && isLearner(old)) return [3];
   if (isRemoved) return [2, 3, 4];
-  // If the old peer was the only voter, the new peer may have been promoted alone, which is a second change.
+  // One change has added the new peer. With only two peers there may have been a second change: the old peer was the
+  // only voter, and the new one was promoted without a joint configuration.
   return region.peers.length === 2 ? [1, 2] : [1];
 }

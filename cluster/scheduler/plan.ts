@@ -23,7 +23,7 @@ export interface Plan {
 export interface StoreView {
   /** All stores, in ascending order of id. */
   readonly ids: readonly number[];
-  /** Whether the store can receive new peers. `StoreTable` defines this state and the next two. */
+  /** Whether the store can receive new peers. See `StoreTable` for the definitions of up, down and leaving. */
   isUp(storeId: number): boolean;
   isDown(storeId: number): boolean;
   isLeaving(storeId: number): boolean;

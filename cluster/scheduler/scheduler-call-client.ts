@@ -15,7 +15,10 @@ import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 
 import { TimestampRequests } from './timestamp-requests';
 
-/** A `SchedulerClient` that makes its calls as messages: directly to a `Scheduler`, or over any network. */
+/**
+ * A `SchedulerClient` that turns each call into a request message for `SchedulerCalls`, which can be a local
+ * `Scheduler` or a network connection to one.
+ */
 export class SchedulerCallClient implements SchedulerClient {
   private orderHandler: RegionOrderHandler | undefined;
   private isClosed = false;
@@ -117,7 +120,10 @@ export class SchedulerCallClient implements SchedulerClient {
     for (const reject of this.inFlight) reject(stopped());
   }
 
-  /** Makes a call. @throws TypeKVError `InvalidArgument` if it is refused; `Stopped` */
+  /**
+   * Sends a request to the scheduler and checks the header of the response.
+   * @throws TypeKVError `InvalidArgument` if the scheduler refuses the request; `Stopped` if this client is closed
+   */
   private async call<Response extends { header?: ResponseHeader | undefined }>(
     send: () => Promise<Response>,
   ): Promise<Response> {

@@ -27,7 +27,7 @@ const REPLACED_REPLICAS_KEY = Uint8Array.of(0x06);
 
 /** The state that the scheduler reads from the disk when it starts. */
 export interface SchedulerState {
-  /** The number of peers that each region should have: as configured, or as a client has set it since. */
+  /** The number of peers that each region should have: the configured number, unless a client has overridden it. */
   readonly maxReplicas: number;
   readonly stores: readonly Store[];
   /** The first id that is certainly unused. At least 1. */

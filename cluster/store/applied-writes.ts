@@ -48,7 +48,10 @@ export class WriteFollower {
 /** Publishes the writes that a peer applies to its subscribers, the change feeds. Costs nothing without subscribers. */
 export class AppliedWrites {
   private followers: WriteFollower[] = [];
-  /** The batches that are accepted, and may not be written yet. */
+  /**
+   * The write batches of commands that are being applied. They may not be in the engine yet, so they are not published
+   * yet.
+   */
   private accepted: WriteBatch[] = [];
 
   follow(): WriteFollower {

@@ -14,7 +14,7 @@ import { StoreCluster } from './testing/store-cluster';
 const REGION = 7;
 const { MsgRequestVote, MsgRequestVoteResponse } = MessageType;
 
-/** Store 1 leads, store 2 follows, and store 3 is the old one. */
+/** Starts a cluster in which store 1 leads, store 2 follows, and store 3 acts as a store of the previous release. */
 async function mixedCluster(preVote = true) {
   const cluster = await StoreCluster.started(3, { preVote });
   const { term } = (await cluster.elect(1)).status();
@@ -35,13 +35,13 @@ async function mixedCluster(preVote = true) {
     log: old.raft.lastEntry(),
     connect,
     status: (storeId: number) => cluster.peer(storeId, REGION)!.status(),
-    /** The last flagged message that the old store has received. */
+    /** The last message with the `preVote` flag that the store of the previous release has received. */
     flagged: () => received.findLast((message) => message.preVote)?.message,
     async send(msgType: MessageType, to: number, fields: Partial<Message>, isFlagged = true): Promise<void> {
       const message = envelope(old, makeMessage(msgType, to, { from: 13, term, ...fields }))!;
       await cluster.deliver({ ...message, preVote: isFlagged });
     },
-    /** Store 1 fails, and store 2 notices it. */
+    /** Disconnects store 1, the leader, and waits until store 2 has noticed the loss. */
     async loseLeader(): Promise<void> {
       isLeaderUp = false;
       connect();

@@ -14,21 +14,26 @@ import { makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 /**
- * The flagged copy that is sent with each `MsgPreVote`, because the sender does not know the receiver's release. The
- * copy keeps the context of the round; the requests of an old store have none.
+ * Converts a `MsgPreVote` to the form of the previous release: a `MsgRequestVote`, to be sent with the `preVote` flag.
+ * Both forms are always sent, because the sender does not know the receiver's release. The copy keeps its `context`,
+ * which tells it apart from the requests of old stores, which have none.
  */
 export function flaggedCopyOf(preVote: Message): Message {
   return { ...preVote, msgType: MessageType.MsgRequestVote, term: preVote.term - 1 };
 }
 
-/** Handles a message with the flag. @returns the answer, which must be sent with the flag */
+/**
+ * Handles a pre-vote request or response in the form of the previous release, with the `preVote` flag in its envelope.
+ * @returns the answer, if any. It must be sent with the same flag
+ */
 export function receiveFlagged(raft: RaftNode, message: Message): Message | undefined {
   const { config, term, preVoteRound } = raft.inspect();
   const hasPreVote = config.preVote !== 'none';
   if (message.msgType === MessageType.MsgRequestVote)
     return hasPreVote && message.context !== undefined ? undefined : answer(raft, message);
   if (!hasPreVote) return undefined;
-  // An old store agrees even if its term is higher. For lab5a that is a rejection, which teaches this node the term.
+  // A store of the previous release grants a pre-vote even if its own term is higher. We pass such an answer to lab5a
+  // as a rejection, so that this node learns the higher term.
   const response = { ...message, msgType: MessageType.MsgPreVoteResp };
   if (message.term > term) raft.step({ ...response, reject: true });
   else if (!message.reject) raft.step({ ...response, term: term + 1, context: contextOf(preVoteRound) });
@@ -36,9 +41,12 @@ export function receiveFlagged(raft: RaftNode, message: Message): Message | unde
 }
 
 /**
- * Does not call lab5a: an old store has its pre-vote with any solution, and cannot be elected without answers. The
- * terms are not compared, because an old store learns a higher term only from a yes. The old target of a leader
- * transfer asks the leader before it campaigns.
+ * Answers the pre-vote request of a store of the previous release. Such a store always uses pre-votes and cannot be
+ * elected without answers, so this function must work without lab5a.
+ *
+ * The terms are not compared, because such a store learns a higher term only from a granted pre-vote. The target of a
+ * leader transfer is not rejected although there is a leader, because such a store asks for pre-votes even during a
+ * transfer.
  */
 function answer(raft: RaftNode, { from, index, logTerm }: Message): Message {
   const { config, leader, electionElapsed, transferTarget, persisted } = raft.inspect();

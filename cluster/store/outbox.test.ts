@@ -46,9 +46,9 @@ test('appends are merged, unless there is a gap between them or they are too lar
 });
 
 /**
- * Calls `send` on the outbox of a leader of term 2 that has committed entry 5, but has written and applied only entry
- * 3.
- * @returns the commit indexes of the messages that leave
+ * Calls `send` on the outbox of a leader in term 2. The leader has committed entry 5, but entry 3 is the last one that
+ * it has written and applied.
+ * @returns the commit indexes of the messages that are sent
  */
 function commitsSent(send: (outbox: Outbox) => void, durableTerm = 2): number[] {
   const messages = [{ ...append(5, 1), commit: 5 }, makeMessage(MessageType.MsgHeartbeat, 12, { commit: 5 })];

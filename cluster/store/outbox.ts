@@ -43,7 +43,10 @@ type Marks = Pick<RaftMessage, 'preVote' | 'early' | 'hibernates'>;
 export class Outbox {
   readonly #peer: SendingPeer;
   readonly #environment: OutboxEnvironment;
-  /** The senders of received messages that are not in this peer's copy of the region, which can be outdated. By id. */
+  /**
+   * The peers that have sent messages but are missing from this peer's possibly outdated copy of the region, keyed by
+   * peer id.
+   */
   readonly #senders = new Map<number, PeerId>();
 
   constructor(peer: SendingPeer, environment: OutboxEnvironment) {
@@ -82,7 +85,10 @@ export class Outbox {
     }
   }
 
-  /** Called after a tick during a long round. Sends copies of the tick's heartbeats; the originals follow later. */
+  /**
+   * Called after a tick while the store's loop is busy with a slow round of disk writes. Sends copies of the tick's
+   * heartbeats at once; the originals are sent with a later ready.
+   */
   sendExpeditedHeartbeats(): void {
     const { role, heartbeatElapsed, members, messages, log } = this.#peer.raft.inspect();
     if (role !== 'leader' || heartbeatElapsed !== 0 || !this.#isTermDurable()) return;
@@ -94,7 +100,10 @@ export class Outbox {
     }
   }
 
-  /** Called after a message was handled during a long round. If it was a heartbeat, sends a copy of the response. */
+  /**
+   * Called after a message was handled while the store's loop is busy with a slow round of disk writes. If the message
+   * was a heartbeat, sends a copy of the response at once.
+   */
   sendExpeditedResponse({ message }: RaftMessage): void {
     if (message?.msgType !== MessageType.MsgHeartbeat || !this.#isTermDurable()) return;
     const response = this.#peer.raft.inspect().messages.at(-1);
@@ -117,8 +126,9 @@ export class Outbox {
   }
 
   /**
-   * A leader that has removed itself gets no further round. Its last heartbeats tell the others that the removal is
-   * committed. The Raft node may not know yet what the current round has written, but applied entries are durable.
+   * Sends the queued heartbeats of a leader that has removed itself, because the store's loop will not process this
+   * peer again. They tell the other members that the removal is committed. Their commit index is limited to the applied
+   * index, which is certainly durable: the Raft node may not know yet what else has been written.
    */
   sendLastHeartbeats(): void {
     const { raft, applyState } = this.#peer;

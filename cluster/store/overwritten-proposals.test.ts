@@ -1,7 +1,7 @@
 /**
- * Goal: a command is refused as stale only when it can no longer be committed. Method: five peers, and a schedule in
- * which an entry is overwritten on the peer that proposed it, stays on another peer, and is committed later (compare
- * Raft, figure 8).
+ * Goal: a command is refused as stale only when it can no longer be committed. Method: run five peers so that an entry
+ * is overwritten on the peer that proposed it, survives on another peer, and is committed later (compare Raft, figure
+ * 8).
  */
 import { handleReadies } from '#labs/lab2b/handle-readies';
 import { bytesOf } from '#kit/bytes';

@@ -3,9 +3,15 @@ import type { RegionPeer } from '#kit/store/region-peer';
 import type { Region } from '#kit/wire/meta';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
-/** The region of a removed peer, as of the removal. Its peer on this store is the removed one. */
+/**
+ * The record that a removed peer leaves behind: its region at the time of the removal. The region's `peers` still list
+ * the removed peer, as the peer on this store.
+ */
 export interface Tombstone extends Region {
-  /** An entry that the peer knew to be committed, for members that do not know it. */
+  /**
+   * A log entry that the removed peer knew to be committed. The store reports it to members that have missed the
+   * commit.
+   */
   readonly committed?: CommittedEntry | undefined;
 }
 

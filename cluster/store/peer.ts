@@ -97,9 +97,9 @@ export class Peer implements RegionPeer, ChangingPeer {
   readonly #pending: PendingPeers;
   readonly #roles: RoleKeeper;
   readonly #writes = new AppliedWrites();
-  /** Undefined without PreVote. */
+  /** Decides when to start a round of pre-votes; `undefined` if PreVote is off. */
   readonly #elections: ElectionTiming | undefined;
-  /** Undefined if reads go through the log. */
+  /** The reads that wait for ReadIndex; `undefined` if reads go through the log. */
   readonly #reads: WaitingReads | undefined;
 
   constructor(loaded: LoadedPeer, environment: PeerEnvironment) {
@@ -193,7 +193,10 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.askIfRemoved();
   }
 
-  /** A removed voter campaigns, and the replies tell it of its removal. A learner never campaigns, so it has to ask. */
+  /**
+   * Makes a learner without a leader ask the other members whether it was removed. A voter learns that from the replies
+   * to its vote requests, but a learner never sends any.
+   */
   private askIfRemoved(): void {
     const { electionTicks } = this.#environment.config;
     if (this.ticksWithoutLeader % electionTicks !== electionTicks - 1) return;
@@ -274,8 +277,8 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   discard(region: Region): void {
-    // The tombstone must name the removed peer. The right half of a split still has it, but this peer's own region does
-    // not.
+    // A tombstone must list the removed peer. This peer's own region has already dropped it, so it is added back. The
+    // other possible region, the right half of a split, still lists its peer.
     const isOwn = region.id === this.regionId;
     this.#environment.regions!.discard(
       isOwn ? { ...withRemoved(region, this.self), committed: this.lastApplied() } : region,

@@ -26,9 +26,9 @@ export class PendingPeers {
   }
 
   /**
-   * Whether a peer lacks entries that the leader has discarded, so that it needs a snapshot. A learner is also pending
-   * until it has all entries that the leader had an election timeout ago: then a group that needs its vote does not
-   * wait for it (Raft thesis, section 4.2.1).
+   * Whether a peer is pending: it lacks entries that the leader has discarded, so it needs a snapshot. A learner is
+   * also pending until it has all entries that the leader had an election timeout ago. That keeps it from becoming a
+   * voter so early that commits would have to wait for it to catch up (Raft thesis, section 4.2.1).
    */
   has(peer: PeerId): boolean {
     if (peer.id === this.leader.self.id) return false;

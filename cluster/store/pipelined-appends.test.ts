@@ -59,7 +59,7 @@ test('proposals that arrive together are written in one round, and leave in one 
     return ALL(message);
   };
   const { region } = cluster.peer(1, REGION)!;
-  // Smaller writes would share one entry.
+  // Use large values, because small writes would be batched into one log entry.
   const value = 'v'.repeat(5_000);
   const answers = Array.from({ length: 10 }, (_, i) => cluster.store(1).execute(putOf(region, `b${i}`, value)));
   await cluster.settle();

@@ -86,7 +86,7 @@ test('a message without an epoch or a receiver is dropped', () => {
   expect(routeMessage({ ...sent({ confVer: 1 }), toPeer: undefined }, known)).toBe('drop');
 });
 
-/** Its peer on this store, 11, was removed at confVer 5. */
+/** The tombstone of the region after this store's peer, 11, was removed at confVer 5. */
 const TOMBSTONE = withRemoved(REGION, SELF);
 const UNKNOWN_MEMBERS: Region = { ...REGION, peers: [SELF] };
 

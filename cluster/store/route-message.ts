@@ -15,9 +15,9 @@ export interface KnownRegion {
 
 export type Route =
   | 'drop'
-  /** To the peer. */
+  /** Pass the message to the store's existing peer. */
   | 'deliver'
-  /** To a new, uninitialized peer. */
+  /** Create an uninitialized peer, and pass the message to it. */
   | 'create'
   /** The peer was removed at this epoch, and stops. */
   | { readonly removedAt: RegionEpoch }
@@ -35,12 +35,13 @@ const CREATING: ReadonlySet<MessageType> = new Set([
 ]);
 
 /**
- * The route of a message. Two facts decide about removals:
+ * Decides what the store does with a message. Two rules reveal that a peer was removed:
  *
- * - The ids of peers ascend. A store has at most one peer of a region at a time, so a message for a higher id shows
- *   that the store's own peer was removed.
- * - Each change of peers increases the confVer. So a sender that is not in a region with a higher confVer was removed:
- *   a peer that is added later has a confVer that is at least that of its addition.
+ * - Peer ids ascend, and a store has at most one peer of a region at a time. So a message for a higher id shows that
+ *   the store's own peer was removed.
+ * - Each membership change increases the confVer. So if the store knows the region at a higher confVer than the sender,
+ *   and that region lacks the sender, the sender was removed. It cannot be a peer that was added later, because such a
+ *   peer would have a higher confVer than the store knows.
  */
 export function routeMessage(message: RaftMessage, known: KnownRegion): Route {
   if (message.toPeer === undefined || message.regionEpoch === undefined) return 'drop';
@@ -79,7 +80,7 @@ function removedPeer(tombstone: Region, { storeId }: PeerId): PeerId {
   return peerOnStore(tombstone, storeId)!;
 }
 
-/** Some tombstones contain only the removed peer. */
+/** Whether a tombstone lists the other members of its region. Some tombstones list only the removed peer. */
 function hasOtherPeers({ peers }: Region): boolean {
   return peers.length > 1;
 }

@@ -58,7 +58,10 @@ async function removesItself(cluster: StoreCluster, down: readonly number[]): Pr
   await cluster.until(() => cluster.peer(2, REGION) === undefined);
 }
 
-/** The first leader may not notice at once that it is alone. */
+/**
+ * Expects that a working leader of `members` is elected. It waits for a higher term, because the old leader may still
+ * believe that it leads although it is cut off.
+ */
 async function expectLeaderOf(cluster: StoreCluster, members: readonly number[]): Promise<void> {
   const { term } = cluster.leader(REGION)?.status() ?? { term: 0 };
   await cluster.until(() => (cluster.leader(REGION)?.status().term ?? 0) > term);

@@ -45,7 +45,7 @@ export interface StoreConfig {
 
   /**
    * Whether regions can change: peers are added and removed, regions are split, and leaderships are transferred (parts
-   * lab3a and lab3b). If false, the store calls nothing of these parts; the parts before them are graded with it.
+   * lab3a and lab3b). If false, the store calls no code of these parts, which is how the earlier parts are graded.
    * Default false.
    */
   readonly changesRegions?: boolean;
@@ -60,8 +60,8 @@ export interface StoreConfig {
   readonly regionMaxBytes?: number;
 
   /**
-   * Whether a peer asks the members before it campaigns (PreVote, part lab5a), so that a store that was away does not
-   * end the term of a leader that works. Default false. Has no effect unless regions can change.
+   * Whether a peer asks the members before it campaigns (PreVote, part lab5a), so that a store that rejoins after a
+   * partition does not depose a healthy leader. Default false. Has no effect unless regions can change.
    */
   readonly preVote?: boolean;
 
@@ -110,8 +110,8 @@ export interface StoreConfig {
   readonly hibernateTicks?: number;
 
   /**
-   * A hibernating follower wakes after one to two times this many ticks, to check that it is still a member. At least
-   * 1. Default 12,000.
+   * A hibernating follower wakes after between one and two times this many ticks, to check that it is still a member.
+   * The minimum is 1, and the default is 12,000.
    */
   readonly hibernateTicksMax?: number;
 

@@ -22,7 +22,8 @@ import type { StoreConfig } from './store-config';
 import type { StorePeers } from './store-peers';
 
 /**
- * If a round takes more ticks, the disk counts as stuck. Heartbeats are no longer expedited, so other stores take over.
+ * If one round of the store's loop takes more ticks than this, the disk counts as stuck. The store then stops sending
+ * heartbeats ahead of its disk writes, so that other stores elect new leaders.
  */
 const ROUND_TICKS_MAX = 60;
 

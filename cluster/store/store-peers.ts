@@ -33,7 +33,9 @@ export class StorePeers implements PeerHost {
   private readonly peers = new Map<number, Peer>();
   private readonly index = new RegionIndex();
   private readonly removed = new RemovedPeers();
-  /** The peers that may have a ready. */
+  /**
+   * The peers whose state may have changed since the last `takeReady`, so that their Raft nodes may have pending work.
+   */
   private touched = new Set<Peer>();
   /** The peers that have accepted a snapshot which may not be installed yet, with the range of the snapshot. */
   private readonly incoming = new Map<Peer, Region>();
@@ -82,7 +84,7 @@ export class StorePeers implements PeerHost {
     return ready.sort((left, right) => left.regionId - right.regionId);
   }
 
-  /** A round has processed a ready of the peer. */
+  /** Called after the store's loop has processed the pending Raft work (a `Ready`) of the peer. */
   processed(peer: Peer): void {
     if (peer.inspect().pendingSnapshot === undefined) this.incoming.delete(peer);
     if (this.peers.get(peer.regionId) === peer) this.addToIndex(peer);
@@ -219,7 +221,8 @@ export class StorePeers implements PeerHost {
   startPeer(initial: InitialPeer, campaigns: boolean): void {
     const { region } = initial;
     const tombstone = this.tombstoneOf(region);
-    // The peer was removed while the split was being written. Its records and keys are on the disk now.
+    // The new peer was removed from its region while the split that creates it was being written. Its records and keys
+    // are on the disk now, and must be deleted.
     if (tombstone !== undefined)
       return this.discard({
         ...region,
@@ -257,9 +260,10 @@ export class StorePeers implements PeerHost {
   }
 
   /**
-   * Handles the scheduler's copy of a region, for a peer without a leader. If the copy is newer and lacks the peer, the
-   * peer was removed. It stops only if no member contacts it any more: members that do not know of the removal may
-   * still need its vote. Otherwise it asks the current members.
+   * Handles the scheduler's copy of the region of a peer that has no leader. Does nothing unless the copy has a newer
+   * membership. If the copy lacks the peer, the peer was removed, but it is stopped only when no member contacts it any
+   * more: members that do not know of the removal may still need its vote. A peer that is not stopped contacts the
+   * members that the copy lists.
    */
   regionIs(peer: Peer, region: Region): void {
     if (this.peers.get(peer.regionId) !== peer || confVerOf(region) <= confVerOf(peer.region)) return;
@@ -270,9 +274,10 @@ export class StorePeers implements PeerHost {
   }
 
   /**
-   * Removes a peer that has missed the entry of its removal. Its term and vote are kept, because a newer peer of the
-   * region on this store may have cast that vote. A round in progress can still change the peer's region, so the range
-   * and the hard state are getters, which are read after the round.
+   * Removes a peer that was removed from its region but never applied that change. Its term and vote stay on disk,
+   * because a newer peer of the region on this store may have cast that vote. A running round of the store's loop can
+   * still change the peer's region, so the range and the hard state are passed as getters, which are read after that
+   * round.
    */
   private remove(peer: Peer, { peers = [], regionEpoch, committed }: Partial<Tombstone>): void {
     const removed = peer.self;
@@ -306,7 +311,7 @@ export class StorePeers implements PeerHost {
     return this.removed.hasData;
   }
 
-  /** Deletes the data of removed peers. No round may be running. */
+  /** Deletes the data of removed peers. Call it only between two rounds of the store's loop (`StoreLoop`). */
   finishRemovals(engine: Engine): Promise<void> {
     return this.removed.deleteData(engine, (regionId) => this.index.delete(regionId));
   }

@@ -30,7 +30,7 @@ import { NOBODY, type StoreObserver } from './store-observer';
 import { ArrivedReads } from './waiting-reads';
 
 export interface StoreEnvironment {
-  /** Not open yet. The store opens and closes it. */
+  /** The storage engine. It must not be open yet, because the store opens and closes it. */
   readonly engine: Engine;
   readonly runtime: Runtime;
   readonly transport: Transport;
@@ -43,8 +43,8 @@ export interface StoreEnvironment {
   readonly failed: (error: unknown) => void;
   readonly observer?: StoreObserver;
   /**
-   * Called before each round. Resolves when the input that has already arrived is handled, so that the round processes
-   * it as one batch. Default: the round starts at once.
+   * Called before each round of the store's loop. Resolves when the messages and commands that have already arrived are
+   * handled, so that the round processes them as one batch. Default: the round starts at once.
    */
   readonly collectBatch?: () => Promise<void>;
 }
@@ -71,7 +71,7 @@ export class Store {
   private readonly peers: StorePeers;
   private readonly loop: StoreLoop;
   private state: 'new' | 'running' | 'stopped' = 'new';
-  /** Only a scheduler can allocate the ids for a split. */
+  /** `undefined` on a store without a scheduler, because only a scheduler can allocate the ids for a split. */
   private readonly splitChecker: SplitChecker | undefined;
   private readonly reports: SchedulerReports | undefined;
   private readonly hibernation: Hibernation | undefined;

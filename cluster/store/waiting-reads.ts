@@ -41,7 +41,10 @@ export function isRead({ requests, adminRequest }: RaftCmdRequest): boolean {
  */
 export class WaitingReads {
   private arrived: Read[] = [];
-  /** By context. */
+  /**
+   * The groups of reads that wait for Raft's confirmation, keyed by the context of their ReadIndex request in
+   * hexadecimal.
+   */
   private readonly groups = new Map<string, Group>();
   private lastContext = 0;
 
@@ -55,7 +58,7 @@ export class WaitingReads {
     this.arrived.push(read);
   }
 
-  /** Asks Raft for the index of the reads that have arrived. */
+  /** Starts one ReadIndex request for all reads that have arrived since the last call. */
   start(): void {
     if (this.arrived.length === 0) return;
     const context = contextOf(++this.lastContext);
@@ -65,7 +68,10 @@ export class WaitingReads {
     this.answer();
   }
 
-  /** Called after each event of the peer. */
+  /**
+   * Answers the reads that Raft has confirmed, and retries through the log those whose leadership term has ended.
+   * Called after each event of the peer.
+   */
   answer(): void {
     if (this.groups.size === 0) return;
     const { role, term } = this.peer.raft.inspect();

@@ -12,8 +12,8 @@ export interface OpenRegion {
   /** A snapshot. The receiver closes it. */
   readonly reader: StorageReader;
   /**
-   * Writes a batch, all or nothing. Completes when it is durable. Fails if the region could have been changed since the
-   * snapshot by a request that does not use the same latches.
+   * Writes a batch atomically, and completes when it is durable. Fails if another store may have led the region since
+   * the snapshot, because requests on that store do not hold this store's latches.
    */
   write(batch: WriteBatch): Promise<void>;
   /**

@@ -13,8 +13,9 @@ import {
 import { getLock, putLock } from '#labs/lab4a/mvcc';
 
 /**
- * Returns the first `request.limit` locks of the region from `request.startKey` on whose transactions started at
- * `request.maxVersion` or before. The limit 0 means no limit, and an empty `request.endKey` no end.
+ * Returns the first `request.limit` locks of the region in the range from `request.startKey` to `request.endKey`. Only
+ * locks of transactions that started at or before `request.maxVersion` count. The limit 0 means no limit, and an empty
+ * `request.endKey` means no end.
  */
 export function kvScanLock(store: MvccStore, request: ScanLockRequest): Promise<ScanLockResponse> {
   const { maxVersion, startKey, endKey, limit } = request;

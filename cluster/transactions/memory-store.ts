@@ -102,7 +102,7 @@ export class MemoryStore implements RegionHost {
     return region && { region, followWrites: () => this.writes.follow() };
   }
 
-  /** Splits a region at a user key, or at any bytes. */
+  /** Splits a region. A string is a user key, which is encoded first; bytes are used as the boundary unchanged. */
   split(at: string | Uint8Array): void {
     const key = typeof at === 'string' ? lockKey(bytesOf(at)) : at;
     const old = this.regionWith(key);

@@ -54,8 +54,8 @@ export interface TransactionServiceOptions {
   /** The end of the key range of the raw API. Default: the store has no raw data. */
   readonly rawEnd?: Uint8Array;
   /**
-   * In the production profile, a request with many keys reads ahead, and a read runs while the other stores confirm
-   * that this one still leads. Default `course`.
+   * The store's profile; default `course`. In the production profile, a request with many keys prefetches entries, and
+   * a read runs in parallel with the confirmation that this store still leads.
    */
   readonly profile?: Profile;
   /**
@@ -271,7 +271,7 @@ function checkOrigin({ origin = 1 }: PrewriteRequest): void {
 
 interface ReadPlan {
   readonly isUpdate: boolean;
-  /** The range that is read ahead; `undefined`: none. */
+  /** The key range in which entries are prefetched; `undefined` for no read-ahead. */
   readonly ahead: KeyRange | undefined;
   /** The keys whose newest versions are prefetched in parallel, for a request with too few keys for read-ahead. */
   readonly few: readonly Uint8Array[] | undefined;

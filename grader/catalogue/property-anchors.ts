@@ -77,8 +77,8 @@ const PROPERTY_ANCHORS: Readonly<
   'election safety': ofRaft('two-leaders-in-one-term'),
   'entries from the leader': ofRaft('proposals'),
   'leader append-only': ofRaft('conflicts'),
-  // Wrong votes or commits would violate their own properties first. So here the cause is an entry that was lost from a
-  // log.
+  // Wrong votes or commits would be reported under their own properties first. So a violation of leader completeness
+  // means that an entry was lost from a log.
   'leader completeness': ofRaft('a-committed-entry-disappears'),
   'log matching': ofRaft('conflicts'),
   'messages unchanged': 'lab2a#log',

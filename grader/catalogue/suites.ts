@@ -10,7 +10,8 @@ interface SuiteFile {
   /** The tests of the parts in that folder, in the order of the parts. */
   readonly tests: readonly GradedTest[];
   /**
-   * The scenario of `typekv debug PART --stores 3`. Only parts for which the default scenario does not fit define one.
+   * The ungraded scenario that the debugger runs for `typekv debug PART --stores 3`. A part defines one only if the
+   * default scenario does not fit it.
    */
   readonly freeRun?: FreeRun;
 }

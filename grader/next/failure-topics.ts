@@ -19,7 +19,8 @@ const UNEXPECTED = /(?:found the error "|RequestError: |INVALID_ARGUMENT: |^The 
 export function topicsOf({ message, rule }: Pick<TestFailure, 'message' | 'rule'>): readonly string[] {
   const known = TOPICS.filter(([pattern]) => pattern.test(message)).map(([, topic]) => topic);
   const [, code = '', text = ''] = UNEXPECTED.exec(message) ?? [];
-  // If the message names another column family, the cause is not an empty `cf`.
+  // The hint for `UnknownColumnFamily` is about an empty `cf` field, so it does not fit a message that names a
+  // non-empty column family.
   const isExplained =
     code !== '' && (code !== 'UnknownColumnFamily' || /^there is no column family \\?"\\?"/.test(text));
   return [...(isExplained ? [code] : []), ...known, rule];

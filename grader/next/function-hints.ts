@@ -11,7 +11,8 @@ export interface MissingFunction {
 }
 
 /**
- * Collects the help for writing a function: its comment, its task, and the section of the page that explains it.
+ * Collects the help for a function that the student has yet to write: its doc comment, the task that asks for it, and
+ * the section of the lab page that explains it.
  *
  * @param page the page's path, for example `docs/lab1.md`
  * @param text the page's content

@@ -16,7 +16,9 @@ test('tests of the storage come before those of single keys, then scans, then th
   expect(names.map((name) => taskOf(readPage(PARTS[0]!), `lab1/${name}`))).toEqual([0, 1, 2, 3]);
 });
 
-/** The parts that have a page to themselves. A part that shares its page is a single task with all of its tests. */
+/**
+ * The parts whose lab page covers no other part. On a shared page, each part is a single task with all of its tests.
+ */
 const ALONE = PARTS.filter(({ page }) => PARTS.filter((part) => part.page === page).length === 1);
 
 test.each(ALONE.map((part) => [part.name, part] as const))('the tasks of %s name each graded test', (_, part) => {

@@ -9,7 +9,7 @@ import type { Solution } from '#grader/run/plan/solution';
 
 import { REPORT_ENDINGS } from './write-report';
 
-/** The hash of each file of a test's reports, by its path. */
+/** The hashes of the report files that were written for one test, keyed by file path. */
 type Written = Readonly<Record<string, string>>;
 
 /**
@@ -33,7 +33,8 @@ export class OldReports {
   update(results: readonly TestResult[]): void {
     const written = new Map(Object.entries(this.cache.read()));
     for (const { id, verdict, failure } of results) {
-      // The assumed parts belong to the key, because they change which code runs.
+      // The key includes the parts that were taken from the reference solution (`assumed`), because they change which
+      // code runs.
       const key = [id, ...[...this.assumed].sort()].join(' ');
       if (failure?.report != null) written.set(key, { ...written.get(key), ...hashesOf(failure.report) });
       if (verdict !== 'pass') continue;

@@ -16,7 +16,7 @@ export function printDifference(differences: readonly GradeDifference[], columns
   return ['Compared with your best grade:', ...lines, ''].join('\n');
 }
 
-/** The maximum number of tests to name. The results above already show the failures in detail. */
+/** The maximum number of tests that one list names. The grade's output has already shown the failures in detail. */
 const LISTED_MAX = 3;
 
 /** Formats the difference for one part: `lab1: 5 points lost; now fail: closed-reader, real-grpc`. */

@@ -80,7 +80,10 @@ function printSum(results: GradeResults, failed: readonly TestResult[], paint: P
 
 interface Summary {
   readonly sum: string;
-  /** A breakdown of the total. */
+  /**
+   * The detail that is printed with the total: the points of each part, or the number of seeds for a suite without a
+   * score.
+   */
   readonly of: string;
   readonly all: boolean;
 }

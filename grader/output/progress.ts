@@ -73,7 +73,10 @@ const REFRESH_MS = 100;
 
 const COLUMNS_UNKNOWN = 80;
 
-/** Before this share of the seeds is done, an estimate of the remaining time would be wrong. */
+/**
+ * The fraction of all seeds that must be done before the remaining time is estimated. An earlier estimate would be
+ * unreliable.
+ */
 const ESTIMATE_SHARE_MIN = 0.02;
 
 class TerminalProgress implements GradeProgress {

@@ -7,11 +7,11 @@ import { decodeText } from '#kit/decode-text';
 
 /** A fingerprint of a set of files at one moment. */
 export interface FilesState {
-  /** A hash of the files' names and contents, ignoring the kind of line endings. */
+  /** A hash of the files' names and contents. It is the same for LF and CRLF line endings. */
   readonly hash: string;
   /** Changes with every write, even one that restores the same content. */
   readonly stamp: string;
-  /** When the last file was written or renamed. Milliseconds since 1970. */
+  /** The time of the most recent write or rename of any of the files, in milliseconds since 1970. */
   readonly changedMs: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Goal: a key changes with every file that a test can load, and with no other. Method: edit each file of an invented
- * course.
+ * Goal: a test's cache key changes with every file that the test can load, and with no other file. Method: edit each
+ * file of a miniature project.
  */
 import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ let course: InventedCourse;
 beforeEach(() => (course = inventCourse()));
 afterEach(() => course.discard());
 
-/** The keys of a test of each part. */
+/** Returns the cache key of one test of each of these parts. */
 function keys(parts = ['lab1', 'lab2aa', 'lab2b']): (string | undefined)[] {
   const files = new InputFiles(course.folders, course.root);
   return parts.map((part) => files.of(planOf(part))?.key);
@@ -41,7 +41,7 @@ test.each([
   ['lab1/raw-api.ts', ['lab1', 'lab2aa', 'lab2b']],
   ['lab1/own/index.ts', ['lab1', 'lab2aa', 'lab2b']],
   ['lab1/NEW.TS', ['lab1', 'lab2aa', 'lab2b']],
-  // The given Raft node loads all files of the folder.
+  // The Raft node that TypeKV provides loads all files of `lab2a/`, so even part 2aa depends on this file.
   ['lab2a/ready.ts', ['lab2aa', 'lab2b']],
   ['lab2b/apply.ts', ['lab2b']],
   ['lab2c/later.ts', []],

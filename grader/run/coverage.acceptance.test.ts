@@ -11,7 +11,9 @@ import { select } from './plan/plan';
 import { runTests } from './run-tests';
 import { findSolution, foldersFor } from './plan/solution';
 import type { TestRun } from './test-run';
-/** With this seed and the next one, no batch in flight survives a crash. */
+/**
+ * A first seed that misses a coverage point: with it and with the next seed, no write batch in flight survives a crash.
+ */
 const SEED_BASE = 6;
 
 let pool: GradePool;
@@ -32,7 +34,8 @@ test('a test whose seeds miss a coverage point continues with the next seeds unt
   const longer = await run({});
   expect(longer.verdict()).toBe('pass');
   expect(longer.summary().seedsRun).toBeGreaterThan(2);
-  // Extra seeds run in whole rounds, so that the number of workers does not change the trace.
+  // Extra seeds are added in rounds of the planned size, so that the seeds that run do not depend on the number of
+  // workers.
   expect(longer.summary().seedsRun % 2).toBe(0);
 });
 

@@ -1,9 +1,14 @@
 import { SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protocol';
 
-/** The CPU seconds without an event after which a task is stopped, once an endless loop is known. */
+/**
+ * Once an endless loop has been found, a task is stopped after only this many CPU seconds without a simulation event.
+ */
 const KNOWN_SPIN_CPU_SECONDS = 1;
 
-/** Stands for the location of a process that is inside a built-in function, for which no stack is available. */
+/**
+ * The placeholder location of a loop if the worker was stopped inside a built-in function, for which no stack is
+ * available.
+ */
 const BUILT_IN = 'a built-in function';
 
 /**
@@ -18,7 +23,9 @@ export class KnownSpins {
   /** @param isSolution whether a file belongs to the solution */
   constructor(private readonly isSolution: (file: string) => boolean) {}
 
-  /** The CPU time that a task may use now without an event. Seconds. */
+  /**
+   * The CPU seconds that a task may currently use without a simulation event before it is stopped as an endless loop.
+   */
   get limitSeconds(): number {
     return this.functions.size === 0 && !this.hasUnseen ? SPIN_CPU_SECONDS : KNOWN_SPIN_CPU_SECONDS;
   }
@@ -40,8 +47,8 @@ export class KnownSpins {
   }
 
   /**
-   * Whether the innermost function of the solution was in the stack of a known loop. All built-in functions count as
-   * one.
+   * Whether a task with this stack was stopped in a known endless loop: whether the stack's innermost solution function
+   * was also in the stack of such a loop. All built-in functions count as one function.
    */
   knows(stack: readonly StackFrame[]): boolean {
     const [innermost] = this.functionsOf(stack);

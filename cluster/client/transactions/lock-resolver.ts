@@ -41,8 +41,8 @@ export class LockResolver {
     const met = new Set<bigint>();
     let deadline = 0;
     for (let locks = await attempt(); locks.length > 0; locks = await attempt()) {
-      // A scan can meet the locks of many crashed clients, one after the other. Meeting only new transactions counts as
-      // progress, and restarts the deadline.
+      // A scan can meet the locks of many crashed clients, one after the other. If all locks belong to transactions
+      // that no earlier attempt has met, the caller is making progress, so the deadline restarts.
       if (!locks.some(({ lockVersion }) => met.has(lockVersion))) deadline = runtime.now() + lockWaitMs;
       for (const { lockVersion } of locks) met.add(lockVersion);
       if (runtime.now() >= deadline)

@@ -35,7 +35,7 @@ const losses: fc.Arbitrary<Loss> = fc.record({
   endsAfterMs: fc.constantFrom(2_000, 10_000, 22_000),
 });
 
-/** Whether a store gets the n-th timestamp that it asks for. */
+/** Patterns of success for a store's timestamp requests: `true` if a request is answered, `false` if it fails. */
 const timestamps = fc.constantFrom([true], [false], [true, false], [false, true]);
 
 function lossyClient(
@@ -60,8 +60,8 @@ function lossyClient(
 }
 
 /**
- * Commits a transaction during a loss of messages. Returns its outcome, and how many of its writes readers see during
- * the loss (first key only), after the commit call, and much later.
+ * Commits a transaction while messages are being lost. Returns its outcome, and the number of its writes that readers
+ * see at three times: during the loss (they read only the first key), after the commit call, and much later.
  */
 async function run(
   cluster: SteppedTransactions,

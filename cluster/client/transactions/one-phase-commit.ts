@@ -16,7 +16,9 @@ import type { CommitRequests } from './commit-requests';
 export class OnePhaseCommit {
   /** Whether the keys are in one region, as far as the client knows. */
   private isOneRegion = true;
-  /** Whether a request had no answer. It may have committed the transaction, or may still do so. */
+  /**
+   * Whether a prewrite request got no answer. Such a request may have committed the transaction, or may still do so.
+   */
   private hasLostRequest = false;
 
   constructor(
@@ -75,8 +77,8 @@ export class OnePhaseCommit {
 }
 
 /**
- * The outcome for the timestamp in a response. 0 means that the store has only locked the keys, so the caller must fall
- * back to another protocol.
+ * Converts the commit timestamp in a store's response to an outcome. Returns `undefined` for 0, which means that the
+ * store has only locked the keys, so the caller must fall back to another protocol.
  */
 function committedAt(commitTimestamp: bigint): CommitOutcome | undefined {
   if (commitTimestamp === 0n) return undefined;

@@ -23,7 +23,7 @@ test('there is a timestamp for each one that was taken, and nobody gets the same
   expect(asked).toHaveLength(1);
   asked.splice(0).forEach((answer) => answer());
   await settled();
-  // The two timestamps that were taken during the first request are requested together.
+  // Two calls of `take` came while the first request was in flight. Their replacements are now requested together.
   expect(asked).toHaveLength(2);
   asked.splice(0).forEach((answer) => answer());
   await settled();

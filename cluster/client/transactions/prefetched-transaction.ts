@@ -41,7 +41,7 @@ export class PrefetchedTransaction extends ClientTransaction {
     return refuse();
   }
 
-  /** @throws FreshTimestampNeeded if it has read a key that it does not write */
+  /** @throws FreshTimestampNeeded if the transaction has read a key that it does not write */
   override commit(): Promise<CommitOutcome> {
     return this.read.every((key) => this.writes.has(this.keys.position(key))) ? super.commit() : refuse();
   }

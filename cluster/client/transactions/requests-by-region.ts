@@ -17,7 +17,7 @@ interface WithKey {
   readonly value?: Uint8Array;
 }
 
-/** A method of a store, and how to make its request for some of the items. */
+/** The store method to call, and a function that builds its request for a subset of the items. */
 export interface ItemsRequest<Method extends keyof StoreMethods, Item> {
   readonly method: Method;
   readonly request: (context: Context, items: readonly Item[]) => StoreMethods[Method]['request'];
@@ -26,12 +26,12 @@ export interface ItemsRequest<Method extends keyof StoreMethods, Item> {
 type Replies<Method extends keyof StoreMethods> = RegionReply<StoreMethods[Method]['response']>[];
 
 /**
- * Sends items with user keys to their regions, all regions at the same time. A region with many items gets several
- * requests, one after the other. If a region was split or moved, its items go to the new regions.
+ * Groups the items by the region of their user key, and sends them to all these regions in parallel. A region with many
+ * items gets several requests, one after the other. If a region was split or moved, its items go to the new regions.
  *
  * @param items in ascending order of keys; otherwise a region can get more requests than necessary
- * @returns the replies. If all are answers, each item was in exactly one of the answered requests. If a region does not
- *   answer, its remaining items are not sent
+ * @returns one reply per request. If every request was answered, each item was in exactly one of them. If a region does
+ *   not answer, its remaining items are not sent
  */
 export async function sendByRegion<Method extends keyof StoreMethods, Item extends WithKey>(
   requests: RegionRequests,

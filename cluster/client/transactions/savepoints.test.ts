@@ -18,7 +18,8 @@ test('rolling back to a savepoint undoes the writes, deletes and locks after it,
     own.lock(bytesOf('c'));
     own.rollbackTo(first);
     expect(textOf(await own.scan({ limit: 9 }))).toBe('a=first b=old c=old');
-    // The lock on c is gone, so this is no conflict.
+    // The rollback to the savepoint has undone the lock on `c`, so another transaction's write of `c` causes no
+    // conflict.
     const other = await client.begin();
     put(other, 'c');
     await other.commit();

@@ -133,7 +133,8 @@ export class SnapshotReads {
    */
   private async untilUnlocked(attempt: () => Promise<readonly LockInfo[]>): Promise<void> {
     await this.resolver.untilUnlocked(attempt);
-    // Checked after the answer: the versions could have been deleted while the request was in flight.
+    // Check the lifetime after the answer, because garbage collection could have deleted the versions while the request
+    // was in flight.
     if (isTooOld(this.options, this.beganAt)) throw new Unavailable(`${TOO_OLD}: begin another one`);
   }
 }
@@ -157,7 +158,10 @@ function rangesBefore(key: Uint8Array, ranges: readonly BoundedRange[]): Bounded
   );
 }
 
-/** Reads a key once. If there are locks of other transactions, the response has no value. */
+/**
+ * Reads a key without retrying on locks. If another transaction has locked the key, the lock is returned and the
+ * response has no value.
+ */
 export async function readKey(
   { requests }: Pick<TransactionOptions, 'requests'>,
   key: Uint8Array,

@@ -38,7 +38,10 @@ async function withLearner(): Promise<StoreCluster> {
 }
 
 const leaves = ({ entryType, data }: Entry): boolean => entryType === EntryType.EntryConfChangeV2 && data.length === 0;
-/** The entry that leaves the joint configuration is lost. */
+/**
+ * A network filter that drops messages with the entry that ends the joint configuration, so that the region stays in
+ * it.
+ */
 const staysJoint = ({ message }: RaftMessage): boolean => message?.entries.some(leaves) !== true;
 
 /** The region stays in the joint configuration in which peer 14 replaces peer 13. */

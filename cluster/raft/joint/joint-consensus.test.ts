@@ -147,7 +147,7 @@ test('the quorum check counts voters only', () => {
 test('a pre-vote needs a majority of the voters', () => {
   const node = makeLeader([4, 5, 6], { checkQuorum: true, preVote: 'asks' });
   const term = node.status().term;
-  // The first quorum check still counts the answers from the election.
+  // Wait for two quorum checks. The leader passes the first one, because the answers from its election still count.
   for (let i = 0; i < 20; i++) node.tick();
   expect(node.status().role).toBe('follower');
   settle(node);

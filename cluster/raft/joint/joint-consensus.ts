@@ -94,7 +94,7 @@ function deciding(state: RaftState, act: () => void): void {
   act();
   const hasMorePreVotes = state.preVoteRound !== preVoteRound || state.preVotes.size > size;
   if (hasMorePreVotes && state.role === 'follower') countPreVotes(state);
-  // The candidate has learned of a committed membership change during its election. The change may have removed it.
+  // A candidate can learn during its election that a committed membership change has removed it. It then steps down.
   if (state.role === 'candidate' && !mayCampaignJoint(state)) becomeFollower(state, state.term, 0);
   if (state.role === 'candidate') countVotesJoint(state);
 }
@@ -116,8 +116,9 @@ function committing<Result>(state: RaftState, act: () => Result): Result {
   const hasMoved = state.log.committed > committed;
   state.log.committed = committed;
   maybeCommitJoint(state);
-  // lab2a may announce a new commit index at once, with empty appends. After a rollback we drop them. Otherwise each
-  // response to them would cause the same move and the same announcement, forever.
+  // lab2a may announce a new commit index at once, with empty appends. If we have undone its change of the commit
+  // index, we drop these appends. Otherwise each response to them would make lab2a advance and announce the index
+  // again, forever.
   if (hasMoved && state.log.committed === committed)
     state.messages.push(...state.messages.splice(length).filter((message) => !isEmptyAppend(message)));
   for (const message of state.messages.slice(length))

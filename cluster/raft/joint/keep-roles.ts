@@ -16,7 +16,9 @@ type Roles = ReadonlyMap<number, PeerRole>;
 
 /** Runs lab3b's functions for one peer, and restores the roles afterwards. */
 export class RoleKeeper {
-  /** The roles of the peers of a split that is being written. */
+  /**
+   * The roles of the peers in both halves of a split, kept from when the split is applied until it is written to disk.
+   */
   private ofSplit: Roles = new Map();
 
   constructor(private readonly peer: Pick<StorePeer, 'region'>) {}
@@ -54,7 +56,10 @@ export function rolesOf(peers: readonly Peer[]): Map<number, PeerRole> {
   return new Map(peers.map((peer) => [peer.id, roleOf(peer)]));
 }
 
-/** A split makes a new peer on the store of each old one. @param newPeerIds in the order of the peers */
+/**
+ * The roles of all peers after a split. Each new peer gets the role of the old peer on the same store.
+ * @param newPeerIds the ids of the new peers, in the same order as `peers`
+ */
 export function rolesAfterSplit(peers: readonly Peer[], newPeerIds: readonly number[]): Roles {
   const ofNew = newPeerIds.map((id, i): [number, PeerRole] => [id, roleOf(peers[i]!)]);
   return new Map([...rolesOf(peers), ...ofNew]);

@@ -46,7 +46,8 @@ test('after any changes of roles, the region has the configuration that part 5c 
     const apply = (request: ChangePeerRequest[]): void => {
       const expected = expectedAfter(region, request);
       const next = withChangedRoles(region, { changes: request });
-      // The store refuses a change of several learners that changes no voter.
+      // Skip the requests that a store refuses: those that leave no voter, and those that change several learners but
+      // no voter.
       if (expected === undefined || (request.length > 1 && !isJoint(next))) return;
       expect(v2Of(next)).toEqual(expected);
       expect(next.regionEpoch).toEqual({ version: 1, confVer: region.regionEpoch!.confVer + 1 });

@@ -5,7 +5,10 @@ export function expectAscending(timestamps: readonly bigint[]): void {
   expect(timestamps.slice(Math.max(0, wrong - 1), wrong + 1)).toEqual([]);
 }
 
-/** Clients of one process that each request one timestamp after the other. @returns the timestamps of each client */
+/**
+ * Runs `clients` concurrent loops, each of which requests `each` timestamps in sequence.
+ * @returns the timestamps that each loop received
+ */
 export function requestAll(
   client: Pick<SchedulerClient, 'timestamp'>,
   clients: number,

@@ -87,7 +87,7 @@ test('a peer that is removed leaves a tombstone and no data, and is not created 
   await cluster.tick();
   expect(await cluster.data(3)).toEqual([]);
   for (const _ of [1, 2]) {
-    // The term and the vote stay.
+    // The store keeps the tombstone and the Raft state (term and vote) of the removed peer.
     expect(await recordsOf(cluster, 3, 7)).toEqual(['region', 'raft state']);
     cluster
       .store(3)

@@ -38,7 +38,7 @@ test('an idle region sends no messages, and its stores tell each other only that
   const term = termOf(cluster);
   await ticks(cluster, 100);
   expect(raftMessages(sent)).toEqual([]);
-  // One per heartbeat interval of two ticks, from the store of the leader to each of the others.
+  // Only keep-alive messages are sent: the leader's store sends one to each of the two other stores every two ticks.
   expect(sent.length).toBe(100);
   expect(sent.every(({ regionId }) => regionId === 0)).toBe(true);
   expect(termOf(cluster)).toBe(term);
@@ -110,7 +110,7 @@ test('a follower that slept through its removal asks after hibernateTicksMax', a
   cluster.passes = without(3);
   await cluster.remove(REGION, { id: 13, storeId: 3 });
   cluster.passes = ALL;
-  // Store 1 leads other regions that hibernate.
+  // Fake the keep-alive messages that store 1 would send if it led other hibernating regions.
   const keys = { startKey: new Uint8Array(0), endKey: new Uint8Array(0) };
   const alive = {
     regionId: 0,

@@ -108,7 +108,10 @@ export class Hibernation implements PeerHibernation {
     this.maybeHibernate(peer, state);
   }
 
-  /** Wakes the other members once two heartbeats are missing, which is long before this peer would campaign. */
+  /**
+   * Makes a follower wake the other members after it has missed two heartbeats, because its leader may still hibernate.
+   * That is long before the follower would campaign.
+   */
   private askForLeader(peer: Peer): void {
     if (peer.ticksWithoutLeader !== 2 * this.config.heartbeatTicks + 1 || !isInitialized(peer.region)) return;
     peer.outbox.askOthers();
@@ -128,8 +131,9 @@ export class Hibernation implements PeerHibernation {
   }
 
   /**
-   * Whether a hibernating follower is about to find its leader silent. The follower that notices it first wakes the
-   * others with its pre-vote. Their election timers have not run, so they would ignore it for a whole election timeout.
+   * Whether a hibernating follower has heard nothing from its leader's store for almost an election timeout. Such a
+   * follower treats the leader as gone when another follower's pre-vote wakes it. Otherwise it would ignore pre-votes
+   * for a whole election timeout, because its election timer does not run during hibernation.
    */
   private isAlmostSilent(peer: Peer): boolean {
     const since = this.hibernatingPeers.get(peer)?.since;

@@ -7,7 +7,9 @@ import { WatchedEngine } from '#cluster/store/testing/watched-engine';
 
 const MAX = 100;
 
-/** The size and the middle of a region with these keys. Each entry has 10 bytes more than its key. */
+/**
+ * Measures a region with these keys, and returns its size and its split key. Each entry has 10 bytes more than its key.
+ */
 async function measure(
   keys: readonly Uint8Array[],
   startKey = bytesOf(''),

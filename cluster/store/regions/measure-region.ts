@@ -10,7 +10,7 @@ import type { RegionSize } from './region-size';
 /** The number of keys that are sampled while `maxBytes` are read. One of them becomes the split key. */
 const SAMPLES = 64;
 
-/** A key at which the region can be split, and the bytes of its column family before it. */
+/** A candidate split key, and the number of bytes that precede it in its column family within the region. */
 interface Sample {
   readonly before: number;
   readonly key: Uint8Array;

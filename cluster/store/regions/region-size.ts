@@ -15,7 +15,9 @@ export interface RegionSize {
   readonly middle: Uint8Array | undefined;
 }
 
-/** The exact size of a region's data. The middle is that of the largest column family. */
+/**
+ * Measures the exact size of a region's data. The split key (`middle`) is chosen to halve the largest column family.
+ */
 export async function regionSize(reader: EngineSnapshot, region: Region): Promise<RegionSize> {
   const sizes: { readonly cf: string; readonly bytes: number }[] = [];
   for (const cf of DATA_COLUMN_FAMILIES)

@@ -24,7 +24,8 @@ interface Report {
   readonly term: number;
   readonly tick: number;
   /**
-   * The tick of the report since which the region has had pending peers without a break; `undefined` if it has none.
+   * The tick of the first report in the current unbroken series of reports with pending peers; `undefined` if the
+   * region has no pending peers.
    */
   readonly pendingSince: number | undefined;
 }
@@ -64,8 +65,8 @@ export class SchedulerReports {
   }
 
   /**
-   * If the scheduler refuses the store, it may have been restored from an older copy that lacks the store. So the store
-   * registers again.
+   * Handles a failed report. If the scheduler has refused this store, the scheduler's state may have been restored from
+   * an older copy that lacks the store. So the store registers again.
    */
   private failed(error: unknown): void {
     if (!(error instanceof TypeKVError && error.code === 'InvalidArgument')) return;
@@ -129,7 +130,8 @@ export class SchedulerReports {
     const request = requestOf(order);
     if (request === undefined) return;
     const command = adminCommand({ regionId, regionEpoch, peer: undefined, term: 0 }, request);
-    // The scheduler sees in the next report whether the region followed, and repeats the order if not.
+    // Errors are ignored. The next report shows the scheduler whether its order was executed, and it repeats the order
+    // if not.
     this.environment.execute(command).catch(() => undefined);
   }
 }

@@ -50,8 +50,9 @@ export class SplitChecker {
   }
 
   /**
-   * Measuring scans the region. The production profile waits until the writes since the last scan can have exceeded the
-   * maximum.
+   * Whether to measure the region again, which needs a full scan. At least an eighth of the maximum size must have been
+   * written since the last scan. The production profile also waits until these writes could have made the region exceed
+   * the maximum.
    */
   private isDue({ bytesWritten, approximateSize }: Peer): boolean {
     const { regionMaxBytes: maxBytes, profile } = this.config;
@@ -69,8 +70,8 @@ export class SplitChecker {
     peer.approximateSize = bytes;
     if (bytes <= maxBytes || middle === undefined) return;
     const { newRegionId, newPeerIds } = await scheduler.askSplit(region);
-    // The size of both halves is not known. If the split is refused, for example because the epoch has changed, it is
-    // checked again.
+    // Force a new measurement at the next check. After a split the region's size is unknown, and a split that is
+    // refused, for example because the epoch has changed, must be tried again.
     peer.bytesWritten = Infinity;
     await execute(splitCommand(region, middle, newRegionId, newPeerIds));
   }
@@ -89,7 +90,10 @@ function splitCommand(
   });
 }
 
-/** Whether the next check may succeed: the scheduler is unreachable or has another epoch, or the store has stopped. */
+/**
+ * Whether an error of a split check is harmless: the scheduler is unreachable or knows another epoch of the region, or
+ * the store has stopped.
+ */
 function isTransient(error: unknown): boolean {
   return (
     error instanceof Unavailable ||

@@ -233,7 +233,8 @@ describe('on a store that has not applied the split', () => {
   });
 
   test.each([
-    // A round writes the entries first, and then applies them.
+    // The first write of the store's loop only persists the log entries, so the split is not applied yet at that
+    // moment.
     ['before the split is applied', () => true],
     [
       'while the split is written',
@@ -263,7 +264,8 @@ describe('on a store that has not applied the split', () => {
       for (let batches = disk.batches.length; batches >= before; batches--) {
         await cluster.restart(3, batches);
         const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
-        // After a crash, the store may have forgotten the removal.
+        // The crash may have lost the record that the right half's peer was removed. The store then still has that peer
+        // and its data.
         const hasRight = !isSplit || cluster.peer(3, RIGHT) !== undefined;
         expect(await cluster.data(3)).toEqual(hasRight ? EVERYTHING : ['default/a=1']);
       }

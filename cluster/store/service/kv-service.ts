@@ -127,9 +127,9 @@ export class KvService {
   }
 
   /**
-   * A region that has split refuses a request with its new range, but the key may now be in the other half. If this
-   * store has that half, the error names it too, as in TinyKV. Clients without a scheduler, such as those of earlier
-   * releases, cannot find the new region otherwise.
+   * Adds the region that now contains `key` to an `epochNotMatch` error, if this store has that region, as TinyKV does.
+   * After a split, the error names only the half that refused the request, but the key may be in the other half.
+   * Clients without a scheduler, such as those of earlier releases, have no other way to find that half.
    */
   private withRegionOfKey(error: RegionError, key: Uint8Array): RegionError {
     const named = error.epochNotMatch?.currentRegions;
@@ -274,10 +274,10 @@ function checkAccepted({ header }: RaftCmdResponse): void {
 }
 
 /**
- * The region to which the reader of a response is limited. A split may have been applied between the request and its
- * answer. The other half may then have newer data on another store, so the client must look up the region again.
+ * Returns the region that a snapshot read was answered from.
  *
- * @throws RegionRefusal
+ * @throws RegionRefusal if the response has no region, or if the region has split since the request was made. The other
+ *   half may then have newer data on another store, so the client must look up the region again
  */
 function regionOf({ regionId, regionEpoch }: RaftRequestHeader, { responses }: RaftCmdResponse): Region {
   const region = responses[0]?.snap?.region;

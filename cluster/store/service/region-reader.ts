@@ -21,7 +21,9 @@ export class RegionReader implements EngineSnapshot {
     this.#region = region;
   }
 
-  /** @throws RegionRefusal if the key is not in the region: whether it exists is not known here */
+  /**
+   * @throws RegionRefusal if the key is outside the region, because this reader cannot tell whether such a key exists
+   */
   get(cf: string, key: Uint8Array): Promise<Uint8Array | undefined> {
     if (!isDataFamily(cf)) return Promise.reject(unknownFamily(cf));
     return this.has(key) ? this.#reader.get(cf, key) : Promise.reject(this.refusalOf(key));

@@ -33,7 +33,7 @@ test('a new peer catches up with one snapshot, although more is written meanwhil
   let arrive = (): void => undefined;
   cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));
   const { lastIndex } = cluster.leader(7)!.status();
-  // Only the first snapshot arrives.
+  // Drop every snapshot after the first one, so that the new peer must catch up from the log.
   cluster.passes = ({ message }) => (message?.snapshot?.metadata?.index ?? 0) <= lastIndex + 1;
   await cluster.add(7, { id: 13, storeId: 3 });
   for (let i = 0; i < 5; i++) await cluster.tick();

@@ -27,7 +27,7 @@ async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array[]>
   return pieces;
 }
 
-/** `default/a=1`, in the order of the snapshot. */
+/** Formats the entries of a snapshot, in their order, as strings such as `default/a=1`. */
 function show(pieces: readonly Uint8Array[]): string[] {
   const text = new TextDecoder();
   return decodeSnapshotData(concatBytes(...pieces)).entries.map(

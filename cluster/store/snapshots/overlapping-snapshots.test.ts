@@ -12,7 +12,10 @@ import type { RaftMessage } from '#kit/wire/raft-server';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { StoreCluster } from '#cluster/store/testing/store-cluster';
 
-/** A region with peer `id`1 on store 1, which leads it. Store 2 gets peer `id`2. */
+/**
+ * A region with two peers: its leader on store 1, with the id `10 * id + 1`, and a peer on store 2, with the id
+ * `10 * id + 2`.
+ */
 function twoPeers(id: number, startKey: string, endKey: string): Region {
   const peers = [1, 2].map((storeId) => ({ id: id * 10 + storeId, storeId }));
   return sampleRegion({
@@ -49,7 +52,10 @@ async function waiting(...regions: Region[]): Promise<StoreCluster> {
   return cluster;
 }
 
-/** Both messages arrive before the store has processed one of them. */
+/**
+ * Delivers the snapshots to store 2 together, before it processes any of them. Returns the ids of the regions whose
+ * snapshots it has installed.
+ */
 async function installed(cluster: StoreCluster, ...snapshots: [Region, Message][]): Promise<number[]> {
   await cluster.deliver(...snapshots.map(([region, message]) => toStore2(region, message)));
   return snapshots.map(([{ id }]) => id).filter((id) => cluster.peer(2, id)!.region.peers.length > 0);

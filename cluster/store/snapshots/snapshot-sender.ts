@@ -12,7 +12,7 @@ import { openSnapshot } from './open-snapshot';
  * each peer is in flight. Raft requests a snapshot again until the follower has acknowledged one.
  */
 export class SnapshotSender {
-  /** How many bytes were sent, by transfer. */
+  /** The number of bytes sent so far, for each snapshot transfer in flight. */
   private readonly inFlight = new Map<string, number>();
 
   /** @param failed called with an error that is not a network error: the store cannot continue */

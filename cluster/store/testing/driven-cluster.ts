@@ -15,7 +15,7 @@ import type { Peer } from '../peer';
 import type { Store } from '../store';
 import type { StoreConfig } from '../store-config';
 
-/** A disk that records its batches. To simulate a crash, make a new disk from the first of them. */
+/** A disk that records its write batches. To simulate a crash, make a new disk from a prefix of these batches. */
 export class RecordedDisk implements Engine {
   readonly batches: WriteBatch[] = [];
 
@@ -215,7 +215,10 @@ export function changePeer(changeType: ConfChangeType, peer: PeerId): AdminReque
   return { cmdType: AdminCmdType.ChangePeer, changePeer: { changeType, peer } };
 }
 
-/** The new peers have the ids of the old ones, plus 10 times the new region's id. */
+/**
+ * Builds the command that splits `region` at `key`. The id of each new peer is `10 * newRegionId` plus the last digit
+ * of the old peer's id.
+ */
 export function splitOf(region: Region, key: string, newRegionId: number): RaftCmdRequest {
   const newPeerIds = region.peers.map(({ id }) => newRegionId * 10 + (id % 10));
   return adminCommand(headerOf(region), {

@@ -16,12 +16,13 @@ interface Running {
   timers: (() => void)[];
 }
 
-/** A round delivers all messages in flight. Correct stores need far fewer. */
+/** How often `settle` delivers all messages in flight before it gives up. Correct stores need far fewer rounds. */
 const SETTLE_ROUNDS_MAX = 1_000;
 
 /**
- * A `DrivenCluster` outside the simulation, without invariants. It is only for tests that the checkers cannot follow:
- * tests that rewind a disk to an earlier batch, forge votes or snapshots, or turn `changesRegions` on during a run.
+ * A `DrivenCluster` that runs outside the simulation and checks no invariants. Use it only for tests that would trip
+ * the invariant checkers: tests that rewind a disk to an earlier batch, forge votes or snapshots, or turn
+ * `changesRegions` on during a run.
  */
 export class StoreCluster extends DrivenCluster {
   private readonly running = new Map<number, Running>();

@@ -27,8 +27,8 @@ const LEVELS = [
   /** An invariant is violated in a long run, which ends at the first wrong state. */
   'invariant',
   /**
-   * A crash names only the line that threw, often an assertion about a state that went wrong earlier. The levels above
-   * name that state itself.
+   * A crash shows only the line that threw, often an assertion that notices a state that went wrong earlier. The
+   * earlier levels in this list report the wrong state itself.
    */
   'crash',
   /** A violation is found only when the clients' history is checked, long after the wrong step. */
@@ -43,7 +43,10 @@ const LEVELS = [
 
 type Level = (typeof LEVELS)[number];
 
-/** The level of a failure in a simulation that violates this property. Every other property is an invariant. */
+/**
+ * The failure level of each property, for failures in a simulation. A property that is not listed has the level
+ * `invariant`.
+ */
 const LEVEL_IN_SIMULATION: Readonly<Record<string, Level>> = {
   linearizability: 'linearizability',
   'snapshot isolation': 'linearizability',

@@ -40,7 +40,7 @@ const OVER_BUDGET = {
 export interface DescribeDeathOptions {
   /** Whether a file belongs to the solution. */
   readonly isSolution: (file: string) => boolean;
-  /** CPU time that the task could use without an event. */
+  /** The limit on the CPU time that the task was allowed to use without a simulation event, in seconds. */
   readonly spinCpuSeconds: number;
 }
 

@@ -44,7 +44,8 @@ type Place = readonly number[];
 function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>): Place {
   const test = testById(failure.testId);
   const part = SUITES.findIndex(({ name }) => name === test.part);
-  // Only a violation can concern a property other than the one in the test's title. An exception has no property.
+  // Whether the failure is about the property in the test's title. A failure that is not a violation, such as an
+  // exception, has no property of its own, and always counts as such.
   const isAbout = failure.verdict !== 'violation' || docsOf(test, failure.property).endsWith(`#${test.docsAnchor}`);
   const task = unfinished.has(test.part) ? taskOfTest(test.id) : 0;
   return [

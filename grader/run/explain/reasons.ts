@@ -34,7 +34,10 @@ export function reasonOf({ property, message }: Pick<FailureOfTest, 'property' |
   return wrongResponse(message) ?? `${property}\n${withoutValues(text!)}\n${placeOf(property, message)}`;
 }
 
-/** Matches the error in a response that should have none. It reads `undefined` if the field is missing. */
+/**
+ * Matches, in a failure message, the error code of a response that should have had no error. The code is `undefined` if
+ * the response lacks its `error` field.
+ */
 const ERROR_IN_RESPONSE =
   /(?:found the error "?|RequestError: |\{ error: '|The last call to the engine failed: )([A-Z]\w+(?=: )|undefined)/;
 

@@ -1,6 +1,6 @@
 /**
- * Each failing test adds this many simulation events to the grade's shrinking budget: about as many as it would have
- * used if it had passed.
+ * Each failing test adds this many simulation events to the grade's budget for shrinking failures. That is about as
+ * many events as the test would have run if it had passed.
  */
 const EVENTS_PER_FAILING_TEST = 40_000;
 
@@ -10,7 +10,10 @@ const EVENTS_MIN = 300_000;
 /** The budget of one failure: at most 20 seconds of one core. */
 const EVENTS_MAX_PER_FAILURE = 400_000;
 
-/** The share of a reason's budget that its first failure gets. The other failures share the rest. */
+/**
+ * Failures with the same reason share a shrinking budget. The first failure gets this fraction of it, and the others
+ * share the rest.
+ */
 const FIRST_SHARE = 1 / 2;
 
 /**

@@ -25,7 +25,7 @@ export interface SentCall {
 
 const LATENCY_MS = 1;
 
-/** One store with several regions, its clients, and the time between them. For tests. */
+/** A test cluster in memory: one store with several regions, its clients, and a virtual clock that they share. */
 export class MemoryCluster implements StoreConnection {
   readonly clock = new VirtualClock();
   readonly calls: SentCall[] = [];

@@ -24,7 +24,7 @@ export async function get(transaction: ClientTransaction, key: string): Promise<
   return value && decoder.decode(value);
 }
 
-/** Commits puts of keys with one character each. */
+/** Commits a transaction that puts `value` under each of `keys`. Each character of `keys` is one key. */
 export async function write(
   { cluster, client }: { cluster: MemoryCluster; client: TransactionClient },
   keys: string,
