@@ -35,7 +35,7 @@ const ours = {
   ...shared,
   testEnvironment: '<rootDir>/tools/jest/native-environment.js',
   runtime: '<rootDir>/tools/jest/shared-packages-runtime.js',
-  // A part is imported from the reference.
+  // The condition `reference` makes imports of lab code (`#labs/…`) resolve to the reference solution.
   testEnvironmentOptions: { customExportConditions: ['node', 'require', 'default', 'reference'] },
 };
 
@@ -61,7 +61,10 @@ const nightly = {
   testMatch: ['<rootDir>/**/*.nightly.test.ts'],
 };
 
-/** A part is imported from `labs/`, the default of the names in `package.json`. */
+/**
+ * The project for students' own tests. Here imports of lab code resolve to `labs/`, which is the default in
+ * `package.json`.
+ */
 const own = {
   ...shared,
   displayName: 'own',
@@ -76,8 +79,8 @@ const graded = {
   testMatch: ['<rootDir>/grader/**/*.graded.test.ts'],
 };
 
-// jest takes all words after --selectProjects as names of projects, and ignores those that are none: it would run every
-// test.
+// jest treats all words after --selectProjects as project names, and silently ignores unknown ones. A file name in that
+// position would be ignored and every test would run, so reject it.
 const afterOption = words.slice(words.findIndex((word) => word.startsWith('--selectProjects')) + 1);
 const named = namesProject
   ? afterOption.slice(0, (afterOption.findIndex((word) => word.startsWith('-')) + 1 || Infinity) - 1)
@@ -90,11 +93,11 @@ if (noProject !== undefined)
     `${noProject} is not a project of jest. For some files of a project: --testPathPatterns=${noProject}`,
   );
 
-// The limit for a test that hangs, in the other projects. A busy machine must not fail a test, so it is far more than
-// any of them takes.
+// The test timeout in milliseconds for all projects except `unit`. It is far longer than any test takes, so that a busy
+// machine does not fail a test.
 const testTimeout = 300_000;
 
-// Many acceptance tests wait for other processes.
+// Acceptance tests get more workers than there are cores, because many of them mostly wait for other processes.
 const maxWorkers = Math.ceil(availableParallelism() * (words.some((word) => word.endsWith('=acceptance')) ? 1.5 : 1));
 
 module.exports = {

@@ -1,4 +1,4 @@
-/** The ids of the local states of three nodes. */
+/** The state of a group of three nodes: for each node, the id of its `LocalState`. */
 export type GroupState = readonly [number, number, number];
 
 const NODES = 3;

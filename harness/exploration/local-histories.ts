@@ -5,7 +5,7 @@ import { type GroupCode, type Input, LocalRun } from '#harness/exploration/local
 import type { MessageTable } from '#harness/exploration/message-table';
 import { type NodeChange, type NodeView, termOf, viewNode } from '#harness/checkers/raft/node-view';
 
-/** How often each message was sent or received, by its number. */
+/** For each message, how often it was sent or received. The key is the message's number in the `MessageTable`. */
 export type Counts = ReadonlyMap<number, number>;
 
 /** A committed entry as one node saw it: the entry's term, and the node's term when it learned of the commit. */

@@ -6,7 +6,7 @@ import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver, type RaftNodeClass } from '#harness/scenario/raft/raft-driver';
 import type { MessageTable } from '#harness/exploration/message-table';
 
-/** An input of a node. `message` is a number in the table of messages. */
+/** An input of a node. `message` is the number of a message in the `MessageTable`. */
 export type Input =
   | { readonly kind: 'deliver'; readonly message: number }
   /** The node's election timeout expires. This is one input, instead of one per tick. */
@@ -24,7 +24,7 @@ export interface GroupCode {
   /** Returns a separate instance of the solution's code for each node. */
   readonly code: (node: number) => RaftNodeClass;
   readonly replicates: boolean;
-  /** The configuration of each node. By default, it uses no feature of a part after lab2a. */
+  /** Returns the configuration of a node. The default configuration enables only the features of lab2a. */
   readonly config?: (node: number) => Partial<RaftConfig>;
   /**
    * The membership changes that each leader proposes, in this order. If there are any, the nodes also apply committed
@@ -37,8 +37,8 @@ export interface GroupCode {
 const ELECTION_TICKS = 1_000_000;
 
 /**
- * Runs one node on a sequence of inputs, and persists its state after each. An exploration cannot copy nodes and
- * replays every sequence, so this host is kept minimal for speed.
+ * Runs one node on a sequence of inputs, and persists its state after each input. This class is kept minimal for speed:
+ * an exploration cannot copy a node, so it replays every sequence from the start.
  */
 export class LocalRun {
   incarnations = 0;

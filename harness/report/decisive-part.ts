@@ -8,13 +8,19 @@ import { type TraceData, type TraceEvent, omission } from '#harness/trace/trace'
 const EVENTS_MAX = 10_000;
 const CHARACTERS_MAX = 1_500_000;
 
-/** If a report shows an earlier section as well as the end of the run, each gets this share of the budget. */
+/**
+ * If a report shows an earlier section of the run as well as its end, each of the two may use this share of
+ * `EVENTS_MAX` and `CHARACTERS_MAX`.
+ */
 const SHARE = 1 / 2;
 
-/** The number of events that are shown before the first decisive one. */
+/**
+ * The number of events that are shown as context before the first illegal operation, or before the start of a flood of
+ * events.
+ */
 const EVENTS_BEFORE = 100;
 
-/** The threshold for a flood: `events` events within `micros` virtual microseconds. */
+/** At least `events` events within `micros` virtual microseconds count as a flood of events. */
 const FLOOD = { events: 1_000, micros: 1_000 };
 
 /** A range of event indexes, from `from` (inclusive) to `to` (exclusive). */
@@ -114,7 +120,10 @@ const CONDITIONS: ReadonlySet<string> = new Set(['start', 'crash', 'pause', 'res
 const BEGINNINGS: ReadonlySet<string> = new Set(['send', 'invoke']);
 const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
 
-/** A key for the thing that an event describes. A later event with the same key supersedes it. */
+/**
+ * A key for what an event describes: a message, an operation, or the status of an actor. A later event with the same
+ * key supersedes the earlier one.
+ */
 function subjectOf({ actor, kind, data }: TraceEvent): string {
   if (CONDITIONS.has(kind)) return `${actor} condition`;
   if (kind === 'status' || kind === 'region') return `${actor} ${kind} ${String(data['region'])}`;

@@ -9,9 +9,12 @@ export interface FailingPart {
    * of the events matters, not their time.
    */
   readonly isScripted: boolean;
-  /** The number of subjects that are omitted, because they belong to parts of the test that passed. */
+  /**
+   * The number of nodes, stores or peers under test that are omitted, because they belong to parts of the test that
+   * passed.
+   */
   readonly leftOut: number;
-  /** The names that the test gave its subjects, keyed by their actor names in the trace. */
+  /** The names that the test gave its nodes, stores or peers, keyed by their actor names in the trace. */
   readonly names: ReadonlyMap<string, string>;
 }
 
@@ -42,7 +45,8 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   );
   const present = new Set(kept.map(({ actor }) => actor));
   const shared = subjects.filter(({ kind, actor }) => kind === 'shared' && present.has(actor));
-  // Idle subjects need names, too, because a message may be addressed to one of them.
+  // Subjects (the nodes, stores or peers under test) that are not shown need names too, because a message may be
+  // addressed to one of them.
   const silent = own.filter((subject) => !shown.includes(subject)).reverse();
   const names = namesOf([...shown, ...shared, ...silent]);
   const leftOut = silent.filter(({ madeAt }) => madeAt < start).length;
@@ -66,7 +70,8 @@ function shownSubjects(trace: readonly TraceEvent[], subjects: readonly Subject[
       return active.has(subject.actor) && (subject.kind !== 'store' || isCalled);
     return group.includes(subject);
   });
-  // If nothing happened after the last subject was created, the failure concerns that subject.
+  // If nothing happened after the last subject (a node, store or peer under test) was created, the failure concerns
+  // that subject.
   return shown.length > 0 ? shown : [last];
 }
 

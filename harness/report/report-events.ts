@@ -46,7 +46,7 @@ function laneRank(actor: string): number {
   if (actor === SIMULATION_ACTOR) return -1;
   const [kind = ''] = actor.split(' ');
   const rank = LANE_ORDER.indexOf(kind.endsWith('.ts') ? 'file' : kind);
-  // A test can give its subjects any name, so the kind may be unknown.
+  // A test can give its nodes and peers any name, so `LANE_ORDER` may not list this kind of actor.
   return rank >= 0 ? rank : LANE_ORDER.indexOf('other');
 }
 

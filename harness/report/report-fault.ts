@@ -5,8 +5,8 @@ import { actorName } from '#harness/simulation/address';
 const MICROSECONDS_PER_MILLISECOND = 1000;
 
 /**
- * Converts a fault of the plan to a band in the picture.
- * @param names the display names of the actors that the report renames
+ * Converts a fault of the run's fault plan into the data from which the report draws it.
+ * @param names maps actor names in the trace to display names, for the actors that the report renames
  */
 export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = new Map()): ReportFault {
   const definition = definitionOf(fault.kind);

@@ -33,7 +33,10 @@ export interface RunVariation {
   readonly faults?: FaultPlan;
   /** The operations that clients execute. All others are left out. Default: all. */
   readonly operations?: Timetable;
-  /** Runs only this part of a scenario with parts, counted from 1. Default: all. */
+  /**
+   * If the scenario is divided by `ScenarioContext.part`, only the part with this number runs, counted from 1. Default:
+   * all parts run.
+   */
   readonly part?: number;
   /** The maximum number of stores. */
   readonly stores?: number;
@@ -53,14 +56,16 @@ export interface ContextOptions {
   /** See `CodeSource.hasPart`. Default: the code has every part. */
   readonly hasPart?: (folder: string) => boolean;
   readonly variation: RunVariation;
-  /** The event schedule that follows a user's decisions, if the run is in the debugger. */
+  /** If the run is in the debugger: the event schedule, which runs events in the order that the user chooses. */
   readonly decided?: DecidedEvents | undefined;
 }
 
 export interface FaultPeriod {
   /** Faults start before this virtual time. */
   readonly untilMs: number;
-  /** The longest time that a store is down or a window lasts. Default 50. */
+  /**
+   * The maximum duration of a fault, such as a store's downtime or a partition, in virtual milliseconds. Default: 50.
+   */
   readonly longestMs?: number;
 }
 
@@ -238,8 +243,8 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Whether the client has any operation left with a number in [`from`, `to`). If not, the client can stop. This
-   * happens only in a shrunk run.
+   * Whether the client should run any operation with a number in [`from`, `to`). If not, the client can stop. Returns
+   * false only in a shrunk run, which leaves operations out.
    */
   mayRun(clientId: number, from: number, to = Infinity): boolean {
     if (this.planned === undefined) return true;
@@ -270,8 +275,8 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Draws this run's random faults and injects them into `nodes` and the network. Links of clients that exist by now
-   * are included.
+   * Draws this run's random faults and injects them into `nodes` and the network. Faults can also hit the network links
+   * of the clients that were created before this call.
    */
   injectFaults(nodes: readonly SimulatedNode<unknown>[], { untilMs, longestMs = 50 }: FaultPeriod): void {
     const { kinds, variation } = this.options;

@@ -21,7 +21,10 @@ export interface OperationFilter {
 export class History<Input, Output> {
   private readonly recorded: Operation<Input, Output>[] = [];
   private positions = 0;
-  /** How many operations each client has asked for, and how many were executed. */
+  /**
+   * For each client, the number of operations that it has requested, and the number that were executed. They differ if
+   * a shrunk run skips operations.
+   */
   private readonly requested = new Map<number, number>();
   private readonly executed = new Map<number, number>();
   private readonly names = new Map<Operation<Input, Output>, ClientOperation>();

@@ -1,6 +1,9 @@
 import { inspect } from 'node:util';
 
-/** Matches a promise as `inspect` prints it. The first form appears if the built-ins are frozen. */
+/**
+ * Matches a promise as `inspect` prints it: `Promise {…}`, or `Object [Promise] {…}` if the JavaScript built-ins are
+ * frozen.
+ */
 const PROMISE = /(?:Object \[Promise\]|Promise) \{[^{}]*\}/g;
 
 /** Prints an object of a solution, which may contain anything. No code of the object runs. */

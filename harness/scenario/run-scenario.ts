@@ -58,11 +58,14 @@ export interface RunResult {
   readonly operations: Timetable;
   /** The number of stores. */
   readonly stores: number;
-  /** The interface calls that failed, the last one first. Empty if the run passed, or its events were not kept. */
+  /**
+   * The solution's calls of the simulated interfaces (such as the engine) that failed, most recent first. Empty if the
+   * run passed, or if its events were not kept.
+   */
   readonly refused: readonly RefusedCall[];
   /**
-   * The stacks of the last interface calls, the last one first. Empty if the run did not get stuck or crash, or its
-   * events were not kept.
+   * The stacks of the solution's last calls of the simulated interfaces (such as the engine), most recent first. Filled
+   * only if the run got stuck or crashed, and its events were kept.
    */
   readonly lastCalls: readonly string[];
   /**
@@ -70,7 +73,10 @@ export interface RunResult {
    * kept.
    */
   readonly earlyAnswer: EarlyAnswer | undefined;
-  /** The number of the last part that started, which is the failing one. 0 for a scenario without parts. */
+  /**
+   * The number of the last scenario part (see `ScenarioContext.part`) that started. If the run failed, this is the
+   * failing part. 0 for a scenario without parts.
+   */
   readonly part: number;
 }
 
@@ -80,7 +86,10 @@ const DEFAULT_NETWORK: NetworkOptions = { latencyMin: 50, latencyMax: 500 };
 /** The maximum output of one run, in characters. More output fails the run with a crash of kind `output`. */
 const MAX_OUTPUT = 1_000_000;
 
-/** The number of recent interface calls to report: enough to see that a loop repeats them. */
+/**
+ * How many of the solution's last calls of the simulated interfaces are reported. This is enough to show that a loop
+ * repeats them.
+ */
 const LAST_CALLS = 20;
 
 /** The scenario's event limit. A run that exceeds it ends with the verdict `stuck`. */

@@ -10,7 +10,7 @@ export type MethodTexts<Target> = { readonly [Name in keyof Target]?: CallTexts<
 
 type AnyCall = { readonly call: (...args: unknown[]) => string; readonly result?: (result: unknown) => string };
 
-/** The place in the trace at which calls are recorded. */
+/** The simulation and the actor under which calls are recorded in the trace. */
 export interface CallNotes {
   readonly simulation: Simulation;
   readonly actor: string;

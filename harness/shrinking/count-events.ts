@@ -4,7 +4,7 @@ import { type EventKind, SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
 const COUNTED: ReadonlySet<string> = new Set<EventKind>(['invoke', 'return', 'crash', 'status']);
 
-/** An exchange has two events: the call and its answer. */
+/** The number of trace events per client call: the call and its answer. */
 const EXCHANGE_LENGTH = 2;
 
 /**
@@ -36,7 +36,10 @@ function withoutApplied(trace: readonly TraceEvent[]): TraceEvent[] {
   });
 }
 
-/** Whether a client's event repeats its previous exchange, with no other event in between. */
+/**
+ * Whether a client's call or answer is the same as `before`, the corresponding event of its previous call, with no
+ * other event in between.
+ */
 function isRepeated({ kind, actor, data }: TraceEvent, before: TraceEvent | undefined): boolean {
   if (before === undefined || kind !== before.kind || actor !== before.actor) return false;
   if (kind === 'invoke') return data['to'] === before.data['to'] && data['what'] === before.data['what'];

@@ -43,7 +43,7 @@ export interface Shrunk {
  */
 const RUN_COST = 200;
 
-/** The maximum number of rounds over all kinds of candidates. Usually two are enough. */
+/** The maximum number of shrinking rounds. A round tries each kind of reduction once. Usually two rounds are enough. */
 const MAX_ROUNDS = 4;
 
 /** The small runs that are tried first, with their numbers of clients and of operations per client. */
@@ -58,7 +58,7 @@ const SMALL = [
 /** The number of seeds that are tried for each small run. */
 const SEEDS_PER_SMALL = 4;
 
-/** The share of the budget for small runs. */
+/** The share of the shrinking budget that may be spent on the runs in `SMALL`. */
 const SMALL_SHARE = 1 / 3;
 
 /**
@@ -66,7 +66,10 @@ const SMALL_SHARE = 1 / 3;
  */
 const SEEDS_PER_CANDIDATE = 2;
 
-/** The first passes remove only large pieces: the list is divided into this many pieces. */
+/**
+ * At first, shrinking removes operations only in large chunks. This is the number of chunks into which it divides the
+ * list of operations.
+ */
 const PIECES_OF_FIRST_PASS = 8;
 
 /**
@@ -142,7 +145,10 @@ class Search {
     }
   }
 
-  /** @returns whether a run has violated the property */
+  /**
+   * Runs only these operations, with as few stores as possible and minimal latency, for several seeds.
+   * @returns whether one of the runs reproduced the failure
+   */
   private async tryAsSmall(operations: Timetable): Promise<boolean> {
     const { run, scenario, maxEvents } = this.options;
     for (const faults of scenario.faults.length === 0 ? [[]] : [[], undefined]) {
@@ -176,7 +182,11 @@ class Search {
     await minimize(clientsOf(operations), (clients) => this.tries({ operations: ofClients(operations, clients) }));
   }
 
-  /** @param pieces the smallest piece to remove is 1/`pieces` of all operations; default: one operation */
+  /**
+   * Removes the operations that are not needed to reproduce the failure.
+   * @param pieces limits the search to chunks of at least 1/`pieces` of all operations. Default: single operations are
+   *   removed, too
+   */
   private async leaveOutOperations(pieces?: number): Promise<void> {
     const { operations } = this.best;
     const names = namesOf(operations);
@@ -202,7 +212,8 @@ class Search {
   private async tryRun(seed: number, variation: RunVariation): Promise<boolean> {
     const left = this.options.maxEvents - this.spent - RUN_COST;
     if (left <= 0) return false;
-    // Allow at least one event, because a test that only calls functions has none.
+    // A candidate may have as many events as the best run so far. Allow at least one, because a test that only calls
+    // functions has no events.
     const maxEvents = Math.min(Math.max(1, this.best.events), left);
     const run = await this.run(seed, variation, { keepEvents: false, maxEvents });
     this.runs++;
@@ -214,7 +225,10 @@ class Search {
     return true;
   }
 
-  /** Runs a candidate. A run that exceeds `maxEvents` is no improvement, so it is stopped without a verdict. */
+  /**
+   * Runs a candidate. A run that reaches `maxEvents` is not smaller than the best run so far, so it is stopped without
+   * a verdict.
+   */
   private run(
     seed: number,
     variation: RunVariation,

@@ -7,8 +7,8 @@ const NAMED_MAX = 2;
 const OURS = /[\\/](harness|grader)[\\/]/;
 
 /**
- * Describes the code that called the current interface method: `applyRead (apply.ts:33), called by applyCommitted
- * (apply.ts:20)`. Empty if the stack has no such frame.
+ * Describes the code that called the currently running method of a simulated interface, such as the engine: `applyRead
+ * (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the stack has no such frame.
  */
 export function callerOfInterface(): string {
   const frames = textOf(new Error('to see the stack')).split('\n').slice(1);
@@ -25,8 +25,8 @@ function nameOf(frame: string): string {
 }
 
 /**
- * The innermost line of the solution on the current stack: `{ line: 'labs/lab2a/replicate.ts:40' }`. Empty if the stack
- * has only given code.
+ * The innermost source line of the solution on the current stack: `{ line: 'labs/lab2a/replicate.ts:40' }`. Empty if
+ * the stack has no frame of the solution.
  */
 export function lineOfSolution(): { readonly line?: string } {
   const [line] = /(?:labs|reference)\/lab\w+\/[^\s():]+\.ts:\d+/.exec(textOf(new Error('to see the stack'))) ?? [];

@@ -2,12 +2,15 @@ import type { EventSubject } from '#harness/simulation/event-queue';
 import type { Simulation } from '#harness/simulation/simulation';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
-/** The operations of a store that its incarnations use. */
+/** What an incarnation (a store's life from one start to the next crash) needs from its store. */
 export interface IncarnationHost {
   /** The store's name in the trace: `store 1`. */
   readonly actor: string;
   crash(): void;
-  /** The current extra delay of the store's messages, timers and disk completions, in milliseconds. */
+  /**
+   * Returns the extra delay that active faults add to the store's messages, timers and disk completions, in
+   * milliseconds.
+   */
   delayMs(): number;
 }
 
@@ -19,7 +22,10 @@ export class Incarnation {
   private dead = false;
   private calls = 0;
   private crashAtCall = Infinity;
-  /** When the last delayed arrival is delivered, in virtual microseconds. */
+  /**
+   * The virtual time, in microseconds, at which the last delayed event will be delivered. Later events are not
+   * delivered before it, so that they stay in order.
+   */
   private deliveredUntil = -1;
   private paused = false;
   /** The events that arrived during a pause and have not been delivered yet; `undefined` if there are none. */
@@ -47,14 +53,18 @@ export class Incarnation {
     return !this.dead;
   }
 
-  /** Makes the store crash during its `count`-th interface call from now. That call is made, but never answered. */
+  /**
+   * Makes the store crash during its `count`-th call of a simulated interface (such as the engine), counted from now.
+   * That call is executed, but never answered.
+   */
   crashAfterCalls(count: number): void {
     this.crashAtCall = this.calls + count;
   }
 
   /**
-   * Makes one interface call. After a crash nothing happens, and the promise stays pending forever. If the store
-   * crashes in the middle of this call, the call is made, and the promise stays pending forever.
+   * Runs `make` as one call of a simulated interface, such as the engine. If the store has already crashed, `make` does
+   * not run. If the store crashes during this call, `make` still runs. In both cases, the promise stays pending
+   * forever.
    */
   call<T>(make: () => Promise<T>): Promise<T> {
     if (!this.alive) return never();
@@ -65,8 +75,8 @@ export class Incarnation {
   }
 
   /**
-   * Makes a synchronous interface call, which may throw. Afterwards the call is counted towards a pending crash; see
-   * `countCall`.
+   * Runs `make` as one synchronous call of a simulated interface, and passes on any exception. The call counts towards
+   * a crash that `crashAfterCalls` has scheduled.
    */
   callNow<T>(make: () => T): T {
     try {

@@ -2,7 +2,7 @@ import { errorName, textOf } from '#harness/simulation/failure-from';
 import type { Trace } from '#harness/trace/trace';
 import { TypeKVError, errorText } from '#kit/errors';
 
-/** A call of an interface that failed with a `TypeKVError`. */
+/** A solution's call of a simulated interface (such as the engine) that failed with a `TypeKVError`. */
 export interface RefusedCall {
   /** The error as text: `UnknownColumnFamily: there is no column family "x"`. */
   readonly error: string;
@@ -70,8 +70,8 @@ export class RecentCalls {
   }
 
   /**
-   * Whether a later answer or exception contains the error's code. Only the code is compared, because the text may be
-   * truncated.
+   * Whether the solution passed the error on: an answer or exception after the failed call contains the error's code.
+   * Only the code is compared, because the text may be truncated.
    */
   private isAnswered(error: string, eventsBefore: number): boolean {
     const code = error.slice(0, error.indexOf(': ') + 1);
@@ -88,7 +88,7 @@ async function refusedCall({
   site,
 }: Call): Promise<(Omit<RefusedCall, 'isHidden'> & { isExpected: boolean }) | undefined> {
   const error = answer === undefined ? thrown : await rejectionOf(answer);
-  // A solution may have changed the error.
+  // Check the name as well as the class, because a solution may have modified the error object.
   if (!(error instanceof TypeKVError) || errorName(error) !== 'TypeKVError') return undefined;
   return { error: String(errorText(error)), stack: stackOf({ site }), isExpected: expected.has(error) };
 }
@@ -103,7 +103,7 @@ function rejectionOf(answer: Promise<unknown>): Promise<unknown> {
     () => undefined,
     (reason: unknown) => reason,
   );
-  // This promise resolves after a few microtasks, so an `answer` that is already settled wins the race.
+  // `pending` resolves only after a few microtasks. So it wins the race below only if `answer` has not settled yet.
   const pending = Promise.resolve().then(() => Promise.resolve(undefined));
   return Promise.race([rejected, pending]);
 }

@@ -15,7 +15,7 @@ import type { SimulatedNetwork } from './network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
-/** The description of an operation in reports. It is not part of the trace hash. */
+/** The texts with which reports describe an operation and its result. They are not part of the trace hash. */
 export interface ToldOperation {
   readonly what?: () => string;
   readonly result?: () => string;

@@ -17,7 +17,10 @@ import { SimulatedMessages, type StoreMessages } from './network/store-messages'
 import { nameRequest, printResponse } from '#harness/trace/print-request';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
-/** Added to a node's address to identify the random choices of its second disk. */
+/**
+ * The random choices of a node's second disk use the node's address plus this offset as their id, so that they are
+ * independent of the first disk's choices.
+ */
 const SECOND_DISKS = 1_000_000;
 
 /** Calls a method of another node's service. Network failures never reject the promise. */
@@ -38,8 +41,9 @@ export interface NodeInterfaces {
   readonly messages: StoreMessages;
   readonly call: CallNode;
   /**
-   * For harness code that keeps the node's data outside the engine: counts an access to that data as an interface call,
-   * so that a crash can hit it. Returns false if the node crashed during the access; the caller must then stop.
+   * Marks a point at which an injected crash can hit the node, as it can at each call of the engine. Harness code that
+   * keeps the node's data outside the engine calls this at each access to that data. Returns false if the node has
+   * crashed; the caller must then stop.
    */
   step(): boolean;
   /** Returns false after the node has crashed. For harness code that keeps the node's data outside the engine. */
@@ -198,7 +202,10 @@ export class SimulatedNode<Service> {
     for (const listener of this.crashListeners) listener();
   }
 
-  /** The node crashes in the middle of its `calls`-th interface call from now. 0: it crashes now. */
+  /**
+   * Makes the node crash during its `calls`-th call of a simulated interface (such as the engine), counted from now. If
+   * `calls` is 0, it crashes now.
+   */
   crashAfterCalls(calls: number): void {
     if (calls === 0) this.crash();
     else this.incarnation?.crashAfterCalls(calls);
@@ -269,7 +276,10 @@ export class SimulatedNode<Service> {
         this.options.simulation.record(this.actor, 'drop', { message: number, why: 'receiver down' });
   }
 
-  /** A node that is down refuses the call. A node that crashes before it answers breaks the connection. */
+  /**
+   * Handles a request. If the node is down, the answer is `refused`. If the node crashes before it answers, the caller
+   * sees a broken connection.
+   */
   private receiveCall(from: Address, call: NodeCall): void {
     const incarnation = this.incarnation;
     const service = this.running;

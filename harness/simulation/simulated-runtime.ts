@@ -17,7 +17,10 @@ const MAX_LOG = 1_000_000;
 export class SimulatedRuntime implements Runtime {
   private logged = 0;
 
-  /** @param nextDraw counts the store's draws over all its incarnations, so that a restart does not repeat them */
+  /**
+   * @param nextDraw returns the sequence number of the store's next random number. The count continues across restarts,
+   *   so that a restarted store does not get the same random numbers again
+   */
   constructor(
     private readonly incarnation: Incarnation,
     private readonly clock: SimulatedClock,

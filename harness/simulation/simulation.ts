@@ -60,7 +60,8 @@ export class Simulation {
   readonly choices: Choices;
   readonly trace: Trace;
   /**
-   * The last interface calls, to explain a failure. Recorded only if events are kept, so that passing runs stay fast.
+   * The solution's last calls of the simulated interfaces (such as the engine), to explain a failure. They are recorded
+   * only if events are kept, so that passing runs stay fast.
    */
   readonly recentCalls: RecentCalls | undefined;
   readonly earlyAnswers: EarlyAnswers | undefined;
@@ -130,7 +131,8 @@ export class Simulation {
   }
 
   /**
-   * Describes the code that called the interface. In a live run, it is empty for steps that the user does not inspect.
+   * Describes the code that called the currently running method of a simulated interface. In the debugger, the result
+   * is empty for steps that the user does not inspect.
    */
   callerOfInterface(): string {
     return this.describesEvents && !this.namesLines ? '' : callerOfInterface();
@@ -180,7 +182,7 @@ export class Simulation {
    * @throws RunFailed if a property was violated, or the run is stuck
    */
   async run(script: () => Promise<void>): Promise<void> {
-    // The rest runs in a microtask, as `microtasksDone` requires.
+    // Make the rest of this function run in a microtask, because `microtasksDone` must be called from one.
     await Promise.resolve();
     let finished = false;
     const stopHearing = RunFailed.onMade((failure) => this.fail(failure));
@@ -196,7 +198,8 @@ export class Simulation {
         if (this.options.pace !== undefined) await this.untilDue(this.options.pace);
         this.runNextEvent();
       }
-      // Unhandled rejections of the last event are reported in this turn.
+      // Wait for one turn of the real event loop, in which Node reports unhandled rejections from the last simulation
+      // event.
       await hostTurn();
     } finally {
       stopHearing();

@@ -4,9 +4,11 @@
  */
 
 /**
- * Resolves when the microtask queue is empty. It uses Node's next-tick queue, which runs only then, and costs a fifth
- * of a turn of the event loop. Call it from a microtask, that is, after some `await`: in the callback of a timer or a
- * message, Node runs the next-tick queue first.
+ * Resolves when the microtask queue is empty. It uses `process.nextTick`, whose callbacks run once all microtasks are
+ * done. That takes a fifth of the time of a turn of the event loop.
+ *
+ * Call this function from a microtask, that is, after some `await`. If it is called directly from a timer or message
+ * callback, Node runs the `nextTick` callback before the microtasks.
  */
 export function microtasksDone(): Promise<void> {
   return new Promise((resolve) => process.nextTick(resolve));

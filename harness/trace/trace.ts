@@ -166,12 +166,15 @@ export function isVoteResponse({ kind, data: { type } }: TraceEvent): boolean {
   return kind === 'send' && (type === 'vote response' || type === 'pre-vote response');
 }
 
-/** The number of events, including those that `omitted` events stand for. */
+/** Counts events. An `omitted` event is a placeholder, and counts as the number of events that it replaces. */
 function countOmitted(events: readonly { readonly kind: string; readonly data: TraceData }[]): number {
   return events.reduce((sum, { kind, data }) => sum + (kind === 'omitted' ? Number(data['events']) : 1), 0);
 }
 
-/** Creates the `omitted` event that stands for the dropped events. */
+/**
+ * Creates an `omitted` event, the placeholder that replaces `events` in a shortened trace.
+ * @param shown how many of `events` stay in the trace, and are therefore not counted as omitted
+ */
 export function omission(events: readonly TraceEvent[], shown = 0): TraceEvent {
   return {
     at: events.at(-1)!.at,

@@ -38,8 +38,8 @@ export function describeFlood(events: readonly TraceEvent[]): string {
   const last = events.slice(-FLOOD.events);
   const micros = last.length < FLOOD.events ? Infinity : last.at(-1)!.at - last[0]!.at;
   const count = (isCounted: (kind: string) => boolean): number => last.filter(({ kind }) => isCounted(kind)).length;
-  // Do not report a flood if the solution is in an endless loop. Such a loop has more disk events than received
-  // messages, or receives nothing at all.
+  // An endless loop in the solution also produces many events in a short time, but is not a flood of messages. It is
+  // recognized by having at least as many disk events as received messages.
   if (micros > FLOOD.micros || count((kind) => kind === 'receive') <= count((kind) => DISK_KINDS.has(kind))) return '';
   return ` ${FLOOD_SENTENCE}${describeLastMessages(events)}`;
 }
@@ -54,5 +54,8 @@ export function describeLastMessages(events: readonly TraceEvent[]): string {
   return `\n  in the last ${FLOOD.micros / 1000} ms of virtual time: ${describeTraffic(sent)}`;
 }
 
-/** Ends the first line of a failure that a flood caused. It tells the reader that the cause need not be a loop. */
+/**
+ * The sentence that ends the first line of the failure message for a flood of messages. It tells the student that the
+ * cause need not be an endless loop.
+ */
 export const FLOOD_SENTENCE = 'Messages cause new messages without end.';

@@ -33,7 +33,10 @@ export interface EventData {
   status: StoreStatus;
   /** A store starts from the data on its disk. */
   start: { incarnation?: number };
-  /** A store loses power. If the actor is `world`, the run ended with the verdict `crash`. */
+  /**
+   * A store loses power. This kind has a second meaning if the actor is `world` (the simulation itself): the run ended
+   * with the verdict `crash`.
+   */
   crash: { lost?: number; survived?: number; inFlightSurvived?: number } & Partial<RunEnd>;
   /** A store is suspended for a while. It keeps all its state. */
   pause: Record<never, TraceValue>;
@@ -134,15 +137,15 @@ export interface StoreStatus {
 /** The actor of the events that concern the whole run. */
 export const SIMULATION_ACTOR = 'world';
 
-/** The ends of a run that are recorded as an event of the actor `world`. */
+/** The kinds of events that record why a run failed. Their actor is `SIMULATION_ACTOR`. */
 export const END_KINDS: ReadonlySet<string> = new Set<EventKind>(['violation', 'stuck', 'crash', 'unknown']);
 
 /** The events of a store's disk. */
 export const DISK_KINDS: ReadonlySet<string> = new Set<EventKind>(['write', 'written', 'get', 'next']);
 
 /**
- * The exchange that a message belongs to: its type without "request" or "response". `append response` belongs to
- * `append`.
+ * The name that a request and its response have in common: the message type without the suffix "request" or "response".
+ * For `append response`, it is `append`.
  */
 export function messageFamily(type: string): string {
   return type.replace(/ (request|response|reply|answer)$/, '');

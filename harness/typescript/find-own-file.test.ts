@@ -3,7 +3,10 @@ import { join } from 'node:path';
 
 const ROOT = join(__dirname, '..', '..');
 
-/** Loads two programs, and compares each file that was found with the file that Node finds. */
+/**
+ * A script that loads two programs, and checks that `find-own-file.js` resolves each import to the same file as Node
+ * does.
+ */
 const COMPARE = `
 const Module = require('node:module');
 const byNode = Module._resolveFilename;

@@ -52,7 +52,7 @@ function compile(file) {
   const key = createHash('sha256').update(`${SETTINGS}\n${file}\n${source}`).digest('hex');
   const entry = path.join(FOLDER, `${encodeURIComponent(path.relative(ROOT, file))}.js`);
   const known = readCacheFile(entry).toString();
-  // The key is at both ends, so that an entry that another process is still writing is not used.
+  // The key is written at both ends of the entry, so that a partially written entry is detected and ignored.
   if (known.startsWith(key) && known.endsWith(key)) return known.slice(key.length, -key.length);
   const output = require('@swc/core').transformSync(source, { ...OPTIONS, filename: file }).code;
   writeCacheFile(entry, `${key}${output}${key}`);

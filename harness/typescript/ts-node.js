@@ -1,11 +1,13 @@
 'use strict';
 /**
- * ts-node loads this file before a script of the user: see "ts-node" in `tsconfig.json`. It resolves the names that
- * `package.json` cannot.
+ * ts-node loads this file before a user's script: see "ts-node" in `tsconfig.json`. It resolves the imports that
+ * `package.json` cannot map.
  *
- * - In a checkout, `typekv` is the source of the client, because nothing is compiled there.
- * - In a project, given code such as `#cluster/raft-node` calls the student's parts, not the stubs in the package. It
- *   shares the compiled kit with the script, so that each class exists once.
+ * - In a checkout of TypeKV, the import `typekv` resolves to the client's source, because a checkout has no compiled
+ *   files.
+ * - In a student's project, the package's own code (such as `#cluster/raft-node`) imports the student's lab files
+ *   instead of the stubs in the package. It also imports the same compiled kit as the script, so that each class exists
+ *   only once.
  */
 const Module = require('node:module');
 const { join, sep } = require('node:path');

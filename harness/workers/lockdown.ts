@@ -15,8 +15,9 @@ declare const harden: <Value>(value: Value) => Value;
 export function lockDown(): void {
   lengthenStacks();
   lockdown({
-    // Keep Node's stacks and console, because failure reports need them. Only `unsafe-debug` allows source maps in
-    // stacks. A solution's `Error` cannot change them; see loader/capabilities.
+    // Keep Node's stack traces and console, because failure reports need them. Only `unsafe-debug` lets stack traces
+    // use source maps. A solution cannot change how stacks are printed, because it gets a restricted `Error`; see
+    // loader/capabilities.
     errorTaming: 'unsafe-debug',
     stackFiltering: 'verbose',
     consoleTaming: 'unsafe',
@@ -35,8 +36,8 @@ export function lockDown(): void {
 }
 
 /**
- * Raises the stack trace limit. With Node's default of ten frames, an interface's frames can hide the solution's line.
- * This must happen before `lockdown`.
+ * Raises the stack trace limit. With Node's default of ten frames, the frames of the simulation can push the solution's
+ * own frame out of a stack trace. Call this before `lockdown`.
  */
 export function lengthenStacks(): void {
   Error.stackTraceLimit = 25;
@@ -45,7 +46,8 @@ export function lengthenStacks(): void {
 /** Deeply freezes a module that all stores share, and returns it. Does nothing before `lockDown`. */
 export function freezeShared<Module extends object>(module: Module): Module {
   if (typeof harden !== 'function') return module;
-  // A compiled module exports getters. `harden` does not freeze the value that a getter returns.
+  // Freeze each export separately. A compiled module exposes its exports through getters, and `harden` does not freeze
+  // the value that a getter returns.
   for (const exported of Object.values(module)) harden<unknown>(exported);
   return harden(module);
 }

@@ -2,10 +2,10 @@
 export interface CopyTarget {
   /**
    * Runs `work` in a transaction, and commits it. After a conflict with another transaction, it runs `work` again. All
-   * writes are marked as copies.
+   * writes are marked as copied from another cluster.
    *
-   * It rejects if the commit has no answer: the transaction may have committed, or not. Then the copier starts again,
-   * from the position in the target. Let the error pass.
+   * Rejects if the commit gets no answer, in which case the transaction may or may not have committed. Do not catch
+   * this error: the copier is then restarted from the position that is stored in the target.
    */
   run(work: (transaction: CopyTransaction) => Promise<void>): Promise<void>;
 }
@@ -15,7 +15,10 @@ export interface CopyTransaction {
   put(key: Uint8Array, value: Uint8Array): void;
   /** Deleting a key that does not exist is not an error. */
   delete(key: Uint8Array): void;
-  /** The timestamp of the source up to which the target has all changes. */
+  /**
+   * Returns the copy's position: the timestamp in the source cluster up to which all changes have been copied to the
+   * target.
+   */
   position(): Promise<bigint>;
   /** Stores the position in the target, atomically with the other writes of this transaction. */
   setPosition(position: bigint): void;

@@ -13,10 +13,10 @@ export interface RegionFeedHost {
 
   /**
    * Reads the region in the same way as `kvGet` does: the reader sees every write that was acknowledged before the
-   * call. The call waits for prewrites that are choosing a commit timestamp at the moment.
+   * call. The call first waits for any prewrites that are currently choosing a commit timestamp.
    *
-   * It rejects if this store does not lead the region, or if the region has changed. Then the feed is over: let the
-   * error pass.
+   * Rejects if this store does not lead the region, or if the region has changed. Do not catch this error: it ends the
+   * feed.
    */
   read(): Promise<RegionRead>;
 }
@@ -25,8 +25,8 @@ export interface RegionRead {
   /** A snapshot of the region's data, limited to the keys that the feed covers. The feed must close it. */
   readonly reader: StorageReader;
   /**
-   * The batches that the region has applied since the previous call, in order. `reader` sees all of them, and may
-   * already see the first batches of the next call. Empty in the first call.
+   * The write batches that the region has applied since the previous call of `read`, in order. Empty in the first call.
+   * `reader` sees the effects of all these batches. It may also see some later batches, which the next call returns.
    */
   readonly applied: readonly WriteBatch[];
 }

@@ -20,13 +20,13 @@ export function encodeColumnFamilyKey(cf: string, key: Uint8Array): Uint8Array {
   return encoded;
 }
 
-/** The inverse of `encodeColumnFamilyKey`: the key without its family, as a copy. */
+/** The inverse of `encodeColumnFamilyKey`: returns a copy of the key without the prefix byte of its column family. */
 export function decodeColumnFamilyKey(encoded: Uint8Array): Uint8Array {
   return new Uint8Array(encoded.subarray(1));
 }
 
 /**
- * The column family of a key of the single key space.
+ * Returns the column family of a key that `encodeColumnFamilyKey` has encoded.
  * @throws TypeKVError `UnknownColumnFamily` if the prefix is unknown
  */
 export function columnFamilyOf(encoded: Uint8Array): ColumnFamily {
@@ -36,7 +36,7 @@ export function columnFamilyOf(encoded: Uint8Array): ColumnFamily {
 }
 
 /**
- * The first key of the single key space after all keys of `cf`.
+ * The smallest encoded key that is greater than all encoded keys of the column family `cf`.
  * @throws TypeKVError `UnknownColumnFamily`
  */
 export function columnFamilyEnd(cf: string): Uint8Array {

@@ -11,7 +11,7 @@ export interface Problem {
   readonly message: string;
 }
 
-/** Checks the properties that a single response can violate, regardless of how the transactions end. */
+/** Checks the response of one step for violations that do not depend on how the transactions end. */
 export function checkStep(step: Step, hasExpired: boolean): Problem | undefined {
   if (step.kind !== 'call' || step.data === undefined) return undefined;
   const { actor, call, response, data, copy } = step;

@@ -12,7 +12,7 @@ import { bytesOf } from '#kit/bytes';
 import type { KeysByRegion } from './keys-by-region';
 import type { Program, Values } from './program';
 
-/** A request to the store that has a region. */
+/** A request to the store that hosts the region `region`. */
 export type StoreCall = {
   [Method in keyof StoreMethods]: {
     readonly method: Method;
@@ -90,8 +90,9 @@ export class ClientRun {
       lockTtlMs: LOCK_TTL_MS,
       timestamp: () => this.timestamp(),
     });
-    // A client needs the current time to decide whether a lock has expired. Getting that time is not a step of the
-    // exploration: the resolver gets a dummy value, and the exploration puts the current time into the request.
+    // The resolver needs the current time to decide whether a lock has expired. Fetching that time should not be a step
+    // of the exploration. So the resolver gets a dummy value, which the exploration replaces with the current time when
+    // it runs the request.
     const resolver = new LockResolver({ ...options, timestamp: () => Promise.resolve(0n) });
     return new ClientTransaction(options, resolver, startTimestamp, RUNTIME.now());
   }

@@ -15,7 +15,7 @@ export interface ClientState {
   /** The calls that wait for an answer. */
   readonly calls: readonly Call[];
   readonly last: Answer | undefined;
-  /** The next states: by call, then by response. */
+  /** The cached successor states, keyed first by the call that is answered, and then by the response. */
   readonly children: ReadonlyMap<Call, Map<unknown, ClientState>>;
 }
 
@@ -32,7 +32,7 @@ interface Answer {
 export class ClientStates {
   private count = 0;
 
-  /** @param settled completes when all code waits for answers */
+  /** @param settled resolves when the client's code can make no more progress until one of its calls is answered */
   constructor(
     private readonly program: Program,
     private readonly keys: KeysByRegion,

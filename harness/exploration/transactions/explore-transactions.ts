@@ -17,11 +17,11 @@ export interface ExploreTransactionsOptions {
   readonly keys: readonly (readonly string[])[];
   /** The value of each key before the transactions. */
   readonly before: Values;
-  /** The initial data of each region, which contains these values at the timestamps 1 and 2. */
+  /** The initial data of each region. It holds the values of `before`, written at the timestamps 1 and 2. */
   readonly data: readonly MemTree[];
   readonly disturbances: Disturbances;
   readonly run: RunRequest;
-  /** Completes when all code waits for answers. */
+  /** Resolves when the clients' code can make no more progress until one of their calls is answered. */
   readonly settled: () => Promise<void>;
   /** The exploration stops after this number of states. */
   readonly maxStates: number;
@@ -32,8 +32,8 @@ export interface TransactionExploration {
   /** Whether all states were explored. */
   readonly isComplete: boolean;
   /**
-   * The number of final states per explanation. A state is final if both clients know the outcome of their
-   * transactions.
+   * How many final states are explained by a serial order of the transactions, and how many by write skew. A state is
+   * final if both clients know the outcome of their transactions.
    */
   readonly ends: Readonly<Record<Explanation, number>>;
   /** The first violation, and a shortest path to it. */
@@ -124,7 +124,7 @@ class TransactionSearch {
     else this.failure = { ...problem, path: pathTo(found) };
   }
 
-  /** Checks what a final reader sees if both clients stop in this state. */
+  /** Assumes that both clients crash in this state, and checks what a third client then reads from all keys. */
   private async checkEnd(found: Found): Promise<void> {
     const reading = await this.reader.read(found.state.regions);
     const results = 'problem' in reading ? reading.problem : this.explain(found.state, reading.values);

@@ -9,7 +9,7 @@ import type { CallStep, Step } from './step';
 export interface GroupState {
   readonly clients: readonly ClientState[];
   readonly regions: readonly RegionState[];
-  /** The counter of the next timestamp. */
+  /** The logical counter of the next timestamp that a client will get. */
   readonly next: number;
   /** Whether the step `expire` has happened, which expires the locks of the transactions that had started by then. */
   readonly hasExpired: boolean;

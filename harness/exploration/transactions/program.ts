@@ -1,7 +1,12 @@
-/** Values by key; `null`: the key does not exist. A key is missing if it was not read, or not written. */
+/**
+ * A map from keys to values. `null` means that the key does not exist. The map omits keys that were not read or
+ * written.
+ */
 export type Values = Readonly<Record<string, string | null>>;
 
-/** A transaction that reads all keys, and then writes some of them. It is a function of what it reads. */
+/**
+ * A transaction that reads all keys, and then writes some of them. Its writes depend only on the values that it read.
+ */
 export interface Program {
   /** Describes the program: `reads both keys and writes "x"`. */
   readonly name: string;

@@ -16,7 +16,8 @@ interface Answered {
 }
 
 /**
- * The state of a region is only its data on disk, because another store can become its leader between any two requests.
+ * The state of a region. It consists only of the data on disk, because another store can become the region's leader
+ * between any two requests.
  */
 export interface RegionState {
   readonly id: number;

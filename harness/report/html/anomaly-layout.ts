@@ -5,7 +5,7 @@ import type {
   AnomalyTransaction,
 } from '#harness/checkers/snapshot-isolation/explain/anomaly';
 
-/** A text in the picture. In pixels; `x` is its left end. */
+/** A text label in the picture. Coordinates are in pixels, and `x` is the left end of the text. */
 export interface PlacedText {
   readonly x: number;
   readonly y: number;
@@ -44,7 +44,10 @@ export interface AnomalyLayout {
   readonly keys: readonly KeyLane[];
   readonly lanes: readonly TransactionLane[];
   readonly arrows: readonly Arrow[];
-  /** The position of the wrong read's snapshot. The read must see the versions to the left of it. */
+  /**
+   * The position of the snapshot from which a wrong value was read. The read should have seen the versions to the left
+   * of this position.
+   */
   readonly snapshot: { readonly x: number; readonly bottom: number } | undefined;
 }
 

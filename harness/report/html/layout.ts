@@ -3,7 +3,7 @@ import { isClientActor } from '#harness/report/model/event-data';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportFault } from '#harness/report/report-data';
 
-/** The lane of one actor in the picture. In pixels from the top of the canvas. */
+/** The horizontal lane of one actor in the picture. Positions are in pixels from the top of the canvas. */
 export interface Lane {
   readonly actor: string;
   readonly kind: 'client' | 'store';
@@ -40,7 +40,7 @@ export const FAULT_ROW_HEIGHT = 19;
 const STORE_BAND = 22;
 const OPERATION_BAND = 20;
 
-/** The maximum extra height of a store's lane, if there is space. */
+/** The maximum number of pixels by which a store's lane grows beyond its minimum height if there is spare space. */
 const EXTRA_MAX = 110;
 const CLIENT_MARGIN = 20;
 /** The space above and below a store's band, for messages and text. */

@@ -143,7 +143,8 @@ describeInBrowser('the report page', () => {
     const lineOfClient1 = box.y + 90;
     await press(page, 'End');
     const tip = page.locator('#tooltip');
-    // The illegal operation is the only bar of client 1 in the first view. Search for it from the right.
+    // In the initial view, the only bar in the lane of client 1 is the illegal operation. Find it by moving the mouse
+    // from right to left.
     let x = box.x + box.width - 5;
     for (; x > box.x + 100; x -= 5) {
       await page.mouse.move(x, lineOfClient1);

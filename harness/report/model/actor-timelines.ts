@@ -4,16 +4,19 @@ import type { StoreStatus } from '#harness/trace/vocabulary';
 
 export type Condition = 'not started' | 'up' | 'paused' | 'down';
 
-/** The conditions and statuses of one actor over the run. A store with several regions has one timeline per peer. */
+/**
+ * How one actor changes during the run: whether it is up, down or paused (its condition), and its status. A store with
+ * several regions has one timeline per peer.
+ */
 export interface ActorTimeline {
   readonly actor: string;
-  /** The peer's region; undefined if the statuses name none. */
+  /** The id of the peer's region; `undefined` if the actor's status events do not name a region. */
   readonly region: number | undefined;
   /** The spans, which cover the whole run without gaps. */
   readonly spans: readonly TimelineSpan[];
 }
 
-/** A part of a timeline in which neither the condition nor the status changed. */
+/** A part of a timeline in which the actor's condition (such as up or down) and its status stay the same. */
 export interface TimelineSpan {
   readonly condition: Condition;
   /**
@@ -73,7 +76,7 @@ function conditionAfter({ kind }: ReportEvent, before: Condition): Condition {
     case 'pause':
       return 'paused';
     default:
-      // A store with an event is up, even if the trace has no `start` event.
+      // Any event of a store shows that the store is up, even if the trace has no `start` event for it.
       return before === 'not started' ? 'up' : before;
   }
 }
@@ -85,7 +88,9 @@ function statusAfter(event: ReportEvent, region: number | undefined, before: Sto
   return status !== undefined && status.region === region ? { ...before, ...status } : before;
 }
 
-/** The state of its actor that an event contains: the public status, the internal state, or an open reader. */
+/**
+ * Extracts what an event says about the state of its actor: the public status, the internal state, or an open reader.
+ */
 function statusOf(event: ReportEvent): StoreStatus | undefined {
   return dataOf(event, 'status') ?? dataOf(event, 'state') ?? readerOf(event);
 }
@@ -105,8 +110,8 @@ export function peerExists({ region }: Pick<ActorTimeline, 'region'>, { status }
 }
 
 /**
- * The fields that each `status` or `state` event changes, keyed by the event's index, plus its region if it has one. If
- * the role or the term changes, both are included.
+ * Maps the index of each `status` or `state` event to the fields that the event changes. These fields always include
+ * the region, if the event names one. If the role or the term changes, both are included.
  */
 export function statusChanges(
   events: readonly ReportEvent[],

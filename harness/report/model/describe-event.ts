@@ -61,7 +61,7 @@ function describeOther(event: ReportEvent): string {
     case 'output':
       return `console: ${data['line']}`;
     case 'write': {
-      // The write has only started, so the text must not say "synced".
+      // This event marks only the start of the write, so the text says "with sync" and not "synced".
       const sync = `${data['sync'] === true ? 'with' : 'without'} sync`;
       return `write ${data['number']} begins, ${sync}: ${data['operations']}`;
     }

@@ -23,8 +23,8 @@ export type Routine = 'disk' | 'timer' | 'heartbeat' | 'state' | 'refused';
  */
 export function routineEvents(run: RunModel): (Routine | undefined)[] {
   const { events } = run.report;
-  // If the test calls the solution directly, show the readers: the snapshot that a call uses often explains the
-  // failure.
+  // If the test calls the solution directly, show when snapshots and iterators are opened and closed, because the
+  // snapshot that a call uses often explains the failure.
   const showsReaders = events.some(({ kind }) => kind === 'call');
   const refused = eventsOfRefused(run);
   const changesStatus = statusChangingEvents(events);
@@ -81,7 +81,7 @@ function statusChangingEvents(events: readonly ReportEvent[]): ReadonlySet<numbe
 const EVENTS_IN_VIEW = 90;
 
 /**
- * The initial view is extended to include the illegal operations, but to at most this multiple of `EVENTS_IN_VIEW`
+ * The initial view is extended to include the illegal operations, but it shows at most `STRETCH_MAX * EVENTS_IN_VIEW`
  * events.
  */
 const STRETCH_MAX = 4;

@@ -20,7 +20,7 @@ export interface SentMessage {
   readonly sentAt: number;
 }
 
-/** The transmission of one copy of a message: a line of the picture. */
+/** The transmission of one copy of a message. The picture draws it as one line. */
 export interface Transmission {
   readonly message: SentMessage;
   /** How the transmission ended. `in flight` means that the run ended first. */
@@ -119,7 +119,7 @@ export function dropReason(why: string): string {
   return why === 'cut' ? 'partition' : why;
 }
 
-/** All messages between clients and stores form one group. */
+/** The name of the message group that contains all messages between clients and stores; see `messageGroup`. */
 const OPERATIONS = 'operations';
 
 /** The group of a message. Messages of one group have one colour, and the reader shows or hides them together. */
@@ -127,7 +127,7 @@ export function messageGroup({ from, to, family }: SentMessage): string {
   return isClientActor(from) || isClientActor(to) ? OPERATIONS : family;
 }
 
-/** The groups of a run, in the order of their first occurrence. */
+/** The message groups (see `messageGroup`) that occur in a run, in the order of their first occurrence. */
 export function messageGroups(messages: ReadonlyMap<number, SentMessage>): string[] {
   return [...new Set([...messages.values()].map(messageGroup))];
 }
@@ -138,7 +138,7 @@ const LABEL_MAX = 36;
 /** A short label for a message. All calls have the same type, so calls and answers are labelled by their content. */
 export function shortLabel({ type, summary }: Pick<SentMessage, 'type' | 'summary'>): string {
   if (summary === '' || (type !== 'request' && type !== 'response')) return type;
-  // The summary of an answer begins with the name of its call, which is removed here.
+  // The summary of a response begins with the name of its request. Remove that prefix.
   const said = type === 'request' ? summary : summary.replace(/^(?:[^",:]|"[^"]*")*: /, '');
   return said.length <= LABEL_MAX ? said : `${said.slice(0, LABEL_MAX - 1)}…`;
 }

@@ -19,7 +19,10 @@ export interface RunModel {
   readonly timelines: ReadonlyMap<string, readonly ActorTimeline[]>;
   /** The changed fields with their new values, keyed by the index of the `status` or `state` event. */
   readonly statusChanges: ReadonlyMap<number, StoreStatus>;
-  /** The step of each event; see `stepsOf`. The position in the array is the index of the event. */
+  /**
+   * For each event index, the number of the step to which the event belongs. A step is an event and its direct
+   * consequences; see `stepsOf`.
+   */
   readonly steps: readonly number[];
   /** The time at which the run ended, in virtual microseconds. */
   readonly endOfRun: number;

@@ -49,7 +49,7 @@ function clientAt(run: RunModel, actor: string, index: number): ActorState {
   return { actor, kind: 'client', open, last: begun.at(-1) };
 }
 
-/** The public fields of a status: all others are internal state. */
+/** The fields that make up the public status of a store. All other fields are internal state. */
 const PUBLIC: ReadonlySet<string> = new Set([
   'region',
   'role',

@@ -17,7 +17,7 @@ export function onStepAxis(report: FailureReport): FailureReport {
     events[lowerBound(times, micros)]?.at ?? (events.at(-1)?.at ?? 0) + STEP_LENGTH;
   const placed = (fault: ReportFault): ReportFault => ({
     ...fault,
-    // A fault begins and ends between two steps.
+    // Shift by half a step, so that the fault is drawn as beginning and ending between two steps.
     fromMicros: positionOf(fault.fromMicros) - STEP_LENGTH / 2,
     toMicros: fault.toMicros === null ? null : positionOf(fault.toMicros) - STEP_LENGTH / 2,
   });

@@ -18,8 +18,8 @@ export const CHROMIUM = {
 };
 
 /**
- * Like `describe`. Without Chromium, the tests are skipped with a message. Its path is the environment variable
- * CHROMIUM, or Debian's.
+ * Like `describe`, but skips the tests with a message if Chromium is not installed. The path of Chromium is taken from
+ * the environment variable CHROMIUM, and defaults to the path on Debian.
  */
 export function describeInBrowser(subject: string, tests: () => void): void {
   if (existsSync(executablePath)) return describe(subject, tests);

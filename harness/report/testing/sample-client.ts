@@ -3,7 +3,7 @@ import type { SampleStore } from './sample-store';
 
 const GIVES_UP_AFTER = 80_000;
 
-/** Simulates a client of sequential operations. */
+/** Simulates a client that runs one operation at a time. */
 export class SampleClient {
   readonly actor: string;
   private operations = 0;

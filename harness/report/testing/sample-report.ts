@@ -54,7 +54,7 @@ export function sampleReport(options: SampleOptions = SMALL): FailureReport {
   };
 }
 
-/** A similar run with at least `events` events. */
+/** Like `sampleReport`, but the run has at least `events` events. */
 export function largeSampleReport(events = 10_000): FailureReport {
   return sampleReport({ ...SMALL, calmMs: Math.ceil(events * 1.35), callEveryMs: 60 });
 }
@@ -94,7 +94,10 @@ interface SampleRun {
   readonly faults: readonly ReportFault[];
 }
 
-/** @returns a function that returns the number of client 1's illegal operation */
+/**
+ * Schedules the events of the sample run.
+ * @returns a function that, after the run, returns the operation number of client 1's stale read
+ */
 function play({ simulation, stores, clients, options, faults }: SampleRun): () => number {
   const [crash, partition] = faults as [ReportFault, ReportFault];
   const [old, , next] = stores as [SampleStore, SampleStore, SampleStore];

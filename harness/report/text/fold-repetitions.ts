@@ -59,7 +59,10 @@ function keyOf(row: Row): string {
   return withoutNumbers(row).replace(/^(.*) iterates: (?!.*no more$).*/gm, '$1 iterates');
 }
 
-/** The text of a row without the counters of messages, writes, folded events and ticks. */
+/**
+ * The text of a row without the numbers that differ between repetitions: message numbers, write numbers, and the counts
+ * of folded events and ticks.
+ */
 function withoutNumbers({ cells }: Row): string {
   return cells.map(cellKey).join('\n');
 }

@@ -52,8 +52,8 @@ export function rowsOf(run: RunModel): Row[] {
 }
 
 /**
- * For each event, its routine kind if it is hidden, otherwise `undefined`. A heartbeat is shown if another event of its
- * step is shown.
+ * Decides which events the table hides. Returns, for each event, its `Routine` kind if it is hidden, and `undefined` if
+ * it is shown. A heartbeat is shown if another event of its step is shown.
  */
 function shownRoutine(run: RunModel): (Routine | undefined)[] {
   const { length } = run.report.events;

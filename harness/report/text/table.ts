@@ -11,7 +11,9 @@ const TIME_WIDTH = 11;
 /** The maximum number of lines of one event. */
 const MAX_LINES = 8;
 
-/** All events, with their time or step on the left and one column per actor. `width` in characters. */
+/**
+ * Prints all events as a table, with their time or step on the left and one column per actor. `width` is in characters.
+ */
 export function printTable(run: RunModel, width: number): string {
   const columns = columnsFor(run.report.actors, width - TIME_WIDTH);
   const rows = withFaults(rowsOf(run), faultRows(run.report.faults));

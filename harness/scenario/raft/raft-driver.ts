@@ -10,7 +10,7 @@ import { ConfChange, ConfChangeV2, type Entry, EntryType } from '#kit/wire/raft'
 
 export type RaftNodeClass = typeof RaftNode;
 
-/** A node that produces more readies than this for one event counts as being in an endless loop. */
+/** A node that produces more `Ready` objects than this for one event is considered to be in an endless loop. */
 const READIES_MAX = 100;
 
 export function isConfChange({ entryType }: Entry): boolean {
@@ -77,9 +77,9 @@ export class RaftDriver {
    * Applies entries to the state machine, and also passes membership changes to the node. The data of a membership
    * entry is the encoded change.
    *
-   * If a snapshot has arrived since `ready`, the node already has the snapshot's newer configuration. If the entries
-   * then include a `ConfChangeV2` (part 5c), none of them is applied: either the snapshot replaces them, or the node
-   * gets to apply them again after a crash.
+   * A snapshot may have arrived since the node handed out these entries. Then the node already has the snapshot's newer
+   * configuration. In that case, if the entries include a `ConfChangeV2` (part 5c), none of them is applied. This is
+   * safe: either the snapshot replaces the entries, or the node crashes first and hands them out again.
    */
   apply(entries: readonly Entry[]): void {
     const hasNewerSnapshot = this.node.inspect().pendingSnapshot !== undefined;

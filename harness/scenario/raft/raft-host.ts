@@ -156,7 +156,10 @@ export class RaftHost {
     this.send(messages, this.basesOf(messages));
   }
 
-  /** @returns whether the next ready can be taken now */
+  /**
+   * Handles a `Ready`, either immediately or after the delay of the disk.
+   * @returns whether the caller can handle the next `Ready` now
+   */
   private take(ready: Ready): boolean {
     const bases = this.basesOf(ready.messages);
     if (!this.interfaces.step()) return false;
@@ -173,7 +176,10 @@ export class RaftHost {
     return false;
   }
 
-  /** @returns whether the store has not crashed */
+  /**
+   * Completes a `Ready`: persists its state, sends its messages, applies its committed entries, and calls `advance`.
+   * @returns false if the store crashed during these steps
+   */
   private finish(ready: Ready, bases: readonly Basis[]): boolean {
     const { disk } = this.home;
     const { address: storeId } = this.interfaces;
@@ -234,7 +240,7 @@ export class RaftHost {
         leader,
       });
     }
-    // Hide the stable index in parts without readies, where it never advances.
+    // Hide the stable index in the lab parts that have no `Ready` yet, because it never advances there.
     const hidden = this.home.mode === 'messages' ? { stable: '' } : {};
     this.notes.show(() => ({ ...describeState(node.inspect(), actorName), ...hidden }));
   }

@@ -4,7 +4,10 @@ import type { KeyValue } from '#kit/engine';
 import type { Entry } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
 
-/** The answer to a command: the entries that it has read, or the leader to retry at (0 if no leader is known). */
+/**
+ * The answer to a command: either the key-value pairs that it has read, or the id of the leader to which the client
+ * should resend it (0 if no leader is known).
+ */
 export type CommandAnswer = { readonly entries: readonly KeyValue[] } | { readonly leader: number };
 
 export interface QueuedCommand {

@@ -4,7 +4,10 @@ import { decodeCommand } from '#kit/store/command';
 import type { Entry } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
 
-/** A read that is attached to a command: the entries from a key on, as they are after the command is applied. */
+/**
+ * A scan that is attached to a command. It reads up to `limit` key-value pairs from `startKey` on, directly after the
+ * command is applied.
+ */
 export interface Reading {
   readonly startKey: Uint8Array;
   readonly limit: number;

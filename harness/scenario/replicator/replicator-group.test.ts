@@ -48,8 +48,8 @@ function run(Replicator: Parameters<typeof codeWith>[0]): Promise<RunResult> {
 }
 
 /**
- * The naive replicator with a modified host. The test need not let violations propagate as exceptions, because the run
- * learns of each violation when it is created.
+ * Returns the naive replicator with some methods of its host replaced. Exceptions of the host's methods are swallowed.
+ * A violation still fails the run, because it is reported as soon as its error is created.
  */
 function withHost(change: (host: ReplicatorHost) => Partial<ReplicatorHost>): Parameters<typeof codeWith>[0] {
   const quiet = (call: unknown) => (value: never) => {

@@ -79,7 +79,7 @@ export class ReplicatorStore {
   /** The index of the last entry that was passed to `apply`. */
   private lastToApply = 0;
   private shown = '';
-  /** Whether the invariants have seen the current state of the node. */
+  /** Whether the invariant checks have already seen the current state of the node. */
   private isWatched = false;
 
   constructor(
@@ -121,7 +121,7 @@ export class ReplicatorStore {
     });
   }
 
-  /** The index of the last entry that the state machine has. */
+  /** The index of the last log entry that the state machine has applied. */
   get applied(): number {
     return this.machine.applied;
   }
@@ -158,15 +158,18 @@ export class ReplicatorStore {
   }
 
   /**
-   * Lets the invariants see the node's state before a message is sent. An entry may be sent before it is on disk, and
-   * if the store crashes in this event, the invariants must already know who proposed it.
+   * Runs the invariant checks on the node's state before a message is sent. A leader may send an entry before it is on
+   * disk, and then crash in the same event. The checks must know by then which node created the entry.
    */
   private watchBeforeSending(): void {
     if (!this.isWatched) this.home.watcher.check(this.watched());
     this.isWatched = true;
   }
 
-  /** The object for the solution. It has only the methods of `ReplicatorHost`. After a crash they have no effect. */
+  /**
+   * Creates the object that is passed to the solution's replicator. It exposes only the methods of `ReplicatorHost`,
+   * which have no effect after a crash.
+   */
   private host(): ReplicatorHost {
     const { node, commands, home } = this;
     const raft = Object.freeze<ReplicatorHost['raft']>({
@@ -257,9 +260,11 @@ export class ReplicatorStore {
   }
 
   /**
-   * The state that must be durable before a message is sent. A response may wait for one write that combines several
-   * readies. If a later leader has overwritten the acknowledged entries in one of these readies, the entries never
-   * reach the disk. That is safe: a majority elected the later leader without these entries, so the earlier leader
+   * Returns the state that must be durable before `message` is sent.
+   *
+   * There is one exception. A follower may delay an append response until it has written several `Ready` objects in one
+   * batch. If a newer leader overwrites the acknowledged entries within that batch, they never reach the disk, so they
+   * are not required here. This is safe: a majority elected the newer leader without these entries, so the old leader
    * cannot commit them.
    */
   private basisOf(message: Message): Basis {

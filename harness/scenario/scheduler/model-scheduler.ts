@@ -15,7 +15,7 @@ import { CLUSTER_ID, type SimulatedScheduler, schedulerOn } from './scheduler-ac
 /** The model scheduler's view of the regions, which is always up to date. */
 export interface KnownRegions {
   newestRegions(): readonly Region[];
-  /** The newest state of the region that has a key. */
+  /** The newest state of the region that contains `key`. */
   regionOf(key: Uint8Array): Region;
   allocateId(): number;
 }

@@ -5,7 +5,10 @@ import { Unavailable } from '#kit/unavailable';
 
 type Method = keyof SchedulerCalls;
 
-/** The calls of the scheduler, each sent by `call`. A call without an answer is rejected with `Unavailable`. */
+/**
+ * Implements each method of the scheduler as a remote call through `call`. A call that gets no answer is rejected with
+ * `Unavailable`.
+ */
 export function schedulerCalls(
   call: (method: Method, request: unknown) => Promise<CallResult<unknown>>,
 ): SchedulerCalls {

@@ -17,7 +17,10 @@ interface Parts {
   readonly store: SimulatedNode<SchedulerClient>;
 }
 
-/** Runs a script with a running scheduler and a running store. The store's service is its scheduler client. */
+/**
+ * Starts a scheduler and a store, and runs `script`. The store runs nothing but a scheduler client, which the script
+ * can use as `store.service`.
+ */
 async function run(
   script: (parts: Parts) => Promise<void>,
   config: SchedulerOptions['config'] = {},

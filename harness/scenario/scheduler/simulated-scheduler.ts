@@ -12,7 +12,9 @@ export interface SchedulerOptions {
   readonly timeoutMs?: number;
 }
 
-/** Creates the scheduler of a run, not started: `cluster/scheduler` with the solution's lab3c. */
+/**
+ * Creates the scheduler of a run without starting it. It runs `cluster/scheduler` with the solution's code for lab3c.
+ */
 export function simulatedScheduler(
   context: ScenarioContext,
   { config = {}, timeoutMs = 500 }: SchedulerOptions = {},

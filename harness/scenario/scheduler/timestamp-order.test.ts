@@ -1,6 +1,10 @@
 import { TimestampOrder } from './timestamp-order';
 
-/** @param rounds the timestamps of a round are requested at the same time, after those of the round before arrived */
+/**
+ * Passes timestamps through the check, and returns the messages of the violations.
+ * @param rounds groups of timestamps. Those of one group are requested concurrently, after the previous group has
+ *   arrived
+ */
 async function violationsOf(...rounds: readonly (readonly bigint[])[]): Promise<string[]> {
   const messages: string[] = [];
   const order = new TimestampOrder({ fail: ({ failure }) => void messages.push(failure.message) });

@@ -55,7 +55,7 @@ interface Snapshot {
   readonly at: string;
 }
 
-/** The rows, keyed by the keys that their index entries must have. */
+/** Maps the key of each index entry that should exist (in hexadecimal) to its row. */
 function expectedEntries({ service, table, index, rows }: Snapshot): ReadonlyMap<string, StoredRow> {
   const { entryOf } = service.code.load<typeof IndexEntries>('#labs/lab6a/index-entries');
   return new Map(rows.map((row) => [toHex(entryOf(table, index, row).key), row]));
@@ -94,7 +94,7 @@ function checkDropped({ entries, at, log }: Snapshot): void {
   );
 }
 
-/** The id of the row to which an entry leads. */
+/** The id of the row to which an index entry points. */
 function idOf({ value }: KeyValue): number {
   return new DataView(value.buffer, value.byteOffset).getUint16(0);
 }

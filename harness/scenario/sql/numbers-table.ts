@@ -40,7 +40,7 @@ export function numberRow({ row: [id, v, written] }: StoredRow): NumberRow {
   return { id: Number(id), v: v === null ? null : Number(v), written: Number(written) };
 }
 
-/** Encodes a row id as a handle. The id must be below 65,536. */
+/** Encodes a row id as a handle, the bytes that identify the row in its key. The id must be below 65,536. */
 export function handleOfId(id: number): Uint8Array {
   return Uint8Array.of(id >> 8, id);
 }

@@ -25,7 +25,10 @@ export interface SqlScript {
   readonly pauseMs: number;
 }
 
-/** Rows with their values as text. A statement without rows has one value: the number of affected rows. */
+/**
+ * Result rows, with their values as text. For a statement that returns no rows, the only value is the number of
+ * affected rows.
+ */
 export type TextRows = readonly (readonly string[])[];
 
 export interface ScriptResult {

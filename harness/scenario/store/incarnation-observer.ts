@@ -15,10 +15,10 @@ export class IncarnationObserver implements StoreObserver {
   /** The last status in the trace, keyed by region id. */
   private readonly recorded = new Map<number, RaftStatus>();
   private readonly notes: StateNotes;
-  /** For each reader that was returned with an answer, the index of the answered entry. */
+  /** Maps each reader that was handed out with the answer to a read to the log index of that read. */
   private readonly readers = new WeakMap<EngineSnapshot, number>();
 
-  /** @param namesRegions whether the trace names the region of a peer */
+  /** @param namesRegions whether the trace events of a peer include the id of its region */
   constructor(
     private readonly simulation: Simulation,
     private readonly storeId: number,

@@ -31,14 +31,14 @@ export interface ReplicatedSchedulerOptions {
 }
 
 /**
- * The scheduler as a real cluster has it: a Raft group on a second disk of the stores. The invariants of Raft and of
- * stores are checked for it, too.
+ * A scheduler that is replicated as in a real cluster: it is a Raft group that runs on the stores, and uses a second
+ * disk on each. The invariants of Raft and of stores are checked for this group, too.
  */
 export class ReplicatedScheduler implements SchedulerClients {
   readonly watched: WatchedRegions;
-  /** The store that was elected last. */
+  /** The id of the store that was most recently elected leader of the scheduler's Raft group. */
   leader: number | undefined;
-  /** The modules of the scheduler's clients. */
+  /** The module instances from which the clients of the scheduler load their code. */
   private readonly code: ModuleScope;
   private readonly timestamps: TimestampOrder;
 

@@ -13,7 +13,10 @@ export type SimulatedCalls = {
   ) => Promise<StoreMethods[Method]['response'] | 'unknown'>;
 };
 
-/** @param calls the methods that the store has. A call of another method ends the run */
+/**
+ * Wraps a store's methods so that they return `unknown` instead of rejecting with `Unavailable`.
+ * @param calls the methods that the store implements. Calling any other method fails the run
+ */
 export function simulatedCalls(calls: Partial<StoreCalls>): SimulatedCalls {
   const call = (method: keyof StoreMethods) => (request: never) =>
     (calls[method]!(request) as Promise<unknown>).catch(ifUnknown('unknown'));

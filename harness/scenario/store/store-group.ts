@@ -53,10 +53,14 @@ export interface StoreGroupOptions {
   readonly stores: number;
   readonly config?: Omit<Partial<StoreConfig>, 'storeId' | 'regions' | 'clusterId'>;
   /**
-   * The initial regions. Default: one region with all keys and a peer on every store, whose id is that of the store.
+   * The initial regions. Default: one region that covers all keys and has a peer on every store. Each of these peers
+   * has the same id as its store.
    */
   readonly regions?: readonly Region[];
-  /** Checks to run besides the invariants of Raft: more invariants, and observers that report coverage. */
+  /**
+   * Checks to run besides the invariants of Raft: more invariants, and observers that report which situations the run
+   * has reached.
+   */
   readonly invariants?: readonly RaftInvariant[];
   readonly onMessage?: MessageListener;
   /** The scheduler, which is needed only if regions can change. Default: none. */
@@ -241,7 +245,7 @@ export class StoreGroup {
     });
   }
 
-  /** The newest state of the region that has a key. */
+  /** The newest state of the region that contains `key`. */
   regionOf(key: Uint8Array): Region {
     return this.watched.map.find(key);
   }

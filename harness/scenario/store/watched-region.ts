@@ -19,8 +19,8 @@ export class WatchedRegion {
   /** The highest commit index that any message has carried. */
   private announced = 0;
   /**
-   * The configurations under which entries were committed, in ascending order: entries up to `upTo` needed a majority
-   * of each of `groups`.
+   * The configurations under which entries were committed, in ascending order of log index. The entries up to index
+   * `upTo` needed a majority of each set of voters in `groups`.
    */
   private readonly commits: { upTo: number; readonly groups: readonly (readonly number[])[] }[] = [];
 
@@ -40,9 +40,10 @@ export class WatchedRegion {
   }
 
   /**
-   * The peer's log, with a commit index that a crash cannot undo. In the production profile, a leader can commit an
-   * entry before writing it, so an entry counts as committed only once it is stable (on disk). The exception is the
-   * only voter of a region, which applies an entry in the same round in which it writes the entry.
+   * Returns the peer's log, with the commit index lowered to a value that a crash cannot undo. In the production
+   * profile, a leader can commit an entry before writing it, so an entry counts as committed here only once it is
+   * stable (on disk). The index is not lowered if the peer is the only voter of its region, because such a peer writes
+   * and applies an entry in one step.
    */
   private safelyCommitted(state: Readonly<RaftState>): LogState {
     const { log } = state;
@@ -95,7 +96,7 @@ export class WatchedRegion {
     if (commit <= this.announced || (msgType !== MessageType.MsgAppend && msgType !== MessageType.MsgHeartbeat)) return;
     this.announced = commit;
     this.map.committed(this.regionId, { ...state.log, committed: commit });
-    // An entry that was compacted out of the log had been applied, so it was durable.
+    // If the entry was compacted out of the log, there is nothing to check: it has been applied, so it is durable.
     const term = state.log.entries[commit - state.log.snapshotIndex - 1]?.term;
     if (term === undefined) return;
     for (const members of this.committersOf(commit, state)) {
@@ -112,12 +113,18 @@ export class WatchedRegion {
     }
   }
 
-  /** The groups of voters that have committed an entry. */
+  /**
+   * The sets of voters under which the entry at `index` was committed. The commit needed a majority of each set. There
+   * are two sets during joint consensus, and otherwise one.
+   */
   private committersOf(index: number, state: Readonly<RaftState>): readonly (readonly number[])[] {
     return this.commits.find(({ upTo }) => upTo >= index)?.groups ?? votersOf(state);
   }
 
-  /** How many of the members have an entry on their disks. A member that was removed since may have deleted its log. */
+  /**
+   * Counts the members that have the given log entry on their disks. A member that has since been removed counts too,
+   * because it may have deleted its log.
+   */
   private replicasOf(index: number, term: number, members: readonly number[]): number {
     return members.filter((member) => this.isRemoved(member) || this.durable(member).has(index, term)).length;
   }
@@ -144,7 +151,10 @@ export class WatchedRegion {
     );
   }
 
-  /** Records the voters with which a leader has committed its entries. They can change while entries are in flight. */
+  /**
+   * Records the set of voters under which a leader has committed its latest entries. The voters can change while
+   * entries are being replicated.
+   */
   private noteCommit(state: Readonly<RaftState>): void {
     const { committed } = state.log;
     const last = this.commits.at(-1);
@@ -155,7 +165,10 @@ export class WatchedRegion {
   }
 }
 
-/** The groups of voters: a decision needs a majority of each. */
+/**
+ * The sets of voters of a configuration: two during joint consensus, and otherwise one. An election or a commit needs a
+ * majority of each set.
+ */
 function votersOf({
   config,
   members,

@@ -38,10 +38,10 @@ export class WatchedRegions {
   /** The ids of the regions with which the run begins. */
   private readonly initial: ReadonlySet<number>;
   private readonly watched = new Map<number, WatchedRegion>();
-  /** The regions that this event may have changed. */
+  /** The regions that the current simulation event may have changed. */
   private readonly touched = new Set<WatchedRegion>();
   private readonly disks: ReadonlyMap<number, StoreDisk>;
-  /** The disks that this event has changed. */
+  /** The disks that the current simulation event has changed. */
   private readonly written = new Set<StoreDisk>();
   /** The ids of the peers whose removal is on the disk of their store. */
   private readonly removed = new Set<number>();
@@ -116,16 +116,16 @@ export class WatchedRegions {
   }
 
   checkAcknowledged(store: number, peer: ObservedPeer, proposal: Proposal): void {
-    // A leader that removes itself may write its tombstone and answer the client in the same event, before the usual
-    // check has noticed the removal.
+    // A leader that removes itself may write its tombstone and answer the client in the same event. The check that
+    // notices removals runs only after the event, so look for the tombstone here.
     const hasLeft = !hasPeer(peer.region, peer.self.id) && this.disks.get(store)!.hasDurableTombstone(peer.regionId);
     if (hasLeft) this.removed.add(peer.self.id);
     this.regionOf(peer.regionId).checkAcknowledged(store, peer, proposal);
   }
 
   /**
-   * Tells the invariants about entries that a leader sends before they are durable. In the production profile, this
-   * happens during the event that creates them, before the usual check.
+   * Tells the invariant checks about entries that a leader sends before they are durable. In the production profile, a
+   * leader sends entries during the event that creates them, but the checks normally run only after each event.
    */
   sendsEarly(peer: ObservedPeer, { message }: RaftMessage): void {
     if (message?.msgType === MessageType.MsgAppend)
@@ -147,8 +147,9 @@ export class WatchedRegions {
   }
 
   /**
-   * Checks a message from a removed peer. Two types are allowed. A leader that removed itself sends heartbeats when it
-   * stops. And a snapshot that was requested before the removal leaves when the disk has opened it.
+   * Checks that a removed peer sends no messages, with two exceptions. A leader that removed itself sends heartbeats
+   * when it stops. A snapshot that was requested before the removal may be sent after it, because reading it from the
+   * disk takes time.
    */
   private checkRemoved(peerId: number, type: MessageType): void {
     check(

@@ -68,12 +68,12 @@ export class SteppedSimulation {
   /** Ends the simulation. @throws Error if an invariant was violated */
   stop(): Promise<void> {
     running = running.filter((other) => other !== this);
-    // The loop of the simulation notices the end of its script only after an event.
+    // The simulation checks whether its script has ended only after an event, so end the script in an event.
     this.context.simulation.schedule(0, this.endScript);
     return this.run(this.ended);
   }
 
-  /** Holds the event loop of the simulation between two steps. */
+  /** Pauses the simulation's event loop while no call of `run` is in progress. */
   private pace(): Promise<void> | undefined {
     if (this.stepsInProgress > 0) return undefined;
     // Pending microtasks may still schedule events, so resume only after they have run.

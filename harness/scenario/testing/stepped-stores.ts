@@ -76,7 +76,7 @@ export class SteppedStores extends DrivenCluster {
     };
   }
 
-  /** Reads all chunks of a snapshot, and releases them when `snapshotsArrive` is fulfilled. */
+  /** Reads all chunks of a snapshot, and holds them back until the promise `snapshotsArrive` is fulfilled. */
   private async held(chunks: AsyncIterable<Uint8Array>): Promise<AsyncIterable<Uint8Array>> {
     const copies: Uint8Array[] = [];
     for await (const chunk of chunks) copies.push(new Uint8Array(chunk));
@@ -86,7 +86,7 @@ export class SteppedStores extends DrivenCluster {
     })();
   }
 
-  /** Passes messages to their stores, bypassing the network, and then settles. */
+  /** Passes messages directly to their stores, bypassing the network, and waits until no event is left. */
   deliver(...messages: RaftMessage[]): Promise<void> {
     for (const message of messages)
       this.group.stores[message.toPeer!.storeId - 1]!.notify(({ store }) => store.receive([message]));

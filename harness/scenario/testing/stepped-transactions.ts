@@ -92,7 +92,7 @@ export class SteppedTransactions implements StoreConnection {
     for (const node of this.stepped.context.nodes.values()) await node.start();
     const { regions, stores } = this.group;
     for (const { id } of regions) stores[0]!.service!.store.peer(id)!.raft.campaign();
-    // The store sends the vote requests at its next tick.
+    // Wait for the store's next tick, at which it sends the vote requests.
     await this.clock.sleep(TICK_MS + 100);
     expect(regions.map(({ id }) => this.group.leader(id)?.id)).toEqual(regions.map(() => 1));
   }

@@ -31,7 +31,7 @@ export class CrashingClient {
     this.calls = 0;
   }
 
-  /** Makes a call of another node. */
+  /** Calls another node through `send`. The client crashes here if this call is its crash point. */
   call<Result>(send: () => Promise<Result>, method?: string): Promise<Result> {
     const counts = this.point?.of === undefined || this.point.of === method;
     if (!this.isCrashed && counts && ++this.calls === this.point?.atCall) {

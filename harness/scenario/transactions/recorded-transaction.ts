@@ -16,10 +16,10 @@ export class RecordedTransaction {
   readonly operations: Transaction['operations'][number][] = [];
 
   /**
-   * @param transaction the underlying transaction; direct calls of it are not recorded
-   * @param checkIsolation checks the transactions so far, including this one. A scenario that reads impossible data
-   *   calls `checkIsolation` before it reports the data, because an isolation failure names the transactions that
-   *   caused the problem
+   * @param transaction the underlying transaction; calls that go directly to it are not recorded
+   * @param checkIsolation checks snapshot isolation for all transactions so far, including this one. A scenario that
+   *   reads impossible data should call it first, because its failure message names the transactions that caused the
+   *   problem
    */
   constructor(
     readonly transaction: ClientTransaction,

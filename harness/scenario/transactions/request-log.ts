@@ -20,8 +20,9 @@ interface OpenedReader {
 }
 
 /**
- * The requests of all clients, and the data that the stores had when they handled them: evidence for the explanation of
- * an anomaly. Empty unless the run keeps its events, as a failing run does when it is repeated for its report.
+ * Logs the requests of all clients, and the data that the stores had when they handled them. The log is used to explain
+ * violations of snapshot isolation. It is filled only if the run keeps its events, which is the case when a failing run
+ * is repeated for its report.
  */
 export class RequestLog {
   private readonly requests: LoggedRequest[] = [];
@@ -62,7 +63,8 @@ export class RequestLog {
   }
 
   /**
-   * The data of each reader that the store opened while it handled the request. Some may belong to concurrent requests.
+   * Returns the store's data at each moment at which it opened a reader while it handled the request. Some of these
+   * readers may belong to concurrent requests.
    */
   dataSeenBy({ storeId, sentAt, answered }: LoggedRequest): readonly MemTree[] {
     const isDuring = (at: number): boolean => at >= sentAt && answered !== undefined && at <= answered.at;

@@ -1,6 +1,6 @@
 /**
- * Goal: the evidence about what a request found on a key comes from the store's data at that time. Method: log a few
- * requests together with the data that the store had for each, and query the evidence.
+ * Goal: when `RunEvidence` says what a request found on a key, it uses the data that the store had at the time of the
+ * request. Method: log a few requests together with the data that the store had for each, and query the evidence.
  */
 import type { StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';

@@ -9,7 +9,10 @@ import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 
 import type { LoggedRequest, RequestLog } from './request-log';
 
-/** Evidence for an anomaly, from the requests of a run and the disks of its stores. */
+/**
+ * Finds facts that explain a violation of snapshot isolation, in the logged requests of a run and on the disks of its
+ * stores.
+ */
 export class RunEvidence implements TransactionEvidence {
   constructor(
     private readonly transactions: readonly Transaction[],

@@ -1,11 +1,11 @@
 import type { Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 import type { ClientOperation } from '#harness/scenario/verdict';
 
-/** The names of a transaction. */
+/** The identifiers by which messages and reports refer to a transaction. */
 export interface TransactionNames {
   /** The name that also appears in the values that the transaction writes: `client 5, transaction 4`. */
   readonly name: string;
-  /** The operation in the trace. */
+  /** The client operation that represents the transaction in the trace. */
   readonly operation: ClientOperation;
 }
 

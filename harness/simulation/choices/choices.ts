@@ -1,9 +1,10 @@
 /**
- * The one source of all decisions of the simulation: delays, losses, which of two events comes first, when to crash.
+ * The only source of random decisions in the simulation: delays, losses, which of two events comes first, when to
+ * crash.
  *
- * A choice is identified by purpose and identity, never as "the next number". A seeded source answers with a pure
- * function of both, so removing one fault from a run leaves every other choice unchanged. This makes shrinking
- * possible.
+ * Each choice is identified by its purpose, subject and ordinal, and not by its position in a stream of random numbers.
+ * A seeded source computes the result from these three and the seed alone, so removing one fault from a run leaves
+ * every other choice unchanged. This makes shrinking possible.
  */
 export interface Choices {
   /**

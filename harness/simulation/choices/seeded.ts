@@ -3,7 +3,7 @@ import { mix } from '#harness/simulation/choices/mix';
 
 const TWO_TO_32 = 0x1_0000_0000;
 
-/** Random runs: every choice is a pure function of the seed, its purpose and its identity. */
+/** The choices of a random run. Each choice is a pure function of the seed and of the arguments of `choose`. */
 export class SeededChoices implements Choices {
   private readonly low: number;
   private readonly high: number;
@@ -21,7 +21,8 @@ export class SeededChoices implements Choices {
     let bits = mix(this.low ^ purpose.key);
     bits = mix(bits ^ this.high ^ subject);
     bits = mix(bits + Math.imul(ordinal, 0x9e3779b1));
-    // The product needs up to 64 bits. Its rounding is the same on every machine (IEEE 754).
+    // The product needs up to 64 bits, so it may be rounded. That is still deterministic, because IEEE 754 rounds in
+    // the same way on every machine.
     return Math.floor(((bits >>> 0) * bound) / TWO_TO_32);
   }
 }

@@ -74,7 +74,7 @@ export class DecidedEvents implements EventSchedule {
     if (!('event' in decision)) return this.inserted(() => this.effects!.apply(decision));
     const event = this.channels().find(({ name }) => name === decision.event)?.events[0];
     if (event === undefined) return undefined;
-    // Only a client's request can run before its scheduled time.
+    // A client's request can be sent at any time, so it runs now. Any other event cannot run before its scheduled time.
     const chosen = event.subject?.kind === 'request' ? { ...event, at: this.now } : { ...event };
     // Mark the event as cancelled, so that the queue does not run it again.
     event.run = undefined;

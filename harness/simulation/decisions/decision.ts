@@ -24,7 +24,8 @@ export type Decision =
   | { readonly do: 'heal' };
 
 /**
- * A decision takes the place of event number `step` of the run; the first event has number 1. At most one per step, in
- * the order of the steps. Between decisions, the earliest event happens.
+ * A decision together with its position in the run: it takes the place of event number `step`, counted from 1. A list
+ * of decisions is sorted by step, and has at most one decision per step. In a step without a decision, the earliest
+ * pending event runs.
  */
 export type DecisionAt = Decision & { readonly step: number };

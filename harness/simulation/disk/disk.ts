@@ -21,8 +21,9 @@ export interface CrashOutcome {
 
 /**
  * A store's disk. It outlives the store's incarnations. As in LevelDB, batches are appended to a log in the order in
- * which they take effect, and a sync makes the whole log durable. A crash keeps the synced part and some prefix of the
- * rest. A batch survives completely or not at all. If that prefix is complete, each batch in flight may survive, too.
+ * which they take effect, and a sync makes the whole log durable. A crash keeps the synced batches and some prefix of
+ * the unsynced ones. If all unsynced batches survive, then each batch that was still being written may survive, too. A
+ * batch survives completely or not at all.
  */
 export class SimulatedDisk {
   private visible = MemTree.empty();

@@ -2,7 +2,10 @@ import { type Address, actorName } from '#harness/simulation/address';
 import type { Direction, Window } from '#harness/simulation/faults/conditions';
 import type { FaultData, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 
-/** Shared by the definitions of all faults with a window: they are active during the window. */
+/**
+ * The methods that are shared by all faults that last for a time window. They activate the fault at `fromMs`, and
+ * deactivate it at `toMs`.
+ */
 export const DURING_WINDOW = {
   time: ({ fromMs, toMs }: Window): Window => ({ fromMs, toMs }),
   schedule(fault: FaultData & Window, environment: FaultEnvironment): void {

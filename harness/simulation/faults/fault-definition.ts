@@ -13,7 +13,10 @@ export interface FaultData {
 export interface FaultEnvironment {
   readonly network: SimulatedNetwork;
   store(id: number): SimulatedNode<unknown> | undefined;
-  /** Runs `action` at a virtual time, or now if that time has passed. After healing, nothing runs. */
+  /**
+   * Runs `action` at a virtual time, or now if that time has passed. The action does not run if `heal` has ended all
+   * faults by then.
+   */
   at(milliseconds: number, action: () => void): void;
   /** Activates the fault: from now on, `worsenLink` and `worsenStore` of its definition apply. */
   start(fault: FaultData): void;
@@ -23,8 +26,8 @@ export interface FaultEnvironment {
 }
 
 /**
- * The complete definition of one kind of fault. Definitions are listed in `kinds.ts`. The draws, the driver and the
- * report work from that list, and have no code for a specific kind.
+ * The complete definition of one kind of fault. All definitions are listed in `kinds.ts`. The code that draws, runs and
+ * reports faults uses only that list, and has no special cases for any kind.
  */
 export interface FaultDefinition<Fault extends FaultData> {
   readonly kind: Fault['kind'];
@@ -41,7 +44,7 @@ export interface FaultDefinition<Fault extends FaultData> {
   schedule(fault: Fault, environment: FaultEnvironment): void;
   /** Called by `environment.start`, which is called by `schedule` or directly by a scenario. */
   onStart?(fault: Fault, environment: FaultEnvironment): void;
-  /** Called by `environment.end`, and by healing if the fault is active then. The fault is no longer active. */
+  /** Called after the fault was deactivated, either by `environment.end` or by `heal`, which ends all active faults. */
   onEnd?(fault: Fault, environment: FaultEnvironment): void;
   /** Applies the effect of the active fault to the condition of the link from `from` to `to`. */
   worsenLink?(fault: Fault, condition: LinkCondition, from: Address, to: Address): void;

@@ -18,7 +18,7 @@ export interface FaultSpace {
   readonly others: readonly Address[];
   /** Faults start before this virtual time. */
   readonly untilMs: number;
-  /** The longest time that a store is down or a window lasts. */
+  /** The maximum duration of a fault, such as a store's downtime or a partition, in virtual milliseconds. */
   readonly maxDurationMs: number;
 }
 

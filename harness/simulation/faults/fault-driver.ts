@@ -11,7 +11,7 @@ type AnyStore = SimulatedNode<unknown>;
 /** Starts and ends the faults of a plan, as their definitions say. */
 export class FaultDriver implements FaultEnvironment {
   private readonly stores = new Map<number, AnyStore>();
-  /** After healing, no fault starts. */
+  /** Whether `heal` was called. After that, no fault starts. */
   private healed = false;
 
   constructor(

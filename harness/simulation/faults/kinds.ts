@@ -14,8 +14,8 @@ import { slowStore } from '#harness/simulation/faults/kinds/slow-store';
 import { stall } from '#harness/simulation/faults/kinds/stall';
 
 /**
- * All kinds of faults. A kind's position in this list is part of the identity of its draws: append new kinds to the
- * end.
+ * All kinds of faults. The random choices for a kind depend on its position in this list. So add new kinds at the end,
+ * or existing seeds will draw different faults.
  */
 const DEFINITIONS = [
   crash,

@@ -2,8 +2,9 @@
  * The batches that one sender has started for one receiver in the current event. A batch is a network message that
  * carries messages of different regions.
  *
- * A batch has at most one message per region, because a fault hits a whole batch. Most bugs show only if a message of a
- * region is lost, delayed or duplicated while the next message of that region is not.
+ * A batch has at most one message per region, so that a fault can hit two consecutive messages of a region differently.
+ * A fault always hits a whole batch, and most bugs show only if one message of a region is lost, delayed or duplicated
+ * while the next one is not.
  */
 export class Batches<Batch> {
   private event = -1;

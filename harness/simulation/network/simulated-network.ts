@@ -29,7 +29,10 @@ export interface Message {
   readonly body: unknown;
   /** Describes the copied body in one line. Called only if the run keeps its events. */
   readonly summary?: (body: unknown) => string;
-  /** A request to a node, copied like the body. A client's request is determined by the seed, so it is not hashed. */
+  /**
+   * A request to a node. The receiver gets a copy, as with `body`. The request is not added to the trace hash, because
+   * the seed already determines what clients request.
+   */
   readonly call?: NodeCall;
   /** Whether the body is a `NodeAnswer`. */
   readonly isAnswer?: boolean;
@@ -64,11 +67,11 @@ export interface Flight extends MessagesInFlight {
   readonly messages: Message[];
   /** How many copies have not arrived yet. */
   copies: number;
-  /** The reason, if the message was dropped when it was sent. */
+  /** If the network message was dropped at the time of sending, the reason why. */
   lost?: string;
 }
 
-/** Greater than any address. */
+/** An upper bound for addresses: every address is less than this. */
 const ADDRESSES = 65_536;
 
 /**
@@ -134,7 +137,10 @@ export class SimulatedNetwork {
     this.depart(flight, this.faults.link(from, to));
   }
 
-  /** Records a message that a check has forbidden to send, because that message explains why the run ended. */
+  /**
+   * Records in the trace a message that was not sent because it violates an invariant. The report shows the message,
+   * because it explains why the run ended.
+   */
   private noteAttempt(from: Address, to: Address, { type, body, summary, region }: Message): void {
     this.simulation.note(actorName(from), 'attempt', () => ({
       to: actorName(to),

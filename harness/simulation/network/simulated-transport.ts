@@ -31,7 +31,7 @@ export interface TransportHost {
   readonly receive: (messages: readonly RaftMessage[]) => void;
   /** Is called with each message before it is sent. */
   readonly sending: (message: RaftMessage) => void;
-  /** Whether reports name the region of a message. Default: no, because there is only one. */
+  /** Whether reports show the region of each message. Default: false, which suits runs with a single region. */
   readonly namesRegions?: boolean;
 }
 

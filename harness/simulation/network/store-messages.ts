@@ -14,7 +14,10 @@ export interface SendOptions<Body> {
   readonly region?: number;
 }
 
-/** @param bodies the bodies of all messages in the network message; `body` is the first of them */
+/**
+ * Handles a network message, which may be a batch of several messages.
+ * @param bodies the bodies of all messages in the batch; `body` is the first of them
+ */
 export type ReceiveBody = (from: Address, type: string, body: unknown, bodies: readonly unknown[]) => void;
 
 /** The interface through which a store's code exchanges messages with other stores. */

@@ -11,9 +11,9 @@ export const PRIMARY: Address = 1;
 const ASK_MS = 60;
 
 /**
- * A backup replica. It answers reads while it holds a lease, because the primary then commits no write that this backup
- * lacks. It exposes a state only when it knows that the state is committed, because until then another backup might
- * still answer with the previous state.
+ * A backup replica. It answers reads only while it holds a lease, because during the lease the primary commits no write
+ * that this backup lacks. It answers from a new state only once it knows that the state is committed. Until then,
+ * another backup might still answer from the previous state.
  */
 export class Backup extends Replica {
   protected readonly role = 'backup';

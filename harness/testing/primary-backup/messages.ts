@@ -5,7 +5,7 @@ export interface Replicate {
   readonly state: State;
 }
 
-/** Backup to primary: all writes up to this one are on the backup's disk. */
+/** Backup to primary: all writes up to number `sequence` are on the backup's disk. */
 export interface Acknowledge {
   readonly sequence: number;
 }
@@ -24,7 +24,7 @@ export interface GrantLease {
   readonly committed: number;
 }
 
-/** Primary to backup: all writes up to this one are committed. */
+/** Primary to backup: all writes up to number `committed` are committed. */
 export interface CommitNotice {
   readonly committed: number;
 }

@@ -28,7 +28,7 @@ export class ForgetsValues extends StateDisk {
   }
 }
 
-/** Bug: writes the sequence number first, and its values in a second batch. */
+/** Bug: saves a state in two batches, first the sequence number and then the values, so a crash can separate them. */
 export class PersistsInTwoBatches extends StateDisk {
   override async save(state: State): Promise<void> {
     const [sequence, ...rest] = this.entries(state);

@@ -51,7 +51,7 @@ export class CountsDuplicates extends Primary {
   }
 }
 
-/** Bug: counts acknowledgements of older writes for the last write. */
+/** Bug: treats the acknowledgement of an older write as an acknowledgement of the latest write. */
 export class CountsStaleAcknowledgements extends Primary {
   protected override acknowledge(from: Address): void {
     super.acknowledge(from, { sequence: this.state.sequence });

@@ -26,7 +26,10 @@ export class Primary extends Replica {
     this.every(RETRANSMIT_MS, () => this.replicate());
   }
 
-  /** After a crash this store does not know which leases it granted, so it waits for all possible ones. */
+  /**
+   * Assumes that every backup holds a full lease from now on. After a crash, the primary does not know which leases it
+   * has granted.
+   */
   protected expectLeases(): void {
     for (const backup of this.backups()) this.leaseEnds.set(backup, this.interfaces.runtime.now() + LEASE_MS);
   }
@@ -72,8 +75,8 @@ export class Primary extends Replica {
   }
 
   /**
-   * Retries the commit when the leases end. A backup gets no new lease until it has the last write, so the end times
-   * are fixed.
+   * Calls `tryCommit` again whenever a backup's lease ends. The end times cannot change meanwhile, because a backup
+   * gets no new lease until it has the latest write.
    */
   private tryCommitAfterLeases(): void {
     const { runtime } = this.interfaces;

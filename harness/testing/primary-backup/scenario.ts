@@ -88,7 +88,10 @@ function makeStores(context: ScenarioContext): SimulatedNode<Replica>[] {
   );
 }
 
-/** Each operation has an earliest time, so that leaving one out does not shift the others. */
+/**
+ * Runs the random reads and writes of one client. Each operation has its own earliest start time, so that the other
+ * operations keep their times if shrinking removes one.
+ */
 async function useRegister(context: ScenarioContext, client: RegisterClient, storeCount: number): Promise<void> {
   const { choices } = context.simulation;
   let at = 0;
@@ -108,7 +111,10 @@ async function useOnce(context: ScenarioContext, client: RegisterClient, i: numb
   else await client.read(key, 1 + choices.choose(WHERE, client.id, i, storeCount), WHILE_FAULTS_LAST);
 }
 
-/** After healing: writes, and reads at every store, until every operation has succeeded. */
+/**
+ * Runs after all faults have ended. Writes once, and then reads from every store, retrying each operation until it
+ * succeeds.
+ */
 async function useAllStores(client: RegisterClient, storeCount: number): Promise<void> {
   for (let at = 0; at <= storeCount; at++) {
     if (at === 0) await client.write('append', KEYS[0], UNTIL_ANSWERED);

@@ -21,7 +21,7 @@ export class StateDisk {
     return state;
   }
 
-  /** After it completes, `state` survives a crash. */
+  /** Writes `state` to the disk. Once the promise resolves, the state survives a crash. */
   save(state: State): Promise<void> {
     return this.engine.write(this.entries(state), { sync: true });
   }

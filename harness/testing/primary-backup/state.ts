@@ -1,4 +1,6 @@
-/** A store's state: the register's values, and the data to execute each write only once. */
+/**
+ * A store's state: the register's values, and each client's last write number, which is used to ignore repeated writes.
+ */
 export interface State {
   /** The number of executed writes. Two stores with the same sequence number have the same state. */
   readonly sequence: number;
@@ -12,8 +14,8 @@ export const EMPTY_STATE: State = { sequence: 0, values: {}, lastWrites: {} };
 export interface RegisterWrite {
   readonly client: number;
   /**
-   * Numbers this client's writes, from 1. A client repeats a write until it is answered, and never repeats an older
-   * one.
+   * The sequence number of this write among its client's writes, from 1. A client resends a write until it is answered,
+   * and never resends an older one.
    */
   readonly number: number;
   readonly kind: 'put' | 'append';

@@ -11,8 +11,9 @@ import {
 } from '#harness/workers/loader/globals';
 
 /**
- * The global objects that are made for each instance of a solution's modules, by name. They are parameters of the
- * function that wraps each module. The other allowed names are the frozen intrinsics themselves.
+ * The globals, such as `Date` and `console`, that are created separately for each instance of a solution's modules,
+ * keyed by name. They are passed as parameters to the function that wraps each module. All other allowed globals are
+ * the shared, frozen JavaScript built-ins.
  */
 export type Capabilities = Readonly<Record<string, unknown>>;
 
@@ -31,8 +32,8 @@ export function makeCapabilities(watcher: CodeWatcher, more: Capabilities = {}):
     Date: seededDate(refuse),
     Math: seededMath(refuse),
     console: tracedConsole(watcher),
-    // Pass the constructor that error instances refer to, not the global `Error`. With the global `Error`, a solution
-    // could change how all stacks are printed.
+    // Expose `Error.prototype.constructor`, which after `lockdown` is not the same function as the global `Error`. With
+    // the global `Error`, a solution could change how all stacks are printed.
     Error: Error.prototype.constructor,
     queueMicrotask: Object.freeze((callback: () => void): void => queueMicrotask(callback)),
     structuredClone: Object.freeze((value: unknown): unknown => structuredClone(value)),

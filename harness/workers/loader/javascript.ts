@@ -13,13 +13,16 @@ import { SolutionError } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
 
 /**
- * How a process of Node compiles TypeScript, runs the result, and finds places in it. `browser/host/javascript.ts` does
- * the same in a browser.
+ * Compiles TypeScript in Node, runs the result, and maps positions in the compiled code back to the source.
+ * `browser/host/javascript.ts` does the same in a browser.
  */
 
 interface CompiledSource {
   readonly code: string;
-  /** The source map. Its `sources` name the first file that was compiled with this text. */
+  /**
+   * The source map. Files with identical text share one compilation, so `sources` names whichever of them was compiled
+   * first.
+   */
   readonly map: SourceMapPayload;
 }
 
@@ -100,7 +103,7 @@ export function mapStacks(): void {
   install({ environment: 'node', retrieveFile: (path) => compiledCode.get(path) ?? '' });
 }
 
-/** swc's message without colors, its `Caused by` and our own stack. */
+/** The message of a compiler error from swc, without color codes, the `Caused by` section and the stack trace. */
 function messageOf(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   const [ours = ''] = stripVTControlCharacters(text).split('\n\n\nCaused by');

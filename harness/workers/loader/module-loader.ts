@@ -24,8 +24,9 @@ export interface ModuleLoaderOptions {
   /** The folders of given code that are instantiated separately for each store. Default: `cluster` and `sql`. */
   readonly ownFolders?: readonly string[];
   /**
-   * A folder with the layout of `root`. If it has a file of `ownFolders`, the loader compiles that text instead of the
-   * original. Imports and stacks still use the original's path. Default: none.
+   * A folder of replacement files, with the same layout as `root`. If a file in one of `ownFolders` also exists here,
+   * the loader compiles the replacement instead of the original. Imports and stacks still use the original's path.
+   * Default: none.
    */
   readonly overlay?: string | undefined;
   /** Loads the stateless modules that all stores share: `#kit/…`, and the packages that given code uses. */
@@ -35,7 +36,8 @@ export interface ModuleLoaderOptions {
 const PARAMETERS = ['exports', 'require', 'module'] as const;
 
 /**
- * The folders of given code that calls the lab parts. This code can have state, so each store gets its own instances.
+ * The folders of the TypeKV code that calls the student's lab code. This code can have state, so each store gets its
+ * own module instances.
  */
 const OF_STORES = ['cluster', 'sql'];
 
@@ -80,7 +82,7 @@ export class ModuleLoader implements CodeSource {
     const require = Object.freeze((wanted: unknown): unknown =>
       this.load(checkName(wanted, file), file, instances, capabilities),
     );
-    // Stack traces show this variable's name for the module's top-level code.
+    // The name of this variable matters: stack traces show it as the function name of the module's top-level code.
     const topLevel = this.compile(file);
     try {
       topLevel(module.exports, require, module, ...this.capabilityNames.map((capability) => capabilities[capability]));

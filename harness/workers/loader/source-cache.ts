@@ -17,7 +17,10 @@ export function keepValuesIn(newStore: TextStore): void {
   store = newStore;
 }
 
-/** The maximum number of stored texts per file and purpose. */
+/**
+ * The maximum number of versions of one source file whose results are kept in the persistent cache, for each `purpose`
+ * of `cached`.
+ */
 const TEXTS_PER_FILE = 16;
 
 /**

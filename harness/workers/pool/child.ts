@@ -11,7 +11,10 @@ import {
 } from '#harness/workers/pool/protocol';
 
 export interface TaskControl<Progress> {
-  /** Shared counters for the watchdog. Element 0 is incremented with every event. */
+  /**
+   * Counters that are shared with the watchdog thread. Element 0 is incremented with every simulation event, which
+   * shows that the task is making progress.
+   */
   readonly beats: Int32Array;
   /** True if the answer is no longer needed. */
   abandoned(): boolean;
@@ -30,7 +33,8 @@ export function serveTasks<Task, Progress, Result>(
 
   const serve = async (task: Task, spinCpuSeconds: number): Promise<void> => {
     abandoned = false;
-    // Disable the spin limit under a debugger, which may pause the process for any length of time.
+    // Set the CPU time after which the watchdog reports an endless loop. Disable this limit under a debugger, which may
+    // pause the process for any length of time.
     beats[1] = debuggerUrl() === undefined ? spinCpuSeconds : 0;
     try {
       const result = await run(task, {

@@ -1,4 +1,4 @@
-/** The unit that a budget limits. */
+/** What a CPU budget applies to: one test, or a whole grading run. */
 export type BudgetOwner = 'test' | 'grade';
 
 /** CPU time that a test, or a whole grade, may use: the sum over its tasks, whichever processes run them. */

@@ -1,7 +1,8 @@
 'use strict';
 /**
- * Loaded before a program (`node -r`): a thread ends the program when the process in `TYPEKV_PARENT` has ended.
- * A thread, because a program such as a compiler may never return to its event loop.
+ * Ends a program when its parent, whose process id is in `TYPEKV_PARENT`, has ended. Load this file before the program
+ * with `node -r`. The check runs in a separate thread, because a program such as a compiler may never return to its
+ * event loop.
  */
 const { Worker, isMainThread, workerData } = require('node:worker_threads');
 

@@ -24,7 +24,8 @@ beforeEach(() => (pool = new WorkerPool<Misbehaviour, number, string>(() => new 
 afterEach(() => pool.close());
 
 async function deathOf(task: Misbehaviour): Promise<unknown> {
-  // Use a short spin limit only for the endless loop: a busy machine may need seconds to fill the memory.
+  // Only the `spin` task gets a short limit for detecting endless loops. The other tasks must not hit the limit, and a
+  // busy machine may need seconds to fill the memory.
   const spinCpuSeconds = (): number => (task.kind === 'spin' ? 2 : 60);
   const end = (await pool.submit(task, { spinCpuSeconds }).end) as TaskEnd<string>;
   expect(await pool.submit({ kind: 'behave' }).end).toEqual({ kind: 'done', result: 'behaved' });

@@ -75,7 +75,8 @@ const timer = setInterval(() => {
   const cpu = cpuMicroseconds();
   if (cpu > pauseUntil) return report(unpaused());
   if (samples++ % SAMPLES_PER_SIGN === 0) writeSign(process.memoryUsage.rss());
-  // A debugger may pause the main thread for any time.
+  // The checks below are skipped while a debugger is attached, because it may pause the main thread for any length of
+  // time.
   const spinCpuSeconds = counters[1];
   if (counters[0] !== lastBeat || spinCpuSeconds === 0 || inspector.url() !== undefined) {
     lastBeat = counters[0];
@@ -145,15 +146,16 @@ function reportStack() {
   const beat = counters[0];
   session.on('Debugger.paused', ({ params }) => {
     const stack = params.callFrames.slice(0, MAX_FRAMES).map((frame) => frameOf({ ...frame, ...frame.location }));
-    // An event has run, so the code was slow, not endless. Report the exceeded limit now, before the task finishes; a
-    // later report would be blamed on the next task.
+    // A simulation event has run since the first pause, so the code was only slow, not in an endless loop. It has still
+    // exceeded its CPU limit. Report that now, because a later report would be blamed on the next task.
     if (first !== undefined && counters[0] !== beat) return report({ kind: 'spinning', stack: first });
     if (stack.every(({ file }) => file.startsWith('node:')) && ++stepsInNode <= MAX_STEPS)
       return session.post('Debugger.stepInto');
     stepsInNode = 0;
     if (first !== undefined)
       return stepsOut === MAX_FRAMES ? reportAsyncLoop(stack, params.asyncStackTrace) : stepOut(stack);
-    // A heap that is nearly full makes the collector run again and again: the cause is the memory.
+    // If the heap is nearly full, the CPU time went to the garbage collector. Then report a lack of memory instead of
+    // an endless loop.
     session.post('Runtime.getHeapUsage', (error, usage) => {
       if (!error && usage.usedSize > FULL_HEAP * heapLimitBytes()) return report({ kind: 'memory' });
       first = stack;
@@ -175,8 +177,9 @@ function reportStack() {
 
   /**
    * Reports an endless loop that contains an `await`. Such a loop leaves its function in every iteration, so stepping
-   * out never ends. Instead, the async stack is used. It has only the calls since the inspector was connected, so its
-   * outermost function has been running all that time, and contains the loop.
+   * out of functions never finds one that does not return. The async stack is used instead. It contains only the calls
+   * that were made since the inspector was connected. Its outermost function has been running all that time, so it
+   * contains the loop.
    */
   function reportAsyncLoop(stack, asyncStack) {
     const frames = [...stack];

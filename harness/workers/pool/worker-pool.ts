@@ -116,7 +116,10 @@ export class WorkerPool<Task, Progress, Result> {
     return process === 'apart' ? this.idleApart : this.idle;
   }
 
-  /** @param idle the processes for this kind of task */
+  /**
+   * Runs a job in an idle worker, or in a new one if there is none.
+   * @param idle the idle workers that may run this kind of job
+   */
   private async run(job: Job<Task, Progress, Result>, idle: PoolWorker<Task, Progress, Result>[]): Promise<void> {
     const free = idle.pop();
     // A child may die while it is idle.
@@ -125,7 +128,7 @@ export class WorkerPool<Task, Progress, Result> {
     job.worker = worker;
     const end = await worker.run(job.task, job.onProgress ?? (() => undefined), job.budget, job.spinCpuSeconds?.());
     this.busy.delete(worker);
-    // A late cancellation must not reach the worker's next task.
+    // Forget the worker, so that cancelling this job later does not stop the worker's next task.
     job.worker = undefined;
     if (this.closed) return;
     if (end.kind === 'died' && end.death.kind === 'killed' && ++job.kills < KILLS_MAX) return this.runAgain(job);

@@ -7,7 +7,10 @@ export interface CrashFault {
   readonly kind: 'crash';
   readonly store: number;
   readonly atMs: number;
-  /** 0: the store crashes at the fault's time. n > 0: it crashes during its n-th interface call after that time. */
+  /**
+   * If 0, the store crashes at `atMs`. If n > 0, it crashes during its n-th call of a simulated interface (such as the
+   * engine) after `atMs`.
+   */
   readonly afterCalls: number;
   readonly downMs: number;
 }
@@ -31,8 +34,8 @@ export const crash: FaultDefinition<CrashFault> = {
     const store = environment.store(fault.store);
     environment.at(fault.atMs, () => store?.crashAfterCalls(fault.afterCalls));
     environment.at(fault.atMs + fault.downMs, () => {
-      // If the store has not made enough calls by now, crash it anyway, so that each crash fault causes exactly one
-      // crash.
+      // If the store has not yet made the `afterCalls` calls that trigger its crash, crash it now, so that each crash
+      // fault causes exactly one crash.
       store?.crash();
       store?.restart();
     });

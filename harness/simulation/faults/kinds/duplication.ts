@@ -4,8 +4,8 @@ import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
 /**
- * A fault that delivers each message a second time, later, with a given probability. It does not apply between clients
- * and stores, which use connections.
+ * A fault that, with a given probability, delivers a message a second time later. It does not affect messages between
+ * clients and stores, because their connections never duplicate messages.
  */
 export interface DuplicationFault extends Window, Direction {
   readonly kind: 'duplication';

@@ -15,7 +15,7 @@ export const stall: FaultDefinition<StallFault> = {
   describe: (fault) => `stall: nothing arrives until the end ${describeDirection(fault)}`,
   onEnd: (fault, { network }) => network.release(fault),
   worsenLink(fault, condition, from, to) {
-    // If there are several stalls, the oldest one holds the message.
+    // If several stall faults are active on the link, the oldest one holds the message.
     if (isOnLink(fault, from, to)) condition.stall ??= fault;
   },
 };

@@ -11,7 +11,7 @@ export type Order =
   | { readonly kind: 'flood'; readonly bytes: number }
   /** Uses CPU time, and signals an event at regular intervals. */
   | { readonly kind: 'work'; readonly cpuSeconds: number }
-  /** Counts until the answer is no longer wanted. */
+  /** Counts until the pool abandons the task. */
   | { readonly kind: 'count' };
 
 const SOON_MS = 5;
