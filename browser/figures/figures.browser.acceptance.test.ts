@@ -43,6 +43,8 @@ describeInBrowser('the figures', () => {
     }
     browser = await chromium.launchPersistentContext(join(folder, 'profile'), CHROMIUM);
     page = await browser.newPage();
+    // A figure runs its simulation in real time, and gets little processor time on a busy machine.
+    page.setDefaultTimeout(120_000);
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
     await page.goto(pathToFileURL(join(folder, 'live.html')).href);
