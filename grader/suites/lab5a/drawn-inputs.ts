@@ -1,17 +1,18 @@
 /**
  * Goal: the rules of the lab page hold in every state of a node, not only in those of the scripted tests. Method: one
- * node of a random group gets random inputs: ticks, messages from members and non-members, membership changes and
- * transfers. Each test checks only the inputs of its own subject; the other inputs drive the node into many states.
+ * node of a random group gets random inputs: ticks, messages from members and non-members, entries, membership changes,
+ * transfers and restarts. Each test checks only the inputs of its own subject; the other inputs drive the node into
+ * many states.
  */
 import { awkwardKeys } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
+import { changeEntry, drawStorage } from '#grader/scenarios/raft/drawn-storage';
 import {
   type Envelope,
   appendMessage,
-  compactTo,
+  entriesOf,
   heartbeat,
-  storageWith,
   vote,
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
@@ -29,13 +30,13 @@ import { purpose } from '#harness/simulation/choices/choices';
 import { EMPTY_BYTES, bytesOf, concatBytes } from '#kit/bytes';
 import { TRANSFER_CONTEXT, hasContext } from '#kit/raft/context';
 import { describeConfChange, makeMessage, messageName } from '#kit/raft/message';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { type ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
 
 import { PRE_VOTE_CONFIG, noTo, ofType, preVote, receivers, yesTo } from './pre-vote-group';
 
 const INPUTS = purpose('pre-vote: drawn inputs');
 const RUNS = 24;
-const STEPS = 60;
+const STEPS = 80;
 
 type Subject = 'answering' | 'counting' | 'ignoring' | 'transferring';
 
@@ -60,11 +61,12 @@ export function checkDrawnInputs(context: ScenarioContext, subject: Subject): Pr
       members,
       preVote: asks ? 'asks' : 'answers',
     } as const;
-    const log = [1, 1, 2, 4].slice(0, draws.below(5));
-    const commit = draws.below(log.length + 1);
-    const storage = compactTo(storageWith(log, { term: draws.oneOf([4, 8]), commit }), draws.oneOf([0, commit]));
-    const run = new DrawnInputs(await NodeAmongFakes.of(context, config, storage), draws, subject);
-    for (let step = 0; step < STEPS; step++) run.step();
+    const node = await NodeAmongFakes.of(context, config, drawStorage(draws, members));
+    const run = new DrawnInputs(node, draws, subject);
+    for (let step = 0; step < STEPS; step++) {
+      if (draws.oneIn(2 * STEPS)) await run.restart();
+      run.step();
+    }
   });
 }
 
@@ -73,7 +75,10 @@ interface Round {
   readonly requests: readonly Message[];
   /** Whether each node has granted its pre-vote, including the requesting node. */
   readonly answers: Map<number, boolean>;
-  /** Whether a majority was out of reach at any time in this round. If so, the node may give up the round. */
+  /**
+   * Whether the node may have given up the round: at some time a majority was out of reach, or the node was not allowed
+   * to campaign.
+   */
   isLost: boolean;
 }
 
@@ -100,7 +105,7 @@ class DrawnInputs {
     const request = (): void => this.request();
     const ofSubject = {
       answering: [request, request, request],
-      counting: [answer, answer, answer, answer, answer, answer, request],
+      counting: [answer, answer, answer, answer, answer, answer, request, () => this.changeNearQuorum()],
       ignoring: [request, request, request, () => this.hearLeader()],
       transferring: [request, () => this.timeoutNow(), () => this.requestOfTransfer(), () => this.hearLeader()],
     }[this.subject];
@@ -110,6 +115,8 @@ class DrawnInputs {
       () => this.hearLeader(),
       () => this.changeMembers(),
       () => this.lead(),
+      () => this.giveVote(),
+      () => (draws.oneIn(2) ? this.learnCommitted() : this.apply()),
       answer,
     ];
     const { term } = node.state;
@@ -118,12 +125,18 @@ class DrawnInputs {
     if (draws.oneIn(2)) node.flush();
   }
 
-  private ticks(): void {
-    const { node, draws } = this;
-    for (let left = draws.between(1, node.state.config.electionTicks); left > 0; left--) {
-      const { role, term, electionElapsed, electionTimeout, config } = node.state;
+  async restart(): Promise<void> {
+    await this.node.restart(this.node.id);
+    this.round = undefined;
+  }
+
+  private ticks(count = this.draws.between(1, this.node.state.config.electionTicks)): void {
+    const { node } = this;
+    for (let left = count; left > 0; left--) {
+      this.noteLostRound();
+      const { role, term, vote: voted, electionElapsed, electionTimeout, config } = node.state;
       const mustAsk =
-        config.preVote === 'asks' && role !== 'leader' && this.isMember() && electionElapsed + 1 >= electionTimeout;
+        config.preVote === 'asks' && role !== 'leader' && this.mayCampaign() && electionElapsed + 1 >= electionTimeout;
       const what = `${this.describe()}. One more tick has passed`;
       const sent = node.handle('tick', this.property, (raft) => raft.tick());
       this.expectUnmarked(sent, what);
@@ -135,12 +148,25 @@ class DrawnInputs {
         'asking before an election',
         () => `${what}. Expected a MsgPreVote to the nodes ${expected}, found receivers: ${found}.`,
       );
-      node.expect(node.id, { role: 'follower', term, leader: 0 }, 'asking before an election', what);
+      node.expect(node.id, { role: 'follower', term, vote: voted, leader: 0 }, 'asking before an election', what);
+      for (const request of requests) this.expectQuestion(request, what);
       this.round = { requests, answers: new Map([[node.id, true]]), isLost: false };
       this.asked.push(...requests);
     }
   }
 
+  private expectQuestion(request: Message, what: string): void {
+    const describe = ({ term, index, logTerm }: Pick<Message, 'term' | 'index' | 'logTerm'>): string =>
+      `term ${term} and the last entry ${index}@${logTerm}`;
+    const [expected, found] = [describe({ term: this.node.state.term + 1, ...this.lastEntry() }), describe(request)];
+    check(
+      found === expected,
+      'asking before an election',
+      () => `${what}. Expected a MsgPreVote with ${expected}, found one with ${found}.`,
+    );
+  }
+
+  /** Delivers a heartbeat or an append. The append may have a membership change, and both may commit entries. */
   private hearLeader(): void {
     const { node, draws } = this;
     const { role, term, leader } = node.state;
@@ -150,36 +176,99 @@ class DrawnInputs {
       to: node.id,
       term: isNew ? term + 1 : term,
     };
-    node.receive(draws.oneIn(2) ? heartbeat(envelope) : appendMessage(envelope, this.lastEntry()), this.property);
+    const last = this.lastEntry();
+    const commit = draws.oneIn(3) ? last.index : 0;
+    if (draws.oneIn(2)) node.receive(heartbeat(envelope, commit), this.property);
+    else {
+      const added = draws.oneIn(2) ? this.unused.pop() : undefined;
+      const entries =
+        added === undefined
+          ? entriesOf(draws.oneOf([[], [envelope.term]]), last.index + 1)
+          : [changeEntry(envelope.term, last.index + 1, addNode(added))];
+      node.receive(appendMessage(envelope, { ...last, entries, commit }), this.property);
+    }
     this.round = undefined;
   }
 
+  /** The node learns, without a leader, that its whole log is committed. So this can happen during a round. */
+  private learnCommitted(): void {
+    const { index, logTerm: term } = this.lastEntry();
+    this.node.handle(`learnCommitted: entry ${index}@${term}`, this.property, (raft) =>
+      raft.learnCommitted({ index, term }),
+    );
+  }
+
+  private apply(): void {
+    this.node.processReady();
+    this.noteLostRound();
+  }
+
+  /** Lets a node without a leader vote in the next term. Another node may then win that term. */
+  private giveVote(): void {
+    const { id, state } = this.node;
+    if (state.leader !== 0 || this.draws.oneIn(2)) return;
+    this.expectVote(voteRequest({ from: this.anySender(), to: id, term: state.term + 1 }, this.lastEntry()));
+  }
+
   /**
-   * Applies a random membership change that leaves at least two members. Occasionally a follower applies its own
-   * removal.
+   * Brings a round to one pre-vote short of a majority, changes the members, and delivers more pre-votes. The number of
+   * pre-votes can so pass the quorum without ever being equal to it.
    */
+  private changeNearQuorum(): void {
+    const { node, draws } = this;
+    if (this.round === undefined) this.ticks(Math.max(1, node.state.electionTimeout - node.state.electionElapsed));
+    const { round } = this;
+    if (round === undefined) return;
+    const silent = draws.shuffled(round.requests.filter(({ to }) => node.peers.includes(to) && !round.answers.has(to)));
+    while (silent.length > 0 && 2 * (this.agreeing().length + 1) <= node.state.members.length)
+      this.respond(silent.pop()!, true);
+    // Neither an invalid pre-vote nor the request of a rival may change the count.
+    for (const request of silent) this.count(this.distorted(yesTo(request)), false);
+    if (draws.oneIn(2)) this.request();
+    if (draws.oneIn(4)) this.learnCommitted();
+    for (let left = draws.between(1, 2); left > 0; left--) {
+      if (silent.length > 1 && !draws.oneIn(3)) this.removePeer(silent.pop()!.to);
+      else this.changeMembers();
+    }
+    for (const request of silent) if (request.term === node.state.term + 1) this.respond(request, true);
+  }
+
+  /** Applies a random membership change. A follower may apply its own removal or addition. */
   private changeMembers(): void {
     const { node, draws, unused } = this;
-    const removed =
-      node.state.role === 'follower' && this.isMember() && draws.oneIn(12) ? node.id : draws.oneOf(node.peers);
+    if (!this.isMember() && draws.oneIn(2)) return this.applyChange(addNode(node.id));
+    if (this.isMember() && node.state.role === 'follower' && draws.oneIn(6))
+      return this.applyChange(removeNode(node.id));
     const added = node.peers.length < 2 || draws.oneIn(2) ? unused.pop() : undefined;
-    if (added === undefined && node.peers.length < 2) return;
-    const change = added === undefined ? removeNode(removed) : addNode(added);
+    if (added === undefined) this.removePeer(draws.oneOf(node.peers));
+    else this.applyChange(addNode(added));
+  }
+
+  /** Removes a member, unless it is the last other one. */
+  private removePeer(peer: number): void {
+    const { peers } = this.node;
+    if (peers.length > 1 && peers.includes(peer)) this.applyChange(removeNode(peer));
+  }
+
+  private applyChange(change: ConfChange): void {
+    const { node } = this;
     node.handle(`applyConfChange: ${describeConfChange(change)}`, this.property, (raft) =>
       raft.applyConfChange(change),
     );
     this.noteLostRound();
   }
 
-  /** Lets a candidate win its election, or a leader begin a transfer. */
+  /** Lets a candidate win its election. The leader may then begin a transfer, and gets a request. */
   private lead(): void {
     const { node, draws } = this;
     const { role, term } = node.state;
     const target = draws.oneOf(node.peers);
-    if (role === 'leader')
-      node.handle(`transferLeader to node ${target}`, this.property, (raft) => raft.transferLeader(target));
+    if (role === 'follower') return;
     if (role === 'candidate')
       for (const from of node.peers) node.receive(vote({ from, to: node.id, term }), this.property);
+    if (draws.oneIn(2))
+      node.handle(`transferLeader to node ${target}`, this.property, (raft) => raft.transferLeader(target));
+    this.request();
   }
 
   /** Sends a pre-vote request, or a vote request that is not caused by a transfer. */
@@ -190,7 +279,7 @@ class DrawnInputs {
     // The test of pre-vote responses runs before the student has written `ignoresCampaign`, so that function may still
     // return false.
     if (isProtected && subject !== 'ignoring' && subject !== 'transferring') return;
-    const from = leader !== 0 && leader !== node.id && draws.oneIn(4) ? leader : this.anySender();
+    const from = this.anySender();
     const context = draws.oneOf([
       EMPTY_BYTES,
       TRANSFER_CONTEXT.slice(0, -1),
@@ -203,7 +292,10 @@ class DrawnInputs {
       return this.expectIgnored(draws.oneOf([plain, { ...plain, context }, preVote(later, this.lastEntry(), context)]));
     }
     if (subject === 'ignoring' && draws.oneIn(3)) return this.expectVote(voteRequest(later, this.lastEntry()));
-    this.expectAnswer(draws.oneIn(4) ? { ...later, term: term - draws.between(1, 3) } : later, context);
+    // For the node's own term, the page accepts both answers if the node could still vote for the sender.
+    const couldVote = node.state.vote === 0 || node.state.vote === from;
+    const earlier = { ...later, term: term - draws.between(couldVote ? 1 : 0, 3) };
+    this.expectAnswer(draws.oneIn(3) ? earlier : later, context);
   }
 
   private expectIgnored(request: Message): void {
@@ -265,7 +357,7 @@ class DrawnInputs {
     if (role === 'leader') return;
     const order = makeMessage(MessageType.MsgTimeoutNow, node.id, { from: leader || this.anySender(), term });
     const what = this.describeArrival(order);
-    const expected = this.isMember() ? node.peers.join(', ') : 'none';
+    const expected = this.mayCampaign() ? node.peers.join(', ') : 'none';
     const sent = ofType(node.receive(order, this.property), MessageType.MsgRequestVote);
     const found = receivers(sent.filter((message) => hasContext(message, TRANSFER_CONTEXT)));
     check(
@@ -277,14 +369,19 @@ class DrawnInputs {
 
   /** Sends a response to a pre-vote request of the current round or of an earlier one. */
   private answer(): void {
-    const { draws, round, asked, node } = this;
+    const { draws, round, asked } = this;
     if (asked.length === 0) return;
     const request = draws.oneOf(round === undefined || draws.oneIn(4) ? asked.slice(-12) : round.requests);
-    const isCurrent = round?.requests.includes(request) === true;
     if (draws.oneIn(10)) return this.refusalOfLaterTerm(request);
     if (draws.oneIn(4)) return this.count(this.distorted(yesTo(request)), false);
-    // Within a round, a node always gives the same response.
-    const agrees = (isCurrent ? round.answers.get(request.to) : undefined) ?? !draws.oneIn(5);
+    this.respond(request, !draws.oneIn(5));
+  }
+
+  /** @param wouldAgree the response, unless the receiver of the request has already responded in the current round */
+  private respond(request: Message, wouldAgree: boolean): void {
+    const { round, node } = this;
+    const isCurrent = round?.requests.includes(request) === true;
+    const agrees = (isCurrent ? round.answers.get(request.to) : undefined) ?? wouldAgree;
     const isNew = isCurrent && !round.answers.has(request.to) && node.peers.includes(request.to);
     if (isCurrent) round.answers.set(request.to, agrees);
     this.noteLostRound();
@@ -304,14 +401,15 @@ class DrawnInputs {
   private count(answer: Message, counts: boolean): void {
     const { node, round } = this;
     const { role, term, members } = node.state;
-    const agreeing = members.filter((member) => round?.answers.get(member) === true);
+    const [agreeing, mayCampaign] = [this.agreeing(), this.mayCampaign()];
+    this.noteLostRound();
     const count =
       round === undefined
         ? 'No round is in flight'
         : `With it, these members have agreed in the latest round: ${agreeing.join(', ')}`;
     const what = `${this.describe()}. Node ${answer.from} sends it the ${describeAnswer(answer)}. ${count}`;
     this.expectUnmarked(node.receive(answer, this.property), what);
-    if (!this.isMember() || 2 * agreeing.length <= members.length)
+    if (!mayCampaign || 2 * agreeing.length <= members.length)
       node.expect(node.id, { role, term }, PROPERTIES.counting, what);
     // Removing a member can turn the granted pre-votes into a majority. The node may then campaign at any later
     // response.
@@ -330,8 +428,14 @@ class DrawnInputs {
   private noteLostRound(): void {
     const { members } = this.node.state;
     const { round } = this;
-    if (round !== undefined)
-      round.isLost ||= 2 * members.filter((member) => round.answers.get(member) === false).length >= members.length;
+    if (round === undefined) return;
+    const refusing = members.filter((member) => round.answers.get(member) === false);
+    round.isLost ||= 2 * refusing.length >= members.length || !this.mayCampaign();
+  }
+
+  /** The members that have granted a pre-vote in the current round. */
+  private agreeing(): readonly number[] {
+    return this.node.state.members.filter((member) => this.round?.answers.get(member) === true);
   }
 
   private expectUnmarked(sent: readonly Message[], what: string): void {
@@ -343,8 +447,22 @@ class DrawnInputs {
     );
   }
 
+  /** Draws a sender. The node's leader and the candidate for which it has voted are more likely than the others. */
   private anySender(): number {
-    return this.draws.oneIn(4) ? STRANGER : this.draws.oneOf(this.node.peers);
+    const { draws, node } = this;
+    const from = draws.oneOf([node.state.leader, node.state.vote, STRANGER, 0, 0]);
+    return from === 0 || from === node.id ? draws.oneOf(node.peers) : from;
+  }
+
+  private mayCampaign(): boolean {
+    return this.isMember() && !this.hasUnappliedChange();
+  }
+
+  private hasUnappliedChange(): boolean {
+    const { entries, applied, committed } = this.node.state.log;
+    return entries.some(
+      ({ index, entryType }) => applied < index && index <= committed && entryType === EntryType.EntryConfChange,
+    );
   }
 
   private isMember(): boolean {
@@ -356,14 +474,15 @@ class DrawnInputs {
   }
 
   private describe(): string {
-    const { role, term, leader, members, electionElapsed, transferTarget, config } = this.node.state;
+    const { role, term, vote: voted, leader, members, electionElapsed, transferTarget, config } = this.node.state;
     const heard =
       leader === 0 ? 'knows no leader' : `heard from its leader, node ${leader}, ${electionElapsed} ticks ago`;
     const doing =
       role !== 'leader' ? heard : transferTarget === 0 ? 'transfers nothing' : `transfers to node ${transferTarget}`;
     return (
       `The members are ${members.join(', ')}, and electionTicks is ${config.electionTicks}. ` +
-      `Node ${config.id} is a ${role} in term ${term}, and ${doing}`
+      `Node ${config.id} is a ${role} in term ${term}, has voted for ${voted === 0 ? 'no node' : `node ${voted}`}, ` +
+      `${this.hasUnappliedChange() ? 'has not applied a committed change, ' : ''}and ${doing}`
     );
   }
 

@@ -5,7 +5,19 @@
  */
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
-import { heartbeat, heartbeatResponse, repeated, storageWith, vote } from '#grader/scenarios/raft/fake-messages';
+import { addNode, removeNode } from '#grader/scenarios/raft/changes';
+import { changeEntry, drawStorage } from '#grader/scenarios/raft/drawn-storage';
+import {
+  type Envelope,
+  appendMessage,
+  entriesOf,
+  heartbeat,
+  heartbeatResponse,
+  repeated,
+  storageWith,
+  vote,
+  voteRequest,
+} from '#grader/scenarios/raft/fake-messages';
 import {
   NODE_IDS,
   NodeAmongFakes,
@@ -18,9 +30,10 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
 import { purpose } from '#harness/simulation/choices/choices';
-import { equalBytes } from '#kit/bytes';
+import { EMPTY_BYTES, equalBytes } from '#kit/bytes';
+import { ascending } from '#kit/raft/conf-state';
 import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
-import { makeMessage, messageName } from '#kit/raft/message';
+import { describeConfChange, makeMessage, messageName } from '#kit/raft/message';
 import type { LeaseClock, ReadState } from '#kit/raft/reads';
 import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -31,12 +44,7 @@ import { READ_CONFIG } from './read-group';
 const READS = purpose('reads: drawn inputs of a follower');
 const PROMISES = purpose('promises: drawn inputs');
 const RUNS = 12;
-const STEPS = 80;
-/**
- * The length of the log. Its entries are older than the term of any leader, so the node can learn only from a heartbeat
- * that they are committed.
- */
-const ENTRIES = 30;
+const STEPS = 120;
 
 interface LeaseCode {
   ignoresForPromise(state: RaftState, message: Message): boolean;
@@ -44,11 +52,18 @@ interface LeaseCode {
 
 /** Generates the random inputs that both follower tests share. */
 class DrawnFollower {
+  /** The nodes that have never been members. */
+  private readonly unused: number[];
+
+  /** @param group the members at the beginning, this node first. A new node does not know them yet */
   constructor(
     readonly node: NodeAmongFakes,
+    private readonly group: readonly number[],
     private readonly draws: Draws,
     private readonly property: Property,
-  ) {}
+  ) {
+    this.unused = NODE_IDS.filter((id) => !group.includes(id));
+  }
 
   static async start(
     context: ScenarioContext,
@@ -56,31 +71,102 @@ class DrawnFollower {
     property: Property,
     settings: Settings,
   ): Promise<DrawnFollower> {
-    const members = draws.some(NODE_IDS, draws.between(2, 5));
-    const config = { ...READ_CONFIG, ...settings, heartbeatTicks: 1, id: members[0]!, members };
-    return new DrawnFollower(
-      await NodeAmongFakes.of(context, config, storageWith(repeated(1, ENTRIES), { term: 2 })),
-      draws,
-      property,
-    );
+    const group = draws.some(NODE_IDS, draws.between(2, 5));
+    const isNew = draws.oneIn(5);
+    const members = isNew ? [] : group;
+    // With leases, `changesMembers` would need part 5a. The test itself then keeps a non-member from campaigning.
+    const changesMembers = settings.lease === null;
+    const config = { ...READ_CONFIG, ...settings, heartbeatTicks: 1, changesMembers, id: group[0]!, members };
+    const storage = isNew ? storageWith([], { term: 2 }) : drawStorage(draws, group);
+    return new DrawnFollower(await NodeAmongFakes.of(context, config, storage), group, draws, property);
   }
 
-  /** Draws a sender. It may be a new member whose addition this node has not applied. */
+  /**
+   * Draws a sender. It may be the node's leader, the candidate for which it has voted, or a new member whose addition
+   * it has not applied.
+   */
   anySender(): number {
-    return this.draws.oneIn(5) ? STRANGER : this.draws.oneOf(this.node.peers);
+    const { draws, node } = this;
+    const from = draws.oneOf([node.state.leader, node.state.vote, STRANGER, 0, 0]);
+    return from === 0 || from === node.id ? draws.oneOf(this.group.slice(1)) : from;
+  }
+
+  /** Changes a part of the node's state on which neither its reads nor its promise may depend. */
+  changeState(): void {
+    const append = (): void => this.append();
+    this.draws.oneOf([
+      append,
+      append,
+      append,
+      () => this.giveVote(),
+      () => this.changeMembers(),
+      () => this.compact(),
+      () => this.snapshot(),
+    ])();
+  }
+
+  /** The envelope of a message from the current leader or a new one. */
+  private fromLeader(): Envelope {
+    const { id, state } = this.node;
+    const { role, leader, term } = state;
+    const isNew = role === 'leader' || this.draws.oneIn(5);
+    return { from: isNew || leader === 0 ? this.anySender() : leader, to: id, term: isNew ? term + 1 : term };
+  }
+
+  /** Appends entries without committing them. The last one may be a membership change. */
+  private append(): void {
+    const { node, draws } = this;
+    // A node without members gets its first entries with a snapshot.
+    if (node.state.members.length === 0) return;
+    const [envelope, last] = [this.fromLeader(), node.driver(node.id).node.lastEntry()];
+    const entries = entriesOf(repeated(envelope.term, draws.between(1, 5)), last.index + 1);
+    const added = draws.oneIn(3) ? this.unused.pop() : undefined;
+    if (added !== undefined) entries.push(changeEntry(envelope.term, last.index + entries.length + 1, addNode(added)));
+    node.receive(appendMessage(envelope, { ...last, entries }), this.property);
+  }
+
+  /** Delivers a snapshot, which stays pending until the next ready. */
+  private snapshot(): void {
+    const { node } = this;
+    const { from, to, term } = this.fromLeader();
+    const index = node.status(to).lastIndex + this.draws.between(1, 3);
+    const metadata = { index, term, confState: { nodes: ascending(this.group) } };
+    const snapshot = { data: EMPTY_BYTES, metadata };
+    node.receive(makeMessage(MessageType.MsgSnapshot, to, { from, term, snapshot }), this.property);
+  }
+
+  private compact(): void {
+    const { node } = this;
+    node.processReady();
+    node.handle('compact', this.property, (raft) => raft.compact(node.state.log.applied));
+  }
+
+  /** Asks for the node's vote in a transfer, against which no promise holds. Another node may then win that term. */
+  private giveVote(): void {
+    const { node } = this;
+    const envelope = { from: this.anySender(), to: node.id, term: node.state.term + 1 };
+    const request = voteRequest(envelope, node.driver(node.id).node.lastEntry());
+    node.receive({ ...request, context: TRANSFER_CONTEXT }, this.property);
+  }
+
+  /** A follower applies the removal or addition of itself or another node. One other member always stays. */
+  private changeMembers(): void {
+    const { node } = this;
+    const { role, members } = node.state;
+    if (role !== 'follower' || members.length === 0) return;
+    const id = this.draws.oneOf([node.id, node.id, ...this.group.slice(2)]);
+    const change = members.includes(id) ? removeNode(id) : addNode(id);
+    node.handle(`applyConfChange: ${describeConfChange(change)}`, this.property, (raft) =>
+      raft.applyConfChange(change),
+    );
   }
 
   /** Sends a heartbeat from the current leader or a new one, and checks that the response echoes its context. */
   heartbeat(): void {
     const { node, draws, property } = this;
-    const { role, leader, term, log } = node.state;
-    const isNew = role === 'leader' || draws.oneIn(5);
-    const envelope = {
-      from: isNew || leader === 0 ? this.anySender() : leader,
-      to: node.id,
-      term: isNew ? term + 1 : term,
-    };
-    const commit = Math.min(ENTRIES, log.committed + draws.below(3));
+    const { role, term, log } = node.state;
+    const envelope = this.fromLeader();
+    const commit = Math.min(node.status(node.id).lastIndex, log.committed + draws.below(3));
     const message = {
       ...heartbeat(envelope, commit),
       context: draws.oneIn(3) ? undefined : contextOf(draws.between(1, 12)),
@@ -96,11 +182,15 @@ class DrawnFollower {
     node.expect(node.id, { role: 'follower', leader: envelope.from, term: envelope.term }, property, what);
   }
 
+  isMember(): boolean {
+    return this.node.state.members.includes(this.node.id);
+  }
+
   /** Makes the node forget its leader, by campaigning or by entering a later term. */
   forgetLeader(): void {
     const { node } = this;
-    if (this.draws.oneIn(2)) node.campaign(node.id);
-    else node.step(node.id, heartbeatResponse({ from: node.peers[0]!, to: node.id, term: node.state.term + 1 }));
+    if (this.isMember() && this.draws.oneIn(2)) node.campaign(node.id);
+    else node.step(node.id, heartbeatResponse({ from: this.group[1]!, to: node.id, term: node.state.term + 1 }));
   }
 }
 
@@ -128,6 +218,8 @@ export function checkDrawnReads(
       () => follower.heartbeat(),
       () => follower.heartbeat(),
       () => follower.node.processReady(),
+      () => follower.changeState(),
+      () => follower.changeState(),
     ];
     for (let step = 0; step < STEPS; step++) {
       if (draws.oneIn(20)) follower.forgetLeader();
@@ -179,7 +271,9 @@ class FollowerReads {
     const { leader, term, log } = node.state;
     if (leader === 0 || asked.length === 0) return;
     const [context] = asked.splice(draws.below(asked.length), 1) as [Uint8Array];
-    const index = draws.oneIn(10) ? ENTRIES + 1 : Math.max(1, log.applied + draws.between(-2, 4));
+    const index = draws.oneIn(10)
+      ? node.status(node.id).lastIndex + 1
+      : Math.max(1, log.applied + draws.between(-2, 4));
     const commit = log.committed;
     node.receive(
       makeMessage(MessageType.MsgReadIndexResp, node.id, { from: leader, term, index, context }),
@@ -195,20 +289,22 @@ class FollowerReads {
   take(): void {
     const { node, confirmed } = this;
     const { applied } = node.state.log;
+    const isInstalling = node.state.pendingSnapshot !== undefined;
+    const isReadable = ({ index }: ReadState): boolean => !isInstalling && index <= applied;
     let contexts: readonly Uint8Array[] = [];
     node.handle('takeReadable', this.property, (raft) => (contexts = raft.takeReadable()));
-    const readable = confirmed.filter(({ index }) => index <= applied).map(({ context }) => context);
+    const readable = confirmed.filter(isReadable).map(({ context }) => context);
     const [expected, found] = [readable, contexts].map((each) => each.map(printDistinctly).join(', ') || 'none');
     const known = confirmed.map(({ index, context }) => `${printDistinctly(context)} at ${index}`).join(', ') || 'none';
     const what =
-      `Node ${node.id} has applied entry ${applied}. Its reads with an index, in the order of their ` +
-      `arrival: ${known}`;
+      `Node ${node.id} has ${isInstalling ? 'not yet installed its snapshot of' : 'applied'} entry ${applied}. ` +
+      `Its reads with an index, in the order of their arrival: ${known}`;
     check(
       found === expected,
       this.property,
       () => `${what}. Expected from takeReadable: ${expected}; found: ${found}.`,
     );
-    this.confirmed = confirmed.filter(({ index }) => index > applied);
+    this.confirmed = confirmed.filter((read) => !isReadable(read));
   }
 }
 
@@ -247,21 +343,30 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
     };
     const win = (): void =>
       node.peers.forEach((from) => node.step(node.id, vote({ from, to: node.id, term: node.state.term })));
-    const inputs = [answerHeartbeat, wait, wait, win, () => follower.forgetLeader(), () => node.tick(node.id)];
+    const change = (): void => follower.changeState();
+    const forget = (): void => follower.forgetLeader();
+    const tick = (): void => node.tick(node.id, follower.isMember() ? 1 : 0);
+    const inputs = [answerHeartbeat, answerHeartbeat, wait, wait, wait, win, forget, tick, change, change, change];
     for (let step = 0; step < STEPS; step++) {
+      if (draws.oneIn(STEPS)) {
+        node.processReady();
+        await node.restart(node.id);
+        promisedAt = clock.ms;
+      }
       const message = drawMessage(follower, draws);
       const isRequest = REQUESTS.includes(message.msgType) && message.context !== TRANSFER_CONTEXT;
       const expected = isRequest && clock.ms < promisedAt + clock.promiseMs;
       const found = ignoresForPromise(node.state, message);
       check(found === expected, property, () => {
-        const { role, term, members } = node.state;
+        const { role, term, vote: voted, members } = node.state;
         const elapsedMs = clock.ms - promisedAt;
         const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${clock.describe()}`;
         const arrival =
           `Node ${message.from} sends it a ${messageName(message.msgType)} message of term ${message.term} with ` +
           `${describeContext(message)}`;
         return (
-          `${promise}. It is a ${role} in term ${term}, and the members are ${members.join(', ')}. ${arrival}. ` +
+          `${promise}. It is a ${role} in term ${term}, has voted for ${voted === 0 ? 'no node' : `node ${voted}`}, ` +
+          `and the members are ${members.join(', ') || 'unknown'}. ${arrival}. ` +
           `Expected ${expected} from ignoresForPromise, found ${found}.`
         );
       });
@@ -280,5 +385,8 @@ function drawMessage(follower: DrawnFollower, draws: Draws): Message {
   const msgType = draws.oneOf(draws.oneIn(4) ? OTHER_MESSAGES : REQUESTS);
   const ofVotes = [undefined, undefined, undefined, TRANSFER_CONTEXT, TRANSFER_CONTEXT.slice(0, -1)];
   const context = msgType === MessageType.MsgRequestVote ? draws.oneOf(ofVotes) : contextOf(7);
-  return makeMessage(msgType, id, { from: follower.anySender(), term: state.term + draws.below(3), context });
+  const term = state.term + draws.below(3);
+  const own = follower.node.driver(id).node.lastEntry();
+  const log = draws.oneOf([{ index: 0, logTerm: 0 }, own, { index: own.index + 5, logTerm: state.term }]);
+  return makeMessage(msgType, id, { from: follower.anySender(), term, ...log, context });
 }

@@ -1,14 +1,15 @@
 /**
  * Goal: in any order of events, a leader gives each read its index at the right time. Method: the leader of a random
  * group gets random inputs: reads of all members, responses of all rounds, ticks, commits, compactions, membership
- * changes and transfers. After each input, the reads that got an index are compared with a model. The clock skips the
- * times at which a correct lease may or may not be valid.
+ * changes, transfers and new terms. After each input, the reads that got an index are compared with a model. The clock
+ * skips the times at which a correct lease may or may not be valid.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
-import { appendResponse, heartbeatResponse, storageWith, vote } from '#grader/scenarios/raft/fake-messages';
+import { drawStorage } from '#grader/scenarios/raft/drawn-storage';
+import { appendResponse, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
 import {
   NODE_IDS,
   NodeAmongFakes,
@@ -59,7 +60,7 @@ export function checkDrawnLeader(
       preVote: hasLeases && changesMembers ? 'answers' : 'none',
     } as const;
     const leader = new DrawnLeader(
-      await NodeAmongFakes.of(context, config, storageWith([1, 2])),
+      await NodeAmongFakes.of(context, config, drawStorage(draws, members)),
       draws,
       clock,
       property,
@@ -89,8 +90,8 @@ class DrawnLeader {
   /** The start time of the last completed round, from which the lease is measured. */
   private leaseBeganAt = -Infinity;
   private hasTransferred = false;
-  /** The heartbeats of all rounds. */
-  private readonly heartbeats: Message[] = [];
+  /** The heartbeats of all rounds of this term. */
+  private heartbeats: Message[] = [];
   /** The nodes that have never been members. */
   private readonly unused: number[];
 
@@ -129,8 +130,23 @@ class DrawnLeader {
       () => this.apply(),
     ];
     if (node.state.config.changesMembers) inputs.push(() => (draws.oneIn(6) ? this.transfer() : this.changeMembers()));
+    if (this.unanswered().length === 0 && draws.oneIn(15)) this.leadLaterTerm();
     draws.oneOf(inputs)();
     if (draws.oneIn(2)) node.flush();
+  }
+
+  /**
+   * Deposes the leader and elects it again. The lab page lets a node keep its waiting reads and its lease, so this
+   * happens only when it has neither.
+   */
+  private leadLaterTerm(): void {
+    const { node } = this;
+    if (node.peers.length === 0) return;
+    this.waitUntil(this.leaseBeganAt + this.clock.leaseOverMs);
+    node.step(node.id, heartbeatResponse({ from: node.peers[0]!, to: node.id, term: node.state.term + 1 }));
+    this.hasTransferred = false;
+    this.heartbeats = [];
+    this.elect();
   }
 
   /** Starts a read. A node reuses a context only after the earlier read with it was answered. */
@@ -202,10 +218,13 @@ class DrawnLeader {
     if (!this.draws.oneIn(3)) this.replicate();
   }
 
+  /** Lets a majority acknowledge the whole log. The other members fall behind, or are still probed. */
   private replicate(): void {
-    const { node } = this;
+    const { node, draws } = this;
     const { term, lastIndex } = node.status(node.id);
-    for (const from of node.peers) this.receive(appendResponse({ from, to: node.id, term }, lastIndex));
+    const count = draws.between(Math.floor(node.state.members.length / 2), node.peers.length);
+    for (const from of draws.some(node.peers, count))
+      this.receive(appendResponse({ from, to: node.id, term }, lastIndex));
   }
 
   /** The host applies what is committed, answers its reads, and perhaps compacts the log. */
@@ -230,9 +249,21 @@ class DrawnLeader {
     node.handle(`applyConfChange: ${describeConfChange(change)}`, this.property, (raft) =>
       raft.applyConfChange(change),
     );
-    // After a member is removed, the responses so far may be a majority for the current heartbeat round. Tick the
-    // leader, so that it notices this.
-    this.tick();
+    // After a member is removed, the responses so far may be a majority for the current heartbeat round. The leader
+    // notices this at its next event: a tick, or one more response. With that response, the number of responses passes
+    // the quorum without ever being equal to it.
+    const { round } = this;
+    const from = node.peers.find((peer) => this.isAwaited(peer));
+    if (round === undefined || from === undefined || draws.oneIn(3)) return this.tick();
+    round.answered.add(from);
+    this.receive({ ...heartbeatResponse({ from, to: node.id, term: node.state.term }), context: round.context });
+  }
+
+  /** Whether a node has received a heartbeat of the round in flight, and has not responded. */
+  private isAwaited(peer: number): boolean {
+    const { round, heartbeats } = this;
+    if (round?.context === undefined || round.answered.has(peer)) return false;
+    return heartbeats.some((heartbeat) => heartbeat.to === peer && hasContext(heartbeat, round.context!));
   }
 
   private transfer(): void {

@@ -8,6 +8,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnReads } from './drawn-follower';
 import { checkDrawnLeader } from './drawn-leader';
+import { checkDrawnNewLeader } from './drawn-new-leader';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
 
 const PROPERTY = 'leases';
@@ -33,6 +34,7 @@ export const leases = gradedTest('lab5b', 'leases', {
     for (const part of [...ofLength, presentCommitIndex, ofFollowers, followerIsBehind, minority, stranger])
       await context.part(part);
     await checkDrawnLeader(context, PROPERTY, { hasLeases: true, changesMembers: false });
+    await checkDrawnNewLeader(context, { hasLeases: true });
     await checkDrawnReads(context, PROPERTY, { hasLeases: true });
   },
 });

@@ -5,6 +5,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnNewLeader } from './drawn-new-leader';
 import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of a new leader';
@@ -23,6 +24,7 @@ export const newLeader = gradedTest('lab5b', 'new-leader-waits', {
   async run(context) {
     for (const size of [3, 5])
       for (const readers of READERS) await context.part(() => waitsForFirstEntry(context, size, readers));
+    await checkDrawnNewLeader(context, { hasLeases: false });
   },
 });
 

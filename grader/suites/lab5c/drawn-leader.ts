@@ -1,7 +1,7 @@
 /**
  * Goal: elections, commits and changes follow the lab page in any configuration and any order of events. Method: one
- * voter of a random configuration campaigns and leads. After each random input it is compared with a model. Its host is
- * slow, so an entry can stay committed but unapplied for a while.
+ * voter of a random configuration campaigns and leads, in several terms. After each random input it is compared with a
+ * model. Its host is slow, so an entry can stay committed but unapplied for a while.
  */
 import { drawValue, printDistinctly } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
@@ -26,6 +26,11 @@ const DECISIONS = purpose('joint: drawn decisions');
 const CHANGES = purpose('joint: drawn changes');
 const RUNS = 30;
 const STEPS = 60;
+const RARE_INPUTS = [
+  { input: 'transfer', oneIn: 12 },
+  { input: 'leadLaterTerm', oneIn: 20 },
+  { input: 'compact', oneIn: 20 },
+] as const;
 
 const MAJORITIES: Property = 'joint majorities';
 const JOINT_CHANGES: Property = 'joint changes';
@@ -37,7 +42,8 @@ export function checkDrawnDecisions(context: ScenarioContext): Promise<void> {
     const leader = await DrawnLeader.start(context, draws, { ...drawConfiguration(draws), autoLeave: false });
     for (let attempt = 0; attempt < 3 && !leader.leads(); attempt++) leader.campaign(() => draws.oneIn(2));
     for (let step = 0; step < STEPS / 2 && leader.leads(); step++) {
-      if (draws.oneIn(3)) leader.write();
+      if (draws.oneIn(20)) leader.leadLaterTerm();
+      else if (draws.oneIn(3)) leader.write();
       else leader.acknowledge();
     }
   });
@@ -59,8 +65,8 @@ export function checkDrawnChanges(context: ScenarioContext): Promise<void> {
         'apply',
         'tick',
       ] as const);
-      if (draws.oneIn(12)) leader.transfer();
-      else await leader[input]();
+      const rare = RARE_INPUTS.find(({ oneIn }) => draws.oneIn(oneIn));
+      await leader[rare?.input ?? input]();
     }
   });
 }
@@ -71,6 +77,8 @@ class DrawnLeader {
   private commit: number = START.index;
   /** The index of the last entry that the test has seen. */
   private lastIndex = 0;
+  /** The index of the first entry of the leader's term. */
+  private firstIndex = 0;
   /** The last entry that may be a pending membership change. */
   private pending: { readonly index: number; readonly change?: ConfChangeV2 } = { index: 0 };
 
@@ -104,6 +112,7 @@ class DrawnLeader {
     const term = node.state.term + 1;
     const [granted, refused]: [number[], number[]] = [[node.id], []];
     const silent = this.draws.shuffled([...node.peers, STRANGER]);
+    this.firstIndex = node.status(node.id).lastIndex + 1;
     node.campaign(node.id);
     for (;;) {
       const role = isJointMajority(confState, granted)
@@ -123,9 +132,26 @@ class DrawnLeader {
     if (!this.leads()) return;
     // Take `pendingConfIndex` from the solution, because lab3a allows two values: the index of the new leader's first
     // entry, or the index before it.
-    this.pending = { index: node.state.pendingConfIndex };
-    this.lastIndex = node.status(node.id).lastIndex;
+    // A higher index means that the leader has already proposed to leave the joint configuration.
+    const { pendingConfIndex } = node.state;
+    this.pending = { index: pendingConfIndex > this.firstIndex ? this.firstIndex - 1 : pendingConfIndex };
+    this.lastIndex = this.firstIndex;
+    this.matches.clear();
     this.compare('was elected');
+  }
+
+  /** Deposes the leader and elects it again, unless its log has a change that it has not applied. */
+  leadLaterTerm(): void {
+    const { node, pending } = this;
+    const { log, term } = node.state;
+    if (node.peers.length === 0 || (pending.change !== undefined && pending.index > log.applied)) return;
+    node.step(node.id, heartbeatResponse({ from: node.peers[0]!, to: node.id, term: term + 1 }));
+    this.campaign(() => true);
+  }
+
+  compact(): void {
+    const { node } = this;
+    node.handle('compact', JOINT_CHANGES, (raft) => raft.compact(node.state.log.applied));
   }
 
   write(): void {
@@ -323,7 +349,7 @@ class DrawnLeader {
       node.id,
       { commit: this.commit },
       MAJORITIES,
-      `${what}. Its term begins with entry ${START.index + 3}. The logs match: ${matches}`,
+      `${what}. Its term begins with entry ${this.firstIndex}. The logs match: ${matches}`,
     );
     node.flush();
   }

@@ -7,6 +7,7 @@ import { bytesOf } from '#kit/bytes';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import { ConfChangeTransition, ConfChangeV2, EntryType, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnFollower } from './drawn-follower';
 import { checkDrawnChanges } from './drawn-leader';
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
 import { JointGroup, REPLACING, confStateOf } from './joint-group';
@@ -37,6 +38,7 @@ export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
     ])
       await context.part(part);
     await checkDrawnChanges(context);
+    await checkDrawnFollower(context);
   },
 });
 

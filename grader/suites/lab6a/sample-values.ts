@@ -47,6 +47,20 @@ function decimals(precision: number, scale: number): SampleType {
   };
 }
 
+/** The unsigned variant of a decimal or floating-point type. */
+function unsigned({ type, draw, edgeCases = [], compare }: SampleType): SampleType {
+  const magnitude = (value: Exclude<Value, null>): Decimal | number =>
+    value instanceof Decimal
+      ? new Decimal(value.unscaled < 0n ? -value.unscaled : value.unscaled, value.scale)
+      : Math.abs(Number(value));
+  return {
+    type: { ...type, isUnsigned: true },
+    draw: (draws) => magnitude(draw(draws)),
+    edgeCases: edgeCases.map(magnitude),
+    compare,
+  };
+}
+
 function drawDouble(draws: Draws): number {
   const size =
     draws.oneOf([Number.MIN_VALUE, 1e-300, 0.3, 0.1 + 0.2, 1, 1.5, 255, 256, 2 ** 53, 1e300, Number.MAX_VALUE]) /
@@ -173,12 +187,20 @@ function datetimes(type: ColumnType): SampleType {
   return { type, draw, compare: compareTexts };
 }
 
+const DOUBLE: SampleType = {
+  type: { name: 'double' },
+  draw: drawDouble,
+  edgeCases: CLOSE_DOUBLES,
+  compare: compareNumbers,
+};
+const FLOAT: SampleType = { type: { name: 'float' }, draw: drawFloat, compare: compareNumbers };
+
 export const NUMBERS: readonly SampleType[] = [
   ...integersOf('bigint', 64n),
   decimals(5, 2),
   decimals(20, 0),
   decimals(65, 30),
-  { type: { name: 'double' }, draw: drawDouble, edgeCases: CLOSE_DOUBLES, compare: compareNumbers },
+  DOUBLE,
 ];
 
 /** More numeric types. Each precision may need a different number of bytes. */
@@ -187,7 +209,8 @@ export const OTHER_NUMBERS: readonly SampleType[] = [
   ...integersOf('smallint', 16n),
   ...integersOf('mediumint', 24n),
   ...integersOf('int', 32n),
-  { type: { name: 'float' }, draw: drawFloat, compare: compareNumbers },
+  FLOAT,
+  ...[FLOAT, DOUBLE, decimals(5, 2), decimals(20, 0), decimals(65, 30)].map(unsigned),
   ...Array.from({ length: PRECISION_MAX }, (_, i) => decimals(i + 1, Math.min([0, 1, i + 1][i % 3]!, SCALE_MAX))),
 ];
 

@@ -10,6 +10,8 @@ import type * as IndexJobs from '#labs/lab6b/index-jobs';
 /** The id of the dead node. It is a prefix of the other nodes' ids, to expose a comparison by prefix. */
 const DEAD = 'node 1';
 const [FIRST, SECOND, THIRD] = ['node 10', 'node 11', 'node 12'];
+/** A node that starts during the test. It is alive from the moment when it owns a job. */
+const NEWCOMER = 'node 13';
 
 /** The jobs of the dead node. The third job's index and the tables of the last two jobs are already gone. */
 const JOBS: readonly SchemaJob[] = [
@@ -31,6 +33,7 @@ type Edit = (schema: Schema) => Schema;
 const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edit])[] = [
   ['its owner comes back and finishes it', (job) => (schema) => replaceJob(schema, job)],
   [`${THIRD} takes it`, (job) => (schema) => replaceJob(schema, job, { ...job, owner: THIRD })],
+  [`${NEWCOMER} starts and takes it`, (job) => (schema) => replaceJob(schema, job, { ...job, owner: NEWCOMER })],
   [
     'its owner comes back and replaces it by another job',
     (job) => (schema) =>
@@ -54,7 +57,10 @@ class Adoption {
     const host: Partial<SchemaHost> = this.hosts.get(id) ?? {
       id,
       readSchema: async () => this.schema,
-      liveNodes: async () => [FIRST, SECOND, THIRD],
+      liveNodes: async () => {
+        const hasStarted = this.schema.jobs.some(({ owner }) => owner === NEWCOMER);
+        return [FIRST, SECOND, THIRD, ...(hasStarted ? [NEWCOMER] : [])];
+      },
       // The first attempt conflicts with another change.
       changeSchema: async (edit) => {
         edit(frozen(this.schema));

@@ -1,0 +1,118 @@
+/**
+ * Goal: a node that does not lead follows the configuration, and knows whether it may campaign, in every state. Method:
+ * a voter, a learner or a non-member receives random entries, and commits and applies them at random times. After each
+ * input it is compared with a model.
+ */
+import type { Draws } from '#grader/scenarios/draws';
+import { START } from '#grader/scenarios/raft/changes';
+import { type Envelope, appendMessage, entriesOf, heartbeat, voteRequest } from '#grader/scenarios/raft/fake-messages';
+import { NODE_IDS, NodeAmongFakes, STRANGER, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Property } from '#harness/scenario/property';
+import { purpose } from '#harness/simulation/choices/choices';
+import { describeConfState } from '#kit/raft/conf-state';
+import { makeEntry } from '#kit/raft/message';
+import { ConfChangeV2, ConfStateV2, EntryType } from '#kit/wire/raft';
+
+import { configurationAfter, drawChange, drawConfiguration, votersOf } from './drawn-configurations';
+import { JOINT_CONFIG, describeWithMembers, nodesOf, storageWithConfiguration } from './joint-group';
+
+const INPUTS = purpose('joint: drawn inputs of a follower');
+const RUNS = 12;
+const STEPS = 50;
+const PROPERTY: Property = 'joint changes';
+
+export function checkDrawnFollower(context: ScenarioContext): Promise<void> {
+  return drawnRuns(context, INPUTS, RUNS, async (draws) => {
+    const confState = drawConfiguration(draws);
+    const id = draws.oneOf(draws.oneIn(4) ? NODE_IDS : nodesOf(confState));
+    const config = { ...JOINT_CONFIG, id, members: [], electionTicks: 3, heartbeatTicks: 1 };
+    const node = await NodeAmongFakes.of(context, config, storageWithConfiguration(ConfStateV2.fromPartial(confState)));
+    const follower = new DrawnFollower(node, draws, confState);
+    for (let step = 0; step < STEPS; step++) {
+      follower[draws.oneOf(['append', 'append', 'commit', 'commit', 'apply', 'requestVote'] as const)]();
+      follower.compare();
+    }
+  });
+}
+
+class DrawnFollower {
+  /** The first configuration, and the one after each change in the log. */
+  private readonly configurations: { readonly index: number; readonly confState: ConfStateV2 }[];
+
+  constructor(
+    private readonly node: NodeAmongFakes,
+    private readonly draws: Draws,
+    confState: ConfStateV2,
+  ) {
+    this.configurations = [{ index: START.index, confState }];
+  }
+
+  /**
+   * Appends a valid change or a normal entry. As in a real group, a change is appended only after the last one is
+   * committed.
+   */
+  append(): void {
+    const { node, draws, configurations } = this;
+    const [envelope, last] = [this.fromLeader(), node.driver(node.id).node.lastEntry()];
+    const latest = configurations.at(-1)!;
+    const change = drawChange(draws, latest.confState);
+    const confState =
+      latest.index <= node.state.log.committed ? configurationAfter(latest.confState, change) : undefined;
+    const index = last.index + 1;
+    const entries =
+      confState === undefined
+        ? entriesOf([envelope.term], index)
+        : [makeEntry(envelope.term, index, ConfChangeV2.encode(change).finish(), EntryType.EntryConfChangeV2)];
+    if (confState !== undefined) configurations.push({ index, confState });
+    node.receive(appendMessage(envelope, { ...last, entries }), PROPERTY);
+  }
+
+  commit(): void {
+    const { commit, lastIndex } = this.node.status(this.node.id);
+    this.node.receive(heartbeat(this.fromLeader(), this.draws.between(commit, lastIndex)), PROPERTY);
+  }
+
+  apply(): void {
+    this.node.processReady();
+  }
+
+  /** Asks for the node's vote in the next term. If the node grants it, it forgets its leader. */
+  requestVote(): void {
+    const { node } = this;
+    const envelope = { from: this.anySender(), to: node.id, term: node.state.term + 1 };
+    node.receive(voteRequest(envelope, node.driver(node.id).node.lastEntry()), PROPERTY);
+  }
+
+  compare(): void {
+    const { node, configurations } = this;
+    const { applied, committed } = node.state.log;
+    const { confState } = configurations.findLast(({ index }) => index <= applied)!;
+    const changes = configurations.slice(1).map(({ index }) => index);
+    const what =
+      `Node ${node.id} is a follower. It has committed entry ${committed}, and applied entry ${applied}. ` +
+      `These entries are changes: ${changes.join(', ') || 'none'}`;
+    const expected = describeWithMembers(confState, nodesOf(confState));
+    const found = describeWithMembers(node.state.confState, node.state.members);
+    check(found === expected, PROPERTY, () => `${what}. Expected: ${expected}; found: ${found}.`);
+    const may =
+      votersOf(confState).includes(node.id) && !changes.some((index) => applied < index && index <= committed);
+    check(
+      node.driver(node.id).node.mayCampaign() === may,
+      PROPERTY,
+      () =>
+        `${what}. Its configuration is: ${describeConfState(confState)}. ` +
+        `Expected ${may} from mayCampaignJoint, found ${!may}.`,
+    );
+  }
+
+  private fromLeader(): Envelope {
+    const { id, state } = this.node;
+    return { from: state.leader || this.anySender(), to: id, term: state.term };
+  }
+
+  private anySender(): number {
+    return this.draws.oneOf([...this.node.peers, STRANGER]);
+  }
+}
