@@ -49,7 +49,7 @@ export enum Step {
   Transfer,
   /** Promote the new peer from learner to voter, and demote the old peer to learner. */
   Promote,
-  /** Wait until the leader has left the joint configuration. It needs no order for that. */
+  /** Wait until the leader has left the joint configuration. It does so without a command from the scheduler. */
   LeaveJoint,
   Remove,
 }

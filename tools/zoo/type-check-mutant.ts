@@ -21,7 +21,7 @@ export class MutantTypeCheck {
    */
   private readonly imports: ReadonlyMap<string, readonly string[]>;
   /**
-   * The files outside of the reference (code that students are given) that any mutant so far has changed. The files
+   * The files of given code (`cluster/`, `sql/`) that any mutant so far has changed. The files
    * that import them are not type-checked.
    */
   private readonly givenCode = new Set<string>();
