@@ -99,6 +99,13 @@ const UNUSED = {
   ignoreRestSiblings: true,
 };
 
+const PAGE_GLOBALS = Object.fromEntries(
+  ['window', 'document', 'location', 'localStorage', 'matchMedia', 'addEventListener'].map((name) => [
+    name,
+    'readonly',
+  ]),
+);
+
 const NODE_GLOBALS = Object.fromEntries(
   [
     '__dirname',
@@ -156,4 +163,5 @@ module.exports = [
     plugins: { typekv },
     rules: { ...MISTAKES, 'no-undef': 'error', 'no-unused-vars': ['error', UNUSED], 'typekv/layout': 'error' },
   },
+  { files: ['tools/site/assets/*.js'], languageOptions: { sourceType: 'script', globals: PAGE_GLOBALS } },
 ];

@@ -24,7 +24,7 @@ const MAY_IMPORT = {
   part: ['kit', 'part'],
   cluster: ['kit', 'part', 'cluster'],
   server: ['kit', 'part', 'cluster', 'server'],
-  sql: ['kit', 'part', 'cluster', 'sql'],
+  sql: ['kit', 'part', 'cluster', 'server', 'sql'],
   releases: ['kit', 'releases'],
   ...Object.fromEntries(UPPER.map((folder, i) => [folder, [...LOWER, ...UPPER.slice(0, i + 1)]])),
 };

@@ -5,7 +5,6 @@ import { SCHEDULER } from '#harness/simulation/address';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import type { SchedulerClient } from '#kit/scheduler-client';
-import { Unavailable } from '#kit/unavailable';
 
 import { schedulerCalls } from './scheduler-calls-over-network';
 
