@@ -4,8 +4,8 @@
 const ORDER = {
   cluster: [
     'coverage|profiles|keys|services',
-    'production',
     'raft|raft-node|raw-node',
+    'production',
     'client',
     'scheduler',
     'store',
