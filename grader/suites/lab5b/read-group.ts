@@ -11,7 +11,7 @@ import type { Property } from '#harness/scenario/property';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import { describeConfChange } from '#kit/raft/message';
-import { type ConfChange, type Message, MessageType } from '#kit/wire/raft';
+import { ConfChange, type Message, MessageType } from '#kit/wire/raft';
 
 /**
  * The configuration of a node that serves reads without log entries. The features of the other parts from lab3 onwards
@@ -90,6 +90,12 @@ export class ReadGroup extends ScriptedGroup {
   read(id: number, name: string, context = bytesOf(name)): void {
     this.reads.push({ name, id, context, applied: undefined });
     this.call(id, `readIndex "${name}"`, (node) => node.readIndex(context));
+  }
+
+  proposeChange(leader: number, change: ConfChange): void {
+    this.call(leader, `proposeConfChange: ${describeConfChange(change)}`, (node) =>
+      node.proposeConfChange(change, ConfChange.encode(change).finish()),
+    );
   }
 
   apply(id: number, change: ConfChange): void {

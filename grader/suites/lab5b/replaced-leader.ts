@@ -16,7 +16,7 @@ export const replacedLeader = gradedTest('lab5b', 'replaced-leader', {
   references: thesis('section 6.4'),
   docsAnchor: 'a-replaced-leader',
   async run(context) {
-    for (const part of [doesNotKnowIt, electedAgain, keepsIndexes]) await context.part(part);
+    for (const part of [doesNotKnowIt, electedAgain, keepsIndexes, keepsIndexesOfFollower]) await context.part(part);
   },
 });
 
@@ -107,4 +107,31 @@ async function keepsIndexes(context: ScenarioContext): Promise<void> {
       `Now it has applied entry ${index}`;
     group.expectSees('a', index, PROPERTY, what);
   }
+}
+
+/** A follower's read keeps its index when the node is elected and deposed, even if the index is not yet committed. */
+async function keepsIndexesOfFollower(context: ScenarioContext): Promise<void> {
+  const group = await ReadGroup.led(context, { size: 3 });
+  const { index } = group.propose(1, bytesOf('committed'));
+  // Node 2 gets the entry, and does not learn that it is committed.
+  group.isDropped = ({ to, commit }) => to === 2 && commit >= index;
+  await group.settle();
+  group.isDropped = ({ to, msgType }) => to === 2 && msgType !== MessageType.MsgReadIndexResp;
+  group.read(2, 'a');
+  await group.settle();
+  const what = `Node 2 was a follower, and its read got index ${index} before it knew that this entry is committed`;
+  group.expectWaiting(['a'], 'confirmed reads', what);
+  group.isDropped = ({ from, to, msgType }) => from === 1 || to === 1 || msgType === MessageType.MsgAppend;
+  await group.elect(2);
+  group.step(2, heartbeat({ from: 3, to: 2, term: group.status(2).term + 1 }));
+  group.takeInFlight();
+  group.isDropped = ({ from, to }) => from === 1 || to === 1;
+  await group.elect(2);
+  await group.run(2 * HEARTBEAT_TICKS, [2]);
+  group.expectSees(
+    'a',
+    index,
+    PROPERTY,
+    `${what}. Then node 2 was elected, replaced and elected again. Now it has applied entry ${index}`,
+  );
 }

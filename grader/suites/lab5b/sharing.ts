@@ -33,6 +33,7 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
     ])
       await context.part(part);
     await checkDrawnLeader(context, PROPERTY, { hasLeases: false, changesMembers: true });
+    await context.part(pendingChange);
   },
 });
 
@@ -216,4 +217,21 @@ async function waitingLonger(context: ScenarioContext): Promise<void> {
     'Then the read "b" began, heartbeats were repeated, and node 3 answered the first one';
   group.expectAnswered(['a'], PROPERTY, what);
   group.expectWaiting(['b'], PROPERTY, what);
+}
+
+/** A read must not wait for uncommitted entries, even if one of them is a membership change. */
+async function pendingChange(context: ScenarioContext): Promise<void> {
+  const group = await ReadGroup.led(context, {
+    size: 3,
+    changesMembers: true,
+    storage: () => foundersStorage([1, 2, 3]),
+  });
+  group.isDropped = ({ msgType }) => msgType === MessageType.MsgAppend;
+  group.proposeChange(1, addNode(4));
+  group.read(1, 'a');
+  for (const response of group.answerHeartbeats()) group.step(1, response);
+  const what =
+    'Node 1 has proposed to add node 4, and the entry is not committed. ' +
+    'Then a read began, and all members answered all heartbeats';
+  group.expectAnswered(['a'], PROPERTY, what);
 }

@@ -39,6 +39,7 @@ export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
       await context.part(part);
     await checkDrawnChanges(context);
     await checkDrawnFollower(context);
+    await context.part(keepsProgress);
   },
 });
 
@@ -239,4 +240,35 @@ async function onFollowers(context: ScenarioContext): Promise<void> {
     PROPERTY,
     () => `${what}. Expected heartbeats only of the leader, found one of node ${wrong!.from}.`,
   );
+}
+
+/** A node that stays a member keeps its progress, even if it is silent, or one change removes it and adds it again. */
+async function keepsProgress(context: ScenarioContext): Promise<void> {
+  for (const [id, changes] of [
+    [4, [add(4)]],
+    [4, [remove(4), add(4)]],
+    [4, [remove(4), learn(4)]],
+    [3, [learn(3)]],
+    [3, [remove(3), add(3)]],
+  ] as const) {
+    const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1, 2, 3], learners: [4] }) });
+    const describeProgress = (): string => {
+      const progress = group.driver(1).node.inspect().progress.get(id);
+      return progress === undefined ? 'none' : `match ${progress.match}, ${progress.active ? 'active' : 'not active'}`;
+    };
+    group.isolate(id);
+    await group.run(ELECTION_TICKS, [1]);
+    const expected = describeProgress();
+    group.change(1, ...changes);
+    await group.settle();
+    const found = describeProgress();
+    const what =
+      `Node ${id} has not answered since the last quorum check. The leader applied a change, after which node ${id} ` +
+      `is still a member: ${describeConfChangeV2(changeOf(changes))}`;
+    check(
+      found === expected,
+      PROPERTY,
+      () => `${what}. Expected its progress unchanged: ${expected}; found: ${found}.`,
+    );
+  }
 }

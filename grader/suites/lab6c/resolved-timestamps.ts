@@ -41,6 +41,7 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
     for (const actor of [3, 4, 5, 6, 7])
       await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
     await context.part(locksOfTwoRegions);
+    await context.part(lockDuringCall);
   },
 });
 
@@ -120,6 +121,26 @@ async function lateLock(context: ScenarioContext): Promise<void> {
   );
   const other = region.feed({ from: resolved });
   await other.expectResolved(resolved, `Another feed begins at ${resolved}. The region has a lock of transaction 70.`);
+}
+
+/** A lock that is newer than the timestamp of one call must still hold back the later calls. */
+async function lockDuringCall(context: ScenarioContext): Promise<void> {
+  for (const call of ['first', 'second']) {
+    const region = await FeedRegion.start(context);
+    const feed = region.feed();
+    if (call === 'second') await feed.next();
+    let start = 0n;
+    region.plan('after the first answer of the host', async () => {
+      start = region.allocate();
+      await region.apply(storedValue('a', '1', start), lockedBy('a', start));
+    });
+    await feed.next();
+    await region.endPlan();
+    await feed.expectResolved(
+      start,
+      `Transaction ${start} has started and locked "a" during the ${call} call of next(). Its lock is still there.`,
+    );
+  }
 }
 
 async function withoutLocks(context: ScenarioContext): Promise<void> {
