@@ -35,6 +35,25 @@ jobs:
           path: reports/
           if-no-files-found: ignore
 
+  browser:
+    name: Pages in a browser
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    env:
+      CHROMIUM: /usr/bin/google-chrome
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          cache: npm
+      - run: npm ci
+      # Without a browser the tests would be skipped, and the job would pass.
+      - run: test -x "$CHROMIUM"
+      - run: npm run test:browser
+
   other-node:
     name: Tests and grade, Node ${{ matrix.node }}
     runs-on: ubuntu-latest
