@@ -3,6 +3,7 @@ import { indentedSome } from '#grader/scenarios/transactions/shorten';
 import { check } from '#harness/scenario/check';
 import type { ChangedTransaction } from '#kit/changes/change';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
+import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 import { printTimestamp } from '#kit/timestamp';
 
@@ -60,7 +61,7 @@ export class ModelTarget implements CopyTarget {
   }
 
   private fail(message: string): never {
-    const failure = new Unavailable(message);
+    const failure = this.failures.length % 2 === 0 ? new Unavailable(message) : new TypeKVError('Stopped', message);
     this.failures.push(failure);
     throw failure;
   }

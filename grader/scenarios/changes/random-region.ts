@@ -64,6 +64,8 @@ class RandomRegion {
   private readonly committed: (Change & { readonly isCopy: boolean })[] = [];
   /** Start timestamps of slow clients, which have not sent a prewrite yet. */
   private readonly begun: bigint[] = [];
+  /** The changes whose versions garbage collection has deleted. */
+  private readonly collected = new Set<Change>();
   private followers: readonly Follower[] = [];
 
   constructor(
@@ -89,6 +91,7 @@ class RandomRegion {
       call,
       call,
       () => this.disturbLocks(),
+      () => this.collectGarbage(),
       async () => this.beginFeed(),
     ];
     for (let step = 0; step < STEP_COUNT; step++) {
@@ -171,6 +174,23 @@ class RandomRegion {
     await this.region.apply(rolledBack(key, this.region.allocate()));
   }
 
+  /** Deletes a version that a newer one has replaced, and that all feeds have passed. Its key may be locked. */
+  private async collectGarbage(): Promise<void> {
+    const { committed, collected } = this;
+    const passed = committed.slice(0, Math.min(...this.followers.map(({ seen }) => seen)));
+    const old = passed.find(
+      (change) =>
+        !collected.has(change) &&
+        passed.some(({ key, commitTimestamp }) => key === change.key && commitTimestamp > change.commitTimestamp),
+    );
+    if (old === undefined) return;
+    collected.add(old);
+    await this.region.apply(
+      { type: 'delete', cf: 'write', key: versionKey(old.key, old.commitTimestamp) },
+      removedValue(old.key, old.startTimestamp),
+    );
+  }
+
   /** Starts a new feed, possibly after the commit timestamp of a transaction that still holds locks. */
   private beginFeed(): void {
     const { draws, region, committed } = this;
@@ -194,6 +214,7 @@ class RandomRegion {
     const { changes, resolved } = await follower.feed.next(what);
     const expected = this.committed
       .slice(follower.seen)
+      .filter((change) => !this.collected.has(change))
       .filter(({ commitTimestamp, isCopy }) => commitTimestamp > from && !(isCopy && skipsCopies));
     const property = this.subjects.copies === true ? 'copies' : 'changes of a region';
     compareChanges(expected.map(describeWithStart), changes.map(describeWithStart), property, what);
@@ -204,13 +225,14 @@ class RandomRegion {
 
   /**
    * Checks the resolved timestamp. It is enough to resolve up to the oldest lock. A feed may go further: a lock of kind
-   * `Lock` never becomes a change, and an async-commit lock states its minimum commit timestamp.
+   * `Lock` never becomes a change, nor does a copy that the feed skips. And an async-commit lock states its minimum
+   * commit timestamp.
    * @param present the last timestamp allocated before the call
    */
-  private checkResolved({ resolved: before }: Follower, found: bigint, present: bigint, what: string): void {
+  private checkResolved({ resolved: before, options }: Follower, found: bigint, present: bigint, what: string): void {
     const locks = this.locked.map(({ lock }) => lock);
     const bounds = locks
-      .filter(({ kind }) => kind !== WriteKind.Lock)
+      .filter(({ kind, origin }) => kind !== WriteKind.Lock && !(options.skipsCopies && origin !== undefined))
       .map(({ asyncCommit, startTimestamp }) =>
         asyncCommit === undefined ? startTimestamp : asyncCommit.minCommitTimestamp - 1n,
       );

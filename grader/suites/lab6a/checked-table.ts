@@ -2,15 +2,15 @@ import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
 import { indented } from '#grader/scenarios/describe';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { copyBytes, equalBytes, toHex } from '#kit/bytes';
+import { equalBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
-import { Decimal } from '#kit/sql/decimal';
 import { handleOf, indexPrefix, rowPrefix } from '#kit/sql/keys';
 import type { RowChange, StoredRow } from '#kit/sql/row-change';
 import type { Table } from '#kit/sql/table';
 import type { SqlTransaction } from '#kit/sql/transaction';
 import type { Value } from '#kit/sql/value';
 
+import { copyOfValue, viewOf } from './copy-values';
 import { MemoryTransaction } from './memory-transaction';
 import { isSameValue, printKey, printRow } from './print-values';
 import { type RowCode, loadRowCode, printConflict, storedRow } from './row-code';
@@ -143,12 +143,7 @@ function copyOfChange({ old, next }: RowChange): RowChange {
 }
 
 function copyOfRow({ handle, row }: StoredRow): StoredRow {
-  return { handle: copyBytes(handle), row: Object.freeze(row.map(copyOfValue)) };
-}
-
-export function copyOfValue(value: Value): Value {
-  if (value instanceof Decimal) return new Decimal(value.unscaled, value.scale);
-  return value instanceof Uint8Array ? copyBytes(value) : value;
+  return { handle: viewOf(handle), row: Object.freeze(row.map(copyOfValue)) };
 }
 
 export async function applyChange(

@@ -8,6 +8,7 @@ import type { ColumnType } from '#kit/sql/column-type';
 import type { Value } from '#kit/sql/value';
 
 import { withCheckedResults } from './check-results';
+import { copyOfValue } from './copy-values';
 import { isSameValue, printKey, printType, printValue } from './print-values';
 
 interface KeyCodec {
@@ -40,7 +41,7 @@ export class KeyChecks {
 
   encode(value: Value, type: ColumnType): Uint8Array {
     this.notes.call(() => `encodeKeyValue(${printValue(value)}, ${printType(type)})`);
-    const key = this.codec.encodeKeyValue(value, type);
+    const key = this.codec.encodeKeyValue(copyOfValue(value), type);
     this.notes.result(() => `returns ${printKey(key)}`);
     return key;
   }

@@ -19,12 +19,18 @@ export interface SampleType {
 const compareNumbers = (left: bigint | number, right: bigint | number): number =>
   left < right ? -1 : left > right ? 1 : 0;
 
+/** The numbers on both sides of the limits of a byte, a word and a safe integer, with both signs. */
+export const BINARY_LIMITS = [7n, 8n, 15n, 16n, 31n, 32n, 53n]
+  .flatMap((bits) => [2n ** bits - 1n, 2n ** bits, 2n ** bits + 1n])
+  .flatMap((size) => [size, -size]);
+
 function integers(type: ColumnType, min: bigint, max: bigint): SampleType {
   const draw = (draws: Draws): bigint => {
     const near = draws.oneOf([min, max, 0n, 255n, 65_536n, min / 2n, max / 2n]) + BigInt(draws.between(-3, 3));
     return near < min ? min : near > max ? max : near;
   };
-  return { type, draw, edgeCases: [min, max], compare: compareNumbers };
+  const limits = type.name === 'bigint' ? BINARY_LIMITS.filter((limit) => limit >= min) : [];
+  return { type, draw, edgeCases: [min, max, ...limits], compare: compareNumbers };
 }
 
 /** Returns the signed and the unsigned integer type of this width. */
@@ -36,7 +42,9 @@ function integersOf(name: ColumnType['name'], bits: bigint): readonly SampleType
 function decimals(precision: number, scale: number): SampleType {
   const draw = (draws: Draws): Decimal => {
     const limit = power(draws.between(1, precision)) - 1n;
-    const unscaled = draws.oneOf([limit, limit - 1n, limit / 3n, BigInt(draws.below(10)), 0n]);
+    // These have zeros at the end, zeros in the middle, and mixed digits.
+    const mixed = [(limit + 1n) / 10n, (limit + 1n) / 10n + 1n, limit / 7n];
+    const unscaled = draws.oneOf([limit, limit - 1n, limit / 3n, BigInt(draws.below(10)), 0n, ...mixed]);
     return new Decimal(draws.oneIn(2) ? unscaled : -unscaled, scale);
   };
   return {
@@ -81,7 +89,23 @@ function drawFloat(draws: Draws): number {
  * Characters of one to four bytes in UTF-8. The last two sort differently in UTF-16. The third from last is the byte
  * order mark, which some decoders strip.
  */
-const CHARACTERS = ['\0', '\u0001', ' ', 'A', 'a', 'b', 'é', '\ufeff', '\uffee', '😀'];
+const CHARACTERS = [
+  '\0',
+  '\u0001',
+  '\n',
+  ' ',
+  '"',
+  'A',
+  '\\',
+  'a',
+  'b',
+  'é',
+  '\ufffd',
+  '\u{10ffff}',
+  '\ufeff',
+  '\uffee',
+  '😀',
+];
 
 /**
  * Texts that collide if they are normalized, trimmed, or truncated at 255 bytes. The last two sort differently in
@@ -126,8 +150,12 @@ const TEXT: SampleType = {
   compare: compareTexts,
 };
 
+/** The bytes that an encoding is likely to use as a terminator or for escaping. */
+const MARKS = [0, 1, 0xff];
+
 const BINARY: SampleType = {
   type: { name: 'varbinary', length: 400 },
+  edgeCases: MARKS.flatMap((first) => [Uint8Array.of(first), ...MARKS.map((second) => Uint8Array.of(first, second))]),
   draw: (draws) => {
     const fill = draws.oneOf([0, 0, 1, 7, 255]);
     if (draws.oneIn(8)) return new Uint8Array(300).fill(7).fill(fill, 299);
@@ -227,7 +255,7 @@ export const OTHER_TEXTS: readonly SampleType[] = [
     draw: (draws) => draws.oneOf(['', 'a', 'a\0', 'ab', 'é', '😀😀']),
   },
   {
-    ...BINARY,
+    compare: compareBytes,
     type: { name: 'binary', length: 2 },
     draw: (draws) => Uint8Array.of(draws.oneOf([0, 255]), draws.oneOf([0, 1, 255])),
   },

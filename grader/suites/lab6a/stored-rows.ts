@@ -11,9 +11,10 @@ import { copyBytes, equalBytes } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
+import { copyOfValue } from './copy-values';
 import { isSameValue, printRow, printValue } from './print-values';
 import { loadRowCode } from './row-code';
-import { DATES, NUMBERS, TEXTS } from './sample-values';
+import { BINARY_LIMITS, DATES, NUMBERS, TEXTS } from './sample-values';
 import { LARGE_BYTES } from './several-tables';
 
 const ROWS = purpose('sql: stored rows');
@@ -47,6 +48,7 @@ const SPECIAL: readonly Columns[] = [
   // Equal decimals with different scales print differently in SQL, so the scale must be preserved.
   [new Decimal(150n, 2), new Decimal(15n, 1), new Decimal(0n, 3), new Decimal(-5n, 2)],
   [2n ** 63n - 1n, -(2n ** 63n), 2n ** 63n, 2n ** 64n - 1n],
+  BINARY_LIMITS,
   // Texts that look like values of other types, and the empty text.
   ['5', '', 'NULL', '\ufeffa', '2024-02-29'],
   ['x'.repeat(70_000), 7n, new Uint8Array(300)],
@@ -72,9 +74,9 @@ function drawRow(draws: Draws, length = draws.between(1, 12)): Columns {
 
 async function expectSame(context: ScenarioContext, row: Columns): Promise<void> {
   const code = await loadRowCode(context);
-  const encoded = code.encodeRow(row);
+  const encoded = code.encodeRow(row.map(copyOfValue));
   const before = copyBytes(encoded);
-  code.encodeRow(['another row']);
+  const other = code.encodeRow(['another row', new Uint8Array(20).fill(0xcc)]);
   check(
     equalBytes(encoded, before),
     'stored rows',
@@ -100,6 +102,8 @@ async function expectSame(context: ScenarioContext, row: Columns): Promise<void>
     'decodeRow returned the right values. Then its caller used the buffer again for other bytes, and the ' +
       'values changed.',
   );
+  code.decodeRow(copyBytes(other));
+  expectRow(row, found, 'decodeRow returned the right values. Then it decoded another row, and they changed.');
 }
 
 function expectRow(expected: Columns, found: Columns, what: string): void {

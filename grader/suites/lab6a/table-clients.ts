@@ -15,7 +15,8 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 import type { Row, Value } from '#kit/sql/value';
 import { rangeOfPrefix } from '#kit/store/key-range';
 
-import { applyChange, compareKeys, copyOfValue, describeChange } from './checked-table';
+import { applyChange, compareKeys, describeChange } from './checked-table';
+import { copyOfValue } from './copy-values';
 import { printKey, printRow } from './print-values';
 import { type RowCode, storedRow } from './row-code';
 import { sampleTable } from './sample-table';

@@ -20,6 +20,7 @@ const JOBS: readonly SchemaJob[] = [
   { kind: 'dropIndex', owner: DEAD, tableId: 1, indexId: 3 },
   { kind: 'addColumn', owner: DEAD, tableId: 1, column: 1, after: 0 },
   { kind: 'dropColumn', owner: DEAD, tableId: 1, column: 2 },
+  { kind: 'dropColumn', owner: DEAD, tableId: 1, column: 3 },
   { kind: 'deleteTable', owner: DEAD, tableId: 2 },
   { kind: 'addIndex', owner: DEAD, tableId: 2, indexId: 1 },
 ];
@@ -45,6 +46,8 @@ const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edi
 class Adoption {
   /** A concurrent change that happens between the two calls of `edit`. */
   meanwhile: Edit = (schema) => schema;
+  /** Whether the lease of the jobs' first owner is valid again. */
+  isOwnerBack = false;
   /** As in the server, a node has one host for all of its calls. */
   private readonly hosts = new Map<string, Partial<SchemaHost>>();
 
@@ -59,7 +62,7 @@ class Adoption {
       readSchema: async () => this.schema,
       liveNodes: async () => {
         const hasStarted = this.schema.jobs.some(({ owner }) => owner === NEWCOMER);
-        return [FIRST, SECOND, THIRD, ...(hasStarted ? [NEWCOMER] : [])];
+        return [FIRST, SECOND, THIRD, ...(hasStarted ? [NEWCOMER] : []), ...(this.isOwnerBack ? [DEAD] : [])];
       },
       // The first attempt conflicts with another change.
       changeSchema: async (edit) => {
@@ -104,6 +107,23 @@ export async function checkAdoption(code: ModuleScope): Promise<void> {
     await notStored(code, job);
   }
   await allTaken(code);
+  await ownerComesAndGoes(code);
+}
+
+/** One node tries to take each job in turn, while the owner's lease expires and is renewed again and again. */
+async function ownerComesAndGoes(code: ModuleScope): Promise<void> {
+  const adoption = new Adoption(code);
+  let expected = SCHEMA;
+  for (const job of JOBS) {
+    adoption.isOwnerBack = !adoption.isOwnerBack;
+    if (!adoption.isOwnerBack) expected = replaceJob(expected, job, { ...job, owner: FIRST });
+    await adoption.adopt(FIRST, job);
+    adoption.expectSchema(
+      expected,
+      `${DEAD} is paused again and again. ${FIRST} tries to take its job ${printJob(job)}, ` +
+        `and liveNodes ${adoption.isOwnerBack ? 'has' : 'does not have'} ${DEAD} now.`,
+    );
+  }
 }
 
 async function allTaken(code: ModuleScope): Promise<void> {

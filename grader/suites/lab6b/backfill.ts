@@ -109,12 +109,11 @@ async function inserted(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** One row is so busy that it conflicts with every batch that contains it, unless the batch has only this row. */
+/** Two rows are so busy that each conflicts with every batch that contains it, unless the batch has only this row. */
 async function busy(table: BackfilledTable): Promise<void> {
-  const id = 300;
   table.insertOld(range(600));
   table.meanwhile = (ids) => {
-    if (ids.includes(id) && ids.length > 1) table.write(id, 99);
+    for (const id of [300, 598]) if (ids.includes(id) && ids.length > 1) table.write(id, 99);
   };
   await table.backfill();
 }

@@ -13,6 +13,7 @@ import { numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbe
 import { toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import type { ColumnType } from '#kit/sql/column-type';
+import { Decimal } from '#kit/sql/decimal';
 import type { StoredRow } from '#kit/sql/row-change';
 import type { Column, Index, IndexState, Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
@@ -95,8 +96,25 @@ function similarValues(): readonly (readonly [ColumnType, readonly Value[]])[] {
     [{ name: 'bigint' }, [2n ** 62n, 2n ** 62n + 1n]],
     [{ name: 'varchar', length: 9 }, ['null', null]],
     [{ name: 'varchar', length: 9 }, ['a', 'A']],
+    [{ name: 'varchar', length: 9 }, ['a', 'aa']],
+    [{ name: 'varchar', length: 9 }, ['', null]],
+    [{ name: 'double' }, [0.3, 0.1 + 0.2]],
+    [{ name: 'decimal', precision: 30, scale: 2 }, [0n, 1n].map((last) => new Decimal(10n ** 25n + last, 2))],
   ];
 }
+
+/**
+ * The old and the new row of a write, each as a bit mask that selects one of two values for the columns and the handle.
+ * The last writes go back to the first values, exchange the columns, insert a row, and delete one.
+ */
+const MASKS: readonly (readonly [old: number | undefined, next: number | undefined])[] = [
+  ...Array.from({ length: 8 }, (_, bits) => [0, bits] as const),
+  [3, 0],
+  [4, 0],
+  [1, 2],
+  [undefined, 1],
+  [1, undefined],
+];
 
 /**
  * Writes to a two-column index that lies between two indexes in another state. The handle and the columns change in
@@ -118,18 +136,19 @@ function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
       primaryKey: [],
       nextIndexId: 8,
     });
-    // Builds a row from a bit mask: each bit selects one of two values for the handle or a column.
     const rowAt = (bits: number): StoredRow => ({
       handle: handles[i % handles.length]![bits >> 2]!.slice(),
       row: [values[bits & 1]!, values[(bits >> 1) & 1]!].map((value) =>
         value instanceof Uint8Array ? value.slice() : value,
       ),
     });
-    return Array.from({ length: 8 }, (_, bits): Write => {
-      const [old, next] = [rowAt(0), rowAt(bits)];
-      const [from, to] = [old, next].map(({ row, handle }) => `${printRow(row)} with the handle 0x${toHex(handle)}`);
+    return MASKS.map((masks): Write => {
+      const [old, next] = masks.map((bits) => (bits === undefined ? undefined : rowAt(bits)));
+      const [from, to] = [old, next].map((stored) =>
+        stored === undefined ? 'no row' : `${printRow(stored.row)} with the handle 0x${toHex(stored.handle)}`,
+      );
       const what =
-        `updates a row (a, b) from ${from} to ${to}. The index has the columns b and a, and the table has two ` +
+        `changes a row (a, b) from ${from} to ${to}. The index has the columns b and a, and the table has two ` +
         'more indexes';
       return { table, index, what, old, next };
     });
@@ -172,6 +191,11 @@ function checkResult(
   const isNext = ([key, value]: readonly [string, string]): boolean =>
     next !== undefined && String(printEntry(next)) === String([key, value]);
   expect([...index].every(isNext), next === undefined ? 'no entry' : 'no entry except that of the new row');
+  const ofRows = [old, next].map((entry) => entry && String(printEntry(entry)));
+  expect(
+    deleted === undefined || ofRows.includes(String(printEntry(deleted))),
+    'that the deleted entry has the key and the value that entryOf returns',
+  );
   const hasNext = [...index].some(isNext);
   const isSame = old !== undefined && next !== undefined && String(printEntry(old)) === String(printEntry(next));
   if (state === 'delete-only') expect(!hasNext || (isSame && hasEntry), 'no new entry');

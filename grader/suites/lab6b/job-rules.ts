@@ -71,6 +71,12 @@ export function checkStep(
       'The state of the index has changed, and its table does not have the version of the new schema. ' +
       'So nobody waits for other nodes. Use withIndexState.',
   );
+  const [old, changed] = [before, after].map((schema) => indexOf(schema, INDEX)?.index);
+  expect(
+    old === undefined || changed === undefined || printFields({ ...old, state: to }) === printFields(changed),
+    () =>
+      `Expected that a step changes only the state of the index ${printFields(old!)}, found ${printFields(changed!)}.`,
+  );
   expect(new Set(left).size === left.length, () => `The schema has ${listJobs(left)}. Expected each job only once.`);
   // Any job may roll back an index that cannot be built.
   const kinds = [...jobs, ...left, ...(progress.isImpossible && jobs.length > 0 ? (['dropIndex'] as const) : [])];
@@ -113,8 +119,14 @@ export function checkStep(
  * The parts of the schema that no job of this index may change, keyed by a readable name. The order of jobs and fields
  * is ignored.
  */
-function othersIn({ databases, tables, jobs, nextTableId }: Schema): ReadonlyMap<string, string> {
-  const others = new Map([['the databases and nextTableId', JSON.stringify([databases, nextTableId])]]);
+function othersIn({ databases, tables, jobs, nextTableId, rowFormat }: Schema): ReadonlyMap<string, string> {
+  const others = new Map(
+    Object.entries({
+      databases: JSON.stringify(databases),
+      nextTableId: String(nextTableId),
+      rowFormat: String(rowFormat),
+    }),
+  );
   for (const { indexes, version, ...table } of tables) {
     const isOwn = table.id === INDEX.tableId;
     others.set(`table ${table.id}`, printFields({ ...table, version: isOwn ? 0 : version }));

@@ -48,7 +48,10 @@ class SeveralJobs {
       ...numbersTable(2),
       id,
       name: `t${id}`,
-      indexes: INDEX_IDS.map((indexId) => ({ ...valueIndex('delete-only', { id: indexId }), name: `i${indexId}` })),
+      indexes: INDEX_IDS.map((indexId) => ({
+        ...valueIndex('delete-only', { id: indexId, isUnique: indexId > 1 }),
+        name: `i${indexId}`,
+      })),
       nextIndexId: 258,
     })),
     nextTableId: 258,
@@ -66,6 +69,7 @@ class SeveralJobs {
   private calls = 0;
   /** The error to inject into a backfill. It is thrown by the next batch that adds entries to a non-empty index. */
   private failure: Error | undefined;
+  private hasFailed = false;
 
   private readonly host: SchemaHost = {
     id: 'a',
@@ -90,6 +94,10 @@ class SeveralJobs {
   /** Runs a job to its end, and checks the state and the entries of its index. */
   async complete(job: IndexJob): Promise<void> {
     await this.run(job);
+    this.expectDone(job);
+  }
+
+  private expectDone(job: IndexJob): void {
     const [state, count] = job.kind === 'addIndex' ? ['public', rowCountOf(job.tableId)] : ['absent', 0];
     const found = { state: stateOf(this.schema, job), count: this.entries.get(nameOf(job))!.size };
     this.expect(
@@ -100,14 +108,21 @@ class SeveralJobs {
     this.expect(findJob(this.schema, job) === undefined, `The schema still has the job for ${nameOf(job)}.`);
   }
 
-  /** Runs a job whose backfill fails after its first batch. */
+  /** Runs a job whose backfill fails after its first batch. After an `SqlError`, the index must be dropped. */
   async interrupt(job: IndexJob, failure: Error): Promise<void> {
     this.failure = failure;
+    this.hasFailed = false;
+    let isRejected = false;
     await this.run(job).catch((error: unknown) => {
-      if (error !== failure) throw error;
+      const isSameCode = error instanceof SqlError && failure instanceof SqlError && error.code === failure.code;
+      if (error !== failure && !isSameCode) throw error;
+      isRejected = true;
       this.history.push(`runIndexJob rejects: ${String(error)}`);
     });
     this.failure = undefined;
+    if (!this.hasFailed) return;
+    this.expect(isRejected, `A later batch has failed: ${String(failure)}. Expected that runIndexJob rejects with it.`);
+    if (failure instanceof SqlError) this.expectDone({ ...job, kind: 'dropIndex' });
   }
 
   /** Adds the job that `DROP INDEX` adds. */
@@ -148,7 +163,8 @@ class SeveralJobs {
       scan: async (range) => this.rows.filter(({ key }) => contains(range, key)).slice(0, range.limit),
       addEntries: async (index, rows) => {
         const entries = this.entries.get(nameOf({ tableId, indexId: index.id }))!;
-        if (entries.size > 0) failure ??= this.failure;
+        if (entries.size > 0 && rows.length > 0) failure ??= this.failure;
+        this.hasFailed ||= failure !== undefined;
         if (failure !== undefined) throw failure;
         for (const { key } of rows) added.push([entries, toHex(key)]);
       },
@@ -176,12 +192,12 @@ function stateOf(schema: Schema, job: IndexJob): ReturnType<typeof stateAfterSte
   return indexOf(schema, job)?.index.state ?? 'absent';
 }
 
-/** One backfill is interrupted and continues after all other jobs. Another index cannot be built. */
+/** One backfill is interrupted and continues after all other jobs. Two other indexes cannot be built. */
 export async function jobsInTurn(code: ScriptedCode): Promise<void> {
   const node = new SeveralJobs(code);
-  const [interrupted, impossible, ...others] = JOBS as [IndexJob, IndexJob, ...IndexJob[]];
+  const [interrupted, impossible, others] = [JOBS[0]!, JOBS.slice(1, 3), JOBS.slice(3)];
   await node.interrupt(interrupted, new Unavailable('the cluster does not answer'));
-  await node.interrupt(impossible, new SqlError(1062, '23000', 'two rows have the same values'));
+  for (const job of impossible) await node.interrupt(job, new SqlError(1062, '23000', 'two rows have the same values'));
   for (const job of [...others, interrupted]) await node.complete(job);
   for (const job of [...others, interrupted]) await node.complete(node.drop(job));
 }

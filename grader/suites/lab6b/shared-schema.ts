@@ -35,7 +35,7 @@ export interface BackfillFailure {
  * The initial schema. Besides the job's own table, index and job entry, it has other tables, indexes and jobs, also of
  * other nodes. These are listed before and after the job's own, and some have the same ids.
  */
-function firstSchema(job: IndexJob): Schema {
+function firstSchema(job: IndexJob, isUnique: boolean): Schema {
   const { tableId, indexId } = INDEX;
   const tableOf = (id: number, ...indexes: Table['indexes']): Table => ({
     ...numbersTable(2, indexes),
@@ -43,7 +43,7 @@ function firstSchema(job: IndexJob): Schema {
     name: `t${id}`,
     nextIndexId: 4,
   });
-  const own = valueIndex(job.kind === 'addIndex' ? 'delete-only' : 'public', { id: indexId });
+  const own = valueIndex(job.kind === 'addIndex' ? 'delete-only' : 'public', { id: indexId, isUnique });
   const tables = [
     tableOf(tableId - 1, valueIndex('write-only', { id: indexId })),
     tableOf(tableId, valueIndex('backfill', { id: indexId - 1 }), own, valueIndex('write-only', { id: indexId + 1 })),
@@ -57,7 +57,14 @@ function firstSchema(job: IndexJob): Schema {
     { kind: 'dropColumn', owner: 'b', tableId, column: 2 },
     { kind: 'dropIndex', owner: INDEX.owner, tableId: tableId + 1, indexId },
   ];
-  return frozen({ version: 2, databases: ['test'], tables, nextTableId: tableId + 2, jobs });
+  return frozen({
+    version: 2,
+    databases: ['test'],
+    tables,
+    nextTableId: tableId + 2,
+    jobs,
+    rowFormat: 'rows of lab6a',
+  });
 }
 
 /** A schema in memory, and the host of a node that works on a job. Each change of the schema is checked. */
@@ -75,7 +82,7 @@ export class SharedSchema {
     private readonly disturbance: Disturbance | undefined,
     private readonly failure?: BackfillFailure,
   ) {
-    this.schema = firstSchema(job);
+    this.schema = firstSchema(job, failure?.code === 1062);
   }
 
   /** Whether the node made enough calls to reach the disturbance. */

@@ -5,6 +5,8 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { SqlError } from '#kit/sql/errors';
 
+import { indexSecondTable } from './second-table';
+
 export const uniqueIndex = gradedTest('lab6b', 'unique-index', {
   title:
     'A unique index for rows with equal values is not added: ' +
@@ -42,6 +44,7 @@ export const uniqueIndex = gradedTest('lab6b', 'unique-index', {
     await run.put(owner!, 3, 4);
     await run.cluster.addIndex(owner!, { isUnique: true });
     await run.check();
+    await indexSecondTable(context, run);
   },
 });
 

@@ -27,6 +27,7 @@ async function hostFails(context: ScenarioContext): Promise<void> {
       for (const error of [
         new Unavailable('the cluster does not answer'),
         new TypeKVError('DiskError', 'the disk cannot be read'),
+        new Error('this store does not lead the region'),
       ]) {
         const feed = await feedBefore(call, region);
         region.fault = { call: fault, error };
@@ -58,11 +59,14 @@ async function diskFails(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Prepares a feed so that its next call is `call` and finds a change. */
+/** Prepares a feed so that its next call is `call` and finds several changes. */
 async function feedBefore(call: (typeof CALLS)[number], region: FeedRegion): Promise<CheckedFeed> {
   const feed = region.feed();
   if (call === 'first') return feed;
   await feed.next();
-  await region.apply(...committedPut('a', '2', region.allocate(), region.allocate()));
+  for (const keys of [['a', 'b'], ['a']]) {
+    const [start, commit] = [region.allocate(), region.allocate()];
+    await region.apply(...keys.flatMap((key) => committedPut(key, '2', start, commit)));
+  }
   return feed;
 }

@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { awkwardKeys } from '#grader/scenarios/awkward-data';
+import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { CheckedMerger, keys, printKeys } from '#grader/scenarios/changes/checked-merger';
 import { transactionsOf } from '#grader/scenarios/changes/committed-changes';
 import { change, drawFirstTimestamp, longHistory, randomHistory } from '#grader/scenarios/changes/source-history';
@@ -98,7 +98,7 @@ async function laterStart(context: ScenarioContext): Promise<void> {
 
 async function orderOfBytes(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
-  const changes = awkwardKeys().map((key) => ({ ...change('', '1', 4n, 5n), key }));
+  const changes = awkwardUserKeys().map((key) => ({ ...change('', '1', 4n, 5n), key }));
   merger.add({}, [...changes].reverse(), 10n);
   const why =
     'One transaction has written keys that differ as bytes. As text, some of them are equal, or have another order.';

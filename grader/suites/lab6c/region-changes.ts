@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { awkwardKeys, awkwardValues } from '#grader/scenarios/awkward-data';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { compareChanges, describeChangeAt } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
 import { followRandomRegion } from '#grader/scenarios/changes/random-region';
@@ -101,15 +101,16 @@ function awkwardTransaction(
   start: bigint,
   commit: bigint,
 ): { readonly batch: WriteBatch; readonly changes: readonly string[] } {
-  const values = awkwardValues();
-  const written = awkwardKeys().map((key, i) => ({ key, value: values[i] ?? bytesOf(`v${i}`) }));
+  // The empty key must not be the one with the empty value, so that each of them is tested alone.
+  const written = awkwardEntries().map(({ key }, i, all) => ({ key, value: all.at(-1 - i)!.value }));
   return {
     batch: written.flatMap(({ key, value }) => committedPut(key, value, start, commit)),
     changes: written.map((entry) => describeChangeAt({ ...entry, startTimestamp: start, commitTimestamp: commit })),
   };
 }
 
-const ANY_BYTES = 'Keys and values are any bytes: some keys are equal as text, one value is empty, and one is large.';
+const ANY_BYTES =
+  'Keys and values are any bytes: ' + 'some keys are equal as text, a key and a value are empty, and a value is large.';
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const { batch, changes } = awkwardTransaction(5n, 6n);
@@ -257,6 +258,7 @@ export const fewReads = gradedTest('lab6c', 'few-reads', {
 async function countReads(context: ScenarioContext, lockCount: number, from: bigint): Promise<void> {
   const keys = MANY_KEYS.slice(0, SOME);
   const locks = keys.slice(0, lockCount).map((key) => lockedBy(key, 90n));
+  locks.push(lockedBy('c', 80n));
   const region = await FeedRegion.start(context, [...keys.flatMap((key) => committedPut(key, 'x', 5n, 6n)), ...locks]);
   const feed = region.feed({ from });
   await feed.next();
@@ -269,7 +271,7 @@ async function countReads(context: ScenarioContext, lockCount: number, from: big
       reads <= READS_MAX,
       'needless reads',
       () =>
-        `The region has ${quantity(SOME, 'key')} and ${quantity(lockCount, 'lock')}. ` +
+        `The region began with ${quantity(SOME, 'key')} and ${quantity(locks.length, 'lock')}. ` +
         `Since the last call of a feed from ${from}, ${what}. ` +
         `Expected that the next call reads at most ${READS_MAX} records, found ${reads}.`,
     );
@@ -283,5 +285,7 @@ async function countReads(context: ScenarioContext, lockCount: number, from: big
     committed('b', WriteKind.Put, start, region.allocate()),
     unlocked('b'),
   );
+  await expectFewReads('the oldest lock was rolled back', unlocked('c'), rolledBack('c', 80n), removedValue('c', 80n));
+  await expectFewReads('one key was deleted', committed('a', WriteKind.Delete, region.allocate(), region.allocate()));
   for (let call = 0; call < IDLE_CALLS; call++) await expectFewReads('nothing has happened');
 }

@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { printDistinctly, similarKeys } from '#grader/scenarios/awkward-data';
+import { printDistinctly, similarKeysUpTo } from '#grader/scenarios/awkward-data';
 import { FeedRegion, type Moment } from '#grader/scenarios/changes/feed-region';
 import { followRandomRegion } from '#grader/scenarios/changes/random-region';
 import {
@@ -158,7 +158,7 @@ async function similarLocks(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context);
   const feed = region.feed();
   await feed.next();
-  for (const [one, other] of similarKeys()) {
+  for (const [one, other] of similarKeysUpTo(1_000)) {
     const [older, newer] = [region.lastTimestamp + 10n, region.lastTimestamp + 20n];
     region.lastTimestamp += 30n;
     await region.apply(lockedBy(one, older), lockedBy(other, newer));
