@@ -1,9 +1,4 @@
-/**
- * Goal: in every state and under any leader, a follower serves reads correctly and keeps its promise not to vote during
- * a lease. Method: one node of a random group gets random inputs. The test checks what it sends, which reads it
- * returns, and which messages it ignores.
- */
-import { printDistinctly } from '#grader/scenarios/awkward-data';
+/** A follower of a random group, and the random inputs that the tests of its reads and of its promises share. */
 import type { Draws } from '#grader/scenarios/draws';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
 import { changeEntry, drawStorage } from '#grader/scenarios/raft/drawn-storage';
@@ -15,43 +10,22 @@ import {
   heartbeatResponse,
   repeated,
   storageWith,
-  vote,
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
-import {
-  NODE_IDS,
-  NodeAmongFakes,
-  STRANGER,
-  describeContext,
-  drawnRuns,
-} from '#grader/scenarios/raft/node-among-fakes';
-import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { NODE_IDS, NodeAmongFakes, STRANGER, describeContext } from '#grader/scenarios/raft/node-among-fakes';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
-import { purpose } from '#harness/simulation/choices/choices';
-import { EMPTY_BYTES, equalBytes } from '#kit/bytes';
+import { EMPTY_BYTES } from '#kit/bytes';
 import { ascending } from '#kit/raft/conf-state';
 import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
-import { describeConfChange, makeMessage, messageName } from '#kit/raft/message';
-import type { LeaseClock, ReadState } from '#kit/raft/reads';
-import type { RaftState } from '#kit/raft/state';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { describeConfChange, makeMessage } from '#kit/raft/message';
+import type { LeaseClock } from '#kit/raft/reads';
+import { MessageType } from '#kit/wire/raft';
 
-import { DrawnClock, readContexts } from './drawn-clock';
 import { READ_CONFIG } from './read-group';
 
-const READS = purpose('reads: drawn inputs of a follower');
-const PROMISES = purpose('promises: drawn inputs');
-const RUNS = 12;
-const STEPS = 120;
-
-interface LeaseCode {
-  ignoresForPromise(state: RaftState, message: Message): boolean;
-}
-
-/** Generates the random inputs that both follower tests share. */
-class DrawnFollower {
+export class DrawnFollower {
   /** The nodes that have never been members. */
   private readonly unused: number[];
 
@@ -197,196 +171,4 @@ class DrawnFollower {
 interface Settings {
   readonly electionTicks: number;
   readonly lease: LeaseClock | null;
-}
-
-export function checkDrawnReads(
-  context: ScenarioContext,
-  property: Property,
-  { hasLeases }: { readonly hasLeases: boolean },
-): Promise<void> {
-  return drawnRuns(context, READS, RUNS, async (draws) => {
-    const { electionTicks, lease } = new DrawnClock(draws);
-    const follower = await DrawnFollower.start(context, draws, property, {
-      electionTicks,
-      lease: hasLeases ? lease : null,
-    });
-    const reads = new FollowerReads(follower.node, draws, property);
-    const ofReads = [() => reads.ask(), () => reads.receiveIndex(), () => reads.take()];
-    const inputs = [
-      ...ofReads,
-      ...ofReads,
-      () => follower.heartbeat(),
-      () => follower.heartbeat(),
-      () => follower.node.processReady(),
-      () => follower.changeState(),
-      () => follower.changeState(),
-    ];
-    for (let step = 0; step < STEPS; step++) {
-      if (draws.oneIn(20)) follower.forgetLeader();
-      else draws.oneOf(inputs)();
-    }
-  });
-}
-
-class FollowerReads {
-  /** The contexts of the reads that have no index yet. */
-  private readonly asked: Uint8Array[] = [];
-  private confirmed: ReadState[] = [];
-
-  constructor(
-    private readonly node: NodeAmongFakes,
-    private readonly draws: Draws,
-    private readonly property: Property,
-  ) {}
-
-  /**
-   * Starts a new read, or repeats one whose request to the leader was lost. A context is reused after its read was
-   * answered.
-   */
-  ask(): void {
-    const { node, asked, property } = this;
-    const free = readContexts().filter((context) => !this.confirmed.some((read) => equalBytes(read.context, context)));
-    if (free.length === 0) return;
-    const context = this.draws.oneOf(free);
-    const { role, leader } = node.state;
-    // A node need not repeat a request that is still queued.
-    const isRepeated = asked.some((other) => equalBytes(other, context));
-    if (isRepeated) node.flush();
-    const sent = node.handle(`readIndex ${printDistinctly(context)}`, property, (raft) => raft.readIndex(context));
-    const describe = (message: Message): string =>
-      `${MessageType[message.msgType]} to node ${message.to} with ${describeContext(message)}`;
-    const expected = leader === 0 ? 'no message' : describe(makeMessage(MessageType.MsgReadIndex, leader, { context }));
-    const found = sent.map(describe).join('; ') || 'no message';
-    const what = `Node ${node.id}, a ${role} ${leader === 0 ? 'without a leader' : `of node ${leader}`}, wants to read`;
-    check(found === expected, property, () => `${what}. Expected: ${expected}; found: ${found}.`);
-    if (leader !== 0 && !isRepeated) asked.push(context);
-  }
-
-  /**
-   * Delivers a read index from the leader. It can be below the applied index, above the commit index, or beyond the end
-   * of the log.
-   */
-  receiveIndex(): void {
-    const { node, draws, asked } = this;
-    const { leader, term, log } = node.state;
-    if (leader === 0 || asked.length === 0) return;
-    const [context] = asked.splice(draws.below(asked.length), 1) as [Uint8Array];
-    const index = draws.oneIn(10)
-      ? node.status(node.id).lastIndex + 1
-      : Math.max(1, log.applied + draws.between(-2, 4));
-    const commit = log.committed;
-    node.receive(
-      makeMessage(MessageType.MsgReadIndexResp, node.id, { from: leader, term, index, context }),
-      this.property,
-    );
-    const what =
-      `Node ${node.id} receives ${index} as the index of a read. ` +
-      'That does not tell whether its own entries match those of the leader';
-    node.expect(node.id, { commit }, this.property, what);
-    this.confirmed.push({ index, context });
-  }
-
-  take(): void {
-    const { node, confirmed } = this;
-    const { applied } = node.state.log;
-    const isInstalling = node.state.pendingSnapshot !== undefined;
-    const isReadable = ({ index }: ReadState): boolean => !isInstalling && index <= applied;
-    let contexts: readonly Uint8Array[] = [];
-    node.handle('takeReadable', this.property, (raft) => (contexts = raft.takeReadable()));
-    const readable = confirmed.filter(isReadable).map(({ context }) => context);
-    const [expected, found] = [readable, contexts].map((each) => each.map(printDistinctly).join(', ') || 'none');
-    const known = confirmed.map(({ index, context }) => `${printDistinctly(context)} at ${index}`).join(', ') || 'none';
-    const what =
-      `Node ${node.id} has ${isInstalling ? 'not yet installed its snapshot of' : 'applied'} entry ${applied}. ` +
-      `Its reads with an index, in the order of their arrival: ${known}`;
-    check(
-      found === expected,
-      this.property,
-      () => `${what}. Expected from takeReadable: ${expected}; found: ${found}.`,
-    );
-    this.confirmed = confirmed.filter((read) => !isReadable(read));
-  }
-}
-
-const REQUESTS = [MessageType.MsgRequestVote, MessageType.MsgPreVote];
-const OTHER_MESSAGES = [
-  MessageType.MsgRequestVoteResponse,
-  MessageType.MsgPreVoteResp,
-  MessageType.MsgAppend,
-  MessageType.MsgHeartbeat,
-  MessageType.MsgSnapshot,
-  MessageType.MsgTimeoutNow,
-  MessageType.MsgReadIndexResp,
-];
-
-/**
- * Checks that a follower keeps its promise not to vote while the leader may hold a lease. The test calls
- * `ignoresForPromise` directly, because delivering pre-vote requests would need lab5a.
- */
-export function checkDrawnPromises(context: ScenarioContext, property: Property): Promise<void> {
-  return drawnRuns(context, PROMISES, RUNS, async (draws) => {
-    const { ignoresForPromise } = (await loadCode(context)).load<LeaseCode>('#labs/lab5b/lease');
-    const clock = new DrawnClock(draws);
-    const follower = await DrawnFollower.start(context, draws, property, {
-      electionTicks: clock.electionTicks,
-      lease: clock.lease,
-    });
-    const { node } = follower;
-    let promisedAt = clock.ms;
-    const answerHeartbeat = (): void => {
-      follower.heartbeat();
-      promisedAt = clock.ms;
-    };
-    const wait = (): void => {
-      const end = promisedAt + clock.promiseMs;
-      clock.ms = Math.max(clock.ms, draws.oneOf([clock.ms + 1, clock.ms + 3, end - 0.5, end]));
-    };
-    const win = (): void =>
-      node.peers.forEach((from) => node.step(node.id, vote({ from, to: node.id, term: node.state.term })));
-    const change = (): void => follower.changeState();
-    const forget = (): void => follower.forgetLeader();
-    const tick = (): void => node.tick(node.id, follower.isMember() ? 1 : 0);
-    const inputs = [answerHeartbeat, answerHeartbeat, wait, wait, wait, win, forget, tick, change, change, change];
-    for (let step = 0; step < STEPS; step++) {
-      if (draws.oneIn(STEPS)) {
-        node.processReady();
-        await node.restart(node.id);
-        promisedAt = clock.ms;
-      }
-      const message = drawMessage(follower, draws);
-      const isRequest = REQUESTS.includes(message.msgType) && message.context !== TRANSFER_CONTEXT;
-      const expected = isRequest && clock.ms < promisedAt + clock.promiseMs;
-      const found = ignoresForPromise(node.state, message);
-      check(found === expected, property, () => {
-        const { role, term, vote: voted, members } = node.state;
-        const elapsedMs = clock.ms - promisedAt;
-        const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${clock.describe()}`;
-        const arrival =
-          `Node ${message.from} sends it a ${messageName(message.msgType)} message of term ${message.term} with ` +
-          `${describeContext(message)}`;
-        return (
-          `${promise}. It is a ${role} in term ${term}, has voted for ${voted === 0 ? 'no node' : `node ${voted}`}, ` +
-          `and the members are ${members.join(', ') || 'unknown'}. ${arrival}. ` +
-          `Expected ${expected} from ignoresForPromise, found ${found}.`
-        );
-      });
-      draws.oneOf(inputs)();
-      node.flush();
-    }
-  });
-}
-
-/**
- * Draws a message for the follower. It may carry the follower's current term, because the follower may have entered
- * that term after it promised not to vote.
- */
-function drawMessage(follower: DrawnFollower, draws: Draws): Message {
-  const { id, state } = follower.node;
-  const msgType = draws.oneOf(draws.oneIn(4) ? OTHER_MESSAGES : REQUESTS);
-  const ofVotes = [undefined, undefined, undefined, TRANSFER_CONTEXT, TRANSFER_CONTEXT.slice(0, -1)];
-  const context = msgType === MessageType.MsgRequestVote ? draws.oneOf(ofVotes) : contextOf(7);
-  const term = state.term + draws.below(3);
-  const own = follower.node.driver(id).node.lastEntry();
-  const log = draws.oneOf([{ index: 0, logTerm: 0 }, own, { index: own.index + 5, logTerm: state.term }]);
-  return makeMessage(msgType, id, { from: follower.anySender(), term, ...log, context });
 }

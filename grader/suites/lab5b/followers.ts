@@ -8,7 +8,7 @@ import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
-import { checkDrawnReads } from './drawn-follower';
+import { checkDrawnReads } from './drawn-follower-reads';
 import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of followers';

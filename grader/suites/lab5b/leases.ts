@@ -6,7 +6,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { checkDrawnReads } from './drawn-follower';
+import { checkDrawnReads } from './drawn-follower-reads';
 import { checkDrawnLeader } from './drawn-leader';
 import { checkDrawnNewLeader } from './drawn-new-leader';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';

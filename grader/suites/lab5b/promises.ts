@@ -5,7 +5,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MessageType } from '#kit/wire/raft';
 
-import { checkDrawnPromises } from './drawn-follower';
+import { checkDrawnPromises } from './drawn-promises';
 import { LeaseGroup, PROMISE_MS } from './lease-group';
 
 const PROPERTY = 'promises';

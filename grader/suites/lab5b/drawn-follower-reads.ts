@@ -1,0 +1,131 @@
+/**
+ * Goal: in every state and under any leader, a follower serves reads correctly. Method: one node of a random group gets
+ * random inputs. The test checks what it sends, and which reads it returns.
+ */
+import { printDistinctly } from '#grader/scenarios/awkward-data';
+import type { Draws } from '#grader/scenarios/draws';
+import { NodeAmongFakes, describeContext, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Property } from '#harness/scenario/property';
+import { purpose } from '#harness/simulation/choices/choices';
+import { equalBytes } from '#kit/bytes';
+import { makeMessage } from '#kit/raft/message';
+import type { ReadState } from '#kit/raft/reads';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+import { DrawnClock, readContexts } from './drawn-clock';
+import { DrawnFollower } from './drawn-follower';
+
+const READS = purpose('reads: drawn inputs of a follower');
+const RUNS = 12;
+const STEPS = 120;
+
+export function checkDrawnReads(
+  context: ScenarioContext,
+  property: Property,
+  { hasLeases }: { readonly hasLeases: boolean },
+): Promise<void> {
+  return drawnRuns(context, READS, RUNS, async (draws) => {
+    const { electionTicks, lease } = new DrawnClock(draws);
+    const follower = await DrawnFollower.start(context, draws, property, {
+      electionTicks,
+      lease: hasLeases ? lease : null,
+    });
+    const reads = new FollowerReads(follower.node, draws, property);
+    const ofReads = [() => reads.ask(), () => reads.receiveIndex(), () => reads.take()];
+    const inputs = [
+      ...ofReads,
+      ...ofReads,
+      () => follower.heartbeat(),
+      () => follower.heartbeat(),
+      () => follower.node.processReady(),
+      () => follower.changeState(),
+      () => follower.changeState(),
+    ];
+    for (let step = 0; step < STEPS; step++) {
+      if (draws.oneIn(20)) follower.forgetLeader();
+      else draws.oneOf(inputs)();
+    }
+  });
+}
+
+class FollowerReads {
+  /** The contexts of the reads that have no index yet. */
+  private readonly asked: Uint8Array[] = [];
+  private confirmed: ReadState[] = [];
+
+  constructor(
+    private readonly node: NodeAmongFakes,
+    private readonly draws: Draws,
+    private readonly property: Property,
+  ) {}
+
+  /**
+   * Starts a new read, or repeats one whose request to the leader was lost. A context is reused after its read was
+   * answered.
+   */
+  ask(): void {
+    const { node, asked, property } = this;
+    const free = readContexts().filter((context) => !this.confirmed.some((read) => equalBytes(read.context, context)));
+    if (free.length === 0) return;
+    const context = this.draws.oneOf(free);
+    const { role, leader } = node.state;
+    // A node need not repeat a request that is still queued.
+    const isRepeated = asked.some((other) => equalBytes(other, context));
+    if (isRepeated) node.flush();
+    const sent = node.handle(`readIndex ${printDistinctly(context)}`, property, (raft) => raft.readIndex(context));
+    const describe = (message: Message): string =>
+      `${MessageType[message.msgType]} to node ${message.to} with ${describeContext(message)}`;
+    const expected = leader === 0 ? 'no message' : describe(makeMessage(MessageType.MsgReadIndex, leader, { context }));
+    const found = sent.map(describe).join('; ') || 'no message';
+    const what = `Node ${node.id}, a ${role} ${leader === 0 ? 'without a leader' : `of node ${leader}`}, wants to read`;
+    check(found === expected, property, () => `${what}. Expected: ${expected}; found: ${found}.`);
+    if (leader !== 0 && !isRepeated) asked.push(context);
+  }
+
+  /**
+   * Delivers a read index from the leader. It can be below the applied index, above the commit index, or beyond the end
+   * of the log.
+   */
+  receiveIndex(): void {
+    const { node, draws, asked } = this;
+    const { leader, term, log } = node.state;
+    if (leader === 0 || asked.length === 0) return;
+    const [context] = asked.splice(draws.below(asked.length), 1) as [Uint8Array];
+    const index = draws.oneIn(10)
+      ? node.status(node.id).lastIndex + 1
+      : Math.max(1, log.applied + draws.between(-2, 4));
+    const commit = log.committed;
+    node.receive(
+      makeMessage(MessageType.MsgReadIndexResp, node.id, { from: leader, term, index, context }),
+      this.property,
+    );
+    const what =
+      `Node ${node.id} receives ${index} as the index of a read. ` +
+      'That does not tell whether its own entries match those of the leader';
+    node.expect(node.id, { commit }, this.property, what);
+    this.confirmed.push({ index, context });
+  }
+
+  take(): void {
+    const { node, confirmed } = this;
+    const { applied } = node.state.log;
+    const isInstalling = node.state.pendingSnapshot !== undefined;
+    const isReadable = ({ index }: ReadState): boolean => !isInstalling && index <= applied;
+    let contexts: readonly Uint8Array[] = [];
+    node.handle('takeReadable', this.property, (raft) => (contexts = raft.takeReadable()));
+    const readable = confirmed.filter(isReadable).map(({ context }) => context);
+    const [expected, found] = [readable, contexts].map((each) => each.map(printDistinctly).join(', ') || 'none');
+    const known = confirmed.map(({ index, context }) => `${printDistinctly(context)} at ${index}`).join(', ') || 'none';
+    const what =
+      `Node ${node.id} has ${isInstalling ? 'not yet installed its snapshot of' : 'applied'} entry ${applied}. ` +
+      `Its reads with an index, in the order of their arrival: ${known}`;
+    check(
+      found === expected,
+      this.property,
+      () => `${what}. Expected from takeReadable: ${expected}; found: ${found}.`,
+    );
+    this.confirmed = confirmed.filter((read) => !isReadable(read));
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Goal: in every state and under any leader, a follower keeps its promise not to vote during a lease. Method: one node
+ * of a random group gets random inputs. The test checks which messages it ignores.
+ */
+import type { Draws } from '#grader/scenarios/draws';
+import { heartbeat, vote } from '#grader/scenarios/raft/fake-messages';
+import { describeContext, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
+import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Property } from '#harness/scenario/property';
+import { purpose } from '#harness/simulation/choices/choices';
+import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
+import { makeMessage, messageName } from '#kit/raft/message';
+import type { RaftState } from '#kit/raft/state';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+import { DrawnClock } from './drawn-clock';
+import { DrawnFollower } from './drawn-follower';
+
+const PROMISES = purpose('promises: drawn inputs');
+const RUNS = 12;
+const STEPS = 120;
+
+interface LeaseCode {
+  ignoresForPromise(state: RaftState, message: Message): boolean;
+}
+
+const REQUESTS = [MessageType.MsgRequestVote, MessageType.MsgPreVote];
+const OTHER_MESSAGES = [
+  MessageType.MsgRequestVoteResponse,
+  MessageType.MsgPreVoteResp,
+  MessageType.MsgAppend,
+  MessageType.MsgHeartbeat,
+  MessageType.MsgSnapshot,
+  MessageType.MsgTimeoutNow,
+  MessageType.MsgReadIndexResp,
+];
+
+/**
+ * Checks that a follower keeps its promise not to vote while the leader may hold a lease. The test calls
+ * `ignoresForPromise` directly, because delivering pre-vote requests would need lab5a.
+ */
+export function checkDrawnPromises(context: ScenarioContext, property: Property): Promise<void> {
+  return drawnRuns(context, PROMISES, RUNS, async (draws) => {
+    const { ignoresForPromise } = (await loadCode(context)).load<LeaseCode>('#labs/lab5b/lease');
+    const clock = new DrawnClock(draws);
+    const follower = await DrawnFollower.start(context, draws, property, {
+      electionTicks: clock.electionTicks,
+      lease: clock.lease,
+    });
+    const { node } = follower;
+    let promisedAt = clock.ms;
+    const answerHeartbeat = (): void => {
+      follower.heartbeat();
+      promisedAt = clock.ms;
+    };
+    const wait = (): void => {
+      const end = promisedAt + clock.promiseMs;
+      clock.ms = Math.max(clock.ms, draws.oneOf([clock.ms + 1, clock.ms + 3, end - 0.5, end]));
+    };
+    const win = (): void =>
+      node.peers.forEach((from) => node.step(node.id, vote({ from, to: node.id, term: node.state.term })));
+    const change = (): void => follower.changeState();
+    const forget = (): void => follower.forgetLeader();
+    const tick = (): void => node.tick(node.id, follower.isMember() ? 1 : 0);
+    const inputs = [answerHeartbeat, answerHeartbeat, wait, wait, wait, win, forget, tick, change, change, change];
+    for (let step = 0; step < STEPS; step++) {
+      if (draws.oneIn(STEPS)) {
+        node.processReady();
+        await node.restart(node.id);
+        promisedAt = clock.ms;
+      }
+      const message = drawMessage(follower, draws);
+      const isRequest = REQUESTS.includes(message.msgType) && message.context !== TRANSFER_CONTEXT;
+      const expected = isRequest && clock.ms < promisedAt + clock.promiseMs;
+      const found = ignoresForPromise(node.state, message);
+      check(found === expected, property, () => {
+        const { role, term, vote: voted, members } = node.state;
+        const elapsedMs = clock.ms - promisedAt;
+        const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${clock.describe()}`;
+        const arrival =
+          `Node ${message.from} sends it a ${messageName(message.msgType)} message of term ${message.term} with ` +
+          `${describeContext(message)}`;
+        return (
+          `${promise}. It is a ${role} in term ${term}, has voted for ${voted === 0 ? 'no node' : `node ${voted}`}, ` +
+          `and the members are ${members.join(', ') || 'unknown'}. ${arrival}. ` +
+          `Expected ${expected} from ignoresForPromise, found ${found}.`
+        );
+      });
+      draws.oneOf(inputs)();
+      node.flush();
+    }
+  });
+}
+
+/**
+ * Draws a message for the follower. It may carry the follower's current term, because the follower may have entered
+ * that term after it promised not to vote.
+ */
+function drawMessage(follower: DrawnFollower, draws: Draws): Message {
+  const { id, state } = follower.node;
+  const msgType = draws.oneOf(draws.oneIn(4) ? OTHER_MESSAGES : REQUESTS);
+  const ofVotes = [undefined, undefined, undefined, TRANSFER_CONTEXT, TRANSFER_CONTEXT.slice(0, -1)];
+  const context = msgType === MessageType.MsgRequestVote ? draws.oneOf(ofVotes) : contextOf(7);
+  const term = state.term + draws.below(3);
+  const own = follower.node.driver(id).node.lastEntry();
+  const log = draws.oneOf([{ index: 0, logTerm: 0 }, own, { index: own.index + 5, logTerm: state.term }]);
+  return makeMessage(msgType, id, { from: follower.anySender(), term, ...log, context });
+}
