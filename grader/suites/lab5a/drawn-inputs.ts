@@ -1,8 +1,8 @@
 /**
  * Goal: the rules of the lab page hold in every state of a node, not only in those of the scripted tests. Method: one
- * node of a random group gets random inputs: ticks, messages from members and non-members, entries, membership changes,
- * transfers and restarts. Each test checks only the inputs of its own subject; the other inputs drive the node into
- * many states.
+ * node of a random group gets random inputs: ticks, messages from members and non-members, entries, snapshots,
+ * membership changes, transfers and restarts. Each test checks only the inputs of its own subject; the other inputs
+ * drive the node into many states.
  */
 import { awkwardKeys } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
@@ -28,7 +28,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
 import { purpose } from '#harness/simulation/choices/choices';
 import { EMPTY_BYTES, bytesOf, concatBytes } from '#kit/bytes';
-import { TRANSFER_CONTEXT, hasContext } from '#kit/raft/context';
+import { ascending } from '#kit/raft/conf-state';
+import { TRANSFER_CONTEXT, contextOf, hasContext } from '#kit/raft/context';
 import { describeConfChange, makeMessage, messageName } from '#kit/raft/message';
 import { type ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
 
@@ -126,6 +127,7 @@ class DrawnInputs {
   }
 
   async restart(): Promise<void> {
+    if (this.node.state.pendingSnapshot !== undefined) this.node.processReady();
     await this.node.restart(this.node.id);
     this.round = undefined;
   }
@@ -137,11 +139,19 @@ class DrawnInputs {
       const { role, term, vote: voted, electionElapsed, electionTimeout, config } = node.state;
       const mustAsk =
         config.preVote === 'asks' && role !== 'leader' && this.mayCampaign() && electionElapsed + 1 >= electionTimeout;
+      const context = contextOf(node.state.preVoteRound + 1);
       const what = `${this.describe()}. One more tick has passed`;
       const sent = node.handle('tick', this.property, (raft) => raft.tick());
       this.expectUnmarked(sent, what);
-      if (!mustAsk) continue;
       const requests = ofType(sent, MessageType.MsgPreVote);
+      check(
+        requests.length === 0 || electionElapsed + 1 >= electionTimeout,
+        'asking before an election',
+        () =>
+          `${what}: ${electionElapsed + 1} of the ${electionTimeout} ticks of its election timeout. ` +
+          'Expected no MsgPreVote yet, found one.',
+      );
+      if (!mustAsk) continue;
       const [expected, found] = [node.peers.join(', '), receivers(requests)];
       check(
         found === expected,
@@ -149,16 +159,23 @@ class DrawnInputs {
         () => `${what}. Expected a MsgPreVote to the nodes ${expected}, found receivers: ${found}.`,
       );
       node.expect(node.id, { role: 'follower', term, vote: voted, leader: 0 }, 'asking before an election', what);
-      for (const request of requests) this.expectQuestion(request, what);
+      for (const request of requests) this.expectQuestion(request, context, what);
+      const elapsed = node.state.electionElapsed;
+      check(
+        elapsed === 0,
+        'asking before an election',
+        () => `${what}, and it asks. Expected that its election timer restarts, found electionElapsed ${elapsed}.`,
+      );
       this.round = { requests, answers: new Map([[node.id, true]]), isLost: false };
       this.asked.push(...requests);
     }
   }
 
-  private expectQuestion(request: Message, what: string): void {
-    const describe = ({ term, index, logTerm }: Pick<Message, 'term' | 'index' | 'logTerm'>): string =>
-      `term ${term} and the last entry ${index}@${logTerm}`;
-    const [expected, found] = [describe({ term: this.node.state.term + 1, ...this.lastEntry() }), describe(request)];
+  private expectQuestion(request: Message, context: Uint8Array, what: string): void {
+    const describe = (question: Pick<Message, 'term' | 'index' | 'logTerm' | 'context'>): string =>
+      `term ${question.term}, the last entry ${question.index}@${question.logTerm} and ${describeContext(question)}`;
+    const expected = describe({ term: this.node.state.term + 1, ...this.lastEntry(), context });
+    const found = describe(request);
     check(
       found === expected,
       'asking before an election',
@@ -166,7 +183,7 @@ class DrawnInputs {
     );
   }
 
-  /** Delivers a heartbeat or an append. The append may have a membership change, and both may commit entries. */
+  /** Delivers a snapshot, a heartbeat or an append. Each may commit entries, and the append may have a change. */
   private hearLeader(): void {
     const { node, draws } = this;
     const { role, term, leader } = node.state;
@@ -178,7 +195,8 @@ class DrawnInputs {
     };
     const last = this.lastEntry();
     const commit = draws.oneIn(3) ? last.index : 0;
-    if (draws.oneIn(2)) node.receive(heartbeat(envelope, commit), this.property);
+    if (draws.oneIn(6)) this.snapshot(envelope);
+    else if (draws.oneIn(2)) node.receive(heartbeat(envelope, commit), this.property);
     else {
       const added = draws.oneIn(2) ? this.unused.pop() : undefined;
       const entries =
@@ -188,6 +206,16 @@ class DrawnInputs {
       node.receive(appendMessage(envelope, { ...last, entries, commit }), this.property);
     }
     this.round = undefined;
+  }
+
+  /** Delivers a snapshot, which may have one more member. It stays pending until the next ready. */
+  private snapshot({ from, to, term }: Envelope): void {
+    const { node, draws } = this;
+    const added = draws.oneIn(3) ? this.unused.splice(-1) : [];
+    const confState = { nodes: ascending([to, ...node.peers, ...added]) };
+    const metadata = { index: this.lastEntry().index + draws.between(1, 3), term, confState };
+    const snapshot = { data: EMPTY_BYTES, metadata };
+    node.receive(makeMessage(MessageType.MsgSnapshot, to, { from, term, snapshot }), this.property);
   }
 
   /** The node learns, without a leader, that its whole log is committed. So this can happen during a round. */
@@ -400,7 +428,7 @@ class DrawnInputs {
   /** @param counts whether this is the member's first granted pre-vote in the current round */
   private count(answer: Message, counts: boolean): void {
     const { node, round } = this;
-    const { role, term, members } = node.state;
+    const { role, term, vote: voted, leader, members } = node.state;
     const [agreeing, mayCampaign] = [this.agreeing(), this.mayCampaign()];
     this.noteLostRound();
     const count =
@@ -410,7 +438,7 @@ class DrawnInputs {
     const what = `${this.describe()}. Node ${answer.from} sends it the ${describeAnswer(answer)}. ${count}`;
     this.expectUnmarked(node.receive(answer, this.property), what);
     if (!mayCampaign || 2 * agreeing.length <= members.length)
-      node.expect(node.id, { role, term }, PROPERTIES.counting, what);
+      node.expect(node.id, { role, term, vote: voted, leader }, PROPERTIES.counting, what);
     // Removing a member can turn the granted pre-votes into a majority. The node may then campaign at any later
     // response.
     else if (counts && !round!.isLost)
@@ -455,6 +483,9 @@ class DrawnInputs {
   }
 
   private mayCampaign(): boolean {
+    const { node } = this;
+    // Whether a pending snapshot delays an election is the decision of the solution's lab3a.
+    if (node.state.pendingSnapshot !== undefined) return node.driver(node.id).node.mayCampaign();
     return this.isMember() && !this.hasUnappliedChange();
   }
 
@@ -482,6 +513,7 @@ class DrawnInputs {
     return (
       `The members are ${members.join(', ')}, and electionTicks is ${config.electionTicks}. ` +
       `Node ${config.id} is a ${role} in term ${term}, has voted for ${voted === 0 ? 'no node' : `node ${voted}`}, ` +
+      `${this.node.state.pendingSnapshot === undefined ? '' : 'has not yet installed a snapshot, '}` +
       `${this.hasUnappliedChange() ? 'has not applied a committed change, ' : ''}and ${doing}`
     );
   }

@@ -1,7 +1,7 @@
 /**
  * Goal: a node that does not lead follows the configuration, and knows whether it may campaign, in every state. Method:
- * a voter, a learner or a non-member receives random entries, and commits and applies them at random times. After each
- * input it is compared with a model.
+ * a voter, a learner or a non-member receives random entries and snapshots, and commits and applies them at random
+ * times. After each input it is compared with a model.
  */
 import type { Draws } from '#grader/scenarios/draws';
 import { START } from '#grader/scenarios/raft/changes';
@@ -11,9 +11,10 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
 import { purpose } from '#harness/simulation/choices/choices';
-import { describeConfState } from '#kit/raft/conf-state';
-import { makeEntry } from '#kit/raft/message';
-import { ConfChangeV2, ConfStateV2, EntryType } from '#kit/wire/raft';
+import { EMPTY_BYTES } from '#kit/bytes';
+import { ascending, describeConfState } from '#kit/raft/conf-state';
+import { makeEntry, makeMessage } from '#kit/raft/message';
+import { ConfChangeV2, ConfStateV2, EntryType, MessageType } from '#kit/wire/raft';
 
 import { configurationAfter, drawChange, drawConfiguration, votersOf } from './drawn-configurations';
 import { JOINT_CONFIG, describeWithMembers, nodesOf, storageWithConfiguration } from './joint-group';
@@ -31,15 +32,16 @@ export function checkDrawnFollower(context: ScenarioContext): Promise<void> {
     const node = await NodeAmongFakes.of(context, config, storageWithConfiguration(ConfStateV2.fromPartial(confState)));
     const follower = new DrawnFollower(node, draws, confState);
     for (let step = 0; step < STEPS; step++) {
-      follower[draws.oneOf(['append', 'append', 'commit', 'commit', 'apply', 'requestVote'] as const)]();
+      if (draws.oneIn(10)) follower.snapshot();
+      else follower[draws.oneOf(['append', 'append', 'commit', 'commit', 'apply', 'requestVote'] as const)]();
       follower.compare();
     }
   });
 }
 
 class DrawnFollower {
-  /** The first configuration, and the one after each change in the log. */
-  private readonly configurations: { readonly index: number; readonly confState: ConfStateV2 }[];
+  /** The first configuration or that of the last snapshot, and the one after each later change in the log. */
+  private configurations: { readonly index: number; readonly confState: ConfStateV2 }[];
 
   constructor(
     private readonly node: NodeAmongFakes,
@@ -69,6 +71,19 @@ class DrawnFollower {
     node.receive(appendMessage(envelope, { ...last, entries }), PROPERTY);
   }
 
+  /** Delivers a snapshot in which the node has any role. It stays pending until the next ready. */
+  snapshot(): void {
+    const { node, draws } = this;
+    const { from, to, term } = this.fromLeader();
+    const some = drawConfiguration(draws);
+    const confState = nodesOf(some).includes(to) ? some : { ...some, learners: ascending([...some.learners, to]) };
+    const index = node.status(to).lastIndex + draws.between(1, 3);
+    const metadata = { index, term, confState: { nodes: nodesOf(confState), v2: ConfStateV2.fromPartial(confState) } };
+    const snapshot = { data: EMPTY_BYTES, metadata };
+    node.receive(makeMessage(MessageType.MsgSnapshot, to, { from, term, snapshot }), PROPERTY);
+    this.configurations = [{ index, confState }];
+  }
+
   commit(): void {
     const { commit, lastIndex } = this.node.status(this.node.id);
     this.node.receive(heartbeat(this.fromLeader(), this.draws.between(commit, lastIndex)), PROPERTY);
@@ -88,16 +103,21 @@ class DrawnFollower {
   compare(): void {
     const { node, configurations } = this;
     const { applied, committed } = node.state.log;
+    const isInstalling = node.state.pendingSnapshot !== undefined;
     const { confState } = configurations.findLast(({ index }) => index <= applied)!;
     const changes = configurations.slice(1).map(({ index }) => index);
     const what =
       `Node ${node.id} is a follower. It has committed entry ${committed}, and applied entry ${applied}. ` +
+      (isInstalling ? 'Its snapshot is not installed yet. ' : '') +
       `These entries are changes: ${changes.join(', ') || 'none'}`;
     const expected = describeWithMembers(confState, nodesOf(confState));
     const found = describeWithMembers(node.state.confState, node.state.members);
-    check(found === expected, PROPERTY, () => `${what}. Expected: ${expected}; found: ${found}.`);
+    const property = isInstalling ? 'restored configurations' : PROPERTY;
+    check(found === expected, property, () => `${what}. Expected: ${expected}; found: ${found}.`);
     const may =
       votersOf(confState).includes(node.id) && !changes.some((index) => applied < index && index <= committed);
+    // The lab page does not say whether a voter waits for its snapshot to be installed. In etcd it does.
+    if (may && isInstalling) return;
     check(
       node.driver(node.id).node.mayCampaign() === may,
       PROPERTY,

@@ -243,7 +243,7 @@ class DrawnLeader {
     const { node, pending } = this;
     const { log, transferTarget, term, progress } = node.state;
     const wasPending = log.applied < pending.index;
-    const before = new Map([...progress].map(([id, each]) => [id, describeProgress(each)]));
+    const before = new Map([...progress].map(([id, each]) => [id, { ...each, inflight: [...each.inflight] }]));
     const sent = node.processReady();
     const { applied } = node.state.log;
     const change = wasPending && pending.index <= applied ? pending.change : undefined;
@@ -268,22 +268,28 @@ class DrawnLeader {
       JOINT_CHANGES,
       () => `${what}. Its transferTarget was ${transferTarget}. Expected ${target} now, found ${foundTarget}.`,
     );
-    this.expectProgress(before, what);
+    this.expectProgress(before, sent, what);
     this.compare(event);
   }
 
   /** Checks that the leader keeps its progress for each remaining member, even when a learner becomes a voter. */
-  private expectProgress(before: ReadonlyMap<number, string>, what: string): void {
+  private expectProgress(before: ReadonlyMap<number, Progress>, sent: readonly Message[], what: string): void {
     const { node, matches } = this;
     for (const id of new Set([...before.keys(), ...node.peers])) {
       if (id === node.id) continue;
       const isMember = node.peers.includes(id);
       if (!isMember) matches.delete(id);
-      const expected = isMember
-        ? (before.get(id) ?? describeProgress({ match: 0, probing: true, active: true }))
-        : 'none';
+      const kept = before.get(id);
+      // An append changes `next` and `inflight`, and the leader may already have sent one after the change.
+      const describe = (each: Progress): string =>
+        describeProgress(each) +
+        (kept === undefined || sent.some(({ to }) => to === id)
+          ? ''
+          : `, next ${each.next}, ${each.inflight.length} appends in flight`);
+      const fresh = { match: 0, next: 0, probing: true, inflight: [], active: true };
+      const expected = isMember ? describe(kept ?? fresh) : 'none';
       const progress = node.state.progress.get(id);
-      const found = progress === undefined ? 'none' : describeProgress(progress);
+      const found = progress === undefined ? 'none' : describe(progress);
       const who = !isMember ? 'is no member any more' : before.has(id) ? 'was a member before' : 'is a new member';
       check(
         found === expected,

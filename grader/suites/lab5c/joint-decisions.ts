@@ -9,6 +9,7 @@ import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 
+import { checkDrawnCandidate } from './drawn-candidate';
 import { checkDrawnDecisions } from './drawn-leader';
 import { JointGroup, confStateOf } from './joint-group';
 
@@ -37,6 +38,7 @@ export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
     for (const part of [commits, slowOldVoters, earlierTerms, elections, lostElections, quorumChecks])
       await context.part(part);
     await checkDrawnDecisions(context);
+    await checkDrawnCandidate(context);
   },
 });
 
