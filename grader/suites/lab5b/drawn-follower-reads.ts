@@ -4,7 +4,7 @@
  */
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
-import { NodeAmongFakes, describeContext, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
+import { type NodeAmongFakes, describeContext, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';

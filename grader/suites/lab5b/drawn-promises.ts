@@ -3,7 +3,7 @@
  * of a random group gets random inputs. The test checks which messages it ignores.
  */
 import type { Draws } from '#grader/scenarios/draws';
-import { heartbeat, vote } from '#grader/scenarios/raft/fake-messages';
+import { vote } from '#grader/scenarios/raft/fake-messages';
 import { describeContext, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
