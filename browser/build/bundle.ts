@@ -51,6 +51,9 @@ const browserHost: Plugin = {
 /** The files of kit that need Node, and cannot run in a browser. */
 const NODE_ONLY = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.ts$)/;
 
+/** The packages that the given code imports. */
+const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy'];
+
 /**
  * Generates the browser's version of `grader/worker/shared-modules.ts`: a static table of all modules that stores
  * share. A bundle cannot load a module by a name that is known only at run time.
@@ -62,7 +65,7 @@ function sharedModules(root: string): string {
   const kit = files
     .filter((file) => file.endsWith('.ts') && !NODE_ONLY.test(file))
     .map((file) => `#kit/${file.slice(0, -3)}`);
-  const rows = [...kit, '@bufbuild/protobuf/wire'].map((name) => `  '${name}': () => require('${name}'),`);
+  const rows = [...kit, ...SHARED_PACKAGES].map((name) => `  '${name}': () => require('${name}'),`);
   return [
     'const modules = {',
     ...rows,

@@ -1,3 +1,5 @@
+import { md5, sha1 } from '@noble/hashes/legacy';
+
 import { bytesOf, concatBytes, toHex } from '#kit/bytes';
 import { compareText } from '#sql/values/compare-text';
 import { toBinary, toInteger, toText } from '#sql/values/convert';
@@ -6,7 +8,6 @@ import type { Value } from '#kit/sql/value';
 
 import { derived } from '../expression';
 import { type SqlFunction, strict } from './define-function';
-import { md5, sha1 } from './digests';
 
 /**
  * The maximum length of a text that a function returns. A longer result becomes NULL, as with MySQL's
@@ -56,8 +57,9 @@ function substringIndex(text: string, delimiter: string, count: number): string 
   return (count > 0 ? parts.slice(0, count) : parts.slice(count)).join(delimiter);
 }
 
-function hash(digest: (message: Uint8Array) => string): SqlFunction {
-  return strict(['value'], TEXT, (value) => digest(toBinary(value)));
+/** The digests are not those of `node:crypto`, because the debugger runs SQL nodes in a browser. */
+function hash(digest: (message: Uint8Array) => Uint8Array): SqlFunction {
+  return strict(['value'], TEXT, (value) => toHex(digest(toBinary(value))));
 }
 
 const length = strict(['value'], INTEGER, (value) => BigInt(toBinary(value).length));
