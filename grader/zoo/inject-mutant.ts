@@ -11,9 +11,14 @@ import { type Files, PatchRefused, applyPatch, pathsOf, writeFiles } from './pat
  * Copies the reference to `folder`, with the mutant's patch applied to the copy. Of the given code, only the files
  * that the patch changes are copied.
  *
+ * @param parts the folders of the parts to copy. Default: all
  * @returns why the patch does not apply; `undefined` if it does
  */
-export function injectMutant({ file }: Pick<Mutant, 'file'>, folder: string): string | undefined {
+export function injectMutant(
+  { file }: Pick<Mutant, 'file'>,
+  folder: string,
+  parts?: readonly string[],
+): string | undefined {
   const patch = decodeText(readFileSync(file));
   if (!/^diff --git /m.test(patch))
     return (
@@ -21,7 +26,8 @@ export function injectMutant({ file }: Pick<Mutant, 'file'>, folder: string): st
       'git diff shows only changes to committed files.'
     );
   try {
-    writeFiles(folder, applyPatch(patch, new Map([...referenceFiles(), ...givenFiles(patch)])));
+    const copied = [...referenceFiles()].filter(([path]) => parts?.includes(partOf(path)) ?? true);
+    writeFiles(folder, applyPatch(patch, new Map([...copied, ...givenFiles(patch)])));
     return undefined;
   } catch (error) {
     if (error instanceof PatchRefused) return `The patch does not apply: ${error.message}`;
@@ -32,6 +38,17 @@ export function injectMutant({ file }: Pick<Mutant, 'file'>, folder: string): st
 /** The paths of the given code that a mutant changes. */
 export function givenPathsOf({ file }: Pick<Mutant, 'file'>): readonly string[] {
   return pathsOf(decodeText(readFileSync(file))).filter(isGivenCode);
+}
+
+/** The folders of the parts that a mutant changes, such as `lab2a`. */
+export function mutatedPartsOf({ file }: Pick<Mutant, 'file'>): readonly string[] {
+  const paths = pathsOf(decodeText(readFileSync(file)));
+  return paths.filter((path) => path.startsWith('reference/')).map(partOf);
+}
+
+/** @param path such as `reference/lab2a/log.ts` */
+function partOf(path: string): string {
+  return path.split('/')[1]!;
 }
 
 function givenFiles(patch: string): Files {

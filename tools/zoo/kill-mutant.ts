@@ -7,7 +7,7 @@ import { foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import { OVERLAY } from '#grader/worker/task';
-import { givenPathsOf } from '#grader/zoo/inject-mutant';
+import { givenPathsOf, mutatedPartsOf } from '#grader/zoo/inject-mutant';
 import type { KnownKill } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
 
@@ -50,8 +50,13 @@ export function survived({ part, name }: Mutant): ZooResult {
 
 export interface KillOptions {
   readonly pool: GradePool;
-  /** The folder that `injectMutant` has written. */
+  /** The folder that `injectMutant` has written. It needs only the parts that the mutant changes. */
   readonly folder: string;
+  /**
+   * The folder of the other parts. All mutants share it, because a worker reuses compiled and optimized code only for
+   * files with the same path.
+   */
+  readonly reference: string;
   /** The test and the seed that are recorded as killing this mutant. If given, only they are run. */
   readonly known: KnownKill | undefined;
   /** Whether to continue after the first test that kills the mutant, to find all tests that do. */
@@ -63,13 +68,16 @@ export interface KillOptions {
 /** Grades the mutant's part, test by test in the order of the catalogue, until one test kills it. */
 export async function killMutant(
   mutant: Mutant,
-  { pool, folder, known, all, shrink }: KillOptions,
+  { pool, folder, reference, known, all, shrink }: KillOptions,
 ): Promise<ZooResult> {
   const { parts, tests } = select({ parts: [mutant.part] }, SUITES);
-  const reference = join(folder, 'reference');
+  const mutated = mutatedPartsOf(mutant);
+  const unchanged = Object.entries(foldersFor({ name: reference, folder: reference }, parts, new Set()));
   const unloaded = new Set(givenPathsOf(mutant));
   const folders = {
-    ...foldersFor({ name: reference, folder: reference }, parts, new Set()),
+    ...Object.fromEntries(
+      unchanged.map(([part, path]) => [part, mutated.includes(part) ? join(folder, 'reference', part) : path]),
+    ),
     ...(unloaded.size > 0 && { [OVERLAY]: folder }),
   };
   let result = survived(mutant);

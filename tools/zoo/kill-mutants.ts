@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 
-import { injectMutant } from '#grader/zoo/inject-mutant';
+import { injectMutant, mutatedPartsOf, referenceFiles } from '#grader/zoo/inject-mutant';
 import type { KnownKills } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
+import { writeFiles } from '#grader/zoo/patch';
 
 import { type KillOptions, type ZooResult, killMutant, survived } from './kill-mutant';
 
@@ -24,6 +25,7 @@ const MUTANTS_IN_FLIGHT_MAX = 16;
 
 /** Injects each mutant and grades it. Many are in flight at a time; the results come in the order of `mutants`. */
 export async function* killMutants(mutants: readonly Mutant[], options: KillAllOptions): AsyncGenerator<ZooResult> {
+  writeFiles(options.folder, referenceFiles());
   const inFlight: Promise<ZooResult>[] = [];
   for (const mutant of mutants) {
     inFlight.push(injectAndKill(mutant, options));
@@ -43,9 +45,9 @@ async function injectAndKill(mutant: Mutant, { folder, known, ...options }: Kill
   }
   try {
     const home = join(folder, mutant.part, mutant.name);
-    const problem = injectMutant(mutant, home);
+    const problem = injectMutant(mutant, home, mutatedPartsOf(mutant));
     if (problem !== undefined) return broken(mutant, problem);
-    return await killMutant(mutant, { ...options, folder: home, known: kill });
+    return await killMutant(mutant, { ...options, folder: home, reference: join(folder, 'reference'), known: kill });
   } catch (error) {
     return broken(mutant, String((error as Error).stack ?? error));
   }
