@@ -1,7 +1,14 @@
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import MarkdownIt from 'markdown-it';
 
+import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { slug } from '#grader/next/slug';
+import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/report/html/escape';
+import { decodeText } from '#kit/decode-text';
 
 import { addContainers } from './containers';
 import type { Markdown } from './markdown-types';
@@ -22,7 +29,29 @@ export async function shikiHighlighter(): Promise<Highlighter> {
     defaultColor: 'light-dark()',
     langs: LANGUAGES.filter((name) => name !== 'text'),
   });
-  return plugin as unknown as Highlighter;
+  return (markdown) => {
+    (plugin as unknown as Highlighter)(markdown);
+    cacheHighlighting(markdown);
+  };
+}
+
+/** Keeps highlighted code in `.cache/highlighted`, because highlighting takes most of the time of a build. */
+function cacheHighlighting({ options }: Markdown): void {
+  const highlight = options.highlight!;
+  const folder = cacheFolder('highlighted');
+  // The result also depends on the options in this file, and on the versions of shiki and its grammars.
+  const settings = createHash('sha256')
+    .update(readFileSync(__filename))
+    .update(readFileSync(join(PROJECT_ROOT, 'package-lock.json')));
+  options.highlight = (...block) => {
+    const name = settings.copy().update(JSON.stringify(block)).digest('hex');
+    if (existsSync(join(folder, name))) return decodeText(readFileSync(join(folder, name)));
+    const html = highlight(...block);
+    const unfinished = join(folder, unfinishedName(name));
+    writeFileSync(unfinished, html);
+    renameSync(unfinished, join(folder, name));
+    return html;
+  };
 }
 
 /** The Markdown of the course's pages. Raw HTML is shown as text; pages use containers instead. */
