@@ -9,6 +9,8 @@
  *
  * jest loads every test file before it filters by name. A command line that names neither a project nor a file means
  * the graded tests, so only their file is loaded.
+ *
+ * `npm test` gives V8 a larger young generation than Node 20 has by default, which saves garbage collections.
  */
 const { existsSync } = require('node:fs');
 const { availableParallelism } = require('node:os');

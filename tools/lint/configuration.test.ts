@@ -1,87 +1,125 @@
 /**
- * Goal: eslint.config.js applies each of our rules to the right files, and to no others. Method: ask ESLint for the
- * configuration of a file by its path; nothing is parsed.
+ * Goal: .oxlintrc.json applies each of our rules to the right files, and to no others. Method: run oxlint once, in a
+ * temporary folder with our configuration and rules. Each file there has the same mistakes, one for each rule.
  */
-import { ESLint, type Linter } from 'eslint';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+
 import { inTree } from './rule-tester';
 
-// Uses `require`: ESLint would load it with import(), which jest's context does not have.
-// eslint-disable-next-line @typescript-eslint/no-require-imports
-const configuration = require('../../eslint.config.js') as Linter.Config[];
-const eslint = new ESLint({ overrideConfigFile: true, overrideConfig: configuration });
+const MISTAKES = `
+import '#nowhere/a';
+export const take = (unused) => [process.pid, Buffer.from(''), readFileSync('a', 'utf8')];
+`;
 
-async function optionsOf(rule: string, file: string): Promise<unknown[] | undefined> {
-  const config = (await eslint.calculateConfigForFile(inTree(file))) as
-    | { rules: Record<string, unknown[]> }
-    | undefined;
-  const options = config?.rules[rule];
-  return options?.[0] === 0 ? undefined : options;
+const SIMULATED = [
+  'kit/bytes.ts',
+  'reference/lab1/raw-api.ts',
+  'labs/lab4c/scan.ts',
+  'cluster/peer.ts',
+  'harness/simulation/simulation.ts',
+  'harness/network/link.ts',
+  'sql/values/compare.ts',
+  'kit/engines/mem-engine.ts',
+  'kit/engines/mem-tree.ts',
+];
+
+const NOT_SIMULATED = [
+  'kit/engines/level-engine.ts',
+  'kit/engines/level-engine.test.ts',
+  'reference/lab1/raw-api.test.ts',
+  'server/grpc/server.ts',
+  'sql/server.ts',
+  'sql/protocol/packets.ts',
+  'server/supervisor/local-cluster.ts',
+  'harness/workers/pool/child.ts',
+  'harness/workers/loader/module-loader.ts',
+  'harness/simulation/yield.ts',
+  'harness/simulation/simulation.test.ts',
+  'harness/simulation/simulation.bench.ts',
+  'grader/runner.ts',
+  'tools/stubs/generate-stubs.ts',
+  'tools/a.js',
+  'teach/class.ts',
+];
+
+const LINTED = [...SIMULATED, ...NOT_SIMULATED];
+const IGNORED = ['kit/messages/gen/raft.ts', 'site/page.js', 'reports/a.js', '.cache/labs/a.ts', 'node_modules/a/a.js'];
+
+interface Diagnostic {
+  readonly filename: string;
+  /** Such as `typekv(layout)`. */
+  readonly code: string;
+  readonly message: string;
 }
 
-const applies = async (rule: string, file: string) => (await optionsOf(rule, file)) !== undefined;
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-lint-')));
+let diagnostics: readonly Diagnostic[];
 
-describe('no-node-api', () => {
-  it.each([
-    'kit/bytes.ts',
-    'reference/lab1/raw-api.ts',
-    'labs/lab4c/scan.ts',
-    'cluster/peer.ts',
-    'harness/simulation/simulation.ts',
-    'harness/network/link.ts',
-    'sql/values/compare.ts',
-  ])('covers %s', async (file) => expect(await applies('typekv/no-node-api', file)).toBe(true));
+function write(file: string, text: string): void {
+  mkdirSync(dirname(join(root, file)), { recursive: true });
+  writeFileSync(join(root, file), text);
+}
 
-  it.each([
-    'kit/engines/level-engine.ts',
-    'kit/engines/level-engine.test.ts',
-    'server/grpc/server.ts',
-    'sql/server.ts',
-    'sql/protocol/packets.ts',
-    'server/supervisor/local-cluster.ts',
-    'harness/workers/pool/child.ts',
-    'harness/workers/loader/module-loader.ts',
-    'harness/simulation/yield.ts',
-    'harness/simulation/simulation.test.ts',
-    'harness/simulation/simulation.bench.ts',
-    'grader/runner.ts',
-    'tools/stubs/generate-stubs.ts',
-    'teach/class.ts',
-    'eslint.config.js',
-  ])('does not cover %s', async (file) => expect(await applies('typekv/no-node-api', file)).toBe(false));
-
-  it('allows Buffer in the tree of the memory engine, and nowhere else', async () => {
-    expect(await optionsOf('typekv/no-node-api', 'kit/engines/mem-tree.ts')).toEqual([2, { allow: ['Buffer'] }]);
-    expect(await optionsOf('typekv/no-node-api', 'kit/engines/mem-engine.ts')).toEqual([2]);
-  });
+beforeAll(() => {
+  cpSync(__dirname, join(root, 'tools', 'lint'), { recursive: true, filter: (path) => !path.endsWith('.ts') });
+  cpSync(inTree('kit/parts.json'), join(root, 'kit', 'parts.json'));
+  // The rules that need types would need a project and its packages.
+  const configuration = readFileSync(inTree('.oxlintrc.json'), 'utf8');
+  write('.oxlintrc.json', configuration.replace('"typeAware": true', '"typeAware": false'));
+  for (const file of [...LINTED, ...IGNORED]) write(file, MISTAKES);
+  write('jest.config.js', 'process.exit(undeclared);');
+  cpSync(inTree('typekv'), join(root, 'typekv.js'));
+  const words = [inTree('node_modules/oxlint/bin/oxlint'), '--format=json'];
+  const { stdout } = spawnSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
+  ({ diagnostics } = JSON.parse(stdout) as { diagnostics: Diagnostic[] });
 });
 
-describe('reference-shape', () => {
-  it('covers the reference, but neither its tests nor the stubs', async () => {
-    expect(await applies('typekv/reference-shape', 'reference/lab1/raw-api.ts')).toBe(true);
-    expect(await applies('typekv/reference-shape', 'reference/lab1/raw-api.test.ts')).toBe(false);
-    expect(await applies('typekv/reference-shape', 'labs/lab1/raw-api.ts')).toBe(false);
-  });
+afterAll(() => rmSync(root, { recursive: true }));
+
+function filesWith(rule: string, text = ''): ReadonlySet<string> {
+  const found = diagnostics.filter(({ code, message }) => code.endsWith(`(${rule})`) && message.includes(text));
+  return new Set(found.map(({ filename }) => filename));
+}
+
+const without = (files: readonly string[], name: RegExp): ReadonlySet<string> =>
+  new Set(files.filter((file) => !name.test(file)));
+
+test('no-node-api covers simulated code, but neither tests nor runtimes', () => {
+  expect(filesWith('no-node-api', 'No process')).toEqual(new Set(SIMULATED));
 });
 
-describe('layout', () => {
-  it.each([
-    'kit/a.ts',
-    'labs/lab1/a.ts',
-    'reference/lab1/a.test.ts',
-    'grader/a.ts',
-    'teach/a.ts',
-    'tools/stubs/generate-stubs.ts',
-    'tools/lint/layout.js',
-  ])('covers %s', async (file) => expect(await applies('typekv/layout', file)).toBe(true));
+test('no-node-api allows Buffer in the tree of the memory engine, and nowhere else', () => {
+  expect(filesWith('no-node-api', 'No Buffer')).toEqual(without(SIMULATED, /mem-tree/));
 });
 
-it.each(['kit/messages/gen/raft.ts', 'site/page.js', 'reports/a.js', '.cache/labs/a.ts', 'node_modules/a/a.js'])(
-  'nothing is linted in %s',
-  async (file) => expect(await eslint.isPathIgnored(inTree(file))).toBe(true),
-);
+test('reference-shape covers the reference, but neither its tests nor the stubs', () => {
+  expect(filesWith('reference-shape')).toEqual(new Set(['reference/lab1/raw-api.ts']));
+});
 
-it('unused arguments are errors, but not in a stub', async () => {
-  const rule = '@typescript-eslint/no-unused-vars';
-  expect(await optionsOf(rule, 'kit/bytes.ts')).toEqual([2, expect.not.objectContaining({ args: 'none' })]);
-  expect(await optionsOf(rule, 'labs/lab1/raw-api.ts')).toEqual([2, expect.objectContaining({ args: 'none' })]);
+test('layout covers all folders', () => {
+  expect(filesWith('layout')).toEqual(new Set(LINTED));
+});
+
+test('decode-text covers TypeScript, but not tests', () => {
+  expect(filesWith('decode-text')).toEqual(without(LINTED, /\.(?:test\.ts|bench\.ts|js)$/));
+});
+
+test('unused arguments are errors, but not in a stub', () => {
+  expect(filesWith('no-unused-vars')).toEqual(without(LINTED, /^labs\//));
+});
+
+test('undeclared names are errors in JavaScript, which the compiler does not check', () => {
+  expect(filesWith('no-undef')).toEqual(new Set(['tools/a.js', 'jest.config.js']));
+});
+
+test('generated files and packages are not linted', () => {
+  expect(diagnostics.filter(({ filename }) => IGNORED.includes(filename))).toEqual([]);
+});
+
+// `npm run lint` skips this program, because oxlint reads only files with an extension.
+test('the program typekv breaks no rule', () => {
+  expect(diagnostics.filter(({ filename }) => filename === 'typekv.js')).toEqual([]);
 });

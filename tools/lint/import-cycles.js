@@ -29,7 +29,7 @@ const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
 
 /**
  * Rejects import cycles between files, also of imports that are types only. `npm run lint` runs it with
- * dependency-cruiser: a rule of ESLint looks at one file at a time, and would parse the whole repository for each.
+ * dependency-cruiser: a lint rule looks at one file at a time, and would parse the whole repository for each.
  *
  * @type {import('dependency-cruiser').IConfiguration}
  */

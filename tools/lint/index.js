@@ -1,9 +1,10 @@
 'use strict';
 
-/** The lint rules of TypeKV, as a plugin: `typekv/layout`, `typekv/no-node-api`, `typekv/reference-shape`. */
+/** The lint rules of TypeKV, as a plugin for oxlint. `.oxlintrc.json` says which files they apply to. */
 module.exports = {
   meta: { name: 'typekv' },
   rules: {
+    'decode-text': require('./decode-text'),
     layout: require('./layout'),
     'no-node-api': require('./no-node-api'),
     'reference-shape': require('./reference-shape'),

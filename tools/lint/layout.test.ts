@@ -39,7 +39,7 @@ ruleTester.run('layout', rules.layout, {
       `import '#cli/options'; import '#tools/stubs/main'; import '#harness/simulation/simulation';`,
     ),
     allowed('typekv', `require('./grader/main'); require('#tools/stubs/main');`),
-    allowed('eslint.config.js', `require('./tools/lint');`),
+    allowed('jest.config.js', `require('./tools/lint');`),
     allowed('kit/a.ts', `const name = './x'; void import(name);`),
   ],
   invalid: [

@@ -5,7 +5,7 @@ const { GLOBALS, MEMBERS, replacementOfModule } = require('./node-api');
 
 /**
  * Code that runs in the simulation reaches time, randomness, disk and network only through the interfaces of kit.
- * Otherwise a run is no function of its seed, and the simulation cannot run in a browser. eslint.config.js says which
+ * Otherwise a run is no function of its seed, and the simulation cannot run in a browser. .oxlintrc.json says which
  * files implement a runtime and are exempt; `allow` lists globals that one file may use.
  */
 module.exports = {

@@ -47,7 +47,7 @@ const MODULES = {
 };
 
 const OTHER_MODULES =
-  'put it behind an interface of kit, and implement it in a file that eslint.config.js lists as a runtime';
+  'put it behind an interface of kit, and implement it in a file that .oxlintrc.json lists as a runtime';
 
 /** The replacement for the module `specifier`; undefined if it is not a module of Node. */
 function replacementOfModule(specifier) {

@@ -2,7 +2,10 @@ import * as path from 'node:path';
 import { RuleTester } from 'eslint';
 import { parser } from 'typescript-eslint';
 
-/** The rule tester of ESLint. It parses TypeScript as `npm run lint` does, but without types. */
+/**
+ * The rule tester of ESLint. oxlint has the same interface for rules, but its own tester needs Node 22.
+ * configuration.test.ts runs the rules in oxlint.
+ */
 export const ruleTester = new RuleTester({ languageOptions: { parser, sourceType: 'module' } });
 
 /** The absolute path of a file in this repository; the file need not exist. */

@@ -69,7 +69,7 @@ let pauseUntil = Infinity;
 /** Creates the report to send if the main thread does not pause in time. */
 let unpaused = () => (isResidentHeapFull() ? { kind: 'memory' } : { kind: 'spinning', stack: [] });
 
-const timer = setInterval(() => {
+setInterval(() => {
   if (parentIsGone(parent)) process.kill(process.pid, 'SIGKILL');
   if (reported) return;
   const cpu = cpuMicroseconds();
