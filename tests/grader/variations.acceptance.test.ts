@@ -44,6 +44,11 @@ test.each([
   expect(await failuresOf(pool, named('lab2b/one-write-a-round'), grade)).toEqual([]);
 });
 
+test('a Raft that applies only stable entries keeps its points in a scripted compaction of the log', async () => {
+  const grade = { parts: ['lab2c'], isGraded: (id: string) => id === 'lab2c/snapshot-when-log-is-gone' };
+  expect(await failuresOf(pool, named('lab2a/stable-entries-only'), grade)).toEqual([]);
+});
+
 test('a leader announcing each new commit index at once causes no message storm in a joint configuration', async () => {
   const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
   expect(await failuresOf(pool, named('lab2a/eager-commit'), grade)).toEqual([]);

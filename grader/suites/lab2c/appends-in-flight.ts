@@ -98,7 +98,8 @@ function applyAndCompact(group: ScriptedGroup): void {
     PROPERTY,
     () => `A majority has all entries. Expected them committed up to ${lastIndex}, found ${commit}.`,
   );
-  node.advance(node.ready());
+  // A solution may hand out an entry to apply only in the ready after the one that has stored it.
+  for (let i = 0; i <= lastIndex && node.status().applied < lastIndex; i++) node.advance(node.ready());
   node.compact(lastIndex);
 }
 
