@@ -1,0 +1,44 @@
+/** What a download says about who has handed in what. No hand-in is opened for this. */
+import type { FileAccount, HandedItem } from '#teach/hand-in/hand-in';
+
+export type Platform = 'canvas' | 'moodle' | 'blackboard' | 'gradescope';
+
+/** A person or a group, with everything by which a roster can know them. */
+export interface Identity {
+  readonly name: string;
+  /** Canvas's user id, Moodle's participant number, Blackboard's username, or Gradescope's student id. */
+  readonly id?: string;
+  readonly email?: string;
+  /** The owner of a repository, as its address names them. */
+  readonly login?: string;
+}
+
+export interface Attempt {
+  readonly items: readonly HandedItem[];
+  /** Where it was found, as a path that starts at the argument of the command. */
+  readonly source: string;
+  /** When it was handed in, in ISO 8601. It has no offset if the platform names no time zone. */
+  readonly time?: string;
+  /** Whether the platform says that it is late. */
+  readonly isLate?: boolean;
+}
+
+/** A student or a group in a download. Each becomes one row of the results. */
+export interface Student extends Identity {
+  readonly platform?: Platform;
+  /** The members, if the platform lists several. */
+  readonly members?: readonly Identity[];
+  /** At least one, the oldest first. */
+  readonly attempts: readonly Attempt[];
+  readonly notes: readonly string[];
+  /** Why it is not certain whose files these are. */
+  readonly ambiguity?: string;
+}
+
+export interface Download {
+  readonly students: readonly Student[];
+  /** The files that are in no attempt. Those that may be someone's work are ambiguous. */
+  readonly account: readonly FileAccount[];
+  /** Deletes the temporary files. The paths of the attempts are valid until then. */
+  discard(): void;
+}

@@ -1,0 +1,55 @@
+/** The input and the output of the reader of hand-ins. `class` and the autograder for Gradescope both use it. */
+
+/** A file, a folder or a git repository that a student has handed in. */
+export type HandedItem =
+  | {
+      readonly kind: 'path';
+      readonly path: string;
+      /** The name that the student gave it, without what the platform has added. Two items can have the same name. */
+      readonly name: string;
+      /** Its path in messages, which starts at the argument of the command. */
+      readonly source: string;
+    }
+  | {
+      readonly kind: 'repository';
+      readonly address: string;
+      /** Whether the address comes from a student, and not from the instructor. It must then name a remote server. */
+      readonly isFromStudent: boolean;
+      readonly source: string;
+    };
+
+export interface HandInOptions {
+  /** The folders of the parts whose files are needed. */
+  readonly parts: readonly string[];
+  /** Of a repository, take the last commit that is not later than this time, or this commit, branch or tag. */
+  readonly commit?: { readonly before: Date } | { readonly revision: string };
+  /** The file or folder that the instructor has chosen, if the hand-in has several readings. */
+  readonly use?: string;
+}
+
+/** What became of an input file, or of a folder or an archive with all its files. */
+export interface FileAccount {
+  readonly path: string;
+  readonly use: 'used' | 'ignored' | 'ambiguous';
+  /** Why it is ignored or ambiguous, or as what it is used. */
+  readonly reason: string;
+}
+
+export interface RepositoryCommit {
+  /** Without credentials. */
+  readonly address: string;
+  readonly commit: string;
+  /** The committer's date, in ISO 8601. */
+  readonly time: string;
+}
+
+export interface HandIn {
+  /** The files to grade, keyed and sorted by paths such as `lab1/raw-api.ts`. Empty if there is a problem. */
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  /** Remarks for the instructor, in sentences. */
+  readonly notes: readonly string[];
+  readonly account: readonly FileAccount[];
+  readonly repository?: RepositoryCommit;
+  /** Why the hand-in cannot be graded. The reason says what to do. */
+  readonly problem?: { readonly state: 'unreadable' | 'ambiguous'; readonly reason: string };
+}
