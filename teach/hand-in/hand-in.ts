@@ -25,6 +25,8 @@ export interface HandInOptions {
   readonly commit?: { readonly before: Date } | { readonly revision: string };
   /** The file or folder that the instructor has chosen, if the hand-in has several readings. */
   readonly use?: string;
+  /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */
+  readonly skipsRemote?: boolean;
 }
 
 /** What became of an input file, or of a folder or an archive with all its files. */

@@ -1,0 +1,1 @@
+export { isArchive as hasArchiveEnding } from '#teach/class/submissions/unpack';

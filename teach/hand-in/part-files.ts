@@ -1,0 +1,1 @@
+export { filesOfPart, hashOfFiles } from '#teach/class/submissions/take-files';

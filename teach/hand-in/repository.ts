@@ -1,0 +1,1 @@
+export { isBareRepository, isRepositoryAddress } from '#teach/class/submissions/clone-repository';

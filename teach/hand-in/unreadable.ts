@@ -1,0 +1,1 @@
+export { Unreadable } from '#teach/class/submissions/unreadable';
