@@ -1,9 +1,12 @@
 import type { TestTexts } from '#grader/run/plan/plan';
 import type { Verdict } from '#harness/scenario/verdict';
+import type { FileAccount, RepositoryCommit } from '#teach/hand-in/hand-in';
+
+import type { Identity, Platform } from './downloads/student';
 
 /**
  * The results of a class, as `npx typekv class` writes them to `class.json` in its output folder. Within schema 1,
- * fields may be added but are never changed.
+ * fields may be added but are never changed. Results of earlier versions lack the optional fields.
  *
  * Two runs with the same submissions, options and TypeKV version write the same bytes. Timings, which differ from run
  * to run, are in `times.json`. All names and messages are untrusted text: escape them for the format in which you
@@ -20,6 +23,10 @@ export interface ClassResults {
   readonly tests: readonly ClassTest[];
   /** The results of all submissions, sorted by their keys. */
   readonly submissions: readonly SubmissionResult[];
+  /** The input files that belong to no submission. Those that may be someone's work are ambiguous. */
+  readonly account?: readonly FileAccount[];
+  /** The highest `score`. Only with a course file. */
+  readonly possibleScore?: number;
 }
 
 export interface ClassOptions {
@@ -46,13 +53,18 @@ export interface ClassTest {
 
 /**
  * - `graded`: the points count.
- * - `unreadable`: there are no files that could be graded; `reason` says why. 0 points.
- * - `no verdict`: the grade failed for a reason outside the solution, or exceeded its limits; `reason` says why. The
- *   points are meaningless: grade again.
+ * - `unreadable`: there are no files that could be graded; `reason` says why.
+ * - `ambiguous`: it is not certain which files count, or whose they are; `reason` names the readings.
+ * - `missing`: the student is on the roster, and has handed in nothing.
+ * - `no verdict`: the grade failed for a reason outside the solution, or exceeded its limits; `reason` says why.
+ *   Grade again.
+ *
+ * Only a submission that is `graded` has a grade. In every other state, `earned` means nothing.
  */
-export type SubmissionState = 'graded' | 'unreadable' | 'no verdict';
+export type SubmissionState = 'graded' | 'unreadable' | 'ambiguous' | 'missing' | 'no verdict';
 
-export interface SubmissionResult {
+/** Who has handed in what. All of this is known before any test runs. */
+export interface SubmissionOrigin extends Identity {
   /**
    * The submission's identifier. It is unique in the class, and stays the same in the next run. It consists of
    * lower-case ASCII letters, digits and `-`, so it can be used in file names and URLs.
@@ -62,12 +74,51 @@ export interface SubmissionResult {
   readonly name: string;
   /** Where the submission was found, as a path that starts at the folder or archive given on the command line. */
   readonly source: string;
+  /** The learning platform that made the download. */
+  readonly platform?: Platform;
+  /** The members of a group, if the platform lists several. */
+  readonly members?: readonly Identity[];
+  /** The attempt that counts. */
+  readonly attempt?: CountedAttempt;
+  /** The repository and the commit from which the files are taken. */
+  readonly repository?: RepositoryCommit;
+  /** What became of each file that the student has handed in. */
+  readonly account?: readonly FileAccount[];
+  /** What the instructor should know about the files, in sentences: `There is no lab2a/.` */
+  readonly notes: readonly string[];
+}
+
+export interface CountedAttempt {
+  /** Its position among the student's attempts in the download. The oldest is 1. */
+  readonly number: number;
+  /** The number of the student's attempts in the download. */
+  readonly count: number;
+  /** When it was handed in, in ISO 8601. It has no offset if the platform names no time zone. */
+  readonly time?: string;
+  /** Whether the platform says that it is late. */
+  readonly isLate?: boolean;
+}
+
+/** How late a submission is by the deadline of the course file. */
+export interface Lateness {
+  /** The days after the student's deadline. A day that has begun counts. */
+  readonly days: number;
+  /** What the delay costs, in the unit of `score`. It is already subtracted. */
+  readonly penalty: number;
+}
+
+export interface SubmissionResult extends SubmissionOrigin {
   readonly state: SubmissionState;
   /** Why the submission was not graded, as a sentence; `null` if it was graded. */
   readonly reason: string | null;
-  /** What the instructor should know about the files, in sentences: `There is no lab2a/.` */
-  readonly notes: readonly string[];
+  /** The sum of the points of the tests that pass. */
   readonly earned: number;
+  /** The grade by the weights and deadlines of the course file. Only with a course file, and only if it is graded. */
+  readonly score?: number;
+  /** Only if it is late. */
+  readonly lateness?: Lateness;
+  /** Whether the tests ran in the sandbox of the operating system. Missing if no test ran. */
+  readonly isSandboxed?: boolean;
   /** SHA-256 of the student's files, in hexadecimal digits; `null` if there are none. Equal files have equal hashes. */
   readonly filesHash: string | null;
   /**
