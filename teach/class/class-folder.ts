@@ -70,8 +70,11 @@ export class ClassFolder {
     return finished;
   }
 
-  writeClass(results: ClassResults, times: ClassTimes): void {
+  writeTimes(times: ClassTimes): void {
     writeWhole(join(this.path, 'times.json'), asJson(times));
+  }
+
+  writeClass(results: ClassResults): void {
     writeWhole(join(this.path, CLASS_FILE), asJson(results));
   }
 }

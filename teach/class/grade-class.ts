@@ -5,14 +5,13 @@ import { readLastState } from '#grader/remembered/last-state';
 import { typekvState } from '#grader/remembered/files-state';
 import type { Selection } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
+import { hashOfFiles } from '#teach/hand-in/part-files';
 
 import type { ClassFolder, FinishedSubmission } from './class-folder';
 import { type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult } from './results';
-import { type SubmissionHead, gradedResult, unreadableResult } from './submission-result';
-import type { Submission } from './submissions/read-submissions';
-import { submissionKeys } from './submissions/submission-keys';
-import { hashOfFiles } from './submissions/take-files';
+import type { FoundClass, Submission } from './submission';
+import { type SubmissionHead, gradedResult, ungradedResult } from './submission-result';
 
 export interface GradeClassOptions {
   readonly selection: Selection;
@@ -36,18 +35,17 @@ export interface GradeClassOptions {
 }
 
 /**
- * Grades all submissions, and writes the result files of the class. A submission that an earlier run graded into the
+ * Grades all submissions, and writes the folder of each. A submission that an earlier run graded into the
  * same folder is skipped if its files, the options and TypeKV are unchanged.
  */
 export async function gradeClass(
-  submissions: readonly Submission[],
+  { submissions, account }: FoundClass,
   settings: GradeClassOptions,
 ): Promise<ClassResults> {
   const begun = process.hrtime.bigint();
   const grading = new ClassGrading(settings);
-  const keys = submissionKeys(submissions);
   const checked = settings.checkTypes(filesByHash(submissions));
-  const finished = await Promise.all(submissions.map((submission, i) => grading.grade(submission, keys[i]!)));
+  const finished = await Promise.all(submissions.map((submission) => grading.grade(submission)));
   const typeErrors = await checked;
   finished.sort((left, right) => (left.result.key < right.result.key ? -1 : 1));
   const results: ClassResults = {
@@ -57,9 +55,10 @@ export async function gradeClass(
     possible: grading.tests.reduce((sum, test) => sum + test.points, 0),
     tests: grading.tests,
     submissions: finished.map(({ result }) => withTypeErrors(result, typeErrors)),
+    account,
   };
   const times = Object.fromEntries(finished.map((submission) => [submission.result.key, submission.times]));
-  settings.folder.writeClass(results, { schema: 1, wallSeconds: secondsSince(begun), submissions: times });
+  settings.folder.writeTimes({ schema: 1, wallSeconds: secondsSince(begun), submissions: times });
   return results;
 }
 
@@ -95,12 +94,13 @@ class ClassGrading {
     }));
   }
 
-  async grade(submission: Submission, key: string): Promise<FinishedSubmission> {
-    const { files, name, source, notes, unreadable } = submission;
+  async grade(submission: Submission): Promise<FinishedSubmission> {
+    const { files, problem, ...origin } = submission;
+    const { key } = origin;
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
-    const head: SubmissionHead = { key, name, source, notes, filesHash, folder: `submissions/${key}` };
+    const head: SubmissionHead = { ...origin, filesHash, folder: `submissions/${key}` };
     const inputs = createHash('sha256')
-      .update(JSON.stringify([this.typekv, this.options, head, unreadable]))
+      .update(JSON.stringify([this.typekv, this.options, head, problem]))
       .digest('hex');
     const known = this.typekv === undefined ? undefined : this.settings.folder.finished(key, inputs);
     const finished = known ?? (await this.gradeNew(head, inputs, submission));
@@ -111,12 +111,12 @@ class ClassGrading {
   private async gradeNew(
     head: SubmissionHead,
     inputs: string,
-    { files, unreadable }: Submission,
+    { files, problem }: Submission,
   ): Promise<FinishedSubmission> {
     const { folder } = this.settings;
     folder.writeFiles(head, files);
-    if (unreadable !== undefined || head.filesHash === null) {
-      const result = unreadableResult(head, unreadable ?? 'There are no files.');
+    if (problem !== undefined || head.filesHash === null) {
+      const result = ungradedResult(head, problem ?? { state: 'unreadable', reason: 'There are no files.' });
       return folder.finish({ inputs, result, times: { wallSeconds: 0, cpuSeconds: 0 } });
     }
     const end = await this.runOnce(head.filesHash, files);

@@ -3,13 +3,17 @@ import { quantity } from '#kit/quantity';
 
 import type { JobEnd } from './jobs/job';
 import type { ClassTest, SubmissionFailure, SubmissionResult, SubmissionTest } from './results';
+import type { Submission } from './submission';
 
 /** What is known of a submission before it is graded. */
 export type SubmissionHead = Omit<SubmissionResult, 'state' | 'reason' | 'earned' | 'tests' | 'typeErrors'>;
 
-/** A submission without files. */
-export function unreadableResult(head: SubmissionHead, reason: string): SubmissionResult {
-  return { ...head, state: 'unreadable', reason, earned: 0, tests: [] };
+/** The result of a submission that cannot be graded. */
+export function ungradedResult(
+  head: SubmissionHead,
+  { state, reason }: NonNullable<Submission['problem']>,
+): SubmissionResult {
+  return { ...head, state, reason, earned: 0, tests: [] };
 }
 
 /**

@@ -1,0 +1,61 @@
+/** The steps of `class` before the grade: find the students, choose the attempt of each, and take its files. */
+import type { Selection } from '#grader/run/plan/plan';
+import { PARTS } from '#kit/parts';
+import { readHandIn } from '#teach/hand-in/read-hand-in';
+
+import type { Student } from './downloads/student';
+import type { FoundClass, Submission } from './submission';
+import { checkArguments, readSubmissions } from './submissions/read-submissions';
+import { submissionKeys } from './submissions/submission-keys';
+
+export interface ReadClassOptions {
+  readonly selection: Selection;
+  /** List remote repositories without cloning them. */
+  readonly skipsRemote?: boolean;
+}
+
+/**
+ * @param paths the arguments of the command: paths, and addresses of repositories
+ * @throws UsageError for an argument that does not exist
+ */
+export async function readClass(paths: readonly string[], options: ReadClassOptions): Promise<FoundClass> {
+  checkArguments(paths);
+  const found = [];
+  for (const path of paths)
+    for await (const each of readSubmissions(path, neededFolders(options.selection))) found.push(each);
+  const keys = submissionKeys(found);
+  const submissions = found.map(({ unreadable, ...each }, i): Submission => ({
+    key: keys[i]!,
+    ...each,
+    problem: unreadable === undefined ? undefined : { state: 'unreadable', reason: unreadable },
+  }));
+  return { submissions, account: [] };
+}
+
+/** Reads the attempt of a student that counts. */
+export async function submissionOf(student: Student, key: string, options: ReadClassOptions): Promise<Submission> {
+  const { name, id, email, login, platform, members, attempts, ambiguity } = student;
+  const attempt = attempts.at(-1)!;
+  const { files, notes, account, repository, problem } = await readHandIn(attempt.items, {
+    parts: neededFolders(options.selection),
+    skipsRemote: options.skipsRemote,
+  });
+  const { source, time, isLate } = attempt;
+  const others = attempts
+    .flatMap((other) => (other === attempt ? [] : other.items))
+    .map((item) => ({ path: item.source, use: 'ignored' as const, reason: 'another attempt counts' }));
+  return {
+    ...{ key, name, id, email, login, platform, members, source, repository },
+    attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },
+    account: [...account, ...others],
+    notes: [...student.notes, ...notes],
+    files: ambiguity === undefined ? files : new Map(),
+    problem: ambiguity === undefined ? problem : { state: 'ambiguous', reason: ambiguity },
+  };
+}
+
+/** The folders of the graded parts and of all parts before them, unless these come from the reference. */
+function neededFolders({ parts, assumed }: Selection): readonly string[] {
+  const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
+  return [...new Set(PARTS.slice(0, last + 1).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
+}

@@ -1,0 +1,18 @@
+import type { FileAccount } from '#teach/hand-in/hand-in';
+
+import type { SubmissionOrigin, SubmissionState } from './results';
+
+/** A row of the results before any test runs: a student or a group, and the files to grade. */
+export interface Submission extends SubmissionOrigin {
+  /** Keyed and sorted by paths such as `lab1/raw-api.ts`. Empty if there is a problem. */
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  /** Why it cannot be graded. The reason says what to do. */
+  readonly problem?: { readonly state: Exclude<SubmissionState, 'graded' | 'no verdict'>; readonly reason: string };
+}
+
+/** Everything that was found in the arguments of `class`. */
+export interface FoundClass {
+  readonly submissions: readonly Submission[];
+  /** The input files that belong to no submission. */
+  readonly account: readonly FileAccount[];
+}
