@@ -1,0 +1,84 @@
+/** Which attempt and which commit of a student count, and how late they are. */
+import type { Attempt } from '#teach/class/downloads/student';
+import type { HandInOptions, RepositoryCommit } from '#teach/hand-in/hand-in';
+
+import type { Assignment, StudentSettings } from './course';
+import { type Lateness, ON_TIME, latenessAt } from './score';
+import { instantsOf, plusDays, timeText } from './times';
+
+/** The settings of one row. */
+export type RowSettings = Omit<StudentSettings, 'id' | 'place'>;
+
+export interface CountingWork {
+  readonly attempt: Attempt;
+  /** For the reader of the hand-in. */
+  readonly options: Pick<HandInOptions, 'commit' | 'use'>;
+  /** Why this attempt counts, if there are several. */
+  readonly notes: readonly string[];
+}
+
+/** @param attempts at least one, the oldest first */
+export function countingWork(assignment: Assignment, attempts: readonly Attempt[], row: RowSettings): CountingWork {
+  const { zone, late, commit } = assignment;
+  const deadline = row.extension ?? assignment.deadline;
+  const closing = deadline === undefined ? undefined : plusDays(deadline, late.lastDay, zone);
+  // An attempt with an unknown time is never skipped: its row has no score until the instructor states the time.
+  const lastUntil = (limit = Infinity): Attempt | undefined =>
+    attempts.filter((each) => (row.submitted ?? instantsOfAttempt(each, zone)[0] ?? -Infinity) <= limit).at(-1);
+  const onTime = assignment.attempt === 'last-on-time' ? lastUntil(deadline) : undefined;
+  const attempt = assignment.attempt === 'first' ? attempts[0]! : (onTime ?? lastUntil(closing) ?? attempts.at(-1)!);
+  const why =
+    attempt === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;
+  const before = commit === 'last-on-time' ? deadline : closing;
+  const dated = before === undefined ? undefined : { before: new Date(before) };
+  return {
+    attempt,
+    options: { commit: typeof commit === 'object' ? commit : dated, use: row.use },
+    notes:
+      attempts.length > 1 ? [`Attempt ${attempts.indexOf(attempt) + 1} of ${attempts.length} counts (${why}).`] : [],
+  };
+}
+
+const TOO_LATE = 'later attempts are too late to be accepted';
+
+export interface DatedWork {
+  readonly attempt: Attempt;
+  readonly repository?: RepositoryCommit;
+}
+
+/** If both the attempt and the commit have a time, the later one decides. */
+export function latenessOf(assignment: Assignment, { attempt, repository }: DatedWork, row: RowSettings): Lateness {
+  const { zone, deadline } = assignment;
+  if (deadline === undefined) return ON_TIME;
+  const at = (time: number, event: string): Lateness =>
+    latenessAt(assignment, { time, event, extension: row.extension });
+  if (row.submitted !== undefined) return at(row.submitted, 'The course file says that it was handed in');
+  const committed = repository === undefined ? -Infinity : Date.parse(repository.time);
+  const readings = instantsOfAttempt(attempt, zone).map((time) =>
+    committed > time ? at(committed, 'Committed') : at(time, 'Handed in'),
+  );
+  if (readings.some(({ daysLate }) => daysLate !== readings[0]!.daysLate))
+    return unknown(`The time ${attempt.time} occurs twice in ${zone}.`);
+  if (readings.length > 0) return readings[0]!;
+  if (attempt.time !== undefined) return unknown(`The time ${attempt.time} is not a valid time in ${zone}.`);
+  if (attempt.isLate === true) return unknown('The platform marks the hand-in as late, but gives no time.');
+  if (repository !== undefined) return at(committed, 'Committed');
+  if (attempt.isLate === false || assignment.isUndatedOnTime) return ON_TIME;
+  return unknown(
+    `The deadline is ${timeText(row.extension ?? deadline, zone)}, but the hand-in has no time.`,
+    ", or 'undated: on-time' for the assignment",
+  );
+}
+
+function unknown(reason: string, alternative = ''): Lateness {
+  const remedy = `In the course file, add 'submitted: TIME' for this student${alternative}.`;
+  return {
+    daysLate: null,
+    penaltyPercent: 0,
+    notes: [`No score: ${reason[0]!.toLowerCase()}${reason.slice(1)} ${remedy}`],
+  };
+}
+
+function instantsOfAttempt({ time }: Attempt, zone: string): readonly number[] {
+  return time === undefined ? [] : (instantsOf(time, zone) ?? []);
+}

@@ -1,0 +1,68 @@
+/** The options `--course` and `--assignment`, and how they combine with the options that select tests. */
+import { Option } from 'commander';
+
+import { type TestTexts, assumedParts } from '#grader/run/plan/plan';
+import { UsageError } from '#grader/usage-error';
+import { partsNamed } from '#kit/parts';
+
+import type { Assignment } from './course';
+import { readCourse } from './read-course';
+import { suggest } from './setting';
+
+export interface CourseFlags {
+  readonly course?: string;
+  readonly assignment?: string;
+}
+
+export function courseOption(): Option {
+  return new Option('--course <file>', 'the course file: parts, weights, deadlines and your own tests');
+}
+
+export function assignmentOption(): Option {
+  return new Option('--assignment <name>', 'the assignment of the course file, if it has several');
+}
+
+/** The assignment that `--assignment` names, or else all of the course file. None without `--course`. */
+export function readAssignments({ course, assignment: name }: CourseFlags): readonly Assignment[] {
+  if (course === undefined && name !== undefined) throw new UsageError('--assignment needs --course.');
+  const all = course === undefined ? [] : readCourse(course);
+  if (name === undefined) return all;
+  const names = all.map((each) => each.name);
+  if (names.includes(name)) return all.filter((each) => each.name === name);
+  throw new UsageError(`--assignment ${name}: ${course} has no such assignment. ${suggest(name, names)}`);
+}
+
+/** The one assignment that the options name; `undefined` without `--course`. */
+export function readAssignment(flags: CourseFlags): Assignment | undefined {
+  const all = readAssignments(flags);
+  if (all.length <= 1) return all[0];
+  const names = all.map(({ name }) => name).join(', ');
+  throw new UsageError(`${flags.course} has several assignments. Choose one with --assignment: ${names}.`);
+}
+
+interface SelectingFlags {
+  readonly parts: readonly string[];
+  readonly assume?: string;
+  readonly test?: TestTexts;
+}
+
+/**
+ * The names of the parts to grade: those of the assignment, or else those of the command line.
+ *
+ * @throws UsageError if the command line selects other tests than the assignment
+ */
+export function partsToGrade(assignment: Assignment | undefined, flags: SelectingFlags): readonly string[] {
+  if (assignment === undefined) return flags.parts;
+  const parts = assignment.parts.flatMap((each) => each.parts);
+  const refuse = (conflict: string): never => {
+    const names = assignment.parts.map(({ name }) => name).join(', ');
+    throw new UsageError(`${assignment.place}: the assignment ${assignment.name} grades ${names}, but ${conflict}`);
+  };
+  const named = new Set(flags.parts.flatMap((name) => partsNamed(name)?.map((part) => part.name) ?? [name]));
+  if (named.size > 0 && (named.size !== parts.length || parts.some((part) => !named.has(part))))
+    refuse(`the command names ${flags.parts.join(', ')}. Remove the parts from the command.`);
+  const assumed = parts.find((part) => assumedParts(flags.assume).has(part));
+  if (assumed !== undefined) refuse(`--assume takes ${assumed} from the reference. Assume only other parts.`);
+  if (flags.test !== undefined) refuse('--test selects only some of their tests. Leave out --test or --course.');
+  return parts;
+}

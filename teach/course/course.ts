@@ -1,0 +1,60 @@
+/** An assignment of the course file, as `readAssignment` returns it. `docs/course-file.md` describes the keys. */
+
+/** Where something is written, for messages: `course.yml:12`. */
+export type Place = string;
+
+export interface Assignment {
+  readonly name: string;
+  readonly place: Place;
+  /** The IANA name of the time zone of all times without an offset. */
+  readonly zone: string;
+  readonly parts: readonly WeightedParts[];
+  /** The last instant that is on time, in milliseconds since 1970. Without it, nothing is late. */
+  readonly deadline?: number;
+  readonly late: LatePolicy;
+  /** Whether a hand-in is on time if the download says nothing about its time. */
+  readonly isUndatedOnTime: boolean;
+  readonly attempt: 'last' | 'first' | 'last-on-time';
+  /** A revision is a tag or a branch. */
+  readonly commit: 'last' | 'last-on-time' | { readonly revision: string };
+  readonly students: readonly StudentSettings[];
+  readonly tests: readonly OwnTestFile[];
+}
+
+/** A lab, a folder or a part, as one entry of `parts` names it. */
+export interface WeightedParts {
+  readonly name: string;
+  /** The names of its parts. */
+  readonly parts: readonly string[];
+  /** The score for all points of these parts. Default: their points. */
+  readonly weight?: number;
+}
+
+/** Days are counted from the student's deadline, for this assignment alone. All are 0 if late work is not accepted. */
+export interface LatePolicy {
+  readonly freeDays: number;
+  /** The share of the score that each started day after the free days costs. */
+  readonly penaltyPercent: number;
+  /** Work that is more days late has the score 0. */
+  readonly lastDay: number;
+}
+
+export interface StudentSettings {
+  /** An id, an email address, a login, a name or the key of a row. */
+  readonly id: string;
+  readonly place: Place;
+  /** The student's own deadline, in milliseconds since 1970. */
+  readonly extension?: number;
+  /** The time of the hand-in, in milliseconds since 1970. It replaces the times of the download and of the commit. */
+  readonly submitted?: number;
+  /** A path in the hand-in, an address, or the absolute path of a replacement on disk. */
+  readonly use?: string;
+}
+
+/** A file with tests of the instructor's own. */
+export interface OwnTestFile {
+  /** An absolute path. The file exists. */
+  readonly file: string;
+  readonly hidden: boolean;
+  readonly place: Place;
+}

@@ -1,0 +1,69 @@
+/** Finds the rows that the entries of `students` name. */
+import { UsageError } from '#grader/usage-error';
+import { visibleText } from '#kit/visible-text';
+import type { Identity } from '#teach/class/downloads/student';
+
+import type { RowSettings } from './counting-work';
+import type { Assignment, StudentSettings } from './course';
+
+export interface KnownRow {
+  readonly key: string;
+  /** The student or the members of the group, as the download and the roster know them. */
+  readonly identities: readonly Identity[];
+}
+
+export interface MatchedSettings {
+  /** In the order of the rows. */
+  readonly settings: readonly RowSettings[];
+  /** A sentence for each entry that names nobody. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * A group has the longest extension of its members.
+ *
+ * @throws UsageError if an entry names several rows, or if two entries disagree about one row
+ */
+export function matchSettings({ students }: Assignment, rows: readonly KnownRow[]): MatchedSettings {
+  const found = new Map(students.map((entry) => [entry, rowNamedBy(entry, rows)]));
+  const problems = students
+    .filter((entry) => found.get(entry) === undefined)
+    .map(({ place, id }) => `${place}: ${id}: no student has this id, email address, login, name or key. Correct it.`);
+  const settings = rows.map((row) =>
+    merged(
+      row,
+      students.filter((entry) => found.get(entry) === row),
+    ),
+  );
+  return { settings, problems: problems.map(visibleText) };
+}
+
+function rowNamedBy({ id, place }: StudentSettings, rows: readonly KnownRow[]): KnownRow | undefined {
+  const isNamed = (text?: string): boolean => text !== undefined && folded(text) === folded(id);
+  const named = rows.filter(
+    ({ key, identities }) =>
+      isNamed(key) || identities.some((each) => [each.id, each.email, each.login, each.name].some(isNamed)),
+  );
+  if (named.length <= 1) return named[0];
+  const keys = named.map(({ key }) => key).join(', ');
+  throw new UsageError(visibleText(`${place}: ${id}: this names several rows: ${keys}. Use an id that only one has.`));
+}
+
+function merged({ key }: KnownRow, entries: readonly StudentSettings[]): RowSettings {
+  const only = <Field extends 'use' | 'submitted'>(field: Field): StudentSettings[Field] | undefined => {
+    const [first, ...others] = entries.filter((entry) => entry[field] !== undefined);
+    const other = others.find((entry) => entry[field] !== first![field]);
+    if (other === undefined) return first?.[field];
+    throw new UsageError(`${other.place}: ${field}: ${first!.place} has another value for the row ${key}. Keep one.`);
+  };
+  const extensions = entries.flatMap(({ extension }) => extension ?? []);
+  return {
+    extension: extensions.length === 0 ? undefined : Math.max(...extensions),
+    submitted: only('submitted'),
+    use: only('use'),
+  };
+}
+
+export function folded(id: string): string {
+  return id.normalize('NFC').toLowerCase();
+}

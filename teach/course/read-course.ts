@@ -1,0 +1,161 @@
+/** Reads and checks the course file. A mistake in any assignment is refused, with its line. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+
+import { IANAZone } from 'luxon';
+
+import { UsageError } from '#grader/usage-error';
+import { decodeText } from '#kit/decode-text';
+import { LABS, PARTS, PART_FOLDERS, partsNamed } from '#kit/parts';
+
+import type { Assignment, LatePolicy, OwnTestFile, StudentSettings, WeightedParts } from './course';
+import { Setting, suggest } from './setting';
+import { endOf, instantsOf, plusDays, timeText } from './times';
+
+interface Course {
+  readonly zone: string;
+  /** The folder of the course file, where its paths start. */
+  readonly folder: string;
+}
+
+/** @throws UsageError */
+export function readCourse(file: string): readonly Assignment[] {
+  if (!isFile(file)) throw new UsageError(`--course ${file}: there is no such file.`);
+  return parseCourse(decodeText(readFileSync(file)), file);
+}
+
+export function parseCourse(text: string, file: string): readonly Assignment[] {
+  const root = Setting.parse(text, file);
+  const { timezone, assignments } = root.fields(['timezone', 'assignments']);
+  const zone = timezone?.text() ?? root.refuse("timezone is missing. Add a line such as 'timezone: Europe/Berlin'.");
+  // Abbreviations are refused, because they have several meanings or ignore daylight saving time.
+  if (!IANAZone.isValidZone(zone) || !(zone.includes('/') || zone === 'UTC'))
+    timezone!.refuse(`unknown time zone '${zone}'. Use a name such as Europe/Berlin, America/New_York or UTC.`);
+  const entries = assignments?.entries() ?? [];
+  if (entries.length === 0) root.refuse('it has no assignments. Add one below the key assignments.');
+  return entries.map((entry) => assignmentOf(entry, { zone, folder: dirname(resolve(file)) }));
+}
+
+const KEYS = ['parts', 'deadline', 'late', 'undated', 'attempt', 'commit', 'revision', 'students', 'tests'] as const;
+
+function assignmentOf(setting: Setting, course: Course): Assignment {
+  const fields = setting.fields(KEYS);
+  const deadline = fields.deadline && deadlineOf(fields.deadline, course);
+  const attempt = fields.attempt?.oneOf(['last', 'first', 'last-on-time']) ?? 'last';
+  const commit = fields.commit?.oneOf(['last', 'last-on-time']) ?? 'last';
+  if (fields.commit !== undefined) fields.revision?.refuse('commit also chooses the commit. Keep one of the two keys.');
+  if (deadline === undefined) {
+    const onTime = [fields.attempt, fields.commit].find((field) => field?.text() === 'last-on-time');
+    (fields.late ?? fields.undated ?? onTime)?.refuse(NEEDS_DEADLINE);
+  }
+  return {
+    name: setting.key,
+    place: setting.place,
+    zone: course.zone,
+    parts: partsOf(fields.parts ?? setting.refuse("parts is missing. Add a line such as 'parts: [lab1]'.")),
+    deadline,
+    late: fields.late === undefined ? { freeDays: 0, penaltyPercent: 0, lastDay: 0 } : lateOf(fields.late),
+    isUndatedOnTime: fields.undated?.oneOf(['on-time']) !== undefined,
+    attempt,
+    commit: fields.revision === undefined ? commit : { revision: fields.revision.text() },
+    students: fields.students?.entries().map((entry) => studentOf(entry, deadline, course)) ?? [],
+    tests: fields.tests === undefined ? [] : testsOf(fields.tests, course),
+  };
+}
+
+const NEEDS_DEADLINE = 'this has no effect without a deadline. Add the key deadline to the assignment.';
+
+function partsOf(setting: Setting): readonly WeightedParts[] {
+  const entries = setting.isMap ? setting.entries() : setting.items();
+  if (entries.length === 0) setting.refuse('name at least one lab or part.');
+  const seen = new Set<string>();
+  return entries.map((entry) => {
+    const name = setting.isMap ? entry.key : entry.text();
+    const names = [...new Set([...LABS, ...PART_FOLDERS, ...PARTS.map((part) => part.name)])].sort();
+    const named = partsNamed(name) ?? entry.refuse(`unknown part '${name}'. ${suggest(name, names)}`);
+    const parts = named.map((part) => part.name);
+    for (const part of parts) {
+      if (seen.has(part)) entry.refuse(`${part} would count twice. Name each part once.`);
+      seen.add(part);
+    }
+    if (!setting.isMap) return { name, parts };
+    return { name, parts, weight: entry.number(/^(\d{1,6}(?:\.\d\d?)?)$/, 'a weight such as 40 or 12.5') };
+  });
+}
+
+function lateOf(setting: Setting): LatePolicy {
+  const fields = setting.fields(['free-days', 'penalty', 'last-day']);
+  const days = (field?: Setting): number | undefined => field?.number(/^(\d{1,3})$/, 'a whole number of days');
+  const freeDays = days(fields['free-days']) ?? 0;
+  const lastDay = days(fields['last-day']) ?? setting.refuse("last-day is missing. Add a line such as 'last-day: 3'.");
+  const penaltyPercent = fields.penalty?.number(/^(100|\d\d?(?:\.\d+)?) ?%$/, 'a percentage from 0% to 100%');
+  if (freeDays > lastDay) fields['free-days']!.refuse(`this is more than last-day, which is ${lastDay}.`);
+  if (freeDays === lastDay) fields.penalty?.refuse('no day has this penalty. Make last-day larger than free-days.');
+  else if (penaltyPercent === undefined) setting.refuse("penalty is missing. Add a line such as 'penalty: 10%'.");
+  return { freeDays, penaltyPercent: penaltyPercent ?? 0, lastDay };
+}
+
+function studentOf(setting: Setting, deadline: number | undefined, course: Course): StudentSettings {
+  const { extension, submitted, use } = setting.fields(['extension', 'submitted', 'use']);
+  if (deadline === undefined) (extension ?? submitted)?.refuse(NEEDS_DEADLINE);
+  return {
+    id: setting.key,
+    place: setting.place,
+    extension: extension && extensionOf(extension, deadline!, course),
+    submitted: submitted && instantOf(submitted, course),
+    use: use && useOf(use, course),
+  };
+}
+
+function extensionOf(setting: Setting, deadline: number, course: Course): number {
+  const extension = /^\d{4}-/.test(setting.text())
+    ? deadlineOf(setting, course)
+    : plusDays(
+        deadline,
+        setting.number(/^(\d{1,3}) days?$/, "'2 days' or a time such as 2027-03-01 23:59"),
+        course.zone,
+      );
+  if (extension <= deadline) setting.refuse(`this is not after the deadline, ${timeText(deadline, course.zone)}.`);
+  return extension;
+}
+
+/** Only a path that begins with `./` or `../` is on disk. So a file beside the course file never shadows a student's. */
+function useOf(setting: Setting, { folder }: Course): string {
+  const text = setting.text();
+  if (!/^\.\.?[/\\]/.test(text)) return text;
+  const path = resolve(folder, text);
+  return existsSync(path) ? path : setting.refuse(`${path} does not exist.`);
+}
+
+function testsOf(setting: Setting, { folder }: Course): readonly OwnTestFile[] {
+  const seen = new Set<string>();
+  return setting.items().map((item) => {
+    const fields = item.fields(['file', 'hidden']);
+    const file = resolve(folder, fields.file?.text() ?? item.refuse('file is missing.'));
+    if (!isFile(file)) fields.file!.refuse(`there is no file ${file}. Paths start at the folder of the course file.`);
+    if (seen.has(file)) fields.file!.refuse(`${file} is in the list twice.`);
+    seen.add(file);
+    return { file, hidden: fields.hidden?.oneOf(['true', 'false']) === 'true', place: item.place };
+  });
+}
+
+function deadlineOf(setting: Setting, course: Course): number {
+  return endOf(instantOf(setting, course), setting.text());
+}
+
+function instantOf(setting: Setting, { zone }: Course): number {
+  const text = setting.text();
+  const instants =
+    instantsOf(text, zone) ?? setting.refuse(`'${text}' is not a valid date and time. Write it as 2027-03-01 23:59.`);
+  if (instants.length === 0)
+    setting.refuse(`${text} does not exist in ${zone}: the clocks skip it. Choose another time.`);
+  if (instants.length > 1)
+    setting.refuse(
+      `${text} occurs twice in ${zone}. Write ${instants.map((each) => timeText(each, zone)).join(' or ')}.`,
+    );
+  return instants[0]!;
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
+}

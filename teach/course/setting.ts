@@ -1,0 +1,99 @@
+import { LineCounter, type ParsedNode, isAlias, isMap, isScalar, isSeq, parseDocument } from 'yaml';
+
+import { UsageError } from '#grader/usage-error';
+import { isSimilar } from '#harness/workers/loader/similar-names';
+import { visibleText } from '#kit/visible-text';
+
+import type { Place } from './course';
+
+interface Source {
+  readonly placeAt: (offset: number) => Place;
+  /** Replaces an alias with the node that it refers to. */
+  readonly resolve: (node: ParsedNode | null) => ParsedNode | null | undefined;
+}
+
+/** A value of a YAML file, with its key and its line. Each method throws a `UsageError` that names both. */
+export class Setting {
+  private constructor(
+    readonly key: string,
+    readonly place: Place,
+    private readonly node: ParsedNode | null | undefined,
+    private readonly source: Source,
+  ) {}
+
+  static parse(text: string, file: string): Setting {
+    const lineCounter = new LineCounter();
+    // In the failsafe schema every scalar is a string. So the id 00123 and the tag 1.10 keep their zeros.
+    const document = parseDocument(text, { schema: 'failsafe', lineCounter, prettyErrors: false, uniqueKeys: false });
+    const source: Source = {
+      placeAt: (offset) => `${file}:${lineCounter.linePos(offset).line}`,
+      resolve: (node) => (isAlias(node) ? (node.resolve(document) as ParsedNode | undefined) : node),
+    };
+    const [problem] = [...document.errors, ...document.warnings];
+    if (problem !== undefined)
+      throw new UsageError(visibleText(`${source.placeAt(problem.pos[0])}: invalid YAML: ${problem.message}.`));
+    return new Setting('the course file', source.placeAt(0), document.contents, source);
+  }
+
+  get isMap(): boolean {
+    return isMap(this.node);
+  }
+
+  refuse(message: string): never {
+    throw new UsageError(visibleText(`${this.place}: ${this.key}: ${message}`));
+  }
+
+  text(): string {
+    const { node } = this;
+    if (isMap(node) || isSeq(node)) this.refuse('expected a single value.');
+    const text = isScalar(node) ? String(node.value).trim() : '';
+    return text === '' ? this.refuse('the value is missing.') : text;
+  }
+
+  /** @param expected describes the pattern, whose first group is the number */
+  number(pattern: RegExp, expected: string): number {
+    const found = pattern.exec(this.text());
+    return found === null ? this.refuse(`expected ${expected}, found '${this.text()}'.`) : Number(found[1]);
+  }
+
+  oneOf<const Word extends string>(words: readonly Word[]): Word {
+    const text = this.text();
+    return words.find((word) => word === text) ?? this.refuse(`unknown value '${text}'. ${suggest(text, words)}`);
+  }
+
+  /** The items of a list. A single value is a list of one. */
+  items(): readonly Setting[] {
+    if (!isSeq(this.node)) return [this];
+    return this.node.items.map((item) => this.child(this.key, item, item));
+  }
+
+  /** The values of a map whose keys the user chooses. */
+  entries(): readonly Setting[] {
+    if (!isMap(this.node)) this.refuse("expected lines of the form 'key: value'.");
+    const entries = this.node.items.map(({ key, value }) =>
+      this.child(this.child(this.key, key, key).text(), key, value),
+    );
+    for (const entry of entries) {
+      const first = entries.find(({ key }) => key === entry.key)!;
+      if (first !== entry) entry.refuse(`this key is also at ${first.place}. Keep one of them.`);
+    }
+    return entries;
+  }
+
+  /** The values of a map with known keys. */
+  fields<const Key extends string>(keys: readonly Key[]): Partial<Record<Key, Setting>> {
+    const entries = this.entries();
+    const unknown = entries.find(({ key }) => !keys.includes(key as Key));
+    unknown?.refuse(`unknown key. ${suggest(unknown.key, keys)}`);
+    return Object.fromEntries(entries.map((entry) => [entry.key, entry])) as Partial<Record<Key, Setting>>;
+  }
+
+  private child(key: string, at: ParsedNode, node: ParsedNode | null): Setting {
+    return new Setting(key, this.source.placeAt(at.range[0]), this.source.resolve(node), this.source);
+  }
+}
+
+export function suggest(word: string, available: readonly string[]): string {
+  const similar = available.find((each) => isSimilar(word, each));
+  return `${similar === undefined ? '' : `Did you mean ${similar}? `}Available: ${available.join(', ')}.`;
+}

@@ -1,0 +1,48 @@
+/** Times in milliseconds since 1970, and days in the time zone of a course. */
+import { DateTime } from 'luxon';
+
+const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:\.\d+)?)? ?(Z|[+-]\d\d(?::?\d\d)?)?$/;
+
+/**
+ * The instants that a text can mean, the earliest first. A time without an offset has none if the clocks skip it, and
+ * two if they repeat it.
+ *
+ * @returns `undefined` if the text is not a date with a time of day
+ */
+export function instantsOf(text: string, zone: string): readonly number[] | undefined {
+  const [, date, minute, seconds = '', offset] = TIME.exec(text) ?? [];
+  if (date === undefined || minute! >= '24') return undefined;
+  const time = DateTime.fromISO(`${date}T${minute}${seconds}${offset ?? ''}`, { zone });
+  if (!time.isValid) return undefined;
+  if (offset !== undefined) return [time.toMillis()];
+  // Luxon moves a skipped time forward.
+  if (time.toFormat('yyyy-MM-dd HH:mm') !== `${date} ${minute}`) return [];
+  return time
+    .getPossibleOffsets()
+    .map((each) => each.toMillis())
+    .sort((left, right) => left - right);
+}
+
+/** The last millisecond of the minute or the second that `text` names: a deadline of 23:59 includes 23:59:59. */
+export function endOf(instant: number, text: string): number {
+  const hasSeconds = TIME.exec(text)?.[3] !== undefined;
+  return DateTime.fromMillis(instant, { zone: 'utc' })
+    .endOf(hasSeconds ? 'second' : 'minute')
+    .toMillis();
+}
+
+/** The same time of day, some days later. A day has 23 or 25 hours when the clocks change. */
+export function plusDays(instant: number, days: number, zone: string): number {
+  return days === 0 ? instant : DateTime.fromMillis(instant, { zone }).plus({ days }).toMillis();
+}
+
+/** The number of started days from `deadline` to `instant`; 0 if that is on time. */
+export function daysLate(instant: number, deadline: number, zone: string): number {
+  let days = Math.max(0, Math.floor((instant - deadline) / 86_400_000) - 1);
+  while (plusDays(deadline, days, zone) < instant) days += 1;
+  return days;
+}
+
+export function timeText(instant: number, zone: string): string {
+  return DateTime.fromMillis(instant, { zone, locale: 'en-US' }).toFormat('yyyy-MM-dd HH:mm:ss ZZ');
+}
