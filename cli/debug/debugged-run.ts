@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 
+import { isExtraTest } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
@@ -18,6 +19,11 @@ const HOME = '/typekv';
  */
 export function debuggedRun(selection: Selection, solutionName: string): DebuggedRun {
   const { test, firstSeed, variation = {} } = onlyTest(selection);
+  if (isExtraTest(test.id))
+    throw new UsageError(
+      `The debugger cannot show ${test.id}, because your instructor has added this test. Its report shows the run. ` +
+        'To stop in your code, set a breakpoint and add --in-process to npx typekv grade.',
+    );
   const folders = foldersFor(findSolution(solutionName), selection.parts, selection.assumed);
   const parts = Object.entries(folders).filter(([, folder]) => existsSync(folder));
   const files = parts.map(([part, folder]) => below(`${HOME}/labs/${part}`, sourcesIn(folder)));

@@ -2,6 +2,7 @@ import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
+import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { fromCheckout } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
 import { pageFor } from '#cli/docs/edition-page';
@@ -17,9 +18,14 @@ import { stubTexts } from './stub-texts';
  * edited.
  *
  * @param reference the folders of the parts whose reference is in the package. Default: all that this TypeKV has
+ * @param extraTests the tests that a checkout adds to the package. An installed package keeps the ones that it has
  * @throws UsageError if npm fails
  */
-export async function packEdition(file: string, reference = thisEdition().reference): Promise<void> {
+export async function packEdition(
+  file: string,
+  reference = thisEdition().reference,
+  extraTests?: ExtraTestFiles,
+): Promise<void> {
   const edition = { isCheckout: false, reference };
   const stubs = await stubTexts();
   const folder = mkdtempSync(join(tmpdir(), 'typekv-pack-'));
@@ -29,12 +35,22 @@ export async function packEdition(file: string, reference = thisEdition().refere
     // Only a checkout can build `dist/`. An installed package already contains it.
     if (!IS_INSTALLED) await fromCheckout('buildDist')(join(folder, 'dist'), edition);
     for (const [path, text] of stubs) write(join(folder, path), text);
+    if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
     writeFileSync(join(folder, 'package.json'), packageFile());
     makeFolder(dirname(resolve(file)));
     copyFileSync(packFolder(folder), file);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/**
+ * A grade loads the JSON file. The copies of the sources are for readers. They end with `.txt`, because the package
+ * leaves out files with names such as `scans.test.ts`.
+ */
+function writeExtraTests(folder: string, files: ExtraTestFiles): void {
+  write(join(folder, EXTRA_TESTS_FILE), JSON.stringify(files));
+  for (const [path, text] of Object.entries(files.sources)) write(join(folder, `${path}.txt`), text);
 }
 
 /** All files of the installed package, except files that TypeKV has written there since the installation. */

@@ -3,5 +3,5 @@ import { PART_FOLDERS } from '#kit/parts';
 
 import { suiteOf } from './suites';
 
-/** All graded tests, in the order in which they run and are shown. */
+/** All graded tests of TypeKV itself, in the order in which they run and are shown. */
 export const CATALOGUE: readonly GradedTest[] = PART_FOLDERS.flatMap(suiteOf);

@@ -3,6 +3,7 @@ import type * as FreeRunFile from '#grader/scenarios/free-run/free-run';
 import type { FreeRun } from '#grader/scenarios/free-run/free-run-size';
 import type { Part } from '#kit/parts';
 
+import { extraTests } from './extra-tests';
 import { suiteOfTest } from './suite-list';
 
 /** The exports of `grader/suites/<folder>/tests.ts`. */
@@ -16,7 +17,7 @@ interface SuiteFile {
   readonly freeRun?: FreeRun;
 }
 
-/** Loads the graded tests of a folder of parts. */
+/** Loads TypeKV's own graded tests of a folder of parts. */
 export function suiteOf(folder: string): readonly GradedTest[] {
   return loadSuite(folder).tests;
 }
@@ -28,9 +29,12 @@ function loadSuite(folder: string): SuiteFile {
   return require(`../suites/${folder}/tests.ts`) as SuiteFile;
 }
 
-/** Loads only the suite that contains the tests of the part, so that a grade of one part starts fast. */
+/**
+ * The tests of a part, with the extra tests of an instructor at the end. Loads only the suite that contains them, so
+ * that a grade of one part starts fast.
+ */
 export function testsOf(part: Part): readonly GradedTest[] {
-  return suiteOf(part.folder).filter((test) => test.part === part.name);
+  return [...suiteOf(part.folder), ...extraTests()].filter((test) => test.part === part.name);
 }
 
 /**
@@ -51,7 +55,7 @@ function freeRun(id: string, { folder }: Part): GradedTest | undefined {
  */
 export function testById(id: string): GradedTest {
   const part = suiteOfTest(id);
-  const test = part && (suiteOf(part.folder).find((candidate) => candidate.id === id) ?? freeRun(id, part));
+  const test = part && (testsOf(part).find((candidate) => candidate.id === id) ?? freeRun(id, part));
   if (test === undefined) throw new Error(`unknown graded test ${id}`);
   return test;
 }

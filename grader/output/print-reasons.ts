@@ -1,5 +1,7 @@
 import type { createColors } from 'picocolors';
 
+import { NO_REPLAY } from '#harness/report/report-data';
+import { isInEdition } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { firstFrame } from '#grader/run/explain/reasons';
 import type { TestResult } from '#grader/run/results';
@@ -41,14 +43,14 @@ function printReason(tests: readonly TestResult[], maxMessageLines: number, styl
   const shown = tests[0]!;
   const { rule, message, replay, report, seed } = shown.failure!;
   const { read } = aboutFailure(shown);
-  const hasHints = read !== undefined && !isWithoutPoints(partOf(shown.id));
+  const hasHints = read !== undefined && !isWithoutPoints(partOf(shown.id)) && isInEdition(shown.id);
   return [
     ...printTitle(shown, style),
     `${INDENT}${colors.red(`${shown.verdict}: ${rule}`)}`,
     ...printMessage(message, maxMessageLines, style),
     ...printOtherPlaces(shown, tests, style),
     // Keep the command on one line, so that it can be copied.
-    `${INDENT}${colors.dim(seed === null ? 'replay:' : `seed ${seed}:`)} ${colors.cyan(replay)}`,
+    `${INDENT}${colors.dim(seed === null ? 'replay:' : `seed ${seed}:`)} ${colors.cyan(replay || NO_REPLAY)}`,
     ...(report === null ? [] : [`${INDENT}${colors.dim('report:')} ${report}`]),
     ...(read === undefined ? [] : indented(`read: ${pagePaths(read)}`, style)).map((line) => colors.dim(line)),
     ...(hasHints ? [`${INDENT}${colors.dim('hints:')} ${hintCommand(shown.id, replay)}`] : []),
@@ -119,7 +121,7 @@ function printOthers(
     columns,
   );
   const part = partOf(next[0]!.id);
-  const command = `To see one in full: ${next[0]!.failure!.replay.replace(/ --seed \d+/, '')}`;
+  const command = `To see one in full: ${next[0]!.failure!.replay.replace(/ --seed \d+/, '') || NO_REPLAY}`;
   const room = Math.max(1, maxLines - title.length - 2);
   const linesEach = reasons.length * 2 <= room ? 2 : 1;
   const shown = reasons.length <= room ? reasons : reasons.slice(0, Math.max(1, room - 1));

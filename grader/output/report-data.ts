@@ -1,3 +1,4 @@
+import { isExtraTest, isInEdition } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { pagePaths } from '#grader/output/page-path';
 import { docsOf } from '#grader/run/explain/docs-of';
@@ -30,10 +31,13 @@ export function reportData(
     references: test.references,
     docs: pagePaths(docsOf(test, property)),
     replay,
-    // The debugger can show only simulated stores, not scripted tests. Its command takes the same arguments as the
-    // replay command.
-    debug: isScripted || part.at(-1)!.at === 0 ? undefined : replay.replace('typekv grade', 'typekv debug'),
-    ...(isWithoutPoints(test.part) && { hasHints: false }),
+    // The debugger can show only simulated stores, and only in the tests that are compiled into it. Its command takes
+    // the same arguments as the replay command.
+    debug:
+      isScripted || isExtraTest(test.id) || part.at(-1)!.at === 0
+        ? undefined
+        : replay.replace('typekv grade', 'typekv debug'),
+    ...((isWithoutPoints(test.part) || !isInEdition(test.id)) && { hasHints: false }),
     // For a transaction anomaly, use steps: the transactions take only a few milliseconds, so a time axis would squeeze
     // them together.
     axis: isScripted || anomaly !== undefined ? 'step' : 'time',

@@ -16,10 +16,10 @@ import { type ReportSource, reportSource } from './report-source';
 /** The file name suffixes of a report. */
 export const REPORT_ENDINGS = ['.replay.json', '.txt', '.html'] as const;
 
-/** Writes a failing run as a page and as text, and a file for `--replay`. */
+/** Writes a failing run as a page and as text, and a file for `--replay` if a command can use it. */
 export function writeReport({ base, replay, report }: ReportSource): void {
   makeFolder(dirname(base));
-  writeFileSync(`${base}.replay.json`, `${JSON.stringify(replay, null, 2)}\n`);
+  if (report.replay !== '') writeFileSync(`${base}.replay.json`, `${JSON.stringify(replay, null, 2)}\n`);
   writeFileSync(`${base}.txt`, printReport(report));
   writeFileSync(`${base}.html`, renderReport(visibleTexts(report), htmlBundle()));
 }

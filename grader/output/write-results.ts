@@ -1,3 +1,4 @@
+import { NO_REPLAY } from '#harness/report/report-data';
 import { withReleasedFields } from '#releases/renamed';
 import { whatToRead } from '#harness/report/what-to-read';
 import { accessSync, constants, statSync, writeFileSync } from 'node:fs';
@@ -103,22 +104,33 @@ interface GradescopeResults {
   readonly [field: string]: unknown;
 }
 
-/** The results in the format of `results.json` of Gradescope's autograder. */
+/** Gradescope shows such a text to students only after the grades are published. */
+const AFTER_PUBLISHED = 'after_published';
+
+/**
+ * The results in the format of `results.json` of Gradescope's autograder. Until the grades are published, students see
+ * nothing that depends on a hidden test. Gradescope itself withholds `score` while it withholds a test.
+ */
 export function gradescope(results: GradeResults): GradescopeResults {
+  const hidden = results.parts.flatMap(({ tests }) => tests).filter((test) => test.hidden === true);
+  const earned = hidden.reduce((left, test) => left - test.earned, results.earned);
+  const possible = hidden.reduce((left, test) => left - test.points, results.possible);
+  const rest = hidden.length === 0 ? '' : ' in the public tests. Hidden tests appear when the grades are published.';
   return {
     score: results.earned,
     execution_time: Math.round(results.wallSeconds),
-    output: `${results.earned} of ${results.possible} points`,
+    output: `${earned} of ${possible} points${rest}`,
     visibility: 'visible',
-    stdout_visibility: 'visible',
+    stdout_visibility: hidden.length === 0 ? 'visible' : AFTER_PUBLISHED,
     tests: results.parts.flatMap((part) => part.tests.map((test, i) => gradescopeTest(test, `${part.part}.${i + 1}`))),
   };
 }
 
-function gradescopeTest({ id, name, earned, points, failure }: TestResult, number: string): unknown {
+function gradescopeTest({ id, name, earned, points, failure, hidden }: TestResult, number: string): unknown {
   const output =
     failure === undefined
       ? ''
-      : `${failure.rule}: ${failure.message}\n\n${failure.replay}\nRead: ${whatToRead(failure)}`;
-  return { name, number, score: earned, max_score: points, output, tags: [id], visibility: 'visible' };
+      : `${failure.rule}: ${failure.message}\n\n${failure.replay || NO_REPLAY}\nRead: ${whatToRead(failure)}`;
+  const visibility = hidden === true ? AFTER_PUBLISHED : 'visible';
+  return { name, number, score: earned, max_score: points, output, tags: [id], visibility };
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 
+import { extraFilesOf } from '#grader/catalogue/extra-tests';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -68,7 +69,7 @@ export class InputFiles {
    */
   of({ test, firstSeed, seeds, variation }: PlannedTest): TestInputs | undefined {
     if (test.kind === 'real' || variation !== undefined) return undefined;
-    return this.inputsOf([test.id, firstSeed, seeds], foldersUpTo(test.part, this.folders));
+    return this.inputsOf([test.id, firstSeed, seeds, extraFilesOf(test.id)], foldersUpTo(test.part, this.folders));
   }
 
   /** The inputs of the type check, which reads imported files of all parts. */

@@ -1,3 +1,4 @@
+import { isHiddenTest } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { VERSION } from '#grader/version';
 
@@ -73,6 +74,7 @@ export function testResult(run: TestRun, options: AboutRun): TestResult {
     verdict,
     ...run.summary(),
     cpuSeconds: inHundredths(run.budget.usedSeconds),
+    ...(isHiddenTest(id) && { hidden: true as const }),
     ...(isWithoutPoints(run.test.part) && { coverage: coverageOf(run) }),
   };
   const failure = failureOf(run, options);

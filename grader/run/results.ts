@@ -48,6 +48,8 @@ export interface TestResult {
   /** The CPU time of all runs of the test, including shrinking. It varies from grade to grade. */
   readonly cpuSeconds: number;
   readonly failure?: TestFailure;
+  /** Present only for a hidden test of an instructor. */
+  readonly hidden?: true;
   /** The coverage points that were reached. Present only for a suite that has no score. */
   readonly coverage?: Coverage;
 }
@@ -67,7 +69,7 @@ export interface TestFailure {
   /** The violated property. */
   readonly rule: string;
   readonly message: string;
-  /** A command that reproduces the failure. */
+  /** A command that reproduces the failure. Empty for a hidden test, except with `grade --course`. */
   readonly replay: string;
   /** The page and heading that explain the failure. */
   readonly docs: string;

@@ -1,5 +1,6 @@
 import { sep } from 'node:path';
 
+import { extraFilesOf } from '#grader/catalogue/extra-tests';
 import type { PartFolders, SeedsTask, TaskResult } from '#grader/worker/task';
 import type { Failure } from '#harness/scenario/verdict';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
@@ -157,6 +158,7 @@ class RunningTest {
     return {
       kind: 'seeds',
       testId: test.id,
+      extraTests: extraFilesOf(test.id),
       folders: this.folders,
       firstSeed,
       seeds,

@@ -8,6 +8,7 @@ import type { CodeSource } from '#harness/scenario/code-source';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import { type Shrunk, shrink } from '#harness/shrinking/shrink';
 import { type Failure, crash } from '#harness/scenario/verdict';
+import { useExtraTests } from '#grader/catalogue/extra-tests';
 import { testById } from '#grader/catalogue/suites';
 import type { RealTest, SimulatedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
@@ -69,6 +70,7 @@ function describeRejection(error: unknown): Error {
 }
 
 export async function runTask(task: GradeTask, control: TaskControl<number>): Promise<TaskResult> {
+  if (task.extraTests !== undefined) useExtraTests(task.extraTests);
   const test = testById(task.testId);
   const code = loaderFor(task.folders);
   if (test.kind === 'real') return runRealTask(test, code, task, control);

@@ -1,3 +1,4 @@
+import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import type { FailingPart } from '#harness/report/failing-part';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { RunVariation } from '#harness/scenario/context';
@@ -17,6 +18,8 @@ export type GradeTask = SeedsTask | ExplainTask;
 export interface SeedsTask {
   readonly kind: 'seeds';
   readonly testId: string;
+  /** The source of the test, if it is an extra test. */
+  readonly extraTests?: ExtraTestFiles | undefined;
   readonly folders: PartFolders;
   readonly firstSeed: number;
   readonly seeds: number;
@@ -29,6 +32,8 @@ export interface SeedsTask {
 export interface ExplainTask {
   readonly kind: 'explain';
   readonly testId: string;
+  /** The source of the test, if it is an extra test. */
+  readonly extraTests?: ExtraTestFiles | undefined;
   readonly folders: PartFolders;
   readonly seed: number;
   readonly variation?: RunVariation;

@@ -21,7 +21,7 @@ export interface FailureReport {
   readonly references: string;
   /** The page of the course and its anchor: `docs/lab2b.md#reads`. */
   readonly docs: string;
-  /** The command that reproduces the failure. */
+  /** The command that reproduces the failure. Empty if the reader does not have the test. */
   readonly replay: string;
   /** The command that opens the run in the debugger. Missing for a test that only calls functions. */
   readonly debug?: string | undefined;
@@ -80,3 +80,6 @@ export interface OperationName {
 
 /** The id of the page's element that contains the report as JSON. */
 export const DATA_ID = 'report-data';
+
+/** The text in the place of an empty replay command. */
+export const NO_REPLAY = 'This test is hidden, so only your instructor can run it.';

@@ -3,7 +3,7 @@ import { omission } from '#harness/report/omission';
 import { hintCommand } from '#harness/report/hint-command';
 import { whatToRead } from '#harness/report/what-to-read';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
-import type { FailureReport, ReportFault } from '#harness/report/report-data';
+import { type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
 import { printAnomaly } from '#harness/report/text/anomaly-table';
@@ -44,7 +44,7 @@ function head(report: FailureReport): string {
     indent(message),
     '',
     ...shrunkRun(report),
-    `Reproduce: ${replay}`,
+    `Reproduce: ${replay || NO_REPLAY}`,
     ...(debug === undefined ? [] : [`Debug:     ${debug}`]),
     `Read:      ${whatToRead({ docs, references })}`,
     ...(report.hasHints === false ? [] : [`Hints:     ${hintCommand(testId, replay)}`]),

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 
+import { extraTestFiles } from '#grader/catalogue/extra-tests';
 import { PROJECT_ROOT } from '#grader/root';
 import { readLastState } from '#grader/remembered/last-state';
 import { typekvState } from '#grader/remembered/files-state';
@@ -100,7 +101,7 @@ class ClassGrading {
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
     const head: SubmissionHead = { ...origin, filesHash, folder: `submissions/${key}` };
     const inputs = createHash('sha256')
-      .update(JSON.stringify([this.typekv, this.options, head, problem]))
+      .update(JSON.stringify([this.typekv, extraTestFiles(), this.options, head, problem]))
       .digest('hex');
     const known = this.typekv === undefined ? undefined : this.settings.folder.finished(key, inputs);
     const finished = known ?? (await this.gradeNew(head, inputs, submission));
@@ -131,7 +132,11 @@ class ClassGrading {
   private runOnce(filesHash: string, files: Submission['files']): Promise<JobEnd> {
     const known = this.ends.get(filesHash);
     if (known !== undefined) return known;
-    const end = this.settings.queue.run({ options: this.options, files: encodeFiles(files) });
+    const end = this.settings.queue.run({
+      options: this.options,
+      files: encodeFiles(files),
+      extraTests: extraTestFiles(),
+    });
     this.ends.set(filesHash, end);
     return end;
   }

@@ -1,3 +1,4 @@
+import { extraFilesOf } from '#grader/catalogue/extra-tests';
 import { firstDifference } from '#harness/trace/text';
 import type { ExplainTask, PartFolders } from '#grader/worker/task';
 
@@ -48,7 +49,8 @@ export async function confirmFailure(
   options: ConfirmOptions,
 ): Promise<void> {
   const { seed } = run.smallestFailure!;
-  const task: ExplainTask = { kind: 'explain', testId: run.test.id, folders, seed, ...options };
+  const { id: testId } = run.test;
+  const task: ExplainTask = { kind: 'explain', testId, extraTests: extraFilesOf(testId), folders, seed, ...options };
   const usedBefore = run.budget.usedSeconds;
   const end = await pool.runApart(task, run.budget);
   run.explainSeconds = run.budget.usedSeconds - usedBefore;

@@ -1,5 +1,6 @@
 import { platform } from 'node:os';
 
+import { optionsToFind } from '#grader/catalogue/extra-tests';
 import { PARTS, partsNamed } from '#kit/parts';
 
 import type { Solution } from '#grader/run/plan/solution';
@@ -19,13 +20,15 @@ export type ReplayedRun =
   /** The path of a file that was written with a report. */
   | { readonly kind: 'file'; readonly testId: string; readonly file: string };
 
-/** A command that repeats a run. One line, for a shell in the same folder. */
+/** A command that repeats a run. One line, for a shell in the same folder. Empty if the reader does not have the test. */
 export function replayCommand(
   run: ReplayedRun,
   { solution, assumed }: GradedCode,
   system: NodeJS.Platform = platform(),
 ): string {
-  const words = ['npx', 'typekv', 'grade', ...wordsFor(run)];
+  const options = optionsToFind(run.testId);
+  if (options === undefined) return '';
+  const words = ['npx', 'typekv', 'grade', ...wordsFor(run), ...options];
   if (solution.name !== 'labs') words.push('--solution', solution.name);
   if (assumed.size > 0) words.push('--assume', shortNames(assumed).join(','));
   return words.map(system === 'win32' ? quoteForWindows : quote).join(' ');

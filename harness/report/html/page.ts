@@ -7,7 +7,7 @@ import { omission } from '#harness/report/omission';
 import { shrunkRun } from '#harness/report/shrunk-run';
 import { standalonePage } from '#harness/report/html/standalone-page';
 import { STYLE } from '#harness/report/html/style';
-import { DATA_ID, type FailureReport, type ReportFault } from '#harness/report/report-data';
+import { DATA_ID, type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
 
 /**
  * The page of a failing run. It is one self-contained file that opens from disk and sends no requests.
@@ -47,8 +47,9 @@ function header(report: FailureReport, site: string | undefined): string {
   <div class="how">
     ${[...omission(report), ...shrunkRun(report)].map((note) => `<p class="shrunk">${text(note)}</p>`).join('')}
     <p class="replay"><span class="caption">Reproduce</span>
-      <button type="button" id="copy" aria-label="Copy the command">Copy</button><span id="copied" role="status"></span>
-      <code id="replay">${text(replay)}</code></p>
+      <button type="button" id="copy" aria-label="Copy the command"${replay === '' ? ' hidden' : ''}>Copy</button>\
+<span id="copied" role="status"></span>
+      <code id="replay">${text(replay || NO_REPLAY)}</code></p>
     <p class="references"><span class="caption">Read</span> \
 ${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</p>
     ${debug === undefined ? '' : debugLine(debug)}

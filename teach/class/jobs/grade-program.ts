@@ -6,6 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
+import { EXTRA_TESTS_FILE, readExtraTests, useExtraTests } from '#grader/catalogue/extra-tests';
 import type { ClassOptions } from '#teach/class/results';
 import { reportSource } from '#grader/output/report-source';
 import { gradeBudget } from '#grader/run/budgets';
@@ -24,6 +25,7 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
   const begun = process.hrtime.bigint();
   // Use one worker: the other cores grade other submissions.
   const pool = makePool(1);
+  useExtraTests(readExtraTests(EXTRA_TESTS_FILE));
   const selection = selectTests(options, only);
   const folder = resolve('labs');
   // The solution's `name` is only for the commands that the results print. Do not pass it to `foldersFor`: the name

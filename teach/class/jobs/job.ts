@@ -1,3 +1,4 @@
+import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import type { ClassOptions } from '#teach/class/results';
 import type { ReportSource } from '#grader/output/report-source';
 import type { GradeResults } from '#grader/run/results';
@@ -20,6 +21,8 @@ export interface JobSettings {
 export interface GradeJob extends JobSettings {
   /** The files of the solution in base64, by path: `lab1/raw-api.ts`. */
   readonly files: Readonly<Record<string, string>>;
+  /** The instructor's own tests. */
+  readonly extraTests?: ExtraTestFiles | undefined;
 }
 
 export function encodeFiles(files: Iterable<readonly [string, Uint8Array]>): GradeJob['files'] {

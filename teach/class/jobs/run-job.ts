@@ -1,6 +1,7 @@
 import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
+import { EXTRA_TESTS_FILE } from '#grader/catalogue/extra-tests';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import { isRecord } from '#harness/workers/pool/protocol';
@@ -28,7 +29,7 @@ export class RunningJob {
   private readonly folder = makeTemporaryFolder('typekv-grade-');
   private readonly process: GradeProcess;
 
-  constructor({ files, ...settings }: GradeJob, limits: GradeLimits, sandbox: Sandbox | undefined) {
+  constructor({ files, extraTests, ...settings }: GradeJob, limits: GradeLimits, sandbox: Sandbox | undefined) {
     mkdirSync(join(this.folder, 'labs'));
     for (const [path, bytes] of Object.entries(files)) {
       assert(!normalize(path).startsWith('..'), 'a file of a job is outside of its folder');
@@ -36,6 +37,8 @@ export class RunningJob {
       makeFolder(dirname(file));
       writeFileSync(file, Buffer.from(bytes, 'base64'));
     }
+    // The tests are passed in a file, because the length of an argument is limited, and other users can see it.
+    if (extraTests !== undefined) writeFileSync(join(this.folder, EXTRA_TESTS_FILE), JSON.stringify(extraTests));
     this.process = new GradeProcess(this.folder, RESULTS_FILE, settings, limits, sandbox);
     this.end = this.finish().finally(() => this.tidy());
   }

@@ -1,3 +1,4 @@
+import { NO_REPLAY } from '#harness/report/report-data';
 import { firstTypeErrors } from '#grader/output/type-errors';
 import { escapeMarkup as text } from '#harness/report/html/escape';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
@@ -51,7 +52,8 @@ function failureMarkup(
   { rule, message, replay, docs, report }: NonNullable<SubmissionTest['failure']>,
   folder: string,
 ): string {
+  const command = replay === '' ? NO_REPLAY : `<code>${text(replay)}</code>`;
   const picture = report === null ? '' : `<li>${linkTo(report.replace(`${folder}/`, ''), 'Open the report')}</li>`;
   return `<p class="reason"><strong>${text(rule)}</strong></p><pre tabindex="0">${text(message)}</pre>
-<ul><li>Reproduce: <code>${text(replay)}</code></li><li>Read: ${text(docs)}</li>${picture}</ul>`;
+<ul><li>Reproduce: ${command}</li><li>Read: ${text(docs)}</li>${picture}</ul>`;
 }

@@ -1,0 +1,103 @@
+/**
+ * Extra tests are graded tests that an instructor adds to the parts of the course. They travel as plain data, so they
+ * need no shared folder: in a file of an edition, in a job of a class, and in each task of a worker that runs one.
+ * `testsOf` and `testById` find them. `CATALOGUE` does not, so they never appear in the pages.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+
+import type { GradedTest } from './graded-test';
+import type * as LoaderFile from './load-extra-tests';
+
+/** The source files of extra tests. Paths are relative to the course file, and use `/`. */
+export interface ExtraTestFiles {
+  /** The paths of the files that export tests which students can run. */
+  readonly public: readonly string[];
+  /** The paths of the files that export tests which students do not get. */
+  readonly hidden: readonly string[];
+  /** The texts of these files and of the helper files that they import, by path. */
+  readonly sources: Readonly<Record<string, string>>;
+}
+
+/** The folder of an edition that has its extra tests, and the file in it that has their `ExtraTestFiles` as JSON. */
+export const EXTRA_TESTS_FOLDER = 'grader/extra-tests';
+export const EXTRA_TESTS_FILE = 'tests.json';
+
+interface Extra {
+  readonly files: ExtraTestFiles | undefined;
+  readonly tests: readonly GradedTest[];
+  readonly hidden: ReadonlySet<string>;
+}
+
+/** The extra tests of this process; `undefined` until they are set or first needed. */
+let current: Extra | undefined;
+let courseFile: string | undefined;
+
+/**
+ * Sets the extra tests of this process. Without a call, they are those of the edition.
+ *
+ * @param course the course file, if the reader of this process's output can pass it to `grade --course`
+ */
+export function useExtraTests(files: ExtraTestFiles | undefined, course?: string): void {
+  courseFile = course;
+  if (current === undefined || JSON.stringify(current.files) !== JSON.stringify(files)) current = load(files);
+}
+
+function extra(): Extra {
+  return (current ??= load(readExtraTests(join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE))));
+}
+
+/** Reads a JSON file that TypeKV has written. `undefined` if there is no such file. */
+export function readExtraTests(file: string): ExtraTestFiles | undefined {
+  return existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as ExtraTestFiles) : undefined;
+}
+
+function load(files: ExtraTestFiles | undefined): Extra {
+  if (files === undefined) return { files, tests: [], hidden: new Set() };
+  // Loaded only when it is needed, so that a grade without extra tests starts as fast as before.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const loader = new (require('./load-extra-tests') as typeof LoaderFile).ExtraTestLoader(files.sources);
+  const testsIn = (paths: readonly string[]): GradedTest[] => paths.flatMap((path) => loader.testsIn(path));
+  const [shown, hidden] = [testsIn(files.public), testsIn(files.hidden)];
+  // Hidden tests come last, so that the positions of the others do not depend on them.
+  return { files, tests: [...shown, ...hidden], hidden: new Set(hidden.map(({ id }) => id)) };
+}
+
+export function extraTests(): readonly GradedTest[] {
+  return extra().tests;
+}
+
+/** The files of all extra tests; `undefined` if there are none. */
+export function extraTestFiles(): ExtraTestFiles | undefined {
+  return extra().files;
+}
+
+export function isExtraTest(id: string): boolean {
+  return extra().tests.some((test) => test.id === id);
+}
+
+export function isHiddenTest(id: string): boolean {
+  return extra().hidden.has(id);
+}
+
+/** The files that another process needs to run a test; `undefined` for a test of TypeKV itself. */
+export function extraFilesOf(id: string): ExtraTestFiles | undefined {
+  return isExtraTest(id) ? extra().files : undefined;
+}
+
+/**
+ * The options that a command needs to find a test. `undefined` if no command of the reader can find it: a student has
+ * no hidden test.
+ */
+export function optionsToFind(id: string): readonly string[] | undefined {
+  if (courseFile !== undefined && isExtraTest(id)) return ['--course', courseFile];
+  return isHiddenTest(id) ? undefined : [];
+}
+
+/** Whether commands without the option `--course`, such as `next`, find a test. */
+export function isInEdition(id: string): boolean {
+  return optionsToFind(id)?.length === 0;
+}

@@ -1,0 +1,103 @@
+import { join, posix } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { compileFunction } from 'node:vm';
+
+import { transformSync } from '@swc/core';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+
+import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from './extra-tests';
+import type { GradedTest } from './graded-test';
+
+type Exports = Readonly<Record<string, unknown>>;
+
+/** The modules that a test may import: they exist in every edition, and in the sandbox of a class. */
+const AVAILABLE = /^(?:node:|#(?:kit|cluster|server|sql|harness|grader\/(?:catalogue|scenarios|suites))\/)/;
+
+/** The files in these folders that only a checkout has. */
+const ONLY_IN_A_CHECKOUT = /\/testing\/|\.(?:test|bench)$|^#kit\/engines\/conformance|\.\./;
+
+/** The paths that a relative import can mean, in the order in which they are tried. */
+export function pathsOfImport(importer: string, name: string): readonly string[] {
+  const path = posix.join(posix.dirname(importer), name);
+  return /\.[jt]s$/.test(path) ? [path.replace(/js$/, 'ts')] : [`${path}.ts`, `${path}/index.ts`];
+}
+
+/**
+ * Runs the source files of extra tests as CommonJS modules. Node cannot load them: they are not on the disk, and names
+ * such as `#kit/bytes` have a meaning only inside our package.
+ */
+export class ExtraTestLoader {
+  private readonly modules = new Map<string, { exports: Exports }>();
+
+  constructor(private readonly sources: ExtraTestFiles['sources']) {}
+
+  /**
+   * The tests that a file exports, alone or in lists. The list `tests` comes first, and so decides the order.
+   *
+   * @throws UsageError if the file does not load
+   */
+  testsIn(path: string): readonly GradedTest[] {
+    const { tests, ...others } = this.load(path);
+    return [...new Set([tests, ...Object.values(others)].flat().filter(isTest))];
+  }
+
+  private load(path: string): Exports {
+    const known = this.modules.get(path);
+    if (known !== undefined) return known.exports;
+    const module = { exports: {} };
+    this.modules.set(path, module);
+    try {
+      // With this file name, a failure message omits the stack frames of the test, as it does for our own tests.
+      const filename = join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, path);
+      const run = compileFunction(compile(path, this.sources[path]!), ['require', 'module', 'exports'], { filename });
+      (run as (...values: unknown[]) => void)((name: string) => this.require(path, name), module, module.exports);
+    } catch (error) {
+      if (error instanceof UsageError) throw error;
+      throw new UsageError(`${path} does not load: ${reasonOf(error)}`);
+    }
+    return module.exports;
+  }
+
+  private require(importer: string, name: string): unknown {
+    const refuse = (reason: string): never => {
+      throw new UsageError(`${importer} cannot import '${name}': ${reason}`);
+    };
+    if (name.startsWith('.')) {
+      const path = pathsOfImport(importer, name).find((each) => Object.hasOwn(this.sources, each));
+      return this.load(path ?? refuse('there is no such file.'));
+    }
+    if (name.startsWith('#lab'))
+      refuse("a test loads the solution with code.load in context.store. For types, write 'import type'.");
+    if (!AVAILABLE.test(name) || ONLY_IN_A_CHECKOUT.test(name))
+      refuse('it is not available wherever tests run. Import only what the graded tests in grader/suites/ import.');
+    try {
+      require.resolve(name);
+    } catch {
+      refuse('there is no such module.');
+    }
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    return require(name);
+  }
+}
+
+function compile(path: string, source: string): string {
+  return transformSync(source, {
+    jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
+    module: { type: 'commonjs' },
+    filename: path,
+    swcrc: false,
+    configFile: false,
+  }).code;
+}
+
+/** The text of an error. The compiler adds colors and a section about its own internals, which are removed. */
+function reasonOf(error: unknown): string {
+  const text = (error as Partial<Error> | null)?.message ?? String(error);
+  return stripVTControlCharacters(text).split('\n\n\nCaused by')[0]!.trimEnd();
+}
+
+function isTest(value: unknown): value is GradedTest {
+  return typeof value === 'object' && value !== null && 'kind' in value && 'id' in value && 'part' in value;
+}

@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
+import { suiteOf } from '#grader/catalogue/suites';
+import { findSection } from '#grader/next/page-section';
+import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import { KINDS } from '#harness/simulation/faults/kinds';
+import { decodeText } from '#kit/decode-text';
+import { PARTS, type Part } from '#kit/parts';
+
+/**
+ * Loads the tests of an instructor, and checks their definitions. No compiler has checked their types.
+ *
+ * @throws UsageError that names the file and the test
+ */
+export function checkTests(files: ExtraTestFiles): void {
+  const loader = new ExtraTestLoader(files.sources);
+  const fileOfTest = new Map<string, string>();
+  for (const path of [...files.public, ...files.hidden]) {
+    const tests = loader.testsIn(path);
+    if (tests.length === 0)
+      throw new UsageError(
+        `${path} exports no tests. Write: export const tests = [gradedTest('lab1', 'NAME', { … })];`,
+      );
+    for (const test of tests) {
+      const other = fileOfTest.get(test.id);
+      const problem = other === undefined ? problemOf(test) : `has the id of a test in ${other}. Choose another name.`;
+      if (problem !== undefined) throw new UsageError(`${path}: the test ${test.id} ${problem}`);
+      fileOfTest.set(test.id, path);
+    }
+  }
+}
+
+/** The end of a sentence that begins with the test; `undefined` if its definition is valid. */
+function problemOf(test: GradedTest): string | undefined {
+  const part = PARTS.find(({ name }) => name === test.part);
+  if (part === undefined)
+    return `names the unknown part '${test.part}'. Available parts: ${PARTS.map(({ name }) => name).join(', ')}.`;
+  // The name becomes a word of commands, and a part of the file names of reports.
+  if (!new RegExp(`^${part.name}/[a-z0-9][a-z0-9-]{0,79}$`).test(test.id))
+    return "needs a name of at most 80 lower-case letters, digits and '-', such as 'large-values'.";
+  if (suiteOf(part.folder).some(({ id }) => id === test.id))
+    return 'has the id of a test of TypeKV. Choose another name.';
+  return problemOfFields(test) ?? problemOfAnchor(test, part);
+}
+
+function problemOfFields(test: GradedTest): string | undefined {
+  const isCount = (value: number, min: number): boolean => Number.isSafeInteger(value) && value >= min;
+  if (typeof test.title !== 'string' || test.title === '') return 'needs a title: a sentence that says what it checks.';
+  if (!isCount(test.points, 0)) return 'needs points: a whole number, 0 or more.';
+  if (typeof test.references !== 'string') return "needs references: what to read about it, or ''.";
+  if (typeof test.run !== 'function') return 'needs a function run.';
+  if (test.kind === 'real') return isCount(test.maxMilliseconds, 1) ? undefined : 'needs maxMilliseconds.';
+  if (!isCount(test.seeds, 1)) return 'has invalid seeds. Give a whole number, 1 or more.';
+  if (!Array.isArray(test.coveragePoints)) return 'has invalid coveragePoints. Give a list of names.';
+  if (!Array.isArray(test.faults) || !(test.faults as typeof KINDS).every((kind) => KINDS.includes(kind)))
+    return `has invalid faults. Give a list of these kinds: ${KINDS.join(', ')}.`;
+  return undefined;
+}
+
+function problemOfAnchor({ docsAnchor }: GradedTest, { page, folder }: Part): string | undefined {
+  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`)));
+  const isGiven = typeof docsAnchor === 'string' && docsAnchor !== '';
+  if (isGiven && findSection(text, docsAnchor) !== undefined) return undefined;
+  const usual = [...new Set(suiteOf(folder).map((test) => test.docsAnchor))];
+  return (
+    `${isGiven ? `has the unknown docsAnchor '${docsAnchor}'` : 'has no docsAnchor'}. ` +
+    `Name the heading of docs/${page}.md that explains the property, for example: ${usual.join(', ')}.`
+  );
+}

@@ -1,0 +1,126 @@
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+
+import { preProcessFile } from 'typescript';
+
+import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
+import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import { decodeText } from '#kit/decode-text';
+import { withSlashes } from '#server/system/files';
+
+/** The test files that a course file lists. The paths are absolute, or relative to its folder. */
+export type ListedTests = Pick<ExtraTestFiles, 'public' | 'hidden'>;
+
+export interface OwnTests {
+  /** Public and hidden tests, for grading. */
+  readonly all: ExtraTestFiles;
+  /** The public tests and the files that they import, for an edition. `undefined` if there are none. */
+  readonly forStudents: ExtraTestFiles | undefined;
+}
+
+/**
+ * Reads the listed files, and all files that they import with relative names.
+ *
+ * @param folder the folder of the course file
+ * @throws UsageError if a file is missing, or if a hidden file could reach an edition
+ */
+export function readTestFiles(folder: string, listed: ListedTests): OwnTests {
+  const pathsOf = (names: readonly string[]): string[] => names.map((name) => listedPath(folder, name));
+  const [shown, hidden] = [pathsOf(listed.public), pathsOf(listed.hidden)];
+  const twice = [...shown, ...hidden].find((path, i, all) => all.indexOf(path) < i);
+  if (twice !== undefined) throw new UsageError(`${twice} is listed twice. List it once, as public or as hidden.`);
+  const [ofShown, ofHidden] = [withImports(folder, shown), withImports(folder, hidden)];
+  refuseHiddenFiles(folder, ofShown, hidden);
+  const packed = [...ofHidden.keys()].find((path) => isBelow(realFile(PROJECT_ROOT, '.'), realFile(folder, path)));
+  if (packed !== undefined)
+    throw new UsageError(
+      `${packed} belongs to hidden tests, but it is inside the checkout of TypeKV, from which editions are made. ` +
+        'Move the course file and its tests to a folder beside the checkout.',
+    );
+  return {
+    all: { public: shown, hidden, sources: sourcesOf(new Map([...ofShown, ...ofHidden])) },
+    forStudents: shown.length === 0 ? undefined : { public: shown, hidden: [], sources: sourcesOf(ofShown) },
+  };
+}
+
+interface SourceFile {
+  readonly text: string;
+  /** The file that imports this one; `undefined` for a listed file. */
+  readonly importer: string | undefined;
+}
+
+type SourceFiles = ReadonlyMap<string, SourceFile>;
+
+function listedPath(folder: string, name: string): string {
+  const file = resolve(folder, name);
+  const path = withSlashes(relative(folder, file));
+  if (!isBelow(folder, file))
+    throw new UsageError(`${path} is outside of the folder of the course file. Move it there.`);
+  if (!isFile(file)) throw new UsageError(`There is no file ${path}. Paths are relative to the course file.`);
+  if (!path.endsWith('.ts')) throw new UsageError(`${path} is not a TypeScript file. Its name must end with .ts.`);
+  return path;
+}
+
+/** Imports of types count too: a reader of the test needs these files. */
+function withImports(folder: string, paths: readonly string[]): SourceFiles {
+  const read = (path: string): string => decodeText(readFileSync(join(folder, path)));
+  const files = new Map<string, SourceFile>(paths.map((path) => [path, { text: read(path), importer: undefined }]));
+  // The loop also visits the entries that it adds.
+  for (const [importer, { text }] of files) {
+    const names = preProcessFile(text, true, true).importedFiles.map(({ fileName }) => fileName);
+    for (const name of names.filter((each) => each.startsWith('.'))) {
+      const path = importedPath(folder, importer, name);
+      if (!files.has(path)) files.set(path, { text: read(path), importer });
+    }
+  }
+  return files;
+}
+
+function importedPath(folder: string, importer: string, name: string): string {
+  const candidates = pathsOfImport(importer, name);
+  if (candidates.some((path) => path.startsWith('../')))
+    throw new UsageError(
+      `${importer} cannot import '${name}': it is outside of the folder of the course file. ` +
+        "Move the file there. For a file of TypeKV, use a name such as '#kit/bytes'.",
+    );
+  const path = candidates.find((each) => isFile(join(folder, each)));
+  if (path === undefined) throw new UsageError(`${importer} cannot import '${name}': there is no ${candidates[0]}.`);
+  return path;
+}
+
+/** Compares real paths, because a link or another spelling of a name can lead to the same file. */
+function refuseHiddenFiles(folder: string, shown: SourceFiles, hidden: readonly string[]): void {
+  for (const [path, { importer }] of shown) {
+    const secret = hidden.find((each) => realFile(folder, each) === realFile(folder, path));
+    if (secret === undefined) continue;
+    throw new UsageError(
+      importer === undefined
+        ? `The public file ${path} is the hidden file ${secret}. List it once, as public or as hidden.`
+        : `${importer} belongs to public tests, but it imports the hidden file ${secret}. Students would get that ` +
+            'file. Move the shared code into a third file.',
+    );
+  }
+}
+
+function sourcesOf(files: SourceFiles): ExtraTestFiles['sources'] {
+  return Object.fromEntries(Array.from(files, ([path, { text }]) => [path, text]));
+}
+
+function realFile(folder: string, path: string): string {
+  return realpathSync.native(join(folder, path));
+}
+
+function isFile(file: string): boolean {
+  try {
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
+function isBelow(folder: string, file: string): boolean {
+  const path = relative(folder, file);
+  return path.split(sep)[0] !== '..' && !isAbsolute(path);
+}
