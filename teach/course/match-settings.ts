@@ -64,6 +64,6 @@ function merged({ key }: KnownRow, entries: readonly StudentSettings[]): RowSett
   };
 }
 
-export function folded(id: string): string {
+function folded(id: string): string {
   return id.normalize('NFC').toLowerCase();
 }

@@ -64,15 +64,10 @@ export function weighted({ parts }: Scoring, all: readonly TestPoints[], earned:
   }, 0);
 }
 
-/** The score after the penalty, and the notes that explain it. It is `null` if the time of the hand-in is unknown. */
-export function scoreOf(before: number, lateness: Lateness): { score: number | null; notes: readonly string[] } {
-  const { daysLate: days, penaltyPercent, notes } = lateness;
-  if (days === null) return { score: null, notes };
+/** The score after the penalty, and a note if that has changed it. */
+export function scoreOf(before: number, { penaltyPercent }: Lateness): { score: number; notes: readonly string[] } {
   const score = rounded((before * (100 - penaltyPercent)) / 100);
-  return {
-    score,
-    notes: penaltyPercent === 0 ? notes : [...notes, `The score is ${score} instead of ${rounded(before)}.`],
-  };
+  return { score, notes: score === rounded(before) ? [] : [`The score is ${score} instead of ${rounded(before)}.`] };
 }
 
 /** Rounds to two decimals. The first step removes the error of binary fractions, so that 1.005 becomes 1.01. */

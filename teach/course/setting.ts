@@ -1,7 +1,7 @@
+import { diffChars } from 'diff';
 import { LineCounter, type ParsedNode, isAlias, isMap, isScalar, isSeq, parseDocument } from 'yaml';
 
 import { UsageError } from '#grader/usage-error';
-import { isSimilar } from '#harness/workers/loader/similar-names';
 import { visibleText } from '#kit/visible-text';
 
 import type { Place } from './course';
@@ -93,7 +93,10 @@ export class Setting {
   }
 }
 
+/** Names the available word that differs in the fewest letters, if these are few, and lists all. */
 export function suggest(word: string, available: readonly string[]): string {
-  const similar = available.find((each) => isSimilar(word, each));
+  const isWithin = (edits: number, other: string): boolean =>
+    diffChars(word, other, { ignoreCase: true, maxEditLength: edits }) !== undefined;
+  const [similar] = [1, 2, 3].flatMap((edits) => available.filter((each) => isWithin(edits, each)));
   return `${similar === undefined ? '' : `Did you mean ${similar}? `}Available: ${available.join(', ')}.`;
 }

@@ -1,0 +1,38 @@
+/** The part of an assignment that goes into the archive for Gradescope. */
+import { randomUUID } from 'node:crypto';
+
+import { UsageError } from '#grader/usage-error';
+import { quantity } from '#kit/quantity';
+import { visibleText } from '#kit/visible-text';
+
+import type { Assignment } from './course';
+import { type GradescopePolicy, hashOfEmail } from './gradescope-score';
+
+/** @throws UsageError for a setting that cannot take effect on Gradescope */
+export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
+  const { name, place, zone, parts, deadline, late, attempt, commit, students } = assignment;
+  const choice = attempt !== 'last' ? 'attempt' : commit === 'last' ? undefined : typeof commit === 'object' ? 'revision' : 'commit';
+  if (choice !== undefined)
+    throw new UsageError(
+      `${place}: ${name}: the key ${choice} cannot take effect on Gradescope, which grades each upload and counts ` +
+        "the student's active submission. Remove the key.",
+    );
+  const salt = randomUUID();
+  const extensions = students.flatMap(({ id, place: at, extension }) => {
+    if (extension === undefined) return [];
+    if (/^[^\s@]+@[^\s@]+$/.test(id)) return [{ emailHash: hashOfEmail(id, salt), deadline: extension }];
+    throw new UsageError(visibleText(`${at}: ${id}: on Gradescope, an extension needs the student's email address.`));
+  });
+  return { zone, parts, deadline, late, salt, extensions };
+}
+
+/** What the instructor must know about the settings of students in the archive. */
+export function gradescopeRemarks({ students }: Assignment): readonly string[] {
+  const extended = students.filter(({ extension }) => extension !== undefined).map(({ id }) => id);
+  const unused = students.filter(({ use, submitted }) => use !== undefined || submitted !== undefined);
+  const check = `${quantity(extended.length, 'extension')}: ${extended.join(', ')}. Compare with the roster on Gradescope.`;
+  return [
+    ...(extended.length === 0 ? [] : [check]),
+    ...unused.map(({ place, id }) => `${place}: ${id}: only class reads use and submitted. They are not in the archive.`),
+  ].map(visibleText);
+}
