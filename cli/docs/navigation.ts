@@ -40,7 +40,14 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   { title: 'How it works', files: ['docs/tour.md', 'docs/architecture.md', 'docs/performance.md'] },
   {
     title: 'Reference',
-    files: ['docs/grading.md', 'docs/glossary.md', 'docs/instructors.md', 'docs/systems.md', 'docs/upgrading.md'],
+    files: [
+      'docs/grading.md',
+      'docs/glossary.md',
+      'docs/instructors.md',
+      'docs/course-file.md',
+      'docs/systems.md',
+      'docs/upgrading.md',
+    ],
   },
   { title: 'The project', files: ['CONTRIBUTING.md', 'SECURITY.md'] },
   {
@@ -66,7 +73,8 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const FOR_CHECKOUTS = /^(?:docs\/(?:architecture|instructors|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+const FOR_CHECKOUTS =
+  /^(?:docs\/(?:architecture|course-file|instructors|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
 
 /** The pages of the npm package: those for students. */
 export const PACKAGE_NAVIGATION: readonly NavigationGroup[] = NAVIGATION.map(({ title, files }) => ({

@@ -96,7 +96,7 @@ class ClassGrading {
   }
 
   async grade(submission: Submission): Promise<FinishedSubmission> {
-    const { files, problem, ...origin } = submission;
+    const { files, problem, timing: _, ...origin } = submission;
     const { key } = origin;
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
     const head: SubmissionHead = { ...origin, filesHash, folder: `submissions/${key}` };

@@ -1,6 +1,8 @@
 /** The steps of `class` before the grade: find the students, choose the attempt of each, and take its files. */
 import type { Selection } from '#grader/run/plan/plan';
 import { PARTS } from '#kit/parts';
+import { type RowSettings, countingWork, latenessOf } from '#teach/course/counting-work';
+import type { Assignment } from '#teach/course/course';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
 import type { Student } from './downloads/student';
@@ -10,6 +12,7 @@ import { submissionKeys } from './submissions/submission-keys';
 
 export interface ReadClassOptions {
   readonly selection: Selection;
+  readonly assignment?: Assignment;
   /** List remote repositories without cloning them. */
   readonly skipsRemote?: boolean;
 }
@@ -33,22 +36,32 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
 }
 
 /** Reads the attempt of a student that counts. */
-export async function submissionOf(student: Student, key: string, options: ReadClassOptions): Promise<Submission> {
+export async function submissionOf(
+  student: Student,
+  key: string,
+  options: ReadClassOptions,
+  settings: RowSettings = {},
+): Promise<Submission> {
   const { name, id, email, login, platform, members, attempts, ambiguity } = student;
-  const attempt = attempts.at(-1)!;
+  const { assignment } = options;
+  const work = assignment && countingWork(assignment, attempts, settings);
+  const attempt = work?.attempt ?? attempts.at(-1)!;
   const { files, notes, account, repository, problem } = await readHandIn(attempt.items, {
     parts: neededFolders(options.selection),
     skipsRemote: options.skipsRemote,
+    ...work?.options,
   });
+  // Without files there is no grade. Then the time does not matter, and that of a commit is not known.
+  const timing = files.size === 0 ? undefined : assignment && latenessOf(assignment, { attempt, repository }, settings);
   const { source, time, isLate } = attempt;
   const others = attempts
     .flatMap((other) => (other === attempt ? [] : other.items))
     .map((item) => ({ path: item.source, use: 'ignored' as const, reason: 'another attempt counts' }));
   return {
-    ...{ key, name, id, email, login, platform, members, source, repository },
+    ...{ key, name, id, email, login, platform, members, source, repository, timing },
     attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },
     account: [...account, ...others],
-    notes: [...student.notes, ...notes],
+    notes: [...student.notes, ...(work?.notes ?? []), ...notes, ...(timing?.notes ?? [])],
     files: ambiguity === undefined ? files : new Map(),
     problem: ambiguity === undefined ? problem : { state: 'ambiguous', reason: ambiguity },
   };

@@ -27,6 +27,8 @@ export interface ClassResults {
   readonly account?: readonly FileAccount[];
   /** The highest `score`. Only with a course file. */
   readonly possibleScore?: number;
+  /** What the instructor must correct or add in the course file, in sentences. Only with a course file. */
+  readonly courseProblems?: readonly string[];
 }
 
 export interface ClassOptions {
@@ -113,7 +115,10 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly reason: string | null;
   /** The sum of the points of the tests that pass. */
   readonly earned: number;
-  /** The grade by the weights and deadlines of the course file. Only with a course file, and only if it is graded. */
+  /**
+   * The grade by the weights and deadlines of the course file. Only with a course file, and only if it is graded
+   * and it is known how late it is.
+   */
   readonly score?: number;
   /** Only if it is late. */
   readonly lateness?: Lateness;

@@ -1,3 +1,4 @@
+import type { Timeliness } from '#teach/course/score';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
 import type { SubmissionOrigin, SubmissionState } from './results';
@@ -8,6 +9,8 @@ export interface Submission extends SubmissionOrigin {
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** Why it cannot be graded. The reason says what to do. */
   readonly problem?: { readonly state: Exclude<SubmissionState, 'graded' | 'no verdict'>; readonly reason: string };
+  /** How late it is by the course file. Only with a course file. */
+  readonly timing?: Timeliness;
 }
 
 /** Everything that was found in the arguments of `class`. */
@@ -15,4 +18,6 @@ export interface FoundClass {
   readonly submissions: readonly Submission[];
   /** The input files that belong to no submission. */
   readonly account: readonly FileAccount[];
+  /** What the instructor must correct or add in the course file, in sentences. */
+  readonly courseProblems?: readonly string[];
 }

@@ -22,8 +22,16 @@ import type { FoundClass } from '#teach/class/submission';
 import { summarize } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
+import { withScores } from '#teach/course/class-scores';
+import {
+  type CourseFlags,
+  assignmentOption,
+  courseOption,
+  partsToGrade,
+  readAssignment,
+} from '#teach/course/course-options';
 
-interface ClassFlags extends QueueFlags {
+interface ClassFlags extends QueueFlags, CourseFlags {
   readonly out: string;
   readonly parts?: string;
   readonly since?: string;
@@ -38,6 +46,8 @@ export function define(command: Command): Action {
     .argument('<submissions...>', 'folders, .zip and .tar.gz files, git repositories; one may contain many submissions')
     .requiredOption('--out <dir>', 'folder for the results; run the same command again to continue an interrupted run')
     .addOption(listOption('--parts <parts>', 'labs or parts (comma-separated; default: all but optional ones)'))
+    .addOption(courseOption())
+    .addOption(assignmentOption())
     .option('--since <file>', 'the class.json of an earlier run: show what has changed')
     .addOption(assumeOption())
     .addOption(testOption())
@@ -57,14 +67,22 @@ export function define(command: Command): Action {
 /** The steps of `class`. Options and their files are checked first, so that a mistake in them costs no time. */
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
   const { parts = '', assume, test, seeds, seedBase } = flags;
-  const selection = select({ parts: parts.split(',').filter((name) => name !== ''), assume, test, seeds, seedBase });
+  const assignment = readAssignment(flags);
+  const named = parts.split(',').filter((name) => name !== '');
+  const selection = select({
+    parts: partsToGrade(assignment, { parts: named, assume, test }),
+    assume,
+    test,
+    seeds,
+    seedBase,
+  });
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
   const folder = new ClassFolder(flags.out);
 
-  const found = await readClass(paths, { selection });
+  const found = await readClass(paths, { selection, assignment });
   print(`Found ${quantity(found.submissions.length, 'submission')}.`);
 
-  const results = await grade(found, { selection, folder }, flags);
+  const results = withScores(await grade(found, { selection, folder }, flags), found, assignment);
 
   folder.writeClass(results);
   writeViews(flags.out, results, { stubs: await stubTexts(), earlier });

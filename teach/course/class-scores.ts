@@ -16,12 +16,14 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
     const earned = result.tests.map(({ id, earned: points }) => ({ part: partOf.get(id)!, points }));
     const before = weighted(assignment, tests, earned);
     const { score, notes } = scoreOf(before, timing);
-    const lateness = timing.daysLate === 0 ? undefined : { days: timing.daysLate, penalty: rounded(rounded(before) - score) };
+    const lateness =
+      timing.daysLate === 0 ? undefined : { days: timing.daysLate, penalty: rounded(rounded(before) - score) };
     return { ...result, score, lateness, notes: [...result.notes, ...notes] };
   };
   return {
     ...results,
     submissions: results.submissions.map(scored),
+    courseProblems: found.courseProblems,
     possibleScore: rounded(weighted(assignment, tests, tests)),
   };
 }

@@ -3,7 +3,7 @@ import type { Attempt } from '#teach/class/downloads/student';
 import type { HandInOptions, RepositoryCommit } from '#teach/hand-in/hand-in';
 
 import type { Assignment, StudentSettings } from './course';
-import { type Lateness, ON_TIME, latenessAt } from './score';
+import { type Timeliness, ON_TIME, latenessAt } from './score';
 import { instantsOf, plusDays, timeText } from './times';
 
 /** The settings of one row. */
@@ -47,10 +47,10 @@ export interface DatedWork {
 }
 
 /** If both the attempt and the commit have a time, the later one decides. */
-export function latenessOf(assignment: Assignment, { attempt, repository }: DatedWork, row: RowSettings): Lateness {
+export function latenessOf(assignment: Assignment, { attempt, repository }: DatedWork, row: RowSettings): Timeliness {
   const { zone, deadline } = assignment;
   if (deadline === undefined) return ON_TIME;
-  const at = (time: number, event: string): Lateness =>
+  const at = (time: number, event: string): Timeliness =>
     latenessAt(assignment, { time, event, extension: row.extension });
   if (row.submitted !== undefined) return at(row.submitted, 'The course file says that it was handed in');
   const committed = repository === undefined ? -Infinity : Date.parse(repository.time);
@@ -70,7 +70,7 @@ export function latenessOf(assignment: Assignment, { attempt, repository }: Date
   );
 }
 
-function unknown(reason: string, alternative = ''): Lateness {
+function unknown(reason: string, alternative = ''): Timeliness {
   const remedy = `In the course file, add 'submitted: TIME' for this student${alternative}.`;
   return {
     daysLate: null,

@@ -11,7 +11,8 @@ import { type GradescopePolicy, hashOfEmail } from './gradescope-score';
 /** @throws UsageError for a setting that cannot take effect on Gradescope */
 export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
   const { name, place, zone, parts, deadline, late, attempt, commit, students } = assignment;
-  const choice = attempt !== 'last' ? 'attempt' : commit === 'last' ? undefined : typeof commit === 'object' ? 'revision' : 'commit';
+  const choice =
+    attempt !== 'last' ? 'attempt' : commit === 'last' ? undefined : typeof commit === 'object' ? 'revision' : 'commit';
   if (choice !== undefined)
     throw new UsageError(
       `${place}: ${name}: the key ${choice} cannot take effect on Gradescope, which grades each upload and counts ` +
@@ -33,6 +34,8 @@ export function gradescopeRemarks({ students }: Assignment): readonly string[] {
   const check = `${quantity(extended.length, 'extension')}: ${extended.join(', ')}. Compare with the roster on Gradescope.`;
   return [
     ...(extended.length === 0 ? [] : [check]),
-    ...unused.map(({ place, id }) => `${place}: ${id}: only class reads use and submitted. They are not in the archive.`),
+    ...unused.map(
+      ({ place, id }) => `${place}: ${id}: only class reads use and submitted. They are not in the archive.`,
+    ),
   ].map(visibleText);
 }

@@ -1,7 +1,16 @@
 /** Applies weights and the late policy to `results.json`. It runs in the autograder. */
 import { createHash } from 'node:crypto';
 
-import { type Lateness, ON_TIME, type Scoring, type TestPoints, latenessAt, rounded, scoreOf, weighted } from './score';
+import {
+  type Timeliness,
+  ON_TIME,
+  type Scoring,
+  type TestPoints,
+  latenessAt,
+  rounded,
+  scoreOf,
+  weighted,
+} from './score';
 import { instantsOf } from './times';
 
 export interface GradescopePolicy extends Scoring {
@@ -31,7 +40,9 @@ export interface GradescopeGrade {
 }
 
 export function hashOfEmail(email: string, salt: string): string {
-  return createHash('sha256').update(`${salt} ${email.normalize('NFC').toLowerCase()}`).digest('hex');
+  return createHash('sha256')
+    .update(`${salt} ${email.normalize('NFC').toLowerCase()}`)
+    .digest('hex');
 }
 
 /**
@@ -39,7 +50,11 @@ export function hashOfEmail(email: string, salt: string): string {
  *
  * @throws Error if there is a deadline and the metadata have no time
  */
-export function scoredGrade(grade: GradescopeGrade, policy: GradescopePolicy, metadata: SubmissionMetadata): GradescopeGrade {
+export function scoredGrade(
+  grade: GradescopeGrade,
+  policy: GradescopePolicy,
+  metadata: SubmissionMetadata,
+): GradescopeGrade {
   const { tests } = grade;
   if (tests === undefined) return grade;
   const all = tests.map((test) => pointsOf(test, test.max_score));
@@ -48,7 +63,9 @@ export function scoredGrade(grade: GradescopeGrade, policy: GradescopePolicy, me
   const { score, notes } = scoreOf(weigh(tests.map((test) => pointsOf(test, test.score))), lateness);
   // The score would tell a student the results of the tests that are not visible yet.
   const isVisible = tests.every(({ visibility = 'visible' }) => visibility === 'visible');
-  const lines = isVisible ? [`Score: ${score} of ${rounded(weigh(all))}.`, ...lateness.notes, ...notes] : lateness.notes;
+  const lines = isVisible
+    ? [`Score: ${score} of ${rounded(weigh(all))}.`, ...lateness.notes, ...notes]
+    : lateness.notes;
   return {
     ...grade,
     score,
@@ -66,10 +83,14 @@ function pointsOf({ number }: GradescopeTest, points: number): TestPoints {
 }
 
 /** The time is that of the submission, never the present: an instructor can run the autograder again later. */
-function latenessIn(policy: GradescopePolicy, { created_at: created = '', users = [] }: SubmissionMetadata): Lateness {
+function latenessIn(
+  policy: GradescopePolicy,
+  { created_at: created = '', users = [] }: SubmissionMetadata,
+): Timeliness {
   if (policy.deadline === undefined) return ON_TIME;
   const time = instantsOf(created, policy.zone)?.[0];
-  if (time === undefined) throw new Error('The assignment has a deadline, but submission_metadata.json has no valid created_at.');
+  if (time === undefined)
+    throw new Error('The assignment has a deadline, but submission_metadata.json has no valid created_at.');
   const hashes = users.map(({ email }) => hashOfEmail(email ?? '', policy.salt));
   const own = policy.extensions.filter(({ emailHash }) => hashes.includes(emailHash)).map(({ deadline }) => deadline);
   return latenessAt(policy, { time, event: 'Handed in', extension: own.length === 0 ? undefined : Math.max(...own) });

@@ -5,6 +5,7 @@ import type { Identity } from '#teach/class/downloads/student';
 
 import type { RowSettings } from './counting-work';
 import type { Assignment, StudentSettings } from './course';
+import type { Timeliness } from './score';
 
 export interface KnownRow {
   readonly key: string;
@@ -37,6 +38,16 @@ export function matchSettings({ students }: Assignment, rows: readonly KnownRow[
   );
   return { settings, problems: problems.map(visibleText) };
 }
+
+/** A sentence about the rows that can get no score, because their time is unknown. */
+export function undatedProblems(rows: readonly { key: string; timing?: Timeliness }[]): readonly string[] {
+  const keys = rows.filter(({ timing }) => timing?.daysLate === null).map(({ key }) => key);
+  return keys.length === 0
+    ? []
+    : [`No score, because the time of the hand-in is unknown: ${keys.join(', ')}. ${REMEDY}`];
+}
+
+const REMEDY = "State it with 'submitted' in the course file: docs/course-file.md#the-time-of-a-hand-in";
 
 function rowNamedBy({ id, place }: StudentSettings, rows: readonly KnownRow[]): KnownRow | undefined {
   const isNamed = (text?: string): boolean => text !== undefined && folded(text) === folded(id);

@@ -13,7 +13,7 @@ export interface TestPoints {
 }
 
 /** What the time of a hand-in means for its score. */
-export interface Lateness {
+export interface Timeliness {
   /** The started days after the student's deadline; `null` if the time is unknown. Then there is no score. */
   readonly daysLate: number | null;
   /** The share of the score that is deducted. */
@@ -22,7 +22,7 @@ export interface Lateness {
   readonly notes: readonly string[];
 }
 
-export const ON_TIME: Lateness = { daysLate: 0, penaltyPercent: 0, notes: [] };
+export const ON_TIME: Timeliness = { daysLate: 0, penaltyPercent: 0, notes: [] };
 
 interface Timing {
   readonly time: number;
@@ -31,13 +31,13 @@ interface Timing {
   readonly extension?: number;
 }
 
-export function latenessAt({ zone, deadline, late }: Scoring, { time, event, extension }: Timing): Lateness {
+export function latenessAt({ zone, deadline, late }: Scoring, { time, event, extension }: Timing): Timeliness {
   if (deadline === undefined || time <= deadline) return ON_TIME;
   const days = daysLate(time, extension ?? deadline, zone);
   const due = `the ${extension === undefined ? '' : 'extended '}deadline, ${timeText(extension ?? deadline, zone)}`;
   const when = `${event} at ${timeText(time, zone)}`;
   if (days === 0) return { ...ON_TIME, notes: [`${when}: on time for ${due}.`] };
-  const explained = (penaltyPercent: number, rule: string): Lateness => ({
+  const explained = (penaltyPercent: number, rule: string): Timeliness => ({
     daysLate: days,
     penaltyPercent,
     notes: [`${when}: ${quantity(days, 'started day')} after ${due}. ${rule}`],
@@ -65,7 +65,7 @@ export function weighted({ parts }: Scoring, all: readonly TestPoints[], earned:
 }
 
 /** The score after the penalty, and a note if that has changed it. */
-export function scoreOf(before: number, { penaltyPercent }: Lateness): { score: number; notes: readonly string[] } {
+export function scoreOf(before: number, { penaltyPercent }: Timeliness): { score: number; notes: readonly string[] } {
   const score = rounded((before * (100 - penaltyPercent)) / 100);
   return { score, notes: score === rounded(before) ? [] : [`The score is ${score} instead of ${rounded(before)}.`] };
 }
