@@ -40,3 +40,41 @@ test('only tests that both runs have are compared, and points without a verdict 
     { key: 'ben', kind: 'new', before: 0, after: 0 },
   ]);
 });
+
+describe('students are matched by their identity', () => {
+  const namesake = (id: string, key: string, about: SubmissionResult): SubmissionResult => ({
+    ...about,
+    ...{ name: 'studenta', id, key, account: [], source: `submissions/studenta_${id}_${key.length}_my-kv.zip` },
+  });
+
+  test('a namesake who hands in again has changed, also with another key and source', () => {
+    const earlier = classOf(namesake('101', 'a-1', ada), namesake('202', 'a-2', ben));
+    const changes = changesSince(earlier, classOf(namesake('101', 'a-2', ada), namesake('202', 'a-late', ada)));
+    expect(changes).toMatchObject([{ name: 'studenta (202)', kind: 'changed', before: 5, after: 20 }]);
+  });
+
+  test('results of an earlier version, which have no ids, are matched by the ids in the names of their files', () => {
+    const old = (row: SubmissionResult): SubmissionResult => ({ ...row, id: undefined, account: undefined });
+    const earlier = classOf(old(namesake('101', 'a-1', ada)), old(namesake('202', 'a-2', ben)));
+    const changes = changesSince(earlier, classOf(namesake('101', 'a-101', ada), namesake('202', 'a-202', ada)));
+    expect(changes).toMatchObject([{ key: 'a-202', kind: 'changed', before: 5, after: 20 }]);
+  });
+
+  test('a student with the name and the key of one who is gone is another student', () => {
+    const changes = changesSince(classOf(namesake('101', 'a', ada)), classOf(namesake('202', 'a', ada)));
+    expect(changes.map(({ name, kind }) => `${name} ${kind}`).sort()).toEqual([
+      'studenta (101) missing',
+      'studenta (202) new',
+    ]);
+  });
+});
+
+test('a first hand-in is new, and another state or score is a change, also with the same files', () => {
+  const earlier = classOf({ ...ada, score: 18 }, { ...ben, state: 'missing' }, { ...eva, state: 'missing' }, finn);
+  const now = classOf({ ...ada, score: 20 }, ben, { ...eva, state: 'missing' }, { ...finn, state: 'graded' });
+  expect(changesSince(earlier, now)).toMatchObject([
+    { key: 'ada', scores: [18, 20] },
+    { key: 'ben', kind: 'new' },
+    { key: 'finn', states: ['no verdict', 'graded'] },
+  ]);
+});

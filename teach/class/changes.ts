@@ -1,4 +1,6 @@
-import type { ClassResults, SubmissionResult } from './results';
+import { withDistinctNames } from './describe';
+import { matchRows } from './match-rows';
+import type { ClassResults, SubmissionResult, SubmissionState } from './results';
 
 /** How a student's submission and its results differ from an earlier grading run. */
 export interface SubmissionChange {
@@ -11,9 +13,13 @@ export interface SubmissionChange {
    * seeds.
    */
   readonly hasOtherFiles: boolean;
-  /** The points earned in the earlier run and in this one. Only the tests that are in both runs count. */
+  /** The points earned in the earlier run and in this one. If both have a grade, only their common tests count. */
   readonly before: number;
   readonly after: number;
+  /** The states in both runs, unless both have a grade. */
+  readonly states?: readonly [SubmissionState, SubmissionState];
+  /** The scores in both runs, if they differ. */
+  readonly scores?: readonly [number, number];
   /** The ids of the tests that newly pass, and of those that newly fail. */
   readonly gained: readonly string[];
   readonly lost: readonly string[];
@@ -21,28 +27,48 @@ export interface SubmissionChange {
 
 /** The submissions that are new, missing, or have other files or results, in the order of their keys. */
 export function changesSince(earlier: ClassResults, now: ClassResults): readonly SubmissionChange[] {
-  const [before, after] = [earlier, now].map(({ submissions }) => new Map(submissions.map((each) => [each.key, each])));
-  const keys = [...new Set([...before!.keys(), ...after!.keys()])].sort();
-  return keys.flatMap((key) => {
-    const change = compare(before!.get(key), after!.get(key));
-    return change.kind === 'changed' && !change.hasOtherFiles && change.gained.length + change.lost.length === 0
-      ? []
-      : [change];
-  });
+  const [before, after] = [handedIn(earlier), handedIn(now)];
+  const matches = matchRows(before, after);
+  const matched = new Set(matches.values());
+  const gone = before.filter((row) => !matched.has(row));
+  const changes = [
+    ...after.map((row) => (matches.has(row) ? compare(matches.get(row)!, row) : onlyIn('new', row))),
+    ...gone.map((row) => onlyIn('missing', row)),
+  ];
+  // A student who is gone can be the namesake of one who is there.
+  const names = withDistinctNames([...after, ...gone]).map(({ name }) => name);
+  return changes
+    .map((change, i) => ({ ...change, name: names[i]! }))
+    .filter(isChange)
+    .sort((left, right) => (left.key < right.key ? -1 : 1));
 }
 
-/** Compares two results of a submission. At least one of them is defined. */
-function compare(before: SubmissionResult | undefined, after: SubmissionResult | undefined): SubmissionChange {
-  const { key, name } = (after ?? before)!;
-  const earned = new Map(before?.tests.map((test) => [test.id, test.earned]));
-  // Points can be compared only if both runs were graded.
-  const isComparable = [before, after].every((each) => each?.state === 'graded');
-  const common = isComparable ? after!.tests.filter((test) => earned.has(test.id)) : [];
+function handedIn({ submissions }: ClassResults): readonly SubmissionResult[] {
+  return submissions.filter(({ state }) => state !== 'missing');
+}
+
+function isChange({ kind, hasOtherFiles, states, scores, gained, lost }: SubmissionChange): boolean {
+  const differs = states?.[0] !== states?.[1] || scores !== undefined || gained.length + lost.length > 0;
+  return kind !== 'changed' || hasOtherFiles || differs;
+}
+
+function onlyIn(kind: 'new' | 'missing', { key, name }: SubmissionResult): SubmissionChange {
+  return { key, name, kind, hasOtherFiles: true, before: 0, after: 0, gained: [], lost: [] };
+}
+
+function compare(before: SubmissionResult, after: SubmissionResult): SubmissionChange {
+  const { key, name } = after;
+  const about = { key, name, kind: 'changed' as const, hasOtherFiles: before.filesHash !== after.filesHash };
+  if (before.state !== 'graded' || after.state !== 'graded') {
+    const states = [before.state, after.state] as const;
+    return { ...about, states, before: before.earned, after: after.earned, gained: [], lost: [] };
+  }
+  const earned = new Map(before.tests.map((test) => [test.id, test.earned]));
+  const common = after.tests.filter((test) => earned.has(test.id));
+  const hasOtherScore = before.score !== undefined && after.score !== undefined && before.score !== after.score;
   return {
-    key,
-    name,
-    kind: before === undefined ? 'new' : after === undefined ? 'missing' : 'changed',
-    hasOtherFiles: before?.filesHash !== after?.filesHash,
+    ...about,
+    scores: hasOtherScore ? [before.score, after.score] : undefined,
     before: common.reduce((sum, test) => sum + earned.get(test.id)!, 0),
     after: common.reduce((sum, test) => sum + test.earned, 0),
     gained: common.filter((test) => test.earned > earned.get(test.id)!).map(({ id }) => id),

@@ -13,11 +13,10 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
 
 import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
+import type { SubmissionHead } from './submission-result';
 
-/** The saved result of a graded submission, which a later run can reuse. */
+/** A submission that is done. */
 export interface FinishedSubmission {
-  /** A hash of everything that the submission's results depend on. */
-  readonly inputs: string;
   readonly result: SubmissionResult;
   readonly times: SubmissionTimes;
 }
@@ -25,29 +24,38 @@ export interface FinishedSubmission {
 const CLASS_FILE = 'class.json';
 /** The name under which finished submissions are recorded, so that an interrupted run can resume. */
 const FINISHED = '.finished';
+/** The record of the files that the last run wrote beside `class.json`. No key begins with `_`. */
+const WRITTEN = '_written.json';
 
 /** The output folder of `npx typekv class`. */
 export class ClassFolder {
   /** @throws UsageError if the folder contains other files, which ours could overwrite */
-  constructor(private readonly path: string) {
+  constructor(readonly path: string) {
     makeFolder(path);
     if (readdirSync(path).length > 0 && !existsSync(join(path, FINISHED)))
       throw new UsageError(`--out ${path}: this folder has other files. Name a new folder.`);
     makeFolder(join(path, FINISHED));
   }
 
-  finished(key: string, inputs: string): FinishedSubmission | undefined {
-    const finished = readJson(join(this.path, FINISHED, `${key}.json`));
-    const isThere = finished?.['inputs'] === inputs && existsSync(join(this.path, 'submissions', key));
-    return isThere ? (finished as unknown as FinishedSubmission) : undefined;
+  /**
+   * The result that an earlier run has recorded for these inputs. Only its grade is reused: the name, the attempt and
+   * the notes are those of `head`.
+   *
+   * @param inputs a hash of everything that the grade depends on
+   */
+  finished(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
+    const record = readJson(this.recordOf(head.key));
+    if (record?.['inputs'] !== inputs || !existsSync(join(this.path, head.folder))) return undefined;
+    const result = { ...head, ...(record['grade'] as object) } as SubmissionResult;
+    return { result, times: record['times'] as SubmissionTimes };
   }
 
   /**
    * Replaces the output folder of a submission with one that contains these files.
    * @param files the contents of the files, keyed by paths such as `lab1/raw-api.ts`
    */
-  writeFiles({ folder }: Pick<SubmissionResult, 'folder'>, files: ReadonlyMap<string, Uint8Array>): void {
-    rmSync(join(this.path, folder), { recursive: true, force: true });
+  writeFiles({ key, folder }: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
+    this.remove(key);
     makeFolder(join(this.path, folder));
     for (const [name, bytes] of files) {
       const file = join(this.path, folder, 'labs', name);
@@ -65,17 +73,42 @@ export class ClassFolder {
   }
 
   /** Records a submission as finished. Call it after its other files are written. */
-  finish(finished: FinishedSubmission): FinishedSubmission {
-    writeWhole(join(this.path, FINISHED, `${finished.result.key}.json`), asJson(finished));
-    return finished;
+  finish(head: SubmissionHead, inputs: string, { result, times }: FinishedSubmission): void {
+    const grade = Object.fromEntries(Object.entries(result).filter(([field]) => !(field in head)));
+    writeWhole(this.recordOf(head.key), asJson({ inputs, grade, times }));
   }
 
   writeTimes(times: ClassTimes): void {
     writeWhole(join(this.path, 'times.json'), asJson(times));
   }
 
-  writeClass(results: ClassResults): void {
+  /**
+   * Writes `class.json`, and removes what earlier runs wrote and this run does not: the folders of submissions that are
+   * gone, and files that depend on an option.
+   *
+   * @param optional the texts of the files that depend on an option, by their names
+   */
+  writeClass(results: ClassResults, optional: ReadonlyMap<string, string | Uint8Array> = new Map()): void {
+    const keys = new Set(results.submissions.map(({ key }) => key));
+    makeFolder(join(this.path, 'submissions'));
+    for (const entry of readdirSync(join(this.path, 'submissions'), { withFileTypes: true }))
+      if (entry.isDirectory() && !keys.has(entry.name)) this.remove(entry.name);
+    const record = join(this.path, FINISHED, WRITTEN);
+    const written = readJson(record) ?? {};
+    for (const name of readdirSync(this.path)) if (written[name] === true) rmSync(join(this.path, name));
+    writeWhole(record, asJson(Object.fromEntries(Array.from(optional.keys(), (name) => [name, true]))));
+    for (const [name, content] of optional) writeWhole(join(this.path, name), content);
     writeWhole(join(this.path, CLASS_FILE), asJson(results));
+  }
+
+  /** Removes the record first, so that it never describes a folder with other files. */
+  private remove(key: string): void {
+    rmSync(this.recordOf(key), { force: true });
+    rmSync(join(this.path, 'submissions', key), { recursive: true, force: true });
+  }
+
+  private recordOf(key: string): string {
+    return join(this.path, FINISHED, `${key}.json`);
   }
 }
 
@@ -85,8 +118,8 @@ function withoutTime({ execution_time: _, ...results }: ReturnType<typeof grades
 }
 
 /** Writes a file atomically, by renaming a temporary file, so that an interrupted run leaves no partial file. */
-function writeWhole(file: string, text: string): void {
-  writeFileSync(`${file}.new`, text);
+function writeWhole(file: string, content: string | Uint8Array): void {
+  writeFileSync(`${file}.new`, content);
   replaceFile(`${file}.new`, file);
 }
 

@@ -2,6 +2,7 @@ import { print } from '#cli/print';
 import { quantity } from '#kit/quantity';
 
 import type { FinishedSubmission } from './class-folder';
+import { nameWithId } from './describe';
 
 /** Prints a line for each submission that is done, with an estimate of the time that is left. */
 export class ClassProgress {
@@ -13,12 +14,11 @@ export class ClassProgress {
 
   finished({ result }: FinishedSubmission, isKnown: boolean): void {
     this.done++;
-    const { name, state, earned, reason } = result;
-    if (isKnown || state === 'unreadable') {
-      if (!isKnown) print(`${this.count()}  ${name}: ${reason}`);
-      return;
-    }
+    const { state, earned, reason } = result;
+    // The summary lists the submissions for which no test runs.
+    if (isKnown || (state !== 'graded' && state !== 'no verdict')) return;
     this.graded++;
+    const name = nameWithId(result).replace(/\s+/g, ' ');
     print(`${this.count()}  ${name}: ${reason ?? quantity(earned, 'point')}${this.timeLeft()}`);
   }
 

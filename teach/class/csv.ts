@@ -1,5 +1,6 @@
 import { visibleText } from '#kit/visible-text';
 
+import { nameWithId } from './describe';
 import type { ClassResults, SubmissionResult } from './results';
 
 /**
@@ -17,6 +18,7 @@ export function classCsv(results: ClassResults): string {
     ...results.tests.map(({ id }) => id),
     'notes',
     'type errors',
+    ...Object.keys(LAST_COLUMNS),
   ];
   const rows = results.submissions.map((submission) => rowOf(submission, results, parts));
   return `\ufeff${[header, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
@@ -24,16 +26,40 @@ export function classCsv(results: ClassResults): string {
 
 type Cell = string | number | undefined;
 
-/** The row of a submission. Without a result, its points are empty rather than 0. */
+/** The columns after `type errors`. Add a new column at the end: spreadsheets refer to columns by their position. */
+const LAST_COLUMNS: Readonly<Record<string, (submission: SubmissionResult) => Cell>> = {
+  score: ({ score }) => score,
+  'days late': ({ lateness }) => lateness?.days,
+  id: ({ id }) => id,
+  email: ({ email }) => email,
+  login: ({ login }) => login,
+  members: ({ members }) => members?.map(nameWithId).join('; '),
+  attempt: ({ attempt }) => attempt?.number,
+  'handed in': ({ attempt }) => attempt?.time,
+  repository: ({ repository }) => repository?.address,
+  commit: ({ repository }) => repository?.commit,
+  source: ({ source }) => source,
+};
+
+/** The row of a submission. Without a grade, its points are empty rather than 0. */
 function rowOf(submission: SubmissionResult, { tests }: ClassResults, parts: readonly string[]): Cell[] {
   const { name, key, state, earned, reason, notes, typeErrors } = submission;
   const earnedBy = new Map(submission.tests.map((test) => [test.id, test.earned]));
-  const hasPoints = state !== 'no verdict';
+  const hasPoints = state === 'graded';
   const pointsOf = (part: string): number =>
     tests.reduce((sum, test) => sum + (test.part === part ? (earnedBy.get(test.id) ?? 0) : 0), 0);
   const points = [earned, ...parts.map(pointsOf), ...tests.map(({ id }) => earnedBy.get(id) ?? 0)];
   const about = [...(reason === null ? [] : [reason]), ...notes].join(' ');
-  return [name, key, state, ...points.map((value) => (hasPoints ? value : undefined)), about, typeErrors?.length];
+  const last = Object.values(LAST_COLUMNS).map((cellOf) => cellOf(submission));
+  return [
+    name,
+    key,
+    state,
+    ...points.map((value) => (hasPoints ? value : undefined)),
+    about,
+    typeErrors?.length,
+    ...last,
+  ];
 }
 
 /** Matches text that a spreadsheet would run as a formula, even if it is quoted (OWASP, CSV Injection). */

@@ -101,9 +101,10 @@ class ClassGrading {
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
     const head: SubmissionHead = { ...origin, filesHash, folder: `submissions/${key}` };
     const inputs = createHash('sha256')
-      .update(JSON.stringify([this.typekv, extraTestFiles(), this.options, head, problem]))
+      .update(JSON.stringify([this.typekv, extraTestFiles(), this.options, filesHash]))
       .digest('hex');
-    const known = this.typekv === undefined ? undefined : this.settings.folder.finished(key, inputs);
+    const canReuse = this.typekv !== undefined && problem === undefined;
+    const known = canReuse ? this.settings.folder.finished(head, inputs) : undefined;
     const finished = known ?? (await this.gradeNew(head, inputs, submission));
     this.settings.finished(finished, known !== undefined);
     return finished;
@@ -118,15 +119,16 @@ class ClassGrading {
     folder.writeFiles(head, files);
     if (problem !== undefined || head.filesHash === null) {
       const result = ungradedResult(head, problem ?? { state: 'unreadable', reason: 'There are no files.' });
-      return folder.finish({ inputs, result, times: { wallSeconds: 0, cpuSeconds: 0 } });
+      return { result, times: { wallSeconds: 0, cpuSeconds: 0 } };
     }
     const end = await this.runOnce(head.filesHash, files);
     const result = gradedResult(head, this.tests, end);
     if (end.kind === 'graded') folder.writeGrade(result, end.results, end.reports);
     const { wallSeconds, cpuSeconds } = end.kind === 'graded' ? end.results : { wallSeconds: 0, cpuSeconds: 0 };
-    const finished = { inputs, result, times: { wallSeconds, cpuSeconds } };
+    const finished = { result, times: { wallSeconds, cpuSeconds } };
     // Record only graded submissions as finished, so that the next run retries the others.
-    return result.state === 'graded' ? folder.finish(finished) : finished;
+    if (result.state === 'graded') folder.finish(head, inputs, finished);
+    return finished;
   }
 
   private runOnce(filesHash: string, files: Submission['files']): Promise<JobEnd> {

@@ -10,7 +10,14 @@ test('only the class.json of a class is accepted, and the message names the opti
   const file = join(folder, 'class.json');
   writeFileSync(file, JSON.stringify(sampleClass));
   expect(readClassResults('--since', file)).toEqual(sampleClass);
-  for (const text of ['{}', 'null', '[]', '{', '{"schema":1,"parts":[]}']) {
+  for (const text of [
+    '{}',
+    'null',
+    '[]',
+    '{',
+    '{"schema":1,"parts":[]}',
+    '{"schema":1,"tests":[],"submissions":[null]}',
+  ]) {
     writeFileSync(file, text);
     expect(() => readClassResults('--since', file)).toThrow(
       `--since ${file}: this is not the class.json of an earlier run.`,

@@ -1,15 +1,92 @@
-/** The last lines of `class`, and its exit code. */
-import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print } from '#cli/print';
+/** What `class` prints when it is done: the list of a dry run, the problems, and the totals. */
+import type { ExitCode } from '#cli/exit-codes';
+import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
+import type { FileAccount } from '#teach/hand-in/hand-in';
 
+import { accountGroups, nameWithId, originFacts, withDistinctNames } from './describe';
+import { type ProblemGroup, type ProblemRow, exitCodeOf, problemGroups } from './problems';
 import type { ClassResults } from './results';
+import type { FoundClass, Submission } from './submission';
 
-export function summarize({ submissions }: ClassResults, page: string): ExitCode {
-  const count = (state: string): number => submissions.filter((submission) => submission.state === state).length;
-  const [unreadable, open] = [count('unreadable'), count('no verdict')];
-  print(`Graded ${quantity(count('graded'), 'submission')}. Open ${page}.`);
-  if (unreadable > 0) print(`${quantity(unreadable, 'submission')} cannot be read. The reasons are in the results.`);
-  if (open > 0) print(`${quantity(open, 'submission')} without a verdict. Run the same command again to grade them.`);
-  return open > 0 ? EXIT.internalError : EXIT.pass;
+const WIDTH = 80;
+/** The indentation of the text beside a label. */
+const LABEL_WIDTH = 12;
+/** A dry run lists this many ignored files per student and reason, and counts the others. */
+const IGNORED_LISTED_MAX = 6;
+
+export interface Summary {
+  readonly lines: readonly string[];
+  readonly exitCode: ExitCode;
+}
+
+/** @param page the path of the overview */
+export function gradeSummary({ submissions, account }: ClassResults, page: string): Summary {
+  const groups = problemGroups(withDistinctNames(submissions), account);
+  const handedIn = submissions.filter(({ state }) => state !== 'missing');
+  const graded = handedIn.filter(({ state }) => state === 'graded');
+  const total = `Graded ${share(graded.length, handedIn.length)}. Open ${page}.`;
+  return { lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) };
+}
+
+/** Who was found, and what becomes of each file. The problems are last, so that they stay on the screen. */
+export function dryRunSummary({ submissions, account }: FoundClass): Summary {
+  const rows = withDistinctNames(submissions).map((row): ProblemRow => ({ ...row, ...row.problem }));
+  const groups = problemGroups(rows, account);
+  const handedIn = submissions.filter(({ problem }) => problem?.state !== 'missing');
+  const ready = handedIn.filter(({ files }) => files.size > 0).length;
+  const remote = handedIn.filter(({ files, problem }) => files.size === 0 && problem === undefined).length;
+  const ignored = account.filter(({ use }) => use !== 'ambiguous');
+  const lines = [
+    ...handedIn.flatMap(submissionLines),
+    ...(ignored.length === 0 ? [] : ['', 'Other files', ...accountLines(ignored)]),
+    ...groups.flatMap(problemLines),
+    '',
+    `Dry run: ${share(ready, handedIn.length)} would be graded. Nothing was written.`,
+    ...(remote === 0 ? [] : [`Not checked: ${quantity(remote, 'submission')} in a repository that was not cloned.`]),
+  ];
+  return { lines, exitCode: exitCodeOf(groups) };
+}
+
+function submissionLines(submission: Submission): string[] {
+  const { source, account = [], notes, problem } = submission;
+  return [
+    '',
+    ...indented(nameWithId(submission), 0),
+    ...originFacts(submission).flatMap(([label, text]) => labelled(label, text)),
+    ...accountLines(account, source),
+    ...notes.flatMap((note) => labelled('note', note)),
+    ...(problem === undefined ? [] : labelled('no grade', `${problem.state}: see below`)),
+  ];
+}
+
+function accountLines(account: readonly FileAccount[], source?: string): string[] {
+  return accountGroups(account, source).flatMap(({ use, reason, paths }) => {
+    const listed = use === 'ignored' ? paths.slice(0, IGNORED_LISTED_MAX) : paths;
+    const more = listed.length === paths.length ? '' : ` and ${paths.length - listed.length} more`;
+    return labelled(use, `${listed.join(', ')}${more}: ${reason}`);
+  });
+}
+
+function problemLines({ title, problems }: ProblemGroup): string[] {
+  const entries = problems.flatMap(({ subject, reason, row }) => [
+    ...indented(subject, 2),
+    // The title says all about a student who has handed in nothing.
+    ...(row?.state === 'missing' ? [] : indented(reason, 4)),
+  ]);
+  return ['', `${title} (${problems.length})`, ...entries];
+}
+
+function share(count: number, total: number): string {
+  return `${count === total ? '' : `${count} of `}${quantity(total, 'submission')}`;
+}
+
+function labelled(label: string, text: string): string[] {
+  const [first, ...rest] = indented(text, LABEL_WIDTH);
+  return [`  ${label}`.padEnd(LABEL_WIDTH) + first!.trimStart(), ...rest];
+}
+
+/** Wraps a text. Its own line breaks become spaces, so that a name cannot look like a line of ours. */
+function indented(text: string, columns: number): string[] {
+  return wrap(' '.repeat(columns) + text.replace(/\s+/g, ' ').trim(), WIDTH);
 }

@@ -6,6 +6,7 @@ import { PROJECT_ROOT } from '#grader/root';
 
 import { changesSince } from './changes';
 import { classCsv } from './csv';
+import { withDistinctNames } from './describe';
 import { CLASS_PAGE_SCRIPT } from './overview/client-script';
 import { overviewPage } from './overview/overview-page';
 import { similarPage } from './overview/similar-section';
@@ -35,9 +36,13 @@ export function writeViews(folder: string, results: ClassResults, { stubs, earli
     const own = join(folder, submission.folder);
     if (existsSync(own)) writeFileSync(join(own, 'index.html'), studentPage(submission, results));
   }
-  writeFileSync(join(folder, 'similar.html'), similarPage(similar, results));
+  const named = { ...results, submissions: withDistinctNames(results.submissions) };
+  writeFileSync(join(folder, 'similar.html'), similarPage(similar, named));
   writeFileSync(join(folder, 'class.csv'), classCsv(results));
-  writeFileSync(join(folder, 'index.html'), overviewPage({ results, similar, changes }, htmlBundle(CLASS_PAGE_SCRIPT)));
+  writeFileSync(
+    join(folder, 'index.html'),
+    overviewPage({ results: named, similar, changes }, htmlBundle(CLASS_PAGE_SCRIPT)),
+  );
 }
 
 function similarPairs(

@@ -9,6 +9,7 @@ import { assumeOption, integer, listOption, positiveInteger, testOption, workers
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
+import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
 import { ClassFolder } from '#teach/class/class-folder';
 import { ClassProgress } from '#teach/class/class-progress';
@@ -19,7 +20,7 @@ import { readClass } from '#teach/class/read-class';
 import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults } from '#teach/class/results';
 import type { FoundClass } from '#teach/class/submission';
-import { summarize } from '#teach/class/summary';
+import { type Summary, dryRunSummary, gradeSummary } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
 import { withScores } from '#teach/course/class-scores';
@@ -32,7 +33,8 @@ import {
 } from '#teach/course/course-options';
 
 interface ClassFlags extends QueueFlags, CourseFlags {
-  readonly out: string;
+  readonly out?: string;
+  readonly dryRun?: boolean;
   readonly parts?: string;
   readonly since?: string;
   readonly assume?: string;
@@ -44,7 +46,8 @@ interface ClassFlags extends QueueFlags, CourseFlags {
 export function define(command: Command): Action {
   command
     .argument('<submissions...>', 'folders, .zip and .tar.gz files, git repositories; one may contain many submissions')
-    .requiredOption('--out <dir>', 'folder for the results; run the same command again to continue an interrupted run')
+    .option('--out <dir>', 'folder for the results; run the same command again to continue an interrupted run')
+    .option('--dry-run', 'list the students and the files that would be graded; grade and write nothing')
     .addOption(listOption('--parts <parts>', 'labs or parts (comma-separated; default: all but optional ones)'))
     .addOption(courseOption())
     .addOption(assignmentOption())
@@ -77,16 +80,28 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     seedBase,
   });
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
-  const folder = new ClassFolder(flags.out);
+  const folder = flags.dryRun === true ? undefined : outputFolder(flags);
 
-  const found = await readClass(paths, { selection, assignment });
-  print(`Found ${quantity(found.submissions.length, 'submission')}.`);
+  const found = await readClass(paths, { selection, assignment, skipsRemote: flags.dryRun });
+  const handedIn = found.submissions.filter(({ problem }) => problem?.state !== 'missing');
+  print(`Found ${quantity(handedIn.length, 'submission')}.`);
+  if (folder === undefined) return conclude(dryRunSummary(found));
 
   const results = withScores(await grade(found, { selection, folder }, flags), found, assignment);
 
   folder.writeClass(results);
-  writeViews(flags.out, results, { stubs: await stubTexts(), earlier });
-  return summarize(results, join(flags.out, 'index.html'));
+  writeViews(folder.path, results, { stubs: await stubTexts(), earlier });
+  return conclude(gradeSummary(results, join(folder.path, 'index.html')));
+}
+
+function outputFolder({ out }: ClassFlags): ClassFolder {
+  if (out === undefined) throw new UsageError('Name a folder for the results with --out <dir>, or add --dry-run.');
+  return new ClassFolder(out);
+}
+
+function conclude({ lines, exitCode }: Summary): ExitCode {
+  print(lines.join('\n'));
+  return exitCode;
 }
 
 async function grade(

@@ -59,7 +59,7 @@ function filesIn(out: string): ReadonlyMap<string, string> {
 
 test('every submission has a row, and a second run has the same files', async () => {
   const { status, stdout, stderr } = await grade('first');
-  expect([status, stderr]).toEqual([0, '']);
+  expect([status, stderr]).toEqual([1, '']);
   expect(stdout).toContain('Found 6 submissions.');
   const { submissions } = JSON.parse(readFileSync(join(folder, 'first', 'class.json'), 'utf8')) as ClassResults;
   const rows = submissions.map(({ key, name, state, earned, tests }) => [
@@ -79,7 +79,7 @@ test('every submission has a row, and a second run has the same files', async ()
   ]);
   const files = filesIn('first');
   // A second run into the same output folder reuses the results, and grades no submission again.
-  expect((await grade('first')).stdout).not.toContain('1/6');
+  expect((await grade('first')).stdout).not.toContain('/6 ');
   expect(filesIn('first')).toEqual(files);
 });
 
@@ -87,7 +87,7 @@ test('every submission has a row, and a second run has the same files', async ()
   const server = await RedisServer.start();
   const worker = startTypekv('worker', '--queue', server.url);
   try {
-    expect((await grade('second', '--queue', server.url)).status).toBe(0);
+    expect((await grade('second', '--queue', server.url)).status).toBe(1);
     expect(filesIn('second')).toEqual(filesIn('first'));
   } finally {
     worker.kill('SIGTERM');

@@ -16,12 +16,17 @@ ${changes.map(row).join('\n')}
 }
 
 function row(change: SubmissionChange): string {
-  const { name, kind, before, after, gained, lost } = change;
-  const points = kind !== 'changed' ? '' : before === after ? `${after}` : `${before} → ${after}`;
+  const { name, gained, lost } = change;
   return (
     `<tr><th scope="row">${nameMarkup(name)}</th><td>${filesOf(change)}</td><td ` +
-    `class="points">${points}</td><td>${listOf(gained)}</td><td>${listOf(lost)}</td></tr>`
+    `class="points">${text(pointsOf(change))}</td><td>${listOf(gained)}</td><td>${listOf(lost)}</td></tr>`
   );
+}
+
+function pointsOf({ kind, before, after, states = ['graded', 'graded'], scores }: SubmissionChange): string {
+  if (kind !== 'changed') return '';
+  const [from, to] = [before, after].map((points, i) => (states[i] === 'graded' ? `${points}` : states[i]!));
+  return `${from === to ? to : `${from} → ${to}`}${scores === undefined ? '' : `, score ${scores.join(' → ')}`}`;
 }
 
 function filesOf({ kind, hasOtherFiles }: SubmissionChange): string {

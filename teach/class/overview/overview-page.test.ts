@@ -1,4 +1,5 @@
 import type { SubmissionChange } from '#teach/class/changes';
+import type { SubmissionResult } from '#teach/class/results';
 import type { SimilarPair } from '#teach/class/similarity/find-similar';
 import { sampleClass } from '#teach/class/testing/sample-class';
 
@@ -47,13 +48,24 @@ test('text of students is never markup', () => {
 });
 
 test('submissions without a grade come first, with their reasons', () => {
-  const text = visible(page);
-  expect(text).toMatch(
-    new RegExp(
-      /Without a grade Cannot be read.* eva The archive is damaged\. eva\.zip /.source +
-        /No verdict.* finn The grade took .* Students Find/.source,
-    ),
+  expect(visible(page)).toMatch(
+    /attention No verdict.* finn The grade took .* Cannot be read.* eva The archive is damaged\. eva\.zip Students Find/,
   );
+});
+
+test('the pages account for the files, and whatever a student or a platform has named stays text', () => {
+  const account = (['used', 'ignored', 'ambiguous'] as const).map((use) => ({ use, path: hostile, reason: hostile }));
+  const row: SubmissionResult = {
+    ...sampleClass.submissions[3]!,
+    ...{ state: 'ambiguous', id: hostile, source: hostile, members: [{ name: hostile }], account },
+    attempt: { number: 1, count: 2, time: hostile },
+    repository: { address: `${hostile}.git`, commit: hostile, time: hostile },
+  };
+  const results = { ...sampleClass, submissions: [row], account };
+  const [overview, own] = [overviewPage({ results }, ''), studentPage(row, results)];
+  expect(overview + own).not.toContain('<script>alert');
+  expect(visible(overview)).toMatch(/1 without a grade.* Ambiguous.* eva .* Files without a student.* Students Find/);
+  expect(visible(own)).toMatch(/No grade .* attempt 1 of 2, .* commit .* Files ambiguous .* used .* ignored /);
 });
 
 test('a failed test has the reasons that students share, and each student leads to the report of the failure', () => {

@@ -1,9 +1,11 @@
 import { escapeMarkup as text } from '#harness/report/html/escape';
 import { quantity } from '#kit/quantity';
 import type { SubmissionChange } from '#teach/class/changes';
-import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import { type Problem, problemGroups } from '#teach/class/problems';
+import type { ClassResults, SubmissionOrigin } from '#teach/class/results';
 import type { SimilarPair } from '#teach/class/similarity/find-similar';
 
+import { accountTable } from './account-table';
 import { changesSection } from './changes-section';
 import { failedTests } from './failed-tests';
 import { frame, linkTo, nameMarkup } from './frame';
@@ -24,12 +26,13 @@ export interface ClassOverview {
  */
 export function overviewPage({ results, changes, similar }: ClassOverview, script: string): string {
   const sections = [
-    ['without-grade', 'Without a grade', withoutGrade(results)],
+    ['attention', 'Needs your attention', attention(results)],
     ['students', 'Students', studentTable(results)],
     ['tests', 'Tests that students fail', failedTests(results)],
     ['changes', 'Changes since the earlier run', changes && changesSection(changes)],
     ['similar', 'Similar submissions', similar && similarSection(similar, results)],
     ['notes', 'Notes about the files', notes(results)],
+    ['other-files', 'Files that belong to no submission', otherFiles(results)],
   ].filter((section): section is [string, string, string] => section[2] !== undefined);
   const links = sections.map(([id, title]) => `<a href="#${id}">${title}</a>`).join('\n    ');
   const body = sections.map(
@@ -62,26 +65,30 @@ function summary({ submissions, possible, options }: ClassResults): string {
   const firstSeed = options.seedBase === 1 ? '' : `, seeds from ${options.seedBase} on`;
   const assumed = options.assumed.length === 0 ? '' : `, with the reference of ${options.assumed.join(', ')}`;
   const middle = median === undefined ? '' : `, median ${median} of ${possible} points`;
-  return `${quantity(submissions.length, 'submission')}${middle}${seeds}${firstSeed}${assumed}`;
+  const handedIn = submissions.filter(({ state }) => state !== 'missing').length;
+  const open = handedIn === points.length ? '' : `, ${handedIn - points.length} without a grade`;
+  return `${quantity(handedIn, 'submission')}${open}${middle}${seeds}${firstSeed}${assumed}`;
 }
 
-/** The section about submissions that were not graded. It comes first, because the instructor must act on them. */
-function withoutGrade({ submissions }: ClassResults): string | undefined {
-  const unreadable = submissions.filter(({ state }) => state === 'unreadable');
-  const open = submissions.filter(({ state }) => state === 'no verdict');
-  const lists = [
-    ...(unreadable.length === 0 ? [] : ['<h3>Cannot be read: ask the student</h3>', reasonList(unreadable)]),
-    ...(open.length === 0 ? [] : ['<h3>No verdict: grade again</h3>', reasonList(open)]),
-  ];
+/** The section about everything that the instructor must act on. It comes first. */
+function attention({ submissions, account }: ClassResults): string | undefined {
+  const lists = problemGroups(submissions, account).map(
+    ({ title, problems }) => `<h3>${text(title)} (${problems.length})</h3>
+<ul class="reasons">
+${problems.map(problemItem).join('\n')}
+</ul>`,
+  );
   return lists.length === 0 ? undefined : lists.join('\n');
 }
 
-function reasonList(submissions: readonly SubmissionResult[]): string {
-  const items = submissions.map(
-    ({ name, source, reason }) =>
-      `<li><strong>${nameMarkup(name)}</strong> ${text(reason ?? '')} <code>${text(source)}</code></li>`,
-  );
-  return `<ul class="reasons">\n${items.join('\n')}\n</ul>`;
+function problemItem({ subject, reason, row }: Problem): string {
+  if (row === undefined) return `<li><code>${nameMarkup(subject)}</code> ${text(reason)}</li>`;
+  const about = row.state === 'missing' ? '' : ` ${text(reason)} <code>${text(row.source)}</code>`;
+  return `<li><strong>${studentLink(row)}</strong>${about}</li>`;
+}
+
+function otherFiles({ account = [] }: ClassResults): string | undefined {
+  return account.length === 0 ? undefined : accountTable(account);
 }
 
 function notes({ submissions }: ClassResults): string | undefined {
@@ -91,6 +98,6 @@ function notes({ submissions }: ClassResults): string | undefined {
   return `<ul>\n${items.join('\n')}\n</ul>`;
 }
 
-function studentLink({ name, folder }: SubmissionResult): string {
-  return linkTo(`${folder}/index.html`, nameMarkup(name));
+function studentLink({ name, key }: SubmissionOrigin): string {
+  return linkTo(`submissions/${key}/index.html`, nameMarkup(name));
 }

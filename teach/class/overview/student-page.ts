@@ -1,19 +1,21 @@
 import { NO_REPLAY } from '#harness/report/report-data';
 import { firstTypeErrors } from '#grader/output/type-errors';
 import { escapeMarkup as text } from '#harness/report/html/escape';
+import { latenessWords, nameWithId, originFacts } from '#teach/class/describe';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
-import { frame, linkTo } from './frame';
+import { accountTable } from './account-table';
+import { frame, linkTo, nameMarkup } from './frame';
 
 /**
  * The page of one submission: `index.html` in its folder. It names no other student, so an instructor can send the
  * folder to the student.
  */
-export function studentPage(submission: SubmissionResult, { tests, possible }: ClassResults): string {
-  const { name, earned, state, reason, notes, typeErrors = [] } = submission;
+export function studentPage(submission: SubmissionResult, results: ClassResults): string {
+  const { name, reason, notes, typeErrors = [] } = submission;
   const byId = new Map(submission.tests.map((test) => [test.id, test]));
-  const points = state === 'no verdict' ? 'No result' : `${earned} of ${possible} points`;
-  const rows = tests.flatMap((test) => {
+  const points = gradeWords(submission, results);
+  const rows = results.tests.flatMap((test) => {
     const result = byId.get(test.id);
     return result === undefined ? [] : [testRow(test, result, submission.folder)];
   });
@@ -25,13 +27,35 @@ ${rows.join('\n')}
 </table>`;
   return frame({
     title: `${name}: ${points}`,
-    body: `<header><h1>${text(name)}</h1><p>${points}</p></header>
+    body: `<header><h1>${nameMarkup(nameWithId(submission))}</h1><p>${text(points)}</p></header>
 <main>
 ${[...(reason === null ? [] : [reason]), ...notes].map((note) => `<p class="note">${text(note)}</p>`).join('\n')}
 ${typeErrors.length === 0 ? '' : typeErrorsMarkup(typeErrors)}
 ${rows.length === 0 ? '' : table}
+${filesSection(submission)}
 </main>`,
   });
+}
+
+function gradeWords(submission: SubmissionResult, { possible, possibleScore }: ClassResults): string {
+  const { state, earned, score } = submission;
+  if (state !== 'graded') return 'No grade';
+  const scoreWords = score === undefined ? undefined : `score ${score} of ${possibleScore}`;
+  const words = [`${earned} of ${possible} points`, scoreWords, latenessWords(submission)];
+  return words.filter((each) => each !== undefined).join('; ');
+}
+
+function filesSection(submission: SubmissionResult): string {
+  const { state, source, account = [] } = submission;
+  if (state === 'missing') return '';
+  const facts = originFacts(submission).map(
+    ([label, fact]) => `<tr><th scope="row">${label}</th><td>${nameMarkup(fact)}</td></tr>`,
+  );
+  return `<h2>What was handed in</h2>
+<table class="facts">
+${facts.join('\n')}
+</table>
+${account.length === 0 ? '' : `<h2>Files</h2>\n${accountTable(account, source)}`}`;
 }
 
 function typeErrorsMarkup(errors: readonly string[]): string {

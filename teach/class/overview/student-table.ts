@@ -1,4 +1,5 @@
 import { escapeMarkup as text } from '#harness/report/html/escape';
+import { latenessWords } from '#teach/class/describe';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
 import { idOfTest, linkTo, nameMarkup } from './frame';
@@ -19,6 +20,7 @@ export function studentTable(results: ClassResults): string {
     tests: results.tests.filter((test) => test.part === part),
   }));
   const used = columns.filter(({ tests }) => tests.length > 0);
+  const hasScores = results.possibleScore !== undefined;
   return `<p class="tools"><label id="finder" hidden>Find a student \
 <input type="search" id="filter" autocomplete="off"></label>
   <label><input type="checkbox" id="show-tests"${results.tests.length > TESTS_SHOWN ? '' : ' checked'}> \
@@ -26,12 +28,13 @@ show tests</label> <span id="found" role="status"></span></p>
 <p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report \
 <span class="none">–</span> no result</p>
 <div class="scroll" role="region" aria-label="Points by student and test" tabindex="0"><table id="student-table">
-<colgroup><col class="name"><col class="points"><col class="types">\
+<colgroup><col class="name"><col class="points">${hasScores ? '<col class="types">' : ''}<col class="types">\
 ${used.map(({ tests }) => `<col class="part">${'<col class="test">'.repeat(tests.length)}`).join('')}</colgroup>
-<thead><tr>${sorted('Student', 'ascending')}${sorted('Points')}${sorted('Type errors')}\
+<thead><tr>${sorted('Student', 'ascending')}${sorted('Points')}${hasScores ? sorted('Score') : ''}\
+${sorted('Type errors')}\
 ${used.map(headerOfPart).join('')}</tr></thead>
 <tbody>
-${results.submissions.map((submission) => row(submission, results.possible, used)).join('\n')}
+${results.submissions.map((submission) => row(submission, results, used)).join('\n')}
 </tbody>
 </table></div>`;
 }
@@ -55,7 +58,11 @@ function headerOfPart({ part, tests }: PartColumns): string {
   return `${sorted(part)}${names.join('')}`;
 }
 
-function row(submission: SubmissionResult, possible: number, columns: readonly PartColumns[]): string {
+function row(
+  submission: SubmissionResult,
+  { possible, possibleScore }: ClassResults,
+  columns: readonly PartColumns[],
+): string {
   const byId = new Map(submission.tests.map((test) => [test.id, test]));
   const isKnown = submission.state === 'graded';
   const cells = columns.map(({ tests }) => {
@@ -71,8 +78,16 @@ function row(submission: SubmissionResult, possible: number, columns: readonly P
   return (
     `<tr><th scope="row">${name}</th><td ` +
     `class="points${isComplete ? ' all' : ''}">${isKnown ? submission.earned : ''}</td>` +
+    (possibleScore === undefined ? '' : scoreCell(submission)) +
     `<td>${submission.typeErrors?.length || ''}</td>${cells.join('')}</tr>`
   );
+}
+
+/** The cell has only the number as its text, because the page's script sorts by it. */
+function scoreCell(submission: SubmissionResult): string {
+  const late = latenessWords(submission);
+  const attributes = late === undefined ? 'class="points"' : `class="points late" title="${text(late)}"`;
+  return `<td ${attributes}>${submission.score ?? ''}</td>`;
 }
 
 function testCell(test: SubmissionTest | undefined): string {

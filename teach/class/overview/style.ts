@@ -39,6 +39,13 @@ tbody th { font-weight: 500; }
 .reasons li { padding: 2px 0; break-inside: avoid; overflow-wrap: anywhere; }
 .reasons code { color: var(--muted); }
 
+.facts th { width: 96px; color: var(--muted); }
+.facts td { overflow-wrap: anywhere; }
+.facts p { color: var(--muted); }
+.facts .used { color: var(--leader); }
+.facts .ambiguous { color: var(--bad); }
+.late::before { content: 'late '; color: var(--bad); font-weight: 400; }
+
 .tools { display: flex; flex-wrap: wrap; align-items: center; gap: 6px 18px; }
 .tools input[type='search'] { width: 220px; max-width: 60vw; padding: 3px 8px; border: 1px solid var(--line);
   border-radius: 6px; background: var(--surface); }

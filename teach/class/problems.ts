@@ -1,0 +1,50 @@
+/** What the instructor must look at. The terminal, the overview and the exit code all follow this one list. */
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import type { FileAccount } from '#teach/hand-in/hand-in';
+
+import type { SubmissionOrigin, SubmissionState } from './results';
+
+/** A row of the results. Before the grade, a row without a problem has no state. */
+export interface ProblemRow extends SubmissionOrigin {
+  readonly state?: SubmissionState;
+  readonly reason?: string | null;
+}
+
+export interface Problem {
+  /** The student, or the path of a file. */
+  readonly subject: string;
+  readonly reason: string;
+  /** The row that it is about. */
+  readonly row?: ProblemRow;
+}
+
+/** Problems of one kind. */
+export interface ProblemGroup {
+  readonly title: string;
+  readonly exitCode: ExitCode;
+  readonly problems: readonly Problem[];
+}
+
+/**
+ * The groups that are not empty, the most urgent first.
+ *
+ * @param account the files that belong to no row
+ */
+export function problemGroups(rows: readonly ProblemRow[], account: readonly FileAccount[] = []): ProblemGroup[] {
+  const inState = (state: SubmissionState): Problem[] =>
+    rows.filter((row) => row.state === state).map((row) => ({ subject: row.name, reason: row.reason ?? '', row }));
+  const unclaimed = account
+    .filter(({ use }) => use === 'ambiguous')
+    .map(({ path, reason }) => ({ subject: path, reason }));
+  return [
+    { title: 'No verdict: grade again', exitCode: EXIT.internalError, problems: inState('no verdict') },
+    { title: 'Ambiguous: decide what counts', exitCode: EXIT.failed, problems: inState('ambiguous') },
+    { title: 'Cannot be read: ask the student', exitCode: EXIT.failed, problems: inState('unreadable') },
+    { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
+    { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
+  ].filter(({ problems }) => problems.length > 0);
+}
+
+export function exitCodeOf(groups: readonly ProblemGroup[]): ExitCode {
+  return groups[0]?.exitCode ?? EXIT.pass;
+}
