@@ -1,0 +1,106 @@
+/** Chooses the one column of the gradebook that gets the grades. */
+import { UsageError } from '#grader/usage-error';
+
+import type { Roster, RosterFormat } from './roster';
+
+export interface GradeColumn {
+  /** The header as the platform needs it, which has the id of an existing column. */
+  readonly header: string;
+  readonly title: string;
+  /** Its place in the roster, if it is there. */
+  readonly index?: number;
+  /** Its points possible, if the roster has them. */
+  readonly possible?: number;
+  /** Why it cannot take points. */
+  readonly obstacle?: string;
+}
+
+/**
+ * Finds the column that has this title, header or id, or else describes a new one.
+ *
+ * @throws UsageError if the name fits several columns, or a column that cannot take points
+ */
+export function chooseColumn(format: RosterFormat, roster: Roster | undefined, name: string): GradeColumn {
+  const key = (text: string): string => text.toLowerCase().replace(/\s+/g, '');
+  const all = roster === undefined ? [] : gradeColumns(roster);
+  const fitting = all.filter(({ header, title }) =>
+    [header, title, /(?:\(|\|\s*)(\d+)\)?$/.exec(header)?.[1] ?? header].some((text) => key(text) === key(name)),
+  );
+  const usable = fitting.filter(({ obstacle }) => obstacle === undefined);
+  if (usable.length > 1)
+    throw new UsageError(`The roster has several columns "${name}". Give one to --column: ${headersOf(usable)}.`);
+  const column = usable[0] ?? fitting[0] ?? { header: name, title: name, obstacle: obstacleOfTitle(format, name) };
+  if (column.obstacle !== undefined)
+    throw new UsageError(`The column "${column.header}" cannot take the grades: ${column.obstacle}.`);
+  return column;
+}
+
+export function headersOf(columns: readonly GradeColumn[]): string {
+  return columns.map(({ header }) => `"${header}"`).join(', ');
+}
+
+/** The columns of the roster that have grades. */
+export function gradeColumns({ format, headers, pointsPossible }: Roster): GradeColumn[] {
+  return headers.flatMap((header, index): GradeColumn[] => {
+    const column =
+      format === 'canvas'
+        ? canvasColumn(header, pointsPossible?.[index] ?? '')
+        : format === 'blackboard'
+          ? blackboardColumn(header)
+          : moodleColumn(header);
+    return column === undefined ? [] : [{ ...column, index }];
+  });
+}
+
+/** Such as `Lab 1 (4711)`. */
+function canvasColumn(header: string, points: string): GradeColumn | undefined {
+  const title = /^(.*)\s\(\d+\)$/.exec(header)?.[1];
+  if (title === undefined) return undefined;
+  return { header, title, possible: numberIn(points), obstacle: obstacleOfTitle('canvas', header) };
+}
+
+/** Such as `Lab 1 [Total Pts: 100 Score] |4711`. */
+function blackboardColumn(header: string): GradeColumn | undefined {
+  const [, title, details = ''] = /^(.*?)\s*(?:\[([^[\]]*)\])?\s*\|\s*\d+$/.exec(header) ?? [];
+  if (title === undefined) return undefined;
+  const display = /(?:Percentage|Letter|Complete\/Incomplete)$/.exec(details)?.[0];
+  const obstacle = details.includes('up to')
+    ? 'Blackboard calculates it. Choose another with --column'
+    : display && `it shows "${display}". Let it show the score, and download the roster again`;
+  return { header, title, possible: numberIn(/\d(?:[\d.,]*\d)?/.exec(details)?.[0] ?? ''), obstacle };
+}
+
+/** Such as `Assignment: Lab 1 (Real)`. */
+function moodleColumn(header: string): GradeColumn | undefined {
+  const [, title, display] = /^(?:[^:]+:\s)?(.*)\s\(([^()]{2,})\)$/.exec(header) ?? [];
+  if (title === undefined) return undefined;
+  const showsPoints = !/^(?:Percentage|Letter|Feedback)$/.test(display!);
+  return { header, title, obstacle: showsPoints ? undefined : 'it has no points. Export the grades as "Real"' };
+}
+
+/** The grade of a grading worksheet, which belongs to one assignment. */
+export function worksheetColumn(roster: Roster | undefined): GradeColumn {
+  if (roster === undefined) return { header: 'Grade', title: 'Grade' };
+  const { kinds, headers, people, file } = roster;
+  const index = kinds.indexOf('grade');
+  const possible = numberIn(people[0]!.cells[kinds.indexOf('gradeMax')] ?? '');
+  if (index < 0 || possible === undefined || !kinds.includes('gradeModified'))
+    throw new UsageError(
+      `--roster ${file}: the worksheet needs the columns "Grade", "Maximum grade" and "Last modified (grade)". ` +
+        'Give the assignment the grade type "Point", and download the worksheet again, in English.',
+    );
+  return { header: headers[index]!, title: headers[index]!, index, possible };
+}
+
+function obstacleOfTitle(format: RosterFormat, title: string): string | undefined {
+  if (title.trim() === '') return 'it has no name. Give one to --column';
+  // Canvas's importer takes these for its own totals, and skips them.
+  const isTotal = /(?:Current|Final) (?:Score|Points|Grade)|Override (?:Score|Grade)/.test(title);
+  return format === 'canvas' && isTotal ? 'Canvas imports no column with such a name. Choose another' : undefined;
+}
+
+/** Reads `1,000.50`, `1.000,50` and `2,000`. The platforms write two or five decimals, but never three. */
+export function numberIn(text: string): number | undefined {
+  const digits = text.replace(/[.,\s](?=\d{3}(?:\D|$))/g, '').replace(',', '.');
+  return /^\d+(?:\.\d+)?$/.test(digits) ? Number(digits) : undefined;
+}

@@ -1,0 +1,155 @@
+/** The way of the grades back into the gradebook of a learning platform. Read this file first. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { stringify } from 'csv-stringify/sync';
+
+import { UsageError } from '#grader/usage-error';
+import { quantity } from '#kit/quantity';
+import type { Student } from '#teach/class/downloads/student';
+
+import { type GradeColumn, chooseColumn, gradeColumns, headersOf, numberIn, worksheetColumn } from './grade-column';
+import { IMPORT_FORMATS, type Recipient, isHarmlessKey } from './import-formats';
+import { PLATFORM_OF_IDS, type RosterMatch, matchRoster } from './match-roster';
+import type { Roster } from './roster';
+
+export interface GradebookOptions {
+  /** From `readRoster`. */
+  readonly roster?: Roster;
+  /** The value of `--column`. */
+  readonly column?: string;
+  /** The name of the column without `--column`, such as `TypeKV lab1`. */
+  readonly title: string;
+}
+
+export interface WrittenGradebook {
+  /** What to print: the name of the file, how to import it, and who is not in it. */
+  readonly lines: readonly string[];
+  /** False if a grade is not in the file, because the platform could not find its person. */
+  readonly isComplete: boolean;
+}
+
+type Format = keyof typeof IMPORT_FORMATS;
+
+const FORMATS_WITH_IDS = ['canvas', 'moodle-worksheet', 'blackboard'] as const;
+
+/** Create it before grading: it refuses a wrong `--column`, and says which hand-ins are ambiguous. */
+export class Gradebook {
+  /** Who the hand-ins belong to, and who is missing. Undefined without a roster. */
+  readonly match: RosterMatch | undefined;
+  /** The roster, if it is the export of a platform that imports grades. */
+  private readonly exported: Roster | undefined;
+  private readonly target: { readonly format: Format; readonly column: GradeColumn } | undefined;
+
+  /** @throws UsageError */
+  constructor(
+    private readonly students: readonly Student[],
+    { roster, column, title }: GradebookOptions,
+  ) {
+    this.match = roster && matchRoster(roster, students);
+    this.exported = roster?.format === 'plain' ? undefined : roster;
+    const format = roster === undefined || roster.format === 'plain' ? formatOfDownload(students) : roster.format;
+    if (column !== undefined && format === undefined)
+      throw new UsageError('--column needs a download or a --roster from Canvas, Moodle or Blackboard.');
+    if (column !== undefined && format === 'moodle-worksheet')
+      throw new UsageError("Remove --column: Moodle's grading worksheet belongs to one assignment.");
+    this.target = format && {
+      format,
+      column:
+        format === 'moodle-worksheet'
+          ? worksheetColumn(this.exported)
+          : chooseColumn(format, this.exported, column ?? title),
+    };
+  }
+
+  /** Says which column will get the grades, if they have this maximum. */
+  describe(possible: number): string[] {
+    if (this.target === undefined) return [];
+    const { format, column } = this.target;
+    const max = column.possible || possible;
+    const points = `out of ${max} points${max === possible ? '' : `, scaled from ${possible}`}`;
+    if (column.index !== undefined || format === 'moodle-worksheet')
+      return [`The grades are for the column "${column.header}", ${points}.`];
+    if (this.exported === undefined)
+      return [`The grades are for a column "${column.header}", ${points}. To choose one, use --roster and --column.`];
+    const others = gradeColumns(this.exported).filter(({ obstacle }) => obstacle === undefined);
+    const choice = others.length > 0 ? [`To fill an existing column, give it to --column: ${headersOf(others)}.`] : [];
+    return [`The grades are for a new column "${column.header}", ${points}.`, ...choice];
+  }
+
+  /**
+   * Writes the file for the platform into the folder `out`. A person without a grade has no row in it: Canvas and
+   * Moodle would delete an existing grade for an empty cell.
+   *
+   * @param grades one per student, in the order of the constructor; undefined for a student without a grade
+   * @param possible the maximum of the grades
+   */
+  write(out: string, grades: readonly (number | undefined)[], possible: number): WrittenGradebook {
+    for (const platform of ['canvas', 'moodle', 'blackboard'])
+      rmSync(join(out, `import-${platform}.csv`), { force: true });
+    if (this.target === undefined) return { lines: [], isComplete: true };
+    const { column } = this.target;
+    const max = column.possible || possible;
+    const format = IMPORT_FORMATS[this.target.format]({
+      roster: this.exported,
+      column,
+      possible: column.possible ?? max,
+    });
+    const entries = grades.flatMap((points, i) => {
+      if (points === undefined) return [];
+      const grade = Math.round((possible === 0 ? 0 : (points * max) / possible) * 100) / 100;
+      return this.recipients(i).map((recipient) => {
+        const old = recipient.person?.cells[column.index ?? -1] ?? '';
+        return { recipient, grade, old, key: format.keyOf(recipient) ?? '' };
+      });
+    });
+    const isUnique = (key: string): boolean => entries.filter((entry) => entry.key === key).length === 1;
+    const unknown = entries.filter(({ key }) => !isHarmlessKey(key) || !isUnique(key));
+    const excused = entries.filter(({ old }) => /^(?:EX|Excused|Exempt)$/i.test(old));
+    const written = entries.filter((entry) => !unknown.includes(entry) && !excused.includes(entry));
+    const replaced = written.filter(({ old, grade }) => (numberIn(old) ?? grade) !== grade);
+    const list = (text: string, some: typeof entries): string[] =>
+      some.length > 0 ? [`${text}: ${some.map(({ recipient }) => recipient.name).join('; ')}.`] : [];
+    const remarks = [
+      ...list('The import replaces another grade of', replaced),
+      ...list('Left out, because they are excused', excused),
+      ...list(`Enter these grades by hand, because they have no id that ${format.platform} can match`, unknown),
+    ];
+    const isComplete = unknown.length === 0;
+    if (written.length === 0) return { lines: [`There is no grade for ${format.platform}.`, ...remarks], isComplete };
+    const rows = written.map(({ recipient, key, grade }) => format.row(recipient, key, grade));
+    const file = join(out, format.file);
+    const csv = { ...format.csv, record_delimiter: 'windows' } as const;
+    writeFileSync(file, stringify([...format.headerRows, ...rows], csv));
+    const wrote = `Wrote ${quantity(rows.length, 'grade')} to ${file}. ${format.howToImport}`;
+    return { lines: [wrote, ...this.describe(possible), ...remarks], isComplete };
+  }
+
+  private recipients(index: number): Recipient[] {
+    const student = this.students[index]!;
+    const match = this.match?.students[index];
+    const isFromPlatform = student.platform !== undefined && student.platform === PLATFORM_OF_IDS[this.target!.format];
+    if (this.exported === undefined) {
+      if (match?.people.length === 0) return [];
+      const authors = student.members ?? [student];
+      const known = authors.map(({ name, id }) => ({ name, id: isFromPlatform ? id : undefined }));
+      // A plain roster can name more members of a group than the download does.
+      const isGroup = match !== undefined && match.people.length > authors.length;
+      return isGroup ? match.people.map(({ name }) => ({ name })) : known;
+    }
+    return match!.people.map((person) => {
+      // A spreadsheet may have rounded the id in the roster, or removed its zeros. The download has the original.
+      const isAuthor = isFromPlatform && match!.people.length === 1 && person.handIn === undefined;
+      const isDamaged = person.id === undefined || student.id?.replace(/^0+/, '') === person.id;
+      return { name: person.name, id: isAuthor && isDamaged ? student.id : person.id, person };
+    });
+  }
+}
+
+/** Without an export, a file is possible only if the download comes from one platform, and has its ids. */
+function formatOfDownload(students: readonly Student[]): Format | undefined {
+  const formats = FORMATS_WITH_IDS.filter((format) =>
+    students.some(({ platform, id }) => platform === PLATFORM_OF_IDS[format] && id !== undefined),
+  );
+  return formats.length === 1 ? formats[0] : undefined;
+}

@@ -1,0 +1,255 @@
+/** Decides which people of the roster each hand-in belongs to. It never chooses between two candidates. */
+import type { Identity, Platform, Student } from '#teach/class/downloads/student';
+
+import { wordsOf } from './headers';
+import type { Person, Roster, RosterFormat } from './roster';
+
+export interface StudentMatch {
+  /** Who gets the grade of the hand-in: one person, the members of a group, or nobody. */
+  readonly people: readonly Person[];
+  readonly notes: readonly string[];
+  /**
+   * Why the instructor is needed. An `ambiguous` hand-in must get no grade. An `unmatched` one can be graded, but its
+   * author, or a member of its group, is not on the roster.
+   */
+  readonly problem?: { readonly state: 'ambiguous' | 'unmatched'; readonly reason: string };
+}
+
+export interface RosterMatch {
+  /** One per student of the download, in the same order. */
+  readonly students: readonly StudentMatch[];
+  /** The students of the roster who have no hand-in, and are no candidate for an ambiguous one. */
+  readonly missing: readonly Person[];
+}
+
+/** The platform whose downloads have the `id` of the people of a roster. */
+export const PLATFORM_OF_IDS: Partial<Record<RosterFormat, Platform>> = {
+  canvas: 'canvas',
+  'moodle-worksheet': 'moodle',
+  blackboard: 'blackboard',
+};
+
+/** The result for one author of a hand-in. With a `doubt`, the people are only candidates. */
+interface Found {
+  readonly people: readonly Person[];
+  readonly note?: string;
+  readonly doubt?: string;
+  readonly absent?: string;
+}
+
+type Author = Identity & Pick<Student, 'platform'>;
+
+export function matchRoster(roster: Roster, students: readonly Student[]): RosterMatch {
+  const matcher = new RosterMatcher(roster, students);
+  const found = students.map((student) => matcher.find(student));
+  const owners = found.map((all) => [...new Set(all.flatMap(({ people, doubt }) => (doubt ? [] : people)))]);
+  const matches = students.map((student, i): StudentMatch => {
+    const notes = found[i]!.flatMap(({ note }) => note ?? []);
+    const twice = owners[i]!.flatMap((person) => {
+      const sources = students.filter((_, j) => owners[j]!.includes(person)).map(sourceOf);
+      return sources.length > 1 ? [`${label(person)} has several hand-ins: ${sources.join(' and ')}.`] : [];
+    });
+    const doubts = [...found[i]!.flatMap(({ doubt }) => doubt ?? []), ...twice];
+    const absent = found[i]!.flatMap((each) => each.absent ?? []);
+    const remedy = `To decide, add a column "hand-in" to the roster, with ${sourceOf(student)} in the author's row.`;
+    if (doubts.length > 0)
+      return { people: [], notes, problem: { state: 'ambiguous', reason: [...doubts, remedy].join(' ') } };
+    if (absent.length === 0) return { people: owners[i]!, notes };
+    return { people: owners[i]!, notes, problem: { state: 'unmatched', reason: [...absent, remedy].join(' ') } };
+  });
+  const named = new Set(found.flat().flatMap(({ people }) => people));
+  return { students: matches, missing: roster.people.filter((person) => person.isStudent && !named.has(person)) };
+}
+
+class RosterMatcher {
+  private readonly authors: readonly Author[];
+  private readonly byName = new Map<string, Person[]>();
+  /** The platforms whose ids are on the roster. */
+  private readonly platforms = new Set<Platform | undefined>();
+
+  constructor(
+    private readonly roster: Roster,
+    students: readonly Student[],
+  ) {
+    this.authors = students.flatMap(authorsOf);
+    for (const person of roster.people)
+      for (const spelling of spellingsOf(person.name))
+        this.byName.set(spelling, [...(this.byName.get(spelling) ?? []), person]);
+    for (const platform of new Set(this.authors.map((author) => author.platform)))
+      if (this.hasIdsOf(platform)) this.platforms.add(platform);
+  }
+
+  find(student: Student): Found[] {
+    const { people } = this.roster;
+    const assigned = people.filter(({ handIn }) => handIn !== undefined && isCalled(student, handIn));
+    const found = this.findAsWhole(student) ?? authorsOf(student).map((author) => this.findAuthor(author, student));
+    // The column "hand-in" overrules everything else, but does not remove the other members of a group.
+    const rest = found.map((each) => ({ ...each, people: each.people.filter(({ handIn }) => handIn === undefined) }));
+    if (assigned.length > 0) {
+      const isGroup = found.length > 1 || found.some((each) => each.people.length > 1 && each.doubt === undefined);
+      const others = isGroup ? rest.filter(({ doubt, absent }) => (doubt ?? absent) === undefined) : [];
+      const open = rest.filter(({ doubt, absent }) => (doubt ?? absent) !== undefined);
+      return [{ people: assigned }, ...others, ...(open.length > assigned.length ? open : [])];
+    }
+    if (rest.some((each) => each.people.length > 0 || each.absent !== undefined)) return rest;
+    return [{ people: [], note: `Not used for the gradebook: the roster assigns another hand-in to ${student.name}.` }];
+  }
+
+  /** A repository or the name of a group can stand for several people. */
+  private findAsWhole(student: Student): Found[] | undefined {
+    const addresses = addressesOf(student);
+    const owners = this.roster.people.filter(({ repository }) => addresses.includes(addressKey(repository ?? '')));
+    // A student can hand in the link to any repository, so the platform knows the author better.
+    if (owners.length > 0 && student.platform === undefined) return [{ people: owners }];
+    if (student.members !== undefined || this.named(student).length > 0) return undefined;
+    if (student.platform === undefined && this.withId(student.name).length > 0) return undefined;
+    const members = this.roster.people.filter(({ group }) => group && nameKey(group) === nameKey(student.name));
+    return members.length > 0 ? [{ people: members, note: 'Matched to the roster as a group.' }] : undefined;
+  }
+
+  private findAuthor(author: Author, student: Student): Found {
+    const named = this.named(author);
+    const isOwnId = this.isOwnPlatform(author.platform);
+    const byId = this.byId(author).filter((person) => this.platforms.has(author.platform) || named.includes(person));
+    if (isOwnId && byId.length === 1) return { people: byId };
+    const byAccount = this.byAccount(author, student);
+    const both = byId.filter((person) => byAccount.includes(person));
+    const people = both.length > 0 ? both : [...byId, ...byAccount];
+    if (people.length === 0) return this.findByName(author);
+    // People type student numbers themselves, so such a number does not overrule the name of somebody else.
+    const isContradicted = byAccount.length === 0 && named.length > 0 && !named.includes(people[0]!);
+    return oneOf(author, isContradicted ? [...new Set([...people, ...named])] : people);
+  }
+
+  private findByName(author: Author): Found {
+    // If the roster has the ids of the download, a person with another id is a namesake.
+    const hasKnownId = author.id !== undefined && this.platforms.has(author.platform);
+    const named = this.named(author);
+    const people = named.filter(({ id }) => !hasKnownId || id === undefined);
+    if (people.length === 0) {
+      const namesake = named.length > 0 ? ` It has ${named.map(label).join(' and ')}.` : '';
+      const isWorksheet = this.roster.format === 'moodle-worksheet' && namesake !== '';
+      const hint = isWorksheet ? ' Is it the worksheet of another assignment?' : '';
+      return { people, absent: `${label(author)} is not on the roster.${namesake}${hint}` };
+    }
+    if (people.length > 1) return oneOf(author, people);
+    if (this.authors.some((other) => other !== author && isNamesake(other, author, this.named(other), people[0]!)))
+      return { people, doubt: `Several hand-ins have the name of ${label(people[0]!)}.` };
+    return { people, note: `Matched to the roster by name only: ${label(people[0]!)}.` };
+  }
+
+  /** An id of one system can by chance be an id of another. They are of one kind if most of their names agree. */
+  private hasIdsOf(platform: Platform | undefined): boolean {
+    if (this.isOwnPlatform(platform)) return true;
+    const pairs = this.authors
+      .filter((author) => author.platform === platform)
+      .flatMap((author) => this.byId(author).map((person) => mayBeOnePerson(author, person)));
+    return pairs.filter(Boolean).length > pairs.length / 2;
+  }
+
+  private isOwnPlatform(platform: Platform | undefined): boolean {
+    return platform !== undefined && platform === PLATFORM_OF_IDS[this.roster.format];
+  }
+
+  private byId({ id, platform }: Author): Person[] {
+    if (id === undefined) return [];
+    if (this.isOwnPlatform(platform)) return this.withId(id, (person) => (person.id === undefined ? [] : [person.id]));
+    // These numbers exist only inside their platform. Moodle's even differ from assignment to assignment.
+    const isInternal = platform === 'moodle' || platform === 'canvas';
+    return isInternal && this.roster.format !== 'plain' ? [] : this.withId(id);
+  }
+
+  private withId(id: string, idsOf = (person: Person) => this.publicIds(person)): Person[] {
+    const equal = (key: (value: string) => string): Person[] =>
+      this.roster.people.filter((person) => idsOf(person).some((value) => key(value) === key(id)));
+    const exact = equal((value) => value.toLowerCase());
+    // A spreadsheet removes the leading zeros of a number.
+    return exact.length > 0 ? exact : equal((value) => value.replace(/^0+(?=\d+$)/, ''));
+  }
+
+  private publicIds({ id, ids }: Person): readonly string[] {
+    return this.roster.format === 'canvas' && id !== undefined ? ids.slice(1) : ids;
+  }
+
+  private byAccount(author: Author, student: Student): Person[] {
+    // Without a platform, the name of a folder can be anything that identifies its author.
+    const isFolder = author.platform === undefined && addressesOf(student).length === 0;
+    const accounts = [author.email, author.login, author.platform === 'blackboard' ? author.id : undefined];
+    const known = [...accounts, isFolder ? author.name : undefined].flatMap((value) => value?.toLowerCase() ?? []);
+    const addresses = author.platform === undefined ? addressesOf(student) : [];
+    const people = this.roster.people.filter(({ email, login }) => {
+      if ([email, login].some((value) => value !== undefined && known.includes(value.toLowerCase()))) return true;
+      // GitHub Classroom names a repository ORGANIZATION/ASSIGNMENT-LOGIN.
+      const names = isFolder ? known : addresses;
+      return login !== undefined && names.some((name) => name.endsWith(`-${login.toLowerCase()}`));
+    });
+    if (people.length > 0) return people;
+    return [...new Set(known.flatMap((value) => (value === author.id?.toLowerCase() ? [] : this.withId(value))))];
+  }
+
+  private named({ name }: Identity): readonly Person[] {
+    return this.byName.get(nameKey(name)) ?? [];
+  }
+}
+
+function oneOf(author: Author, people: readonly Person[]): Found {
+  if (people.length === 1) return { people };
+  const candidates = people.map((person) => `${label(person)} in line ${person.line}`).join(' or ');
+  return { people, doubt: `${label(author)} can be ${candidates} of the roster.` };
+}
+
+function isNamesake(other: Author, author: Author, namedLikeOther: readonly Person[], person: Person): boolean {
+  const isSame = other.name === author.name && other.id === author.id && other.email === author.email;
+  // The same author in two hand-ins is reported as a person with several hand-ins.
+  return !isSame && namedLikeOther.includes(person);
+}
+
+function authorsOf(student: Student): Author[] {
+  const members = student.members ?? [];
+  return members.length === 0 ? [student] : members.map((member) => ({ ...member, platform: student.platform }));
+}
+
+function nameKey(name: string): string {
+  return wordsOf(name).join('');
+}
+
+/** "Ada King Lovelace" is also "Lovelace, Ada King", and `lovelaceadaking` in the file names of Canvas. */
+function spellingsOf(name: string): Set<string> {
+  const words = wordsOf(name);
+  return new Set(words.map((_, i) => [...words.slice(i), ...words.slice(0, i)].join('')));
+}
+
+function mayBeOnePerson(author: Author, person: Person): boolean {
+  const hasNoName = author.name === author.id || [person.email, ...person.ids].includes(person.name);
+  return hasNoName || wordsOf(person.name).some((word) => word.length > 1 && nameKey(author.name).includes(word));
+}
+
+function addressesOf({ attempts }: Student): string[] {
+  return attempts.flatMap(({ items }) =>
+    items.flatMap((item) => (item.kind === 'repository' ? [addressKey(item.address)] : [])),
+  );
+}
+
+/** `https://host/ada/kv` and `git@host:ada/kv.git` are one repository. */
+function addressKey(address: string): string {
+  return address
+    .toLowerCase()
+    .replace(/^(?:[a-z+]+:\/\/)?(?:[^@/]*@)?/, '')
+    .replace(/:(?:\d+\/)?/, '/')
+    .replace(/(?:\.git)?\/*$/, '');
+}
+
+function sourceOf({ attempts }: Student): string {
+  return attempts.at(-1)!.source;
+}
+
+/** Whether a cell of the column "hand-in" names this hand-in: by the end of its path, or by its id. */
+function isCalled({ id, attempts }: Student, text: string): boolean {
+  const path = (value: string): string => `/${value.replaceAll('\\', '/').replace(/\/$/, '')}`.normalize();
+  return text === id || attempts.some(({ source }) => path(source).endsWith(path(text)));
+}
+
+function label({ name, id, email }: Identity): string {
+  const detail = id ?? email;
+  return detail === undefined || detail === name ? name : `${name} (${detail})`;
+}
