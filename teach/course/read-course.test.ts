@@ -1,0 +1,54 @@
+/** Goal: every line of a course file takes effect or is refused. Method: small files with one mistake each. */
+import { resolve } from 'node:path';
+
+import { partsToGrade } from './course-options';
+import { parseCourse } from './read-course';
+import { DUE, assignmentWith } from './testing/sample-assignment';
+
+test.each([
+  [['dedline: x'], ':5: dedline: unknown key. Did you mean deadline?'],
+  [['parts: lab2'], ':5: parts: this key is also at course.yml:4'],
+  [['deadline: 2027-03-28 02:30'], ':5: deadline: 2027-03-28 02:30 does not exist in Europe/Berlin'],
+  [['deadline: 2027-10-31 02:30'], 'Write 2027-10-31 02:30:00 +02:00 or 2027-10-31 02:30:00 +01:00'],
+  [['deadline: 2027-02-30 12:00'], ':5: deadline: '],
+  [['deadline: 2027-03-01'], 'is not a valid date and time'],
+  [['deadline:'], ':5: deadline: the value is missing'],
+  [['deadline: [1'], 'invalid YAML'],
+  [['late: { last-day: 1 }'], ':5: late: this has no effect without a deadline'],
+  [['commit: last-on-time'], ':5: commit: this has no effect without a deadline'],
+  [['commit: last', 'revision: v1'], ':6: revision: commit also chooses'],
+  [['attempt: best'], "unknown value 'best'. Available: last, first, last-on-time."],
+  [[DUE[1]!, 'late: { last-day: 2, penalty: 0.1 }'], ":6: penalty: expected a percentage from 0% to 100%, found '0.1'"],
+  [[DUE[1]!, 'late: { last-day: 2 }'], 'penalty is missing'],
+  [[DUE[1]!, 'late: { last-day: 2, free-days: 2, penalty: 5% }'], 'no day has this penalty'],
+  [[DUE[1]!, 'students: { ada: { extension: 2027-03-01 10:00 } }'], ':6: extension: this is not after the deadline'],
+  [['students:', '  ada: { use: a }', '  ada: { use: b }'], ':7: ada: this key is also at course.yml:6'],
+  [['students: { ada: { use: ./nowhere.zip } }'], 'nowhere.zip does not exist'],
+  [['tests: [{ file: nowhere.ts }]'], ':5: file: there is no file'],
+])('%j is refused with its line', (lines, message) => {
+  expect(() => assignmentWith('parts: lab1', ...lines)).toThrow(message);
+});
+
+test('unknown parts, overlapping parts and abbreviations of time zones are refused', () => {
+  expect(() => assignmentWith('parts: [lab 1]')).toThrow("unknown part 'lab 1'. Did you mean lab1?");
+  expect(() => assignmentWith('parts: { lab2: 1, lab2b: 1 }')).toThrow('lab2b would count twice');
+  expect(() => parseCourse('timezone: EST', 'course.yml')).toThrow("course.yml:1: timezone: unknown time zone 'EST'");
+});
+
+test('ids and tags that look like numbers stay as they are written', () => {
+  const assignment = assignmentWith('parts: lab1', 'revision: 1.10', 'students: { 00123: { use: a.zip } }');
+  expect(assignment).toMatchObject({ commit: { revision: '1.10' }, students: [{ id: '00123', use: 'a.zip' }] });
+});
+
+test('paths start at the folder of the course file', () => {
+  const text = 'timezone: UTC\nassignments: { a: { parts: lab1, tests: [{ file: times.ts, hidden: true }] } }';
+  const [assignment] = parseCourse(text, resolve(__dirname, 'course.yml'));
+  expect(assignment!.tests).toMatchObject([{ file: resolve(__dirname, 'times.ts'), hidden: true }]);
+});
+
+test('options may repeat the parts of the assignment, but not select other tests', () => {
+  const assignment = assignmentWith('parts: [lab2b]');
+  expect(partsToGrade(assignment, { parts: ['lab2b'], assume: 'lab2a' })).toEqual(['lab2b']);
+  for (const flags of [{ parts: ['lab2'] }, { parts: [], assume: 'lab2' }, { parts: [], test: 'put' }])
+    expect(() => partsToGrade(assignment, flags)).toThrow('course.yml:3: the assignment store grades lab2b, but');
+});
