@@ -30,7 +30,11 @@ export interface ProblemGroup {
  *
  * @param account the files that belong to no row
  */
-export function problemGroups(rows: readonly ProblemRow[], account: readonly FileAccount[] = []): ProblemGroup[] {
+export function problemGroups(
+  rows: readonly ProblemRow[],
+  account: readonly FileAccount[] = [],
+  courseProblems: readonly Problem[] = [],
+): ProblemGroup[] {
   const inState = (state: SubmissionState): Problem[] =>
     rows.filter((row) => row.state === state).map((row) => ({ subject: row.name, reason: row.reason ?? '', row }));
   const unclaimed = account
@@ -41,6 +45,7 @@ export function problemGroups(rows: readonly ProblemRow[], account: readonly Fil
     { title: 'Ambiguous: decide what counts', exitCode: EXIT.failed, problems: inState('ambiguous') },
     { title: 'Cannot be read: ask the student', exitCode: EXIT.failed, problems: inState('unreadable') },
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
+    { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);
 }

@@ -1,5 +1,6 @@
 import type { TestTexts } from '#grader/run/plan/plan';
 import type { Verdict } from '#harness/scenario/verdict';
+import type { CourseProblem } from '#teach/course/course';
 import type { FileAccount, RepositoryCommit } from '#teach/hand-in/hand-in';
 
 import type { Identity, Platform } from './downloads/student';
@@ -27,8 +28,8 @@ export interface ClassResults {
   readonly account?: readonly FileAccount[];
   /** The highest `score`. Only with a course file. */
   readonly possibleScore?: number;
-  /** What the instructor must correct or add in the course file, in sentences. Only with a course file. */
-  readonly courseProblems?: readonly string[];
+  /** What the instructor must correct or add in the course file. Only with a course file. */
+  readonly courseProblems?: readonly CourseProblem[];
 }
 
 export interface ClassOptions {

@@ -1,3 +1,4 @@
+import type { CourseProblem } from '#teach/course/course';
 import type { Timeliness } from '#teach/course/score';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
@@ -18,6 +19,6 @@ export interface FoundClass {
   readonly submissions: readonly Submission[];
   /** The input files that belong to no submission. */
   readonly account: readonly FileAccount[];
-  /** What the instructor must correct or add in the course file, in sentences. */
-  readonly courseProblems?: readonly string[];
+  /** What the instructor must correct or add in the course file. */
+  readonly courseProblems?: readonly CourseProblem[];
 }

@@ -21,8 +21,8 @@ export interface Summary {
 }
 
 /** @param page the path of the overview */
-export function gradeSummary({ submissions, account }: ClassResults, page: string): Summary {
-  const groups = problemGroups(withDistinctNames(submissions), account);
+export function gradeSummary({ submissions, account, courseProblems }: ClassResults, page: string): Summary {
+  const groups = problemGroups(withDistinctNames(submissions), account, courseProblems);
   const handedIn = submissions.filter(({ state }) => state !== 'missing');
   const graded = handedIn.filter(({ state }) => state === 'graded');
   const total = `Graded ${share(graded.length, handedIn.length)}. Open ${page}.`;
@@ -30,9 +30,9 @@ export function gradeSummary({ submissions, account }: ClassResults, page: strin
 }
 
 /** Who was found, and what becomes of each file. The problems are last, so that they stay on the screen. */
-export function dryRunSummary({ submissions, account }: FoundClass): Summary {
+export function dryRunSummary({ submissions, account, courseProblems }: FoundClass): Summary {
   const rows = withDistinctNames(submissions).map((row): ProblemRow => ({ ...row, ...row.problem }));
-  const groups = problemGroups(rows, account);
+  const groups = problemGroups(rows, account, courseProblems);
   const handedIn = submissions.filter(({ problem }) => problem?.state !== 'missing');
   const ready = handedIn.filter(({ files }) => files.size > 0).length;
   const remote = handedIn.filter(({ files, problem }) => files.size === 0 && problem === undefined).length;

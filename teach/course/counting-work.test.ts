@@ -66,7 +66,7 @@ test('an entry of students names one row, or is reported', () => {
     matchSettings(assignmentWith(...DUE, 'students:', ...entries.map((entry) => `  ${entry}`)), rows);
   expect(match('ADA@example.edu: { extension: 1 day }', '007: { extension: 2 days }', 'eve: { use: a }')).toEqual({
     settings: [{ extension: Date.parse('2027-03-29T21:59:59.999Z') }, {}],
-    problems: [expect.stringContaining('course.yml:9: eve: no student')],
+    problems: [{ subject: 'course.yml:9: eve', reason: expect.stringContaining('No student') as string }],
   });
   expect(() => match('Ada: { use: a }')).toThrow('course.yml:7: Ada: this names several rows: team, ada-2');
   expect(() => match('team: { use: a }', 'Bob: { use: b }')).toThrow('course.yml:8: use: course.yml:7 has another');

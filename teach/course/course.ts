@@ -58,3 +58,10 @@ export interface OwnTestFile {
   readonly hidden: boolean;
   readonly place: Place;
 }
+
+/** Something that the instructor must correct or add in the course file. */
+export interface CourseProblem {
+  /** An entry with its line, or the key of a row. */
+  readonly subject: string;
+  readonly reason: string;
+}

@@ -4,7 +4,7 @@ import { visibleText } from '#kit/visible-text';
 import type { Identity } from '#teach/class/downloads/student';
 
 import type { RowSettings } from './counting-work';
-import type { Assignment, StudentSettings } from './course';
+import type { Assignment, CourseProblem, StudentSettings } from './course';
 import type { Timeliness } from './score';
 
 export interface KnownRow {
@@ -16,9 +16,11 @@ export interface KnownRow {
 export interface MatchedSettings {
   /** In the order of the rows. */
   readonly settings: readonly RowSettings[];
-  /** A sentence for each entry that names nobody. */
-  readonly problems: readonly string[];
+  /** The entries that name nobody. */
+  readonly problems: readonly CourseProblem[];
 }
+
+const NOBODY = 'No student has this id, email address, login, name or key. Correct the entry, or remove it.';
 
 /**
  * A group has the longest extension of its members.
@@ -29,25 +31,22 @@ export function matchSettings({ students }: Assignment, rows: readonly KnownRow[
   const found = new Map(students.map((entry) => [entry, rowNamedBy(entry, rows)]));
   const problems = students
     .filter((entry) => found.get(entry) === undefined)
-    .map(({ place, id }) => `${place}: ${id}: no student has this id, email address, login, name or key. Correct it.`);
+    .map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOBODY }));
   const settings = rows.map((row) =>
     merged(
       row,
       students.filter((entry) => found.get(entry) === row),
     ),
   );
-  return { settings, problems: problems.map(visibleText) };
+  return { settings, problems };
 }
 
-/** A sentence about the rows that can get no score, because their time is unknown. */
-export function undatedProblems(rows: readonly { key: string; timing?: Timeliness }[]): readonly string[] {
-  const keys = rows.filter(({ timing }) => timing?.daysLate === null).map(({ key }) => key);
-  return keys.length === 0
-    ? []
-    : [`No score, because the time of the hand-in is unknown: ${keys.join(', ')}. ${REMEDY}`];
+/** The rows that can get no score, because their time is unknown. */
+export function undatedProblems(rows: readonly { key: string; timing?: Timeliness }[]): readonly CourseProblem[] {
+  return rows.flatMap(({ key, timing }) =>
+    timing?.daysLate === null ? { subject: key, reason: timing.notes.join(' ') } : [],
+  );
 }
-
-const REMEDY = "State it with 'submitted' in the course file: docs/course-file.md#the-time-of-a-hand-in";
 
 function rowNamedBy({ id, place }: StudentSettings, rows: readonly KnownRow[]): KnownRow | undefined {
   const isNamed = (text?: string): boolean => text !== undefined && folded(text) === folded(id);

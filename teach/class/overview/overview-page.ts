@@ -71,8 +71,8 @@ function summary({ submissions, possible, options }: ClassResults): string {
 }
 
 /** The section about everything that the instructor must act on. It comes first. */
-function attention({ submissions, account }: ClassResults): string | undefined {
-  const lists = problemGroups(submissions, account).map(
+function attention({ submissions, account, courseProblems }: ClassResults): string | undefined {
+  const lists = problemGroups(submissions, account, courseProblems).map(
     ({ title, problems }) => `<h3>${text(title)} (${problems.length})</h3>
 <ul class="reasons">
 ${problems.map(problemItem).join('\n')}
