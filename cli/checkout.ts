@@ -21,6 +21,7 @@ export interface Checkout {
   generateStubs(options: { check: true; root: string }): Promise<{ readonly files: ReadonlyMap<string, string> }>;
   queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
   renderSite(options: RenderOptions): Promise<number | undefined>;
+  tryOwnTests(course: string): void;
   withLaterStubs(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): Promise<MadeFolders>;
 }
 
@@ -31,6 +32,7 @@ const FILES: Readonly<Record<keyof Checkout, string>> = {
   generateStubs: '#tools/stubs/generate-stubs',
   queuedRounds: '#teach/queued-rounds',
   renderSite: '#tools/site/render-site',
+  tryOwnTests: '#teach/own-tests/own-tests',
   withLaterStubs: '#tools/stubs/later-stubs',
 };
 

@@ -1,5 +1,6 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 
+import { IS_INSTALLED } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -13,6 +14,7 @@ export function define(command: Command): Action {
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(testOption())
+    .addOption(new Option('--course <file>', 'also run the tests that this course file lists').hideHelp(IS_INSTALLED))
     .option('--seed <n>', 'only this seed, and print what happened in it', integer)
     .option('--replay <file>', 'only the run in this file, which is written with a report')
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)

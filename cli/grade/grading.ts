@@ -1,3 +1,4 @@
+import { fromCheckout, requireCheckout } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
@@ -33,6 +34,7 @@ export interface GradeFlags {
   readonly solution: string;
   readonly assume?: string;
   readonly test?: TestTexts;
+  readonly course?: string;
   readonly seed?: number;
   readonly replay?: string;
   readonly seeds?: number;
@@ -59,6 +61,10 @@ export async function gradeParts(
   flags: GradeFlags,
   takePool: () => GradePool,
 ): Promise<ExitCode> {
+  if (flags.course !== undefined) {
+    requireCheckout('--course');
+    fromCheckout('tryOwnTests')(flags.course);
+  }
   const selection = select({ parts, ...flags }, SUITES);
   const solution = findSolution(flags.solution);
   checkWritable(flags);

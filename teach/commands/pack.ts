@@ -8,8 +8,10 @@ import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
 import { UsageError } from '#grader/usage-error';
 import { PARTS, partsNamed } from '#kit/parts';
+import type { CourseFlags } from '#teach/course/course-options';
+import { publicTests } from '#teach/own-tests/own-tests';
 
-interface PackFlags {
+interface PackFlags extends CourseFlags {
   readonly out: string;
   readonly withoutSolutions?: boolean;
   readonly reveal?: string;
@@ -19,16 +21,22 @@ export function define(command: Command): Action {
   command
     .requiredOption('--out <FILE>', 'the file to write: typekv.tgz')
     .option('--without-solutions', 'leave out the reference')
-    .addOption(listOption('--reveal <parts>', 'with --without-solutions: parts whose reference stays, for --assume'));
+    .addOption(listOption('--reveal <parts>', 'with --without-solutions: parts whose reference stays, for --assume'))
+    .option('--course <file>', 'add the public tests that this course file lists')
+    .option('--assignment <name>', 'with --course: only the tests of this assignment (default: of all)');
   return pack;
 }
 
 /** Writes TypeKV as an npm package into a file that a class can install. */
-async function pack({ out, withoutSolutions = false, reveal }: PackFlags): Promise<ExitCode> {
+async function pack(flags: PackFlags): Promise<ExitCode> {
+  const { out, withoutSolutions = false, reveal, course } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
   if (reveal !== undefined && !withoutSolutions) throw new UsageError('--reveal needs --without-solutions.');
   const revealed = revealedFolders(reveal ?? '');
-  await packEdition(out, withoutSolutions ? revealed : undefined);
+  const tests = publicTests(flags);
+  await packEdition(out, withoutSolutions ? revealed : undefined, tests);
+  if (tests !== undefined) print(`Students get these files of ${course}: ${Object.keys(tests.sources).join(', ')}.`);
+  else if (course !== undefined) print(`${course} lists no public tests, so the edition has nothing of it.`);
   const solutions = !withoutSolutions
     ? 'with the reference'
     : revealed.size === 0

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { type Zippable, strToU8, zipSync } from 'fflate';
 
+import { extraTestFiles } from '#grader/catalogue/extra-tests';
 import { packEdition } from '#cli/pack/pack-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
@@ -53,7 +54,8 @@ async function packedEdition(reference: ReadonlySet<string>): Promise<Uint8Array
   const folder = mkdtempSync(join(tmpdir(), 'typekv-autograder-'));
   try {
     const file = join(folder, 'typekv.tgz');
-    await packEdition(file, reference);
+    // Hidden tests are included: students cannot download an autograder.
+    await packEdition(file, reference, extraTestFiles());
     return readFileSync(file);
   } finally {
     rmSync(folder, { recursive: true, force: true });

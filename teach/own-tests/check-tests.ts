@@ -15,9 +15,10 @@ import { PARTS, type Part } from '#kit/parts';
 /**
  * Loads the tests of an instructor, and checks their definitions. No compiler has checked their types.
  *
+ * @param partsFor gives the parts of the assignments that list a file
  * @throws UsageError that names the file and the test
  */
-export function checkTests(files: ExtraTestFiles): void {
+export function checkTests(files: ExtraTestFiles, partsFor: (path: string) => readonly string[]): void {
   const loader = new ExtraTestLoader(files.sources);
   const fileOfTest = new Map<string, string>();
   for (const path of [...files.public, ...files.hidden]) {
@@ -26,9 +27,10 @@ export function checkTests(files: ExtraTestFiles): void {
       throw new UsageError(
         `${path} exports no tests. Write: export const tests = [gradedTest('lab1', 'NAME', { … })];`,
       );
+    const parts = partsFor(path);
     for (const test of tests) {
       const other = fileOfTest.get(test.id);
-      const problem = other === undefined ? problemOf(test) : `has the id of a test in ${other}. Choose another name.`;
+      const problem = other === undefined ? problemOf(test, parts) : `has the id of a test in ${other}. Choose another name.`;
       if (problem !== undefined) throw new UsageError(`${path}: the test ${test.id} ${problem}`);
       fileOfTest.set(test.id, path);
     }
@@ -36,10 +38,12 @@ export function checkTests(files: ExtraTestFiles): void {
 }
 
 /** The end of a sentence that begins with the test; `undefined` if its definition is valid. */
-function problemOf(test: GradedTest): string | undefined {
+function problemOf(test: GradedTest, parts: readonly string[]): string | undefined {
   const part = PARTS.find(({ name }) => name === test.part);
   if (part === undefined)
     return `names the unknown part '${test.part}'. Available parts: ${PARTS.map(({ name }) => name).join(', ')}.`;
+  if (!parts.includes(part.name))
+    return `would never count: the assignment that lists this file grades only ${parts.join(', ')}.`;
   // The name becomes a word of commands, and a part of the file names of reports.
   if (!new RegExp(`^${part.name}/[a-z0-9][a-z0-9-]{0,79}$`).test(test.id))
     return "needs a name of at most 80 lower-case letters, digits and '-', such as 'large-values'.";

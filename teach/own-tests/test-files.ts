@@ -10,7 +10,7 @@ import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { withSlashes } from '#server/system/files';
 
-/** The test files that a course file lists. The paths are absolute, or relative to its folder. */
+/** The test files that a course file lists. The paths are absolute, and the files exist. */
 export type ListedTests = Pick<ExtraTestFiles, 'public' | 'hidden'>;
 
 export interface OwnTests {
@@ -24,15 +24,14 @@ export interface OwnTests {
  * Reads the listed files, and all files that they import with relative names.
  *
  * @param folder the folder of the course file
- * @throws UsageError if a file is missing, or if a hidden file could reach an edition
+ * @param secret the files that no public test may import
+ * @throws UsageError if an imported file is missing, or if a hidden file could reach an edition
  */
-export function readTestFiles(folder: string, listed: ListedTests): OwnTests {
+export function readTestFiles(folder: string, listed: ListedTests, secret: readonly string[]): OwnTests {
   const pathsOf = (names: readonly string[]): string[] => names.map((name) => listedPath(folder, name));
   const [shown, hidden] = [pathsOf(listed.public), pathsOf(listed.hidden)];
-  const twice = [...shown, ...hidden].find((path, i, all) => all.indexOf(path) < i);
-  if (twice !== undefined) throw new UsageError(`${twice} is listed twice. List it once, as public or as hidden.`);
   const [ofShown, ofHidden] = [withImports(folder, shown), withImports(folder, hidden)];
-  refuseHiddenFiles(folder, ofShown, hidden);
+  refuseHiddenFiles(folder, ofShown, secret.map((file) => withSlashes(relative(folder, file))));
   const packed = [...ofHidden.keys()].find((path) => isBelow(realFile(PROJECT_ROOT, '.'), realFile(folder, path)));
   if (packed !== undefined)
     throw new UsageError(
@@ -58,7 +57,6 @@ function listedPath(folder: string, name: string): string {
   const path = withSlashes(relative(folder, file));
   if (!isBelow(folder, file))
     throw new UsageError(`${path} is outside of the folder of the course file. Move it there.`);
-  if (!isFile(file)) throw new UsageError(`There is no file ${path}. Paths are relative to the course file.`);
   if (!path.endsWith('.ts')) throw new UsageError(`${path} is not a TypeScript file. Its name must end with .ts.`);
   return path;
 }
@@ -97,7 +95,7 @@ function refuseHiddenFiles(folder: string, shown: SourceFiles, hidden: readonly 
     if (secret === undefined) continue;
     throw new UsageError(
       importer === undefined
-        ? `The public file ${path} is the hidden file ${secret}. List it once, as public or as hidden.`
+        ? `${path} is listed as public, and ${path === secret ? 'also' : `with the name ${secret}`} as hidden. Choose one.`
         : `${importer} belongs to public tests, but it imports the hidden file ${secret}. Students would get that ` +
             'file. Move the shared code into a third file.',
     );

@@ -1,5 +1,6 @@
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { type Checkout, fromCheckout } from '#cli/checkout';
+import { tryOwnTests } from '#teach/own-tests/own-tests';
 import { queuedRounds } from '#teach/queued-rounds';
 import { checkParts } from '#tools/check-parts';
 import { buildDist } from '#tools/package/build-dist';
@@ -15,6 +16,7 @@ const FUNCTIONS: Checkout = {
   generateStubs,
   queuedRounds,
   renderSite,
+  tryOwnTests,
   withLaterStubs,
 };
 

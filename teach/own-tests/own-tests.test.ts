@@ -1,0 +1,122 @@
+/** Goal: the tests of a course file join their parts, mistakes in them are refused, and hidden ones stay hidden. */
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { extraFilesOf, useExtraTests } from '#grader/catalogue/extra-tests';
+import { suiteOf, testById } from '#grader/catalogue/suites';
+import { InputFiles } from '#grader/remembered/test-inputs';
+import { PROJECT_ROOT } from '#grader/root';
+import { replayCommand } from '#grader/run/explain/replay-command';
+import { select } from '#grader/run/plan/plan';
+
+import { publicTests, tryOwnTests, useOwnTests } from './own-tests';
+import { readTestFiles } from './test-files';
+import { SECRET, sampleCourse, testSource, writeCourse } from './testing/sample-course';
+
+let folder: string;
+beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
+afterEach(() => {
+  useExtraTests(undefined);
+  rmSync(folder, { recursive: true });
+});
+
+const COURSE = `timezone: UTC
+assignments:
+  store:
+    parts: [lab1]
+    tests: [{ file: a.ts, hidden: false }, { file: b.ts, hidden: true }]
+`;
+
+/** A course with the public file `a.ts` and the hidden file `b.ts`. */
+function courseWith(files: Readonly<Record<string, string>>): string {
+  return writeCourse(folder, { 'course.yml': COURSE, 'a.ts': testSource('a'), 'b.ts': testSource('b'), ...files });
+}
+
+const idsOfLab1 = (): string[] => select({ parts: ['lab1'] }).tests.map(({ test }) => test.id);
+
+test('the tests follow those of their part, hidden ones last, and the suite that the pages show is unchanged', () => {
+  const before = idsOfLab1();
+  useOwnTests({ course: writeCourse(folder, sampleCourse()) });
+  expect(idsOfLab1()).toEqual([...before, 'lab1/large-value', 'lab1/overwrite']);
+  expect(testById('lab1/overwrite').points).toBe(7);
+  expect(suiteOf('lab1').map(({ id }) => id)).toEqual(before);
+  expect(extraFilesOf('lab1/delete')).toBeUndefined();
+});
+
+test('students get the public files and their helpers, and no byte of a hidden file or of its helpers', () => {
+  const files = { ...sampleCourse(), 'tests/shared/index.ts': 'export type Size = number;' };
+  const source = `import type { Size } from './shared';\n${sampleCourse()['tests/large-value.ts']}`;
+  const given = publicTests({ course: writeCourse(folder, { ...files, 'tests/large-value.ts': source }) });
+  expect(Object.keys(given!.sources)).toEqual(['tests/large-value.ts', 'tests/shared/index.ts']);
+  expect(JSON.stringify(given)).not.toMatch(new RegExp(`${SECRET}|exam`));
+});
+
+test.each([
+  ['directly', { 'a.ts': `import './b';\n${testSource('a')}` }, 'a.ts'],
+  ['for a type', { 'a.ts': `import type {} from './b.js';\n${testSource('a')}` }, 'a.ts'],
+  ['with require', { 'a.ts': `require('./b.ts');\n${testSource('a')}` }, 'a.ts'],
+  ['through a helper', { 'a.ts': `import './x/c';\n${testSource('a')}`, 'x/c.ts': "export * from '../b';" }, 'x/c.ts'],
+  ['through a link', { 'a.ts': `import './link';\n${testSource('a')}` }, 'a.ts'],
+])('a public test that imports a hidden file %s is refused', (_, files, importer) => {
+  const course = courseWith(files);
+  symlinkSync('b.ts', join(folder, 'link.ts'));
+  expect(() => publicTests({ course })).toThrow(`${importer} belongs to public tests, but it imports the hidden file b.ts`);
+});
+
+test('a file that another assignment hides is not public', () => {
+  const other = '  exam:\n    parts: [lab1]\n    tests: [{ file: a.ts, hidden: true }]\n';
+  const course = courseWith({ 'course.yml': COURSE + other });
+  expect(() => publicTests({ course, assignment: 'store' })).toThrow('a.ts is listed as public, and also as hidden.');
+});
+
+test('a hidden file in the checkout is refused, because an edition could include it', () => {
+  const hidden = [join(PROJECT_ROOT, 'grader', 'root.ts')];
+  expect(() => readTestFiles(PROJECT_ROOT, { public: [], hidden }, hidden)).toThrow('inside the checkout');
+});
+
+test.each([
+  ['export const =', /a\.ts does not load:[^]*export const =/],
+  ["throw new Error('oops');", 'a.ts does not load: oops'],
+  ["import './c';", "a.ts cannot import './c': there is no c.ts."],
+  ["import '../c';", 'outside of the folder of the course file'],
+  ["import '#kit/nothing';", "a.ts cannot import '#kit/nothing': there is no such module."],
+  ["import '#labs/lab1/raw-api';", 'a test loads the solution with code.load'],
+  ["import 'fast-check';", 'it is not available wherever tests run'],
+  ["import '#harness/scenario/testing/stepped-stores';", 'it is not available wherever tests run'],
+  ['export const tests = [];', 'a.ts exports no tests.'],
+  [testSource('a', '', 'lab2'), "a.ts: the test lab2/a names the unknown part 'lab2'. Available parts: lab1, lab2aa"],
+  [testSource('a', '', 'lab4a'), 'would never count: the assignment that lists this file grades only lab1.'],
+  [testSource('delete'), 'the test lab1/delete has the id of a test of TypeKV.'],
+  [testSource('b'), 'b.ts: the test lab1/b has the id of a test in a.ts.'],
+  [testSource('../a'), 'needs a name of at most 80'],
+  [testSource('a', 'docsAnchor: undefined'), 'has no docsAnchor. Name the heading of docs/lab1.md'],
+  [testSource('a', "docsAnchor: 'nowhere'"), "has the unknown docsAnchor 'nowhere'."],
+  [testSource('a', 'points: 0.5'), 'needs points'],
+  [testSource('a', 'seeds: 0'), 'has invalid seeds'],
+  [testSource('a', "faults: ['fire']"), 'has invalid faults'],
+])('a mistake in a file is refused by name (%#)', (source, message) => {
+  expect(() => useOwnTests({ course: courseWith({ 'a.ts': source }) })).toThrow(message);
+});
+
+test('a replay command is offered only to a reader who has the test', () => {
+  const code = { solution: { name: 'labs', folder }, assumed: new Set<string>() };
+  const commands = (): string[] =>
+    ['a', 'b', 'delete'].map((name) => replayCommand({ kind: 'test', testId: `lab1/${name}` }, code, 'linux'));
+  const [course, grade] = [courseWith({}), 'npx typekv grade lab1 --test'];
+  useOwnTests({ course });
+  expect(commands()).toEqual([`${grade} a`, '', `${grade} delete`]);
+  tryOwnTests(course);
+  expect(commands()).toEqual([`${grade} a --course ${course}`, `${grade} b --course ${course}`, `${grade} delete`]);
+});
+
+test("an edit of a helper file outdates the remembered results of the instructor's tests, and no others", () => {
+  const keysWith = (helper: string): (string | undefined)[] => {
+    useOwnTests({ course: courseWith({ 'a.ts': `import './c';\n${testSource('a')}`, 'c.ts': helper }) });
+    const files = new InputFiles({}, folder);
+    return ['lab1/a', 'lab1/delete'].map((id) => files.of({ test: testById(id), firstSeed: 1, seeds: 1 })!.key);
+  };
+  const [before, after] = [keysWith('// one'), keysWith('// two')];
+  expect(after[0]).not.toBe(before[0]);
+  expect(after[1]).toBe(before[1]);
+});

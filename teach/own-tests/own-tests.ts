@@ -1,0 +1,65 @@
+/** Reads the tests that a course file lists, and makes them the extra tests of this process or of an edition. */
+import { dirname, resolve } from 'node:path';
+
+import { type ExtraTestFiles, useExtraTests } from '#grader/catalogue/extra-tests';
+import { UsageError } from '#grader/usage-error';
+import type { Assignment } from '#teach/course/course';
+import { type CourseFlags, readAssignments } from '#teach/course/course-options';
+
+import type * as CheckTestsFile from './check-tests';
+import type * as TestFilesFile from './test-files';
+
+/** Adds the public and hidden tests of the course file to their parts. Call it before tests are selected. */
+export function useOwnTests(flags: CourseFlags): void {
+  useExtraTests(readOwnTests(flags)?.all);
+}
+
+/** Adds the tests of all assignments for `grade --course`, whose replay commands name the course file. */
+export function tryOwnTests(course: string): void {
+  const tests = readOwnTests({ course });
+  if (tests === undefined)
+    throw new UsageError(`--course ${course}: it lists no tests, and grade uses nothing else of a course file.`);
+  useExtraTests(tests.all, course);
+}
+
+/** The files that students may get; `undefined` if there are no public tests. */
+export function publicTests(flags: CourseFlags): ExtraTestFiles | undefined {
+  return readOwnTests(flags)?.forStudents;
+}
+
+/**
+ * Reads and checks the tests of the selected assignments. `undefined` if they have none.
+ *
+ * @throws UsageError
+ */
+function readOwnTests(flags: CourseFlags): TestFilesFile.OwnTests | undefined {
+  const { course } = flags;
+  const selected = readAssignments(flags);
+  if (course === undefined || selected.every(({ tests }) => tests.length === 0)) return undefined;
+  // A file is hidden if any assignment hides it, also one that is not selected.
+  const secret = filesOf(readAssignments({ course }), true);
+  // Loaded only here, because these files need two compilers.
+  /* eslint-disable @typescript-eslint/no-require-imports */
+  const { readTestFiles } = require('./test-files') as typeof TestFilesFile;
+  const { checkTests } = require('./check-tests') as typeof CheckTestsFile;
+  /* eslint-enable @typescript-eslint/no-require-imports */
+  const folder = dirname(resolve(course));
+  try {
+    const tests = readTestFiles(folder, { public: filesOf(selected, false), hidden: filesOf(selected, true) }, secret);
+    checkTests(tests.all, (path) => partsFor(readAssignments({ course }), resolve(folder, path)));
+    return tests;
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(`${course}: ${error.message}`) : error;
+  }
+}
+
+function filesOf(assignments: readonly Assignment[], hidden: boolean): readonly string[] {
+  const listed = assignments.flatMap(({ tests }) => tests).filter((test) => test.hidden === hidden);
+  return [...new Set(listed.map(({ file }) => file))];
+}
+
+/** The parts of the assignments that list a file. */
+function partsFor(assignments: readonly Assignment[], file: string): readonly string[] {
+  const listing = assignments.filter(({ tests }) => tests.some((test) => test.file === file));
+  return [...new Set(listing.flatMap(({ parts }) => parts.flatMap((each) => each.parts)))];
+}

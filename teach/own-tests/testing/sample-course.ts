@@ -1,0 +1,54 @@
+/** Writes course files with tests of an instructor, for tests. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+import { makeFolder } from '#kit/engines/make-folder';
+
+/** A text that only the hidden files of the sample course have, in their names and in their code. */
+export const SECRET = 'hidden-marker-5e1f';
+
+/** Writes files into `folder`, and returns the path of `course.yml`. */
+export function writeCourse(folder: string, files: Readonly<Record<string, string>>): string {
+  for (const [path, text] of Object.entries(files)) {
+    makeFolder(dirname(join(folder, path)));
+    writeFileSync(join(folder, path), text);
+  }
+  return join(folder, 'course.yml');
+}
+
+/** The source of a test that does nothing. `fields` replace those of its definition. */
+export function testSource(name: string, fields = '', part = 'lab1'): string {
+  return `import { gradedTest } from '#grader/catalogue/define-test';
+export const test = gradedTest('${part}', '${name}', {
+  title: 'A title', points: 1, references: '', docsAnchor: 'requests', async run() {}, ${fields}
+});
+`;
+}
+
+/**
+ * The example of `docs/course-file.md`: its course file, and its public test `lab1/large-value` with 5 points. The
+ * hidden test `lab1/overwrite` has 7 points and a helper file.
+ */
+export function sampleCourse(): Readonly<Record<string, string>> {
+  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md')));
+  const section = page.slice(page.indexOf('## Your own tests'));
+  const block = (language: string): string => new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(section)![1]!;
+  return {
+    'course.yml': block('yaml'),
+    'tests/large-value.ts': block('ts'),
+    'tests/exam.ts': `// ${SECRET}
+import { answeredClient } from '#grader/suites/lab1/answered-client';
+import { rounds } from './${SECRET}';
+${testSource(
+  'overwrite',
+  `points: 7, async run(context) {
+    const client = await answeredClient(context, 'requests');
+    for (const value of rounds) await client.put('key', value);
+    await client.expectGet('key', rounds.at(-1));
+  }`,
+)}`,
+    [`tests/${SECRET}.ts`]: `export const rounds = ['a', 'b']; export const unused = '${SECRET}';`,
+  };
+}
