@@ -31,6 +31,7 @@ import {
   partsToGrade,
   readAssignment,
 } from '#teach/course/course-options';
+import { useOwnTests } from '#teach/own-tests/own-tests';
 
 interface ClassFlags extends QueueFlags, CourseFlags {
   readonly out?: string;
@@ -71,6 +72,7 @@ export function define(command: Command): Action {
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
   const { parts = '', assume, test, seeds, seedBase } = flags;
   const assignment = readAssignment(flags);
+  useOwnTests(flags);
   const named = parts.split(',').filter((name) => name !== '');
   const selection = select({
     parts: partsToGrade(assignment, { parts: named, assume, test }),

@@ -30,7 +30,8 @@ export function checkTests(files: ExtraTestFiles, partsFor: (path: string) => re
     const parts = partsFor(path);
     for (const test of tests) {
       const other = fileOfTest.get(test.id);
-      const problem = other === undefined ? problemOf(test, parts) : `has the id of a test in ${other}. Choose another name.`;
+      const problem =
+        other === undefined ? problemOf(test, parts) : `has the id of a test in ${other}. Choose another name.`;
       if (problem !== undefined) throw new UsageError(`${path}: the test ${test.id} ${problem}`);
       fileOfTest.set(test.id, path);
     }

@@ -61,7 +61,9 @@ test.each([
 ])('a public test that imports a hidden file %s is refused', (_, files, importer) => {
   const course = courseWith(files);
   symlinkSync('b.ts', join(folder, 'link.ts'));
-  expect(() => publicTests({ course })).toThrow(`${importer} belongs to public tests, but it imports the hidden file b.ts`);
+  expect(() => publicTests({ course })).toThrow(
+    `${importer} belongs to public tests, but it imports the hidden file b.ts`,
+  );
 });
 
 test('a file that another assignment hides is not public', () => {

@@ -31,7 +31,11 @@ export function readTestFiles(folder: string, listed: ListedTests, secret: reado
   const pathsOf = (names: readonly string[]): string[] => names.map((name) => listedPath(folder, name));
   const [shown, hidden] = [pathsOf(listed.public), pathsOf(listed.hidden)];
   const [ofShown, ofHidden] = [withImports(folder, shown), withImports(folder, hidden)];
-  refuseHiddenFiles(folder, ofShown, secret.map((file) => withSlashes(relative(folder, file))));
+  refuseHiddenFiles(
+    folder,
+    ofShown,
+    secret.map((file) => withSlashes(relative(folder, file))),
+  );
   const packed = [...ofHidden.keys()].find((path) => isBelow(realFile(PROJECT_ROOT, '.'), realFile(folder, path)));
   if (packed !== undefined)
     throw new UsageError(

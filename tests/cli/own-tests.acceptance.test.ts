@@ -1,0 +1,80 @@
+/**
+ * Goal: an instructor's tests run wherever graded tests run. Method: take the example of `docs/course-file.md` and a
+ * hidden test, try them with `grade`, and grade a class. `edition.acceptance.test.ts` runs them in an edition.
+ */
+import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { EXIT } from '#cli/exit-codes';
+import { PROJECT_ROOT } from '#grader/root';
+import type { GradeResults } from '#grader/run/results';
+import { NO_REPLAY } from '#harness/report/report-data';
+import type { ClassResults } from '#teach/class/results';
+import { SECRET, sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
+
+import { runTypekv } from './testing/run-typekv';
+
+const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+const course = writeCourse(join(folder, 'course'), sampleCourse());
+const ben = join(folder, 'class', 'ben');
+
+beforeAll(() => {
+  for (const name of ['ada', 'ben'])
+    cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(folder, 'class', name, 'lab1'), { recursive: true });
+  // Ben's get cuts off large values, and does not find the value 'b'.
+  const file = join(ben, 'lab1', 'raw-api.ts');
+  const wrong = `export const rawGet: typeof correctGet = async (...values) => {
+  const response = await correctGet(...values);
+  return { ...response, value: response.value.filter((byte, i, all) => i < 99_999 && (all.length > 1 || byte !== 98)) };
+};`;
+  writeFileSync(
+    file,
+    `${readFileSync(file, 'utf8').replace('export async function rawGet', 'async function correctGet')}${wrong}`,
+  );
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const read = (...path: string[]): string => readFileSync(join(folder, ...path), 'utf8');
+
+test('grade --course shows a failure of a hidden test with a report whose command replays it', async () => {
+  const common = ['--report', join(folder, 'reports'), '--no-type-check', '--workers', '1'];
+  const options = ['--course', course, '--solution', ben, '--json', join(folder, 'ben.json')];
+  const { status } = await runTypekv('grade', 'lab1', '--test', 'overwrite', ...options, ...common);
+  const [test] = (JSON.parse(read('ben.json')) as GradeResults).parts[0]!.tests;
+  expect([status, test]).toMatchObject([EXIT.pointsLost, { hidden: true, failure: { rule: 'requests' } }]);
+  expect(test!.failure!.eventsShrunk).not.toBeNull();
+  const [, words] = /^Reproduce: npx typekv (.*)$/m.exec(read('reports', 'lab1-overwrite-1.txt'))!;
+  expect(await runTypekv(...words!.split(' '), ...common)).toMatchObject({
+    status: EXIT.pointsLost,
+    stdout: expect.stringContaining('violation: requests') as string,
+  });
+});
+
+test('class counts public and hidden tests, and gives students neither source nor commands of hidden ones', async () => {
+  const out = join(folder, 'out');
+  const ended = await runTypekv('class', join(folder, 'class'), '--course', course, '--out', out, '--seeds', '1');
+  expect(ended).toMatchObject({ status: EXIT.pass });
+  const { possible, submissions } = JSON.parse(read('out', 'class.json')) as ClassResults;
+  expect([possible, submissions[0]!.earned]).toEqual([112, 112]);
+  expect(submissions[1]!.tests.slice(-2)).toMatchObject([
+    { id: 'lab1/large-value', earned: 0, failure: { replay: 'npx typekv grade lab1 --test large-value --seed 1' } },
+    { id: 'lab1/overwrite', earned: 0, failure: { replay: '' } },
+  ]);
+
+  const entries = readdirSync(out, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const all = entries.map(({ parentPath, name }) => `${name}\n${readFileSync(join(parentPath, name), 'utf8')}`);
+  const forbidden = new RegExp(`${SECRET}|rounds\\.at|--test overwrite|overwrite-1\\.replay`, 'g');
+  expect(all.join('\n').match(forbidden)).toBeNull();
+  expect(read('out', submissions[1]!.folder, 'reports', 'lab1-overwrite-1.txt')).toContain(NO_REPLAY);
+
+  const { tests, ...general } = JSON.parse(read('out', submissions[0]!.folder, 'results.json')) as {
+    tests: { visibility: string }[];
+  };
+  expect(tests.slice(-2)).toMatchObject([{ visibility: 'visible' }, { visibility: 'after_published' }]);
+  expect(general).toMatchObject({
+    score: 112,
+    output: expect.stringMatching(/^105 of 105 points in the public tests/) as string,
+    stdout_visibility: 'after_published',
+  });
+});
