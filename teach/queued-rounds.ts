@@ -1,10 +1,11 @@
 import type { SoakedCode } from '#cli/checkout';
+import { print } from '#cli/print';
 import type { Rounds } from '#cli/soak/rounds';
 import { writeReport } from '#grader/output/write-report';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 
-import { type GradeJob, type JobEnd, type JobQueue, encodeFiles } from './class/jobs/job';
+import { type GradeJob, type JobEnd, encodeFiles } from './class/jobs/job';
 import { SharedQueue } from './class/jobs/shared-queue';
 import { filesOfPart } from './class/submissions/take-files';
 
@@ -15,7 +16,7 @@ export async function queuedRounds(
 ): Promise<Rounds> {
   const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
   const options = { parts: parts.map(({ name }) => name), assumed: [...assumed], seeds: null, seedBase: 1 };
-  return new QueuedRounds(await SharedQueue.connect(url), {
+  return new QueuedRounds(await SharedQueue.connect(url, { report: print }), {
     options,
     files: encodeFiles(files),
     solution: solution.name,
@@ -25,12 +26,12 @@ export async function queuedRounds(
 
 /** Runs the rounds of a soak on the workers of a shared queue, with one job per test. */
 class QueuedRounds implements Rounds {
-  readonly problems: readonly string[] = [];
+  private readonly reasons = new Set<string>();
   private finished: TestResult[] = [];
 
   /** @param job the job with the solution's files. Each round adds its own tests and seeds to it */
   constructor(
-    private readonly queue: JobQueue,
+    private readonly queue: SharedQueue,
     private readonly job: GradeJob,
   ) {}
 
@@ -48,12 +49,19 @@ class QueuedRounds implements Rounds {
     return results;
   }
 
+  get problems(): readonly string[] {
+    return [...this.reasons].map((reason) => `A job of the soak has no results. ${reason}`);
+  }
+
   close(): Promise<void> {
+    // A soak that ends while its queue is blocked has not passed.
+    const { obstacle } = this.queue;
+    if (obstacle !== undefined) this.reasons.add(obstacle);
     return this.queue.close();
   }
 
   private add(end: JobEnd): void {
-    if (end.kind === 'failed') throw new Error(`A job of the soak has no results. ${end.reason}`);
+    if (end.kind === 'failed') return void this.reasons.add(end.reason);
     for (const report of end.reports) writeReport(report);
     this.finished.push(...end.results.parts.flatMap((part) => part.tests));
   }

@@ -108,7 +108,7 @@ class SoakSession {
     private readonly flags: SoakFlags,
   ) {}
 
-  /** Runs one round of new seeds after another, and completes only after a round in which a test failed. */
+  /** Runs one round of new seeds after another, and completes only after a round in which a test or a job failed. */
   async runRounds(): Promise<ExitCode> {
     for (let round = 0; ; round++) {
       await this.rounds.run(roundOf(this.selection.tests, this.flags.seedBase, round));
@@ -118,6 +118,7 @@ class SoakSession {
           `events${this.hasFailed ? ', a failure' : ''}, after ${Math.round(this.seconds)} s\n`,
       );
       if (this.hasFailed) return EXIT.pointsLost;
+      if (this.rounds.problems.length > 0) return EXIT.internalError;
     }
   }
 

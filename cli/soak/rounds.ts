@@ -14,7 +14,7 @@ export interface Rounds {
   /** The results since the last call, also of a round that is still running. Writes the reports of failures. */
   take(): readonly TestResult[];
   close(): Promise<void>;
-  /** One sentence for each reason why a failure report could not be written. */
+  /** One sentence for each reason why a job has no results, or a failure report could not be written. */
   readonly problems: readonly string[];
 }
 

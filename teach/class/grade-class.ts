@@ -19,6 +19,8 @@ export interface GradeClassOptions {
   readonly seeds: Pick<ClassOptions, 'seeds' | 'seedBase' | 'test'>;
   readonly folder: ClassFolder;
   readonly queue: JobQueue;
+  /** Whether results of an earlier run are reused only if they were graded in the sandbox. */
+  readonly requiresSandbox?: boolean;
   /**
    * Type-checks submissions.
    * @param byHash the files of each submission, keyed by their hash, so that identical submissions are checked only
@@ -104,7 +106,8 @@ class ClassGrading {
       .update(JSON.stringify([this.typekv, extraTestFiles(), this.options, filesHash]))
       .digest('hex');
     const canReuse = this.typekv !== undefined && problem === undefined;
-    const known = canReuse ? this.settings.folder.finished(head, inputs) : undefined;
+    const saved = canReuse ? this.settings.folder.finished(head, inputs) : undefined;
+    const known = this.settings.requiresSandbox === true && saved?.result.sandboxed !== true ? undefined : saved;
     const finished = known ?? (await this.gradeNew(head, inputs, submission));
     this.settings.finished(finished, known !== undefined);
     return finished;
@@ -122,7 +125,7 @@ class ClassGrading {
       return { result, times: { wallSeconds: 0, cpuSeconds: 0 } };
     }
     const end = await this.runOnce(head.filesHash, files);
-    const result = gradedResult(head, this.tests, end);
+    const result = { ...gradedResult(head, this.tests, end), sandboxed: end.sandboxed };
     if (end.kind === 'graded') folder.writeGrade(result, end.results, end.reports);
     const { wallSeconds, cpuSeconds } = end.kind === 'graded' ? end.results : { wallSeconds: 0, cpuSeconds: 0 };
     const finished = { result, times: { wallSeconds, cpuSeconds } };

@@ -6,20 +6,23 @@ import { print } from '#cli/print';
 import { DEFAULT_LIMITS, missingLimits } from './jobs/grade-process';
 import type { JobQueue } from './jobs/job';
 import { LocalQueue } from './jobs/local-queue';
-import { type Sandbox, findSandbox, withoutSandbox } from './jobs/sandbox';
+import { type Sandbox, chooseSandbox } from './jobs/sandbox';
 import type * as SharedQueueFile from './jobs/shared-queue';
 
 export interface QueueFlags {
   readonly minutes: number;
   readonly workers?: number;
   readonly queue?: string;
+  readonly requireSandbox?: boolean;
 }
 
 /** @returns the queue for the grades, and the sandbox of this machine */
 export async function openQueue(flags: QueueFlags): Promise<{ queue: JobQueue; sandbox: Sandbox | undefined }> {
-  const { sandbox, problem } = findSandbox();
-  const queue = flags.queue === undefined ? localQueue(flags, sandbox) : await connectQueue(flags.queue);
-  if (flags.queue === undefined && problem !== undefined) print(withoutSandbox(problem));
+  const requiresSandbox = flags.requireSandbox === true;
+  // This machine needs the sandbox also with a shared queue, because it runs the type check.
+  const sandbox = chooseSandbox(requiresSandbox, print);
+  const queue =
+    flags.queue === undefined ? localQueue(flags, sandbox) : await connectQueue(flags.queue, requiresSandbox);
   return { queue, sandbox };
 }
 
@@ -30,15 +33,9 @@ function localQueue({ workers = availableParallelism(), minutes }: QueueFlags, s
 }
 
 /** Connects to a shared queue, whose workers can run on any number of machines. */
-async function connectQueue(url: string): Promise<JobQueue> {
+function connectQueue(url: string, requiresSandbox: boolean): Promise<JobQueue> {
   // Loaded only here: most classes need one machine.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { SharedQueue } = require('#teach/class/jobs/shared-queue') as typeof SharedQueueFile;
-  const queue = await SharedQueue.connect(url);
-  if ((await queue.workers()) === 0)
-    print(
-      'No worker with this version of TypeKV waits for jobs yet. Start one on each machine: ' +
-        'npx typekv worker --queue URL',
-    );
-  return queue;
+  return SharedQueue.connect(url, { requiresSandbox, report: print });
 }

@@ -137,6 +137,8 @@ export interface SubmissionResult extends SubmissionOrigin {
    * points. Missing if the files cannot be read, or if the compiler fails on them.
    */
   readonly typeErrors?: readonly string[];
+  /** Whether the code ran in the sandbox, on the machine that graded it. Missing if no grade of it has ended. */
+  readonly sandboxed?: boolean;
   /** The results of the tests, in the order of `ClassResults.tests`. Tests that did not finish are omitted. */
   readonly tests: readonly SubmissionTest[];
 }

@@ -64,6 +64,7 @@ export function define(command: Command): Action {
       DEFAULT_LIMITS.minutes,
     )
     .addOption(workersOption())
+    .option('--require-sandbox', 'never run or type-check a submission without the sandbox')
     .option('--queue <url>', 'grade on the workers of this Redis or Valkey server: redis://host:6379');
   return gradeAll;
 }
@@ -120,7 +121,7 @@ async function grade(
   };
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const results = await gradeClass(found, {
-    ...{ selection, folder, queue },
+    ...{ selection, folder, queue, requiresSandbox: flags.requireSandbox },
     checkTypes: (files) => typeErrorsOf(files, { selection, sandbox }),
     seeds: { seeds: flags.seeds ?? null, seedBase: flags.seedBase, test: flags.test },
     finished: (submission, isKnown) => progress.finished(submission, isKnown),

@@ -5,31 +5,33 @@ import type { Command } from 'commander';
 import { DEFAULT_LIMITS, missingLimits } from '#teach/class/jobs/grade-process';
 import { LocalQueue } from '#teach/class/jobs/local-queue';
 import { QueueWorker } from '#teach/class/jobs/queue-worker';
-import { findSandbox, withoutSandbox } from '#teach/class/jobs/sandbox';
+import { chooseSandbox } from '#teach/class/jobs/sandbox';
 import { quantity } from '#kit/quantity';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { positiveInteger, workersOption } from '#cli/options';
-import { print } from '#cli/print';
+import { print, printError } from '#cli/print';
 
 interface WorkerFlags {
   readonly queue: string;
   readonly minutes: number;
   readonly workers?: number;
+  readonly requireSandbox?: boolean;
 }
 
 export function define(command: Command): Action {
   command
     .requiredOption('--queue <url>', 'the Redis or Valkey server of the class: redis://host:6379')
     .option('--minutes <n>', 'the time that one job may take', positiveInteger, DEFAULT_LIMITS.minutes)
-    .addOption(workersOption());
+    .addOption(workersOption())
+    .option('--require-sandbox', 'do not start if this machine has no sandbox');
   return work;
 }
 
-/** Takes jobs of `class` and `soak` from a queue, until it is interrupted. */
-async function work({ queue, minutes, workers = availableParallelism() }: WorkerFlags): Promise<ExitCode> {
-  const { sandbox, problem } = findSandbox();
-  if (problem !== undefined) print(withoutSandbox(problem));
+/** Takes jobs of `class` and `soak` from a queue, until it is interrupted or the server fails for too long. */
+async function work(flags: WorkerFlags): Promise<ExitCode> {
+  const { queue, minutes, workers = availableParallelism(), requireSandbox = false } = flags;
+  const sandbox = chooseSandbox(requireSandbox, print);
   const missing = missingLimits();
   if (missing !== undefined) print(missing);
   const local = new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
@@ -37,10 +39,17 @@ async function work({ queue, minutes, workers = availableParallelism() }: Worker
   const worker = await QueueWorker.start(queue, {
     local,
     size: workers,
+    hasSandbox: sandbox !== undefined,
+    report: print,
     finished: () => print(`${quantity(++done, 'job')} done`),
   });
   print(`Waiting for jobs, ${workers} at once. Press Ctrl-C to stop: other workers continue the jobs.`);
-  await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+  const interrupted = new Promise<undefined>((resolve) => {
+    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => resolve(undefined));
+  });
+  const failure = await Promise.race([interrupted, worker.failure]);
   await worker.close();
-  return EXIT.pass;
+  if (failure === undefined) return EXIT.pass;
+  printError(`${failure} Start the worker again when the server works.`);
+  return EXIT.internalError;
 }

@@ -6,7 +6,7 @@ import { quantity } from '#kit/quantity';
 import type { ProcessEntry } from '#server/system/process-table';
 import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
 import type { JobSettings } from './job';
-import type { Sandbox } from './sandbox';
+import { type Sandbox, programEnvironment } from './sandbox';
 
 /** The resource limits for grading one submission, summed over all its processes. */
 export interface GradeLimits {
@@ -75,7 +75,7 @@ export class GradeProcess {
       JSON.stringify(settings),
     ];
     const [name, ...rest] = sandbox?.wrap(folder, command, foldersOf(settings.options.assumed)) ?? command;
-    const env = { PATH: process.env['PATH'], HOME: folder, LANG: 'C.UTF-8', TYPEKV_PARENT: String(process.pid) };
+    const env = { ...programEnvironment(), HOME: folder, TYPEKV_PARENT: String(process.pid) };
     this.child = spawn(name!, rest, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'], ...system.treeOptions });
     this.child.stderr!.on(
       'data',

@@ -30,7 +30,10 @@ export function encodeFiles(files: Iterable<readonly [string, Uint8Array]>): Gra
 }
 
 /** How a job ended. */
-export type JobEnd = ({ readonly kind: 'graded' } & JobResults) | FailedEnd;
+export type JobEnd = (({ readonly kind: 'graded' } & JobResults) | FailedEnd) & {
+  /** Whether the job ran in the sandbox. Missing if that is not known, or if the job never ran. */
+  readonly sandboxed?: boolean;
+};
 
 /**
  * The results that the grading program writes. The submission ran in the same process, so they are validated before

@@ -47,7 +47,7 @@ export class LocalQueue implements JobQueue {
       const { job, resolve } = this.waiting.shift()!;
       void this.runOne(job).then((end) => {
         if (this.isClosed) return;
-        resolve(end);
+        resolve({ ...end, sandboxed: this.sandbox !== undefined });
         this.dispatch();
       });
     }

@@ -1,15 +1,23 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { type Job, Worker } from 'bullmq';
 import type { Redis } from 'ioredis';
 
 import type { GradeJob, JobQueue } from './job';
 import { KILLS_MAX } from './local-queue';
-import { connectToRedis, pack, queueName, resultsKey, unpackValue } from './redis';
+import { QueueServer } from './queue-server';
+import { DATA_LOST, pack, queueName, resultsKey, unpackValue } from './redis';
+import { Wait } from './wait';
 
 export interface QueueWorkerOptions {
   /** The queue that runs the jobs on this machine. */
   readonly local: JobQueue;
   /** The number of jobs that run at the same time. */
   readonly size: number;
+  /** Whether `local` has a sandbox. Only then does the worker take jobs that require one. */
+  readonly hasSandbox: boolean;
+  /** Gets a line for the user when the server fails, and when it works again. */
+  readonly report: (line: string) => void;
   /** Called after each job. */
   readonly finished?: () => void;
   /**
@@ -20,50 +28,116 @@ export interface QueueWorkerOptions {
 }
 
 const DEFAULT_LOCK_MS = 20_000;
-/** How long results stay in Redis, so that an interrupted run can resume. */
+/** How long results that nobody takes stay in Redis, so that an interrupted run can resume. */
 const RESULTS_SECONDS = 3_600;
+const RETRY_MS = 1_000;
+const SERVER_WAIT_MS = 5 * 60_000;
+const STORE_WAIT_MS = 60_000;
 
 /** Takes jobs from a shared queue and runs them on this machine. */
 export class QueueWorker {
-  private readonly queue = queueName();
+  /** Resolves with the reason if the server has failed for too long. */
+  readonly failure: Promise<string>;
   private readonly running = new Map<Job, string | undefined>();
-  private readonly worker: Worker<string>;
+  private readonly connection: Redis;
+  private readonly workers: readonly Worker<string>[];
+  /** The last error with which the server answered BullMQ, since the last check. */
+  private refusal: Error | undefined;
+  private isClosed = false;
 
   private constructor(
-    private readonly redis: Redis,
+    private readonly server: QueueServer,
     private readonly options: QueueWorkerOptions,
   ) {
-    const { size, lockMs = DEFAULT_LOCK_MS } = options;
-    this.worker = new Worker<string>(this.queue, (job, token) => this.run(job, token), {
-      connection: redis,
-      concurrency: size,
-      lockDuration: lockMs,
-      stalledInterval: lockMs / 2,
-      // Subtract 1, because BullMQ counts only the retries of a job, not its first attempt.
-      maxStalledCount: KILLS_MAX - 1,
-    });
-    // Ignore connection errors: the worker reconnects by itself.
-    this.worker.on('error', () => undefined);
+    this.connection = server.waitingConnection();
+    const queues = options.hasSandbox ? [queueName(), queueName(true)] : [queueName()];
+    this.workers = queues.map((queue) => this.listen(queue));
+    this.failure = new Promise((resolve) => void this.watchServer(resolve));
   }
 
-  /** @throws UsageError if there is no server at this address */
+  /** @throws UsageError if there is no usable server at this address */
   static async start(url: string, options: QueueWorkerOptions): Promise<QueueWorker> {
-    return new QueueWorker(await connectToRedis(url), options);
+    return new QueueWorker(await QueueServer.connect(url), options);
   }
 
   /** Ends the jobs that are running, and gives them to other workers. */
   async close(): Promise<void> {
+    this.isClosed = true;
     await this.options.local.close();
-    await Promise.all([...this.running].map(([job, token]) => job.moveToWait(token)));
-    await this.worker.close(true);
-    this.redis.disconnect();
+    await this.server.close(this.leave());
+    this.connection.disconnect();
+  }
+
+  private async leave(): Promise<void> {
+    // Pause first, so that this worker does not take its own jobs again.
+    await Promise.all(this.workers.map((worker) => worker.pause(true)));
+    const returned = Promise.allSettled([...this.running].map(([job, token]) => job.moveToWait(token)));
+    await Promise.race([returned, sleep(RETRY_MS, undefined, { ref: false })]);
+    await Promise.all(this.workers.map((worker) => worker.close(true)));
+  }
+
+  private listen(queue: string): Worker<string> {
+    const { size, lockMs = DEFAULT_LOCK_MS } = this.options;
+    const worker = new Worker<string>(queue, (job, token) => this.run(job, token), {
+      connection: this.connection,
+      concurrency: size,
+      lockDuration: lockMs,
+      stalledInterval: lockMs / 2,
+      runRetryDelay: RETRY_MS,
+      // Subtract 1, because BullMQ counts only the retries of a job, not its first attempt.
+      maxStalledCount: KILLS_MAX - 1,
+    });
+    return worker.on('error', (error) => {
+      // `watchServer` notices a lost connection, and the sender of a job notices a lost job.
+      if (error.name !== 'ReplyError') return;
+      this.refusal = error;
+      // BullMQ would repeat a refused request for a job without any delay.
+      void worker.pause(true);
+    });
+  }
+
+  private async watchServer(giveUp: (reason: string) => void): Promise<void> {
+    const { report } = this.options;
+    const wait = new Wait({ limitMs: SERVER_WAIT_MS, ended: "The queue's server works again.", report });
+    for (;;) {
+      await sleep(RETRY_MS, undefined, { ref: false });
+      const probeError = await this.server.probe().catch((error: unknown) => error);
+      if (this.isClosed) return;
+      const error = probeError ?? this.refusal;
+      this.refusal = undefined;
+      if (probeError === undefined) for (const worker of this.workers) if (worker.isPaused()) void worker.resume();
+      if (error === undefined) wait.clear();
+      const reason = error === undefined ? undefined : wait.blocked(this.server.describe(error));
+      if (reason !== undefined) return giveUp(reason);
+    }
   }
 
   private async run(job: Job<string>, token: string | undefined): Promise<void> {
+    if (typeof job.data !== 'string') throw new Error(DATA_LOST);
     this.running.set(job, token);
-    const end = await this.options.local.run(unpackValue(Buffer.from(job.data, 'base64')) as GradeJob);
-    await this.redis.set(resultsKey(this.queue, job.id!), pack(end), 'EX', RESULTS_SECONDS);
-    this.running.delete(job);
-    this.options.finished?.();
+    try {
+      const end = await this.options.local.run(unpackValue(Buffer.from(job.data, 'base64')) as GradeJob);
+      await this.store(resultsKey(job.queueName, job.id!), pack(end));
+      this.options.finished?.();
+    } finally {
+      this.running.delete(job);
+    }
+  }
+
+  /** Stores the results of a job. They took long to compute, so a refused write is repeated for a while. */
+  private async store(key: string, results: Buffer): Promise<void> {
+    const wait = new Wait({ limitMs: STORE_WAIT_MS, ended: 'The results are stored.', report: this.options.report });
+    for (;;) {
+      try {
+        // This connection waits while the server is away, so only refusals count against the time limit.
+        await this.connection.set(key, results, 'EX', RESULTS_SECONDS);
+        return wait.clear();
+      } catch (error) {
+        if (this.isClosed) throw error;
+        const reason = wait.blocked(`A worker cannot store the results of a job. ${this.server.describe(error)}`);
+        if (reason !== undefined) throw new Error(reason, { cause: error });
+      }
+      await sleep(RETRY_MS);
+    }
   }
 }

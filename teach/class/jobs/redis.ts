@@ -1,45 +1,28 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 
-import { Redis } from 'ioredis';
-
 import { readLastState } from '#grader/remembered/last-state';
 import { typekvState } from '#grader/remembered/files-state';
 import { PROJECT_ROOT } from '#grader/root';
-import { UsageError } from '#grader/usage-error';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 
 /**
- * Connects to Redis or Valkey. A connection that is lost later is made again.
+ * The name of a queue. Each TypeKV version has its own queues, because versions could grade differently.
  *
- * @throws UsageError if there is no server
+ * @param requiresSandbox whether it is the queue from which only workers with a sandbox take jobs
  */
-export async function connectToRedis(url: string): Promise<Redis> {
-  if (!/^rediss?:\/\/./.test(url))
-    throw new UsageError('--queue: expected the address of a Redis or Valkey server, such as redis://localhost:6379.');
-  const redis = new Redis(url, { lazyConnect: true, maxRetriesPerRequest: null });
-  let problem = '';
-  redis.on('error', (error: Error) => (problem = error.message));
-  try {
-    await redis.connect();
-    return redis;
-  } catch (error) {
-    redis.disconnect();
-    // Do not print the address: it may contain a password.
-    throw new UsageError(`--queue: there is no connection to the server (${problem || (error as Error).message}).`);
-  }
-}
-
-/** The name of the queue. Each TypeKV version has its own queue, because versions could grade differently. */
-export function queueName(): string {
+export function queueName(requiresSandbox = false): string {
   const state = typekvState(PROJECT_ROOT, readLastState());
   assert(state !== undefined, 'the files of TypeKV cannot be read');
-  return `typekv-${state.hash.slice(0, 16)}`;
+  return `typekv-${state.hash.slice(0, 16)}${requiresSandbox ? '-sandbox' : ''}`;
 }
 
+/** The reason with which a worker fails a job whose data the server has evicted. */
+export const DATA_LOST = 'the data of the job is lost';
+
 /**
- * The Redis key of a job's results. The results are not stored in the job itself, because the job is copied into each
- * queue event.
+ * The Redis key of a job's results. They are not the job's return value, because BullMQ copies that into its stream of
+ * events.
  */
 export function resultsKey(queue: string, jobId: string): string {
   return `${queue}:results:${jobId}`;

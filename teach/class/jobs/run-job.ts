@@ -62,7 +62,7 @@ export class RunningJob {
     const results = this.readResults();
     return results === undefined
       ? { kind: 'failed', reason: 'The grade wrote no results.' }
-      : { kind: 'graded', ...results };
+      : { kind: 'graded', results: results.results, reports: results.reports };
   }
 
   /** Reads the results, but only from a regular file: a link could lead to a file of the instructor. */

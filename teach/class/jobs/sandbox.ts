@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { isAbsolute, join, normalize } from 'node:path';
 
 import { type System, THIS_SYSTEM } from '#server/system/system';
 import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
 
 /** Starts a program so that it can access only its own folder. */
 export interface Sandbox {
@@ -18,37 +19,27 @@ export interface Sandbox {
 }
 
 /**
- * The system paths that the sandbox can read: programs, libraries, and the files for resolving a name such as
- * `localhost`.
+ * The system paths that the sandbox can read: programs, libraries, the parts of Node that Debian packages separately,
+ * and the files for resolving a name such as `localhost`. All of `/usr` would be too much: people keep their own files
+ * in `/usr/local` and `/usr/src`.
  */
 const SYSTEM = [
-  '/usr',
-  '/bin',
-  '/sbin',
-  '/lib',
-  '/lib64',
-  '/etc/ld.so.cache',
-  '/etc/alternatives',
-  '/etc/hosts',
-  '/etc/nsswitch.conf',
+  ...['bin', 'lib', 'lib64'].flatMap((name) => [`/${name}`, `/usr/${name}`]),
+  ...['nodejs', 'icu'].map((name) => `/usr/share/${name}`),
+  ...['ld.so.cache', 'hosts', 'nsswitch.conf'].map((name) => `/etc/${name}`),
 ];
 
-/** The paths of TypeKV that a grade loads, including the compilation cache. */
+/**
+ * The paths of TypeKV that a grade or a type check loads. Solutions are not among them: `labs/`, `reference/`, the
+ * solutions of earlier releases, and the cache of compiled solutions.
+ */
 const OWN = [
-  ...[
-    'package.json',
-    'tsconfig.json',
-    'node_modules',
-    'kit',
-    'cluster',
-    'server',
-    'sql',
-    'releases',
-    'harness',
-    'teach/class',
-    'labs',
-  ],
-  ...['compiled', 'bytecode', 'solution-code'].map((name) => `.cache/${name}`),
+  ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'server', 'sql', 'harness'],
+  'teach/class/jobs',
+  ...['first-release', 'first-release-buffer', 'first-release-store', 'renamed', '09afe4b/types'].map(
+    (name) => `releases/${name}.ts`,
+  ),
+  ...['compiled', 'bytecode'].map((name) => `.cache/${name}`),
   ...['cache-folder', 'edition', 'file-error', 'root', 'usage-error', 'version'].map((name) => `grader/${name}.ts`),
   ...['catalogue', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map(
     (name) => `grader/${name}`,
@@ -56,27 +47,39 @@ const OWN = [
 ];
 
 /**
+ * The program of Node and the shared libraries that it loads. Their folders may contain anything else: the program may
+ * be `~/bin/node`.
+ */
+function filesOfNode(): readonly string[] {
+  // Ask a new process: this one has also loaded the libraries of packages, and its report would look up its sockets.
+  const script = 'process.report.getReport().sharedObjects.join("\\n")';
+  const { stdout } = spawnSync(process.execPath, ['-p', script], { encoding: 'utf8', env: programEnvironment() });
+  const libraries = (stdout ?? '').split('\n').filter((path) => isAbsolute(path));
+  return [process.execPath, ...libraries.map((path) => normalize(path))];
+}
+
+/** The environment variables that a grade gets. All others are withheld, because they may contain secrets. */
+export function programEnvironment(): Readonly<Record<string, string>> {
+  const { PATH = '/usr/bin:/bin', LD_LIBRARY_PATH } = process.env;
+  return { PATH, LANG: 'C.UTF-8', ...(LD_LIBRARY_PATH !== undefined && { LD_LIBRARY_PATH }) };
+}
+
+/**
  * `bubblewrap` gives a program a file system of its own, with TypeKV and the system read-only, no network, and no other
  * processes.
  */
 function bubblewrap(): Sandbox {
-  const node = dirname(dirname(process.execPath));
+  const isOfSystem = (path: string): boolean => SYSTEM.some((folder) => path.startsWith(`${folder}/`));
+  const node = filesOfNode().filter((path) => !isOfSystem(path));
   const fixed = [
     'bwrap',
     ...['--unshare-all', '--die-with-parent', '--new-session', '--cap-drop', 'ALL', '--clearenv'],
-    ...[
-      '--setenv',
-      'PATH',
-      process.env['PATH'] ?? '/usr/bin:/bin',
-      '--setenv',
-      'HOME',
-      '/tmp',
-      '--setenv',
-      'LANG',
-      'C.UTF-8',
-    ],
+    ...Object.entries({ ...programEnvironment(), HOME: '/tmp' }).flatMap((variable) => ['--setenv', ...variable]),
     ...['--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp'],
-    ...[...SYSTEM, node, ...OWN.map((path) => join(PROJECT_ROOT, path))].flatMap(readOnly),
+    ...SYSTEM.flatMap(readOnly),
+    // Hide a checkout that is inside a folder of the system.
+    ...(isOfSystem(PROJECT_ROOT) ? ['--tmpfs', PROJECT_ROOT] : []),
+    ...[...node, ...OWN.map((path) => join(PROJECT_ROOT, path))].flatMap(readOnly),
   ];
   return {
     wrap: (folder, words, assumed = []) => [
@@ -100,9 +103,23 @@ export type FoundSandbox =
   | { readonly sandbox: Sandbox; readonly problem?: undefined }
   | { readonly sandbox?: undefined; readonly problem: string };
 
-/** The warning for the user if there is no sandbox. */
-export function withoutSandbox(problem: string): string {
-  return `${problem} So the submissions run without a sandbox: use a container, or a user who has no other files.`;
+const REMEDY = 'See "The sandbox" in docs/grading.md.';
+
+/**
+ * The sandbox for a command, or `undefined` if it continues without one.
+ *
+ * @param warn gets one line if there is no sandbox
+ * @throws UsageError if there is no sandbox, but one is required
+ */
+export function chooseSandbox(
+  isRequired: boolean,
+  warn: (line: string) => void,
+  { sandbox, problem }: FoundSandbox = findSandbox(),
+): Sandbox | undefined {
+  if (problem === undefined) return sandbox;
+  if (isRequired) throw new UsageError(`--require-sandbox: this machine has no sandbox. ${problem} ${REMEDY}`);
+  warn(`${problem} So this machine continues without a sandbox. ${REMEDY}`);
+  return undefined;
 }
 
 /**

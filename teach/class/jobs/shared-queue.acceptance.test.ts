@@ -1,17 +1,20 @@
 /**
- * Goal: a job gets its results whatever happens to the workers.
+ * Goal: a job gets its results whatever happens to the workers and the server, or else a reason.
  * Method: run workers on a real Redis, with jobs that end immediately or never.
  */
 import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { RedisServer, hasRedis } from '#teach/class/testing/redis-server';
 import { TYPESCRIPT_HOOK } from '#grader/root';
 
 import type { GradeJob, JobEnd, JobQueue } from './job';
 import { KILLED_TOO_OFTEN } from './local-queue';
-import { QueueWorker } from './queue-worker';
+import { QueueWorker, type QueueWorkerOptions } from './queue-worker';
+import { queueName } from './redis';
 import { SharedQueue } from './shared-queue';
 
 const withRedis = hasRedis() ? describe : describe.skip;
@@ -23,19 +26,28 @@ const endOf = ({ options: { parts } }: GradeJob): JobEnd =>
   ({ kind: 'graded', results: parts, reports: [] }) as unknown as JobEnd;
 const local: JobQueue = { run: (asked) => Promise.resolve(endOf(asked)), close: () => Promise.resolve() };
 
+async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await sleep(50);
+}
+
 withRedis('a shared queue', () => {
+  let lines: string[];
+  const report = (line: string): void => void lines.push(line);
   let server: RedisServer;
   let queue: SharedQueue;
   beforeEach(async () => {
+    lines = [];
     server = await RedisServer.start();
-    queue = await SharedQueue.connect(server.url);
+    queue = await SharedQueue.connect(server.url, { report });
   });
   afterEach(async () => {
     await queue.close();
     server.stop();
   });
 
-  const startWorker = (): Promise<QueueWorker> => QueueWorker.start(server.url, { local, size: 1, lockMs: LOCK_MS });
+  const startWorker = (options?: Partial<QueueWorkerOptions>): Promise<QueueWorker> =>
+    QueueWorker.start(server.url, { local, size: 1, lockMs: LOCK_MS, hasSandbox: false, report, ...options });
+  const waitingJobs = (): number => Number(server.command('llen', `bull:${queueName()}:wait`));
 
   /** Completes when a worker has taken a job and died. */
   async function workAndDie(): Promise<void> {
@@ -66,11 +78,71 @@ withRedis('a shared queue', () => {
   });
 
   test('a run that was interrupted finds the results of its jobs', async () => {
-    const worker = await startWorker();
-    expect(await queue.run(job('a'))).toEqual(endOf(job('a')));
+    void queue.run(job('a'));
+    let isDone = false;
+    const run = (asked: GradeJob): Promise<JobEnd> => queue.close().then(() => endOf(asked));
+    const worker = await startWorker({ local: { ...local, run }, finished: () => (isDone = true) });
+    await until(() => isDone);
     await worker.close();
-    await queue.close();
-    queue = await SharedQueue.connect(server.url);
+    queue = await SharedQueue.connect(server.url, { report });
     expect(await queue.run(job('a'))).toEqual(endOf(job('a')));
+  });
+
+  test('jobs are sent again after an eviction and after a restart without data, and the worker resumes', async () => {
+    const end = queue.run(job('a'));
+    await until(() => waitingJobs() === 1);
+    const id = server.command('lindex', `bull:${queueName()}:wait`, '0');
+    server.command('del', `bull:${queueName()}:${id}`);
+    let runs = 0;
+    async function run(asked: GradeJob): Promise<JobEnd> {
+      if (++runs > 1) return endOf(asked);
+      server = await server.restart();
+      return new Promise(() => undefined);
+    }
+    const worker = await startWorker({ local: { ...local, run }, size: 2 });
+    expect(await end).toEqual(endOf(job('a')));
+    expect(lines.filter((line) => line.includes('has lost 1 job'))).toHaveLength(2);
+    await worker.close();
+  });
+
+  test('jobs that do not fit into the server together all get their results', async () => {
+    const worker = await startWorker();
+    await queue.run(job('first'));
+    const usedBytes = Number(/used_memory:(\d+)/.exec(server.command('info', 'memory'))![1]);
+    server.command('config', 'set', 'maxmemory', String(usedBytes + 2_000_000));
+    await worker.close();
+    const files = { 'a.ts': randomBytes(200_000).toString('base64') };
+    const jobs = Array.from({ length: 12 }, (_, i) => ({ ...job(String(i)), files }));
+    const ends = Promise.all(jobs.map((each) => queue.run(each)));
+    await until(() => lines.some((line) => line.includes('is full')));
+    const second = await startWorker();
+    expect(await ends).toEqual(jobs.map(endOf));
+    await second.close();
+  });
+
+  test('a job that requires the sandbox runs only on a worker with one', async () => {
+    const without = await startWorker();
+    const strict = await SharedQueue.connect(server.url, { report, requiresSandbox: true, workerWaitMs: 0 });
+    expect(await strict.run(job('a'))).toEqual({ kind: 'failed', reason: expect.stringMatching(/No worker.*sandbox/) });
+    await strict.close();
+    const second = await SharedQueue.connect(server.url, { report, requiresSandbox: true });
+    const worker = await startWorker({ hasSandbox: true });
+    expect(await second.run(job('a'))).toEqual(endOf(job('a')));
+    await Promise.all([second.close(), worker.close(), without.close()]);
+  });
+
+  test('an unusable server is named with the reason, and without the password', async () => {
+    const connect = (password: string): Promise<SharedQueue> =>
+      SharedQueue.connect(server.url.replace('//', `//:${password}@`), { report, serverWaitMs: 0 });
+    server.command('config', 'set', 'requirepass', 'right');
+    await expect(connect('secret')).rejects.toThrow(/^(?!.*secret).*refuses the login/);
+    await expect(connect('secret%')).rejects.toThrow(/^(?!.*secret).*percent-encoding/);
+    const impatient = await connect('right');
+    server.stop();
+    expect(await impatient.run(job('a'))).toEqual({
+      kind: 'failed',
+      reason: expect.stringMatching(/cannot be reached.*Gave up/),
+    });
+    await impatient.close();
   });
 });

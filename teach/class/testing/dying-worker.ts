@@ -3,11 +3,12 @@
  * duration of the job's lock.
  */
 import { Worker } from 'bullmq';
+import { Redis } from 'ioredis';
 
-import { connectToRedis, queueName } from '#teach/class/jobs/redis';
+import { queueName } from '#teach/class/jobs/redis';
 
-async function work(url: string, lockMs: number): Promise<void> {
-  const connection = await connectToRedis(url);
+function work(url: string, lockMs: number): void {
+  const connection = new Redis(url, { maxRetriesPerRequest: null });
   const die = (): void => void process.kill(process.pid, 'SIGKILL');
   const worker = new Worker(queueName(), async () => die(), {
     connection,
@@ -18,4 +19,4 @@ async function work(url: string, lockMs: number): Promise<void> {
   worker.on('failed', die);
 }
 
-void work(process.argv[2]!, Number(process.argv[3]));
+work(process.argv[2]!, Number(process.argv[3]));

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 
@@ -19,8 +20,9 @@ export class RedisServer {
     private readonly server: ChildProcess,
   ) {}
 
-  static async start(): Promise<RedisServer> {
-    const port = await freePorts(1);
+  /** @param url the address of an earlier server, to start again without data */
+  static async start(url?: string): Promise<RedisServer> {
+    const port = url === undefined ? await freePorts(1) : Number(new URL(url).port);
     const settings = { port: String(port), bind: '127.0.0.1', save: '', appendonly: 'no', dir: tmpdir() };
     const words = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
     const server = spawn('redis-server', words, { stdio: 'ignore' });
@@ -28,8 +30,20 @@ export class RedisServer {
     return new RedisServer(`redis://127.0.0.1:${port}`, server);
   }
 
+  /** Runs a command, and returns the reply as text. */
+  command(...words: string[]): string {
+    return spawnSync('redis-cli', ['-u', this.url, ...words], { encoding: 'utf8' }).stdout.trim();
+  }
+
   stop(): void {
     this.server.kill('SIGKILL');
+  }
+
+  /** Stops the server, and starts another one at the same address. */
+  async restart(): Promise<RedisServer> {
+    this.stop();
+    await once(this.server, 'exit');
+    return RedisServer.start(this.url);
   }
 }
 
