@@ -1,4 +1,5 @@
 /** Decides which people of the roster each hand-in belongs to. It never chooses between two candidates. */
+import { UsageError } from '#grader/usage-error';
 import type { Identity, Platform, Student } from '#teach/class/downloads/student';
 
 import { wordsOf } from './headers';
@@ -39,7 +40,9 @@ interface Found {
 
 type Author = Identity & Pick<Student, 'platform'>;
 
+/** @throws UsageError if a cell of the column "hand-in" does not name exactly one hand-in */
 export function matchRoster(roster: Roster, students: readonly Student[]): RosterMatch {
+  checkAssigned(roster, students);
   const matcher = new RosterMatcher(roster, students);
   const found = students.map((student) => matcher.find(student));
   const owners = found.map((all) => [...new Set(all.flatMap(({ people, doubt }) => (doubt ? [] : people)))]);
@@ -59,6 +62,18 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
   });
   const named = new Set(found.flat().flatMap(({ people }) => people));
   return { students: matches, missing: roster.people.filter((person) => person.isStudent && !named.has(person)) };
+}
+
+function checkAssigned({ file, people }: Roster, students: readonly Student[]): void {
+  for (const { handIn, line } of people) {
+    if (handIn === undefined) continue;
+    const count = students.filter((student) => isCalled(student, handIn)).length;
+    if (count === 1) continue;
+    throw new UsageError(
+      `--roster ${file}: line ${line}: ${count === 0 ? 'no' : 'more than one'} hand-in is called "${handIn}". ` +
+        'Write its path as --dry-run prints it, or leave the cell empty.',
+    );
+  }
 }
 
 class RosterMatcher {
@@ -103,6 +118,9 @@ class RosterMatcher {
     if (owners.length > 0 && student.platform === undefined) return [{ people: owners }];
     if (student.members !== undefined || this.named(student).length > 0) return undefined;
     if (student.platform === undefined && this.withId(student.name).length > 0) return undefined;
+    // Some downloads have a copy of a group's hand-in per member, each with the id of this member.
+    if (student.id !== undefined && this.authors.filter(({ name }) => name === student.name).length > 1)
+      return undefined;
     const members = this.roster.people.filter(({ group }) => group && nameKey(group) === nameKey(student.name));
     return members.length > 0 ? [{ people: members, note: 'Matched to the roster as a group.' }] : undefined;
   }
@@ -111,7 +129,10 @@ class RosterMatcher {
     const named = this.named(author);
     const isOwnId = this.isOwnPlatform(author.platform);
     const byId = this.byId(author).filter((person) => this.platforms.has(author.platform) || named.includes(person));
-    if (isOwnId && byId.length === 1) return { people: byId };
+    if (isOwnId && byId.length === 1) {
+      const note = `Matched to the roster by id, although the name differs: ${label(byId[0]!)}.`;
+      return { people: byId, note: mayBeOnePerson(author, byId[0]!) ? undefined : note };
+    }
     const byAccount = this.byAccount(author, student);
     const both = byId.filter((person) => byAccount.includes(person));
     const people = both.length > 0 ? both : [...byId, ...byAccount];

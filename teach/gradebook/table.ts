@@ -76,22 +76,25 @@ function findHeader(lines: readonly string[]): { index: number; delimiter: strin
 
 function parseRows(text: string, delimiter: string): TableRow[] {
   const rows: TableRow[] = [];
+  const unclosed = (): BadRoster =>
+    new BadRoster(`a quotation mark after line ${rows.at(-1)?.line ?? 0} is not closed, or is inside a cell. Correct it.`);
   try {
     parse(text, {
       delimiter,
       record_delimiter: '\n',
-      ltrim: delimiter !== '\t',
+      trim: delimiter !== '\t',
       relax_column_count: true,
       relax_quotes: true,
       on_record(record: string[], { lines }) {
         const cells = record.map(withoutTextMark);
+        // The parser keeps the opening mark of a cell whose marks do not match. Such a cell may have swallowed rows.
+        if (cells.some((cell) => /^"[^"]*\n/.test(cell))) throw unclosed();
         if (cells.some((cell) => cell !== '')) rows.push({ line: lines, cells });
         return null;
       },
     });
   } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    throw new BadRoster(`a quotation mark after line ${rows.at(-1)?.line ?? 0} is not closed. Correct it.`);
+    throw error instanceof CsvError ? unclosed() : error;
   }
   return rows;
 }

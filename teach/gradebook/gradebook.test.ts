@@ -1,0 +1,100 @@
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { Platform } from '#teach/class/downloads/student';
+
+import { Gradebook } from './gradebook';
+import { BLACKBOARD, CANVAS, MOODLE_EXPORT, WORKSHEET, handedIn, inFolder, rosterFrom } from './testing/samples';
+
+type Grade = [name: string, id: string, points: number | undefined];
+
+/** Writes grades out of 100 points. */
+function written(platform: Platform, grades: Grade[], roster?: string, column?: string) {
+  const students = grades.map(([name, id]) => handedIn(name, { id, platform }));
+  const options = { roster: roster === undefined ? undefined : rosterFrom(roster), column, title: 'TypeKV lab1' };
+  const points = grades.map((grade) => grade[2]);
+  return inFolder((out) => {
+    const { lines, isComplete } = new Gradebook(students, options).write(out, points, 100);
+    const rows = readdirSync(out).flatMap((file) => readFileSync(join(out, file), 'utf8').trimEnd().split('\r\n'));
+    return { rows, text: lines.join('\n'), isComplete };
+  });
+}
+
+const CANVAS_HEADER = 'Student,ID,SIS User ID,SIS Login ID,Section';
+
+test('the file for Canvas has one column with its own points, and no row without a grade or for the excused', () => {
+  const grades: Grade[] = [
+    ['amesada', '101', 87.5],
+    ['mullerbo', '102', undefined],
+    ['chency', '103', 0],
+  ];
+  const { rows, text } = written('canvas', grades, CANVAS, 'lab 1');
+  expect(rows).toEqual([
+    `${CANVAS_HEADER},Lab 1 (71)`,
+    'Points Possible,,,,,10',
+    '"Ames, Ada",101,00123,ada@uni.example,A,8.75',
+  ]);
+  expect(text).toMatch(/import-canvas\.csv.*out of 10 points, scaled from 100.*excused: Chen, Cy/s);
+});
+
+test('a grade of 0 is written, and a replaced grade is reported', () => {
+  const { rows, text } = written('canvas', [['mullerbo', '102', 0]], CANVAS, '71');
+  expect(rows[2]).toMatch(/,0$/);
+  expect(text).toContain('replaces another grade of: Müller, Bo');
+});
+
+test('without --column the column is new, and the existing ones are listed', () => {
+  const { rows, text } = written('canvas', [['amesada', '101', 50]], CANVAS);
+  expect(rows.slice(0, 2)).toEqual([`${CANVAS_HEADER},TypeKV lab1`, 'Points Possible,,,,,100']);
+  expect(text).toContain('--column: "Quiz (70)", "Lab 1 (71)".');
+});
+
+test("the worksheet keeps Moodle's language, and has no column that would replace the feedback", () => {
+  expect(written('moodle', [['Rot', '3', 75]], WORKSHEET).rows).toEqual([
+    '\ufeffID,Vollständiger Name,Bewertung,Zuletzt geändert (Bewertung)',
+    'Teilnehmer/in11,Ada Ames,37.5,-',
+    'Teilnehmer/in12,Bo Müller,37.5,-',
+  ]);
+});
+
+test("the file for Moodle's grade import names a person by e-mail address", () => {
+  expect(written('moodle', [['Ada Ames', '11', 75]], MOODLE_EXPORT, 'Lab 1').rows).toEqual([
+    '\ufeffEmail address,Full name,Assignment: Lab 1 (Real)',
+    'ada@uni.example,Ada Ames,75',
+  ]);
+});
+
+test("the file for Blackboard keeps the column's id and the username", () => {
+  expect(written('blackboard', [['-bo', '-bo', 12.25]], BLACKBOARD, 'Lab 1').rows).toEqual([
+    '\ufeff"Last Name","First Name","Username","Lab 1 [Total Pts: 1,000 Score] |8"',
+    '"Müller","Bo","-bo","122.5"',
+  ]);
+});
+
+test.each<[Platform, string | undefined]>([
+  ['canvas', "'=1+1,7,,,,50"],
+  ['moodle', "Participant 7,'=1+1,50,-"],
+  ['blackboard', `"'=1+1","","7","50"`],
+  ['gradescope', undefined],
+])('without a roster, the ids of a download from %s are used if it imports grades', (platform, row) => {
+  expect(written(platform, [['=1+1', '7', 50]]).rows[1]).toBe(row);
+});
+
+test('a key that is a formula is reported instead of written', () => {
+  expect(written('blackboard', [['Ada', '=A1()', 50]])).toMatchObject({ rows: [], isComplete: false });
+});
+
+test('an id that a spreadsheet has rounded is replaced by the id of the download', () => {
+  const roster = 'Student,ID,Section\n"Ames, Ada",1.23E+11,A';
+  expect(written('canvas', [['amesada', '123000000001', 5]], roster).rows[2]).toBe('"Ames, Ada",123000000001,,,A,5');
+});
+
+test.each<[Platform, string | undefined, string, string]>([
+  ['blackboard', BLACKBOARD, 'Total', 'Blackboard calculates it'],
+  ['canvas', CANVAS, 'Final Score', 'Canvas imports no column'],
+  ['canvas', CANVAS.replace('Quiz', 'Lab 1'), 'Lab 1', 'several columns'],
+  ['moodle', WORKSHEET, 'Lab 1', 'Remove --column'],
+  ['gradescope', undefined, 'Lab 1', '--column needs'],
+])('a column that cannot get the grades is refused: %s %#', (platform, roster, column, message) => {
+  expect(() => written(platform, [['Ada', '1', 5]], roster, column)).toThrow(message);
+});
