@@ -45,6 +45,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/glossary.md',
       'docs/instructors.md',
       'docs/course-file.md',
+      'docs/gradebook.md',
       'docs/systems.md',
       'docs/upgrading.md',
     ],
@@ -74,7 +75,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
 ];
 
 const FOR_CHECKOUTS =
-  /^(?:docs\/(?:architecture|course-file|instructors|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+  /^(?:docs\/(?:architecture|course-file|gradebook|instructors|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
 
 /** The pages of the npm package: those for students. */
 export const PACKAGE_NAVIGATION: readonly NavigationGroup[] = NAVIGATION.map(({ title, files }) => ({

@@ -7,7 +7,9 @@ import { CANVAS, MOODLE_EXPORT, WORKSHEET, handedIn, rosterFrom } from './testin
 function outcome(roster: string, ...students: Student[]): string[] {
   const match = matchRoster(rosterFrom(roster), students);
   return [
-    ...match.students.map(({ people, problem }) => [...people.map(({ line }) => line), problem?.state].join(' ').trim()),
+    ...match.students.map(({ people, problem }) =>
+      [...people.map(({ line }) => line), problem?.state].join(' ').trim(),
+    ),
     ['missing', ...match.missing.map(({ line }) => line)].join(' '),
   ];
 }

@@ -30,6 +30,7 @@ test.each([
   ['a title and empty rows', 'Students,\n"Fall,\n,\nName,ID\n\n"Ša, Bö",007\n,\n'],
   ['Windows-1252', Buffer.from('Name;ID\n\x8aa, B\xf6;007', 'latin1')],
   ['spaces and an id as a formula', 'Full Name , Student-ID\n "Ša, Bö" , ="007"\n'],
+  ['a row of totals', 'name;id;points\nŠa, Bö;007;5\nTotal;;5'],
   ['a repeated header and row', 'name\tid\nŠa, Bö\t007\nname\tid\nŠa, Bö\t007'],
 ])('a table with %s is read', (_, content) => {
   expect(students(content)).toEqual(['plain', 'Ša, Bö 007']);

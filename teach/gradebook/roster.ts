@@ -52,14 +52,14 @@ export function readRoster(file: string): Roster {
 
 function rosterOf(file: string, table: Table): Roster {
   const layout = layoutOf(table);
-  // Canvas describes its columns in rows without an id: "Points Possible", "Manual Posting" and "Muted".
-  const describesColumns = ({ cells }: TableRow): boolean =>
-    layout.format === 'canvas' && cells[layout.kinds.indexOf('id')] === '' && /^(?:Points Possible)?$/i.test(cells[0]!);
-  const rows = table.rows.filter((row) => !describesColumns(row));
+  // Canvas's rows "Manual Posting" and "Muted" have neither a name nor an id, so they give no person.
+  const hasPoints = ({ cells }: TableRow): boolean =>
+    !cells[layout.kinds.indexOf('id')] && cells.some((cell) => /^Points\sPossible$/i.test(cell));
+  const rows = table.rows.filter((row) => !hasPoints(row));
   const people = withoutRepeats(rows.flatMap((row) => personOf(row, layout) ?? []));
   if (people.length === 0)
     throw new BadRoster('it lists nobody. It needs a column "name", "id" or "email", and a row per student.');
-  const pointsPossible = table.rows.find((row) => describesColumns(row) && row.cells[0] !== '')?.cells;
+  const pointsPossible = table.rows.find(hasPoints)?.cells;
   const notes = [...table.notes, ...roundedIds(rows, layout)];
   return { file, ...layout, headers: table.headers, people, pointsPossible, notes };
 }
@@ -67,6 +67,9 @@ function rosterOf(file: string, table: Table): Roster {
 function layoutOf(table: Table): Layout {
   const kinds = table.headers.map(kindOf);
   const format = formatOf(table, kinds);
+  // Only one of Canvas's ids is the one in its downloads. It comes first, unless the columns were moved.
+  const own = format === 'canvas' ? table.headers.findIndex((header) => /^ID$/i.test(header)) : -1;
+  for (let i = 0; i < own; i++) if (kinds[i] === 'id') kinds[i] = 'username';
   // These columns have fixed places, so they are also found in a language whose headers are unknown.
   if (format === 'blackboard' && !kinds.includes('username')) kinds.splice(0, 3, 'lastName', 'firstName', 'username');
   if (format === 'moodle-worksheet' && kinds[1] === 'firstName') kinds[1] = 'name';
@@ -88,16 +91,16 @@ function layoutOf(table: Table): Layout {
 const EMAIL = /^[^\s@]+@[^\s@:]+$/;
 
 function formatOf({ headers, rows }: Table, kinds: Roster['kinds']): RosterFormat {
-  const hasCanvasId = headers.includes('ID') && (headers.includes('Student') || headers.includes('LastName'));
+  const has = (pattern: RegExp): boolean => headers.some((header) => pattern.test(header));
+  const hasCanvasId = has(/^ID$/i) && has(/^(?:Student|LastName)$/i);
   if (hasCanvasId && kinds.includes('section')) return 'canvas';
   if (kinds.includes('gradeModified') || (kinds.includes('gradeMax') && kinds[0] === 'id')) return 'moodle-worksheet';
-  if (headers.some((header) => /\]\s*\|\s*\d+$/.test(header))) return 'blackboard';
+  if (has(/\]\s*\|\s*\d+$/)) return 'blackboard';
   if (kinds.includes('access') && kinds.includes('username')) return 'blackboard';
   // In any language, the last column of Moodle's export has the time of the export, in seconds.
   const last = new Set(rows.map(({ cells }) => cells.at(-1)!));
   const endsWithTime = kinds.at(-1) === undefined && last.size === 1 && /^[12]\d{9}$/.test([...last][0]!);
-  const hasGradeItem = headers.some((header) => header.endsWith(' (Real)'));
-  return kinds.includes('exported') || hasGradeItem || endsWithTime ? 'moodle-export' : 'plain';
+  return kinds.includes('exported') || has(/ \(Real\)$/) || endsWithTime ? 'moodle-export' : 'plain';
 }
 
 /** A spreadsheet shows a long number as 1.23E+11, and saves it so. Its digits are lost. */
@@ -121,6 +124,8 @@ function personOf(row: TableRow, { format, kinds }: Layout): Person | undefined 
   const fromParts = [first('firstName'), first('lastName')].filter((part) => part !== undefined).join(' ');
   const name = (first('name') ?? (fromParts || undefined) ?? email ?? ids[0] ?? login)?.replace(/\s+/g, ' ');
   if (name === undefined) return undefined;
+  const isFooter = /^(?:total|sum|average|mean|count)(?:\W+\d*)?$|^[^\p{L}\p{N}]*$/iu.test(name);
+  if (isFooter && email === undefined && (id === undefined || id === name)) return undefined;
   const isTestStudent =
     (format === 'canvas' && /^(?:Student, Test|Test Student)$/.test(name) && ids.length <= 2) ||
     (format === 'canvas' && ids.length === 2 && /^[\da-f]{40}$/.test(ids[1]!)) ||

@@ -77,7 +77,9 @@ function findHeader(lines: readonly string[]): { index: number; delimiter: strin
 function parseRows(text: string, delimiter: string): TableRow[] {
   const rows: TableRow[] = [];
   const unclosed = (): BadRoster =>
-    new BadRoster(`a quotation mark after line ${rows.at(-1)?.line ?? 0} is not closed, or is inside a cell. Correct it.`);
+    new BadRoster(
+      `a quotation mark after line ${rows.at(-1)?.line ?? 0} is not closed, or is inside a cell. Correct it.`,
+    );
   try {
     parse(text, {
       delimiter,
