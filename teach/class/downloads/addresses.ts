@@ -1,0 +1,96 @@
+/** Addresses of git repositories: those that the instructor names, and those in a text that a student has typed. */
+import { readFileSync } from 'node:fs';
+
+import { NotText, decodeText } from '#kit/decode-text';
+import type { FileAccount, HandedItem } from '#teach/hand-in/hand-in';
+
+import { type Entry, itemOf } from './entries';
+import type { FoundAttempt } from './findings';
+
+/** A repository is named by its owner and its own name, because many students call theirs `my-kv`. */
+export function attemptAt(address: string): FoundAttempt {
+  const source = address.replace(/^(https?:\/\/)[^/]*@/i, '$1').replace(/^(\w+:\/\/[^/:@]*):[^/]*@/, '$1@');
+  const { host, path } = locate(address);
+  const login = path.at(-2)?.replace(/^~/, '');
+  return {
+    owner: `repository ${[host, ...path].join('/')}`,
+    name: path.slice(-2).join('/') || source,
+    login,
+    notes: [],
+    attempt: { source, items: [{ kind: 'repository', address, isFromStudent: false, source }] },
+  };
+}
+
+/** The host of an address, and the names in its path up to the repository. */
+function locate(address: string): { readonly host: string; readonly path: readonly string[] } {
+  const [, host = '', rest = ''] =
+    /^\w+:\/\/(?:[^/]*@)?([^/]*)([^?#]*)/.exec(address) ?? /^[^@]*@([^:]*):(.*)/.exec(address) ?? [];
+  const path = rest.replace(/\/?\.git\/*$/, '').split('/');
+  return { host: host.toLowerCase(), path: path.filter((name) => name !== '').map(decodeName) };
+}
+
+function decodeName(name: string): string {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return name;
+  }
+}
+
+/** The text of a file that a platform has written. It is empty if the file is not text. */
+export function textOf({ path, kind }: Entry): string {
+  try {
+    return kind === 'file' ? decodeText(readFileSync(path)) : '';
+  } catch (error) {
+    if (error instanceof NotText || (error as NodeJS.ErrnoException).code !== undefined) return '';
+    throw error;
+  }
+}
+
+/**
+ * The items of an attempt that may have typed texts beside its files. A text gives the repositories that it names. If
+ * there is nothing else, the text itself is the item, so that the student has a row that says what is missing.
+ */
+export function withTexts(
+  files: readonly HandedItem[],
+  texts: readonly Entry[],
+): { readonly items: readonly HandedItem[]; readonly account: readonly FileAccount[] } {
+  const links = texts.flatMap((entry) => linksIn(textOf(entry)).map((address) => ({ entry, address })));
+  const certain = links.filter(({ address }) => isGitAddress(address));
+  // A university's own git server can have any name. So any link counts if the student has handed in nothing else.
+  const named = certain.length > 0 || files.length > 0 ? certain : links;
+  const repositories = new Map(
+    named.map(({ entry: { source }, address }): [string, HandedItem] => [
+      attemptAt(address).owner,
+      { kind: 'repository', address, isFromStudent: true, source },
+    ]),
+  );
+  const items = [...files, ...repositories.values()];
+  if (items.length === 0) return { items: texts.map((entry) => itemOf(entry, entry.name)), account: [] };
+  const unused = texts.filter((entry) => !items.some(({ source }) => source === entry.source));
+  const reason = 'a text of the platform that names no other git repository';
+  return { items, account: unused.map(({ source }) => ({ path: source, use: 'ignored', reason })) };
+}
+
+const LINK = /\b(?:(?:https?|ssh):\/\/|git@[\w.-]+:)[^\s<>"'`&()[\]\u3000-\u303f\uff00-\uffef]+/gi;
+
+/** The remote addresses in plain text or HTML. Of the attributes, only the targets of links count. */
+function linksIn(text: string): readonly string[] {
+  const visible = text
+    .replace(/<a\s[^<>]*?href\s*=\s*["']?([^\s"'<>]*)[^<>]*>/gi, ' $1 ')
+    .replace(/<meta\s[^<>]*?url=([^\s"'<>]*)[^<>]*>/gi, ' $1 ')
+    // Editors wrap pieces of a pasted address in inline elements.
+    .replace(/<\/?(?:span|wbr|b|i|u|em|strong)(?:\s[^<>]*)?>/gi, '')
+    .replace(/<(?:!|\/?[a-z]\w*(?=[\s/>]))[^<>]*>/gi, ' ')
+    .replace(/&#0*64;|&#x0*40;/gi, '@');
+  return (visible.match(LINK) ?? []).map((link) => link.replace(/[.,;:!?]+$/, ''));
+}
+
+/** Whether an address certainly names a repository, and not a page that the student refers to. */
+function isGitAddress(address: string): boolean {
+  if (!/^http/i.test(address) || /\.git\/?$/.test(address)) return true;
+  const { host, path } = locate(address);
+  const isGitHost = /(?:^|\.)(?:git|github|gitlab|gitea|forgejo|bitbucket|codeberg)[.-]/.test(host);
+  const isPage = /^docs\.|\.io$/.test(host) || /^(?:issues|pull|discussions|wiki)$/.test(path[2] ?? '');
+  return isGitHost && !isPage && path.length >= 2;
+}

@@ -1,0 +1,152 @@
+/**
+ * Decides what a folder or an archive is: a download of a platform, a folder of submissions, or one submission. The
+ * decision rests on all entries of a folder, never on one name.
+ */
+import { closeSync, fstatSync, mkdtempSync, openSync, readSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { isForeign } from '#harness/workers/loader/similar-names';
+import { unpackDownload } from '#teach/hand-in/archives/unpack-download';
+import type { FileAccount } from '#teach/hand-in/hand-in';
+import { Unreadable } from '#teach/hand-in/unreadable';
+
+import { type Entry, entriesIn, isContainer, isPackage, isProject, itemOf, withoutEnding } from './entries';
+import { type Findings, type PlatformFindings, joinFindings } from './findings';
+import { readBlackboard } from './platforms/blackboard';
+import { readCanvas } from './platforms/canvas';
+import { readGradescope } from './platforms/gradescope';
+import { readMoodle } from './platforms/moodle';
+
+/** An archive can contain itself, so the search for downloads stops at this depth. */
+const ARCHIVES_IN_ARCHIVES_MAX = 3;
+
+/** Where the search is. */
+interface Place {
+  /** The folder for unpacked archives. */
+  readonly scratch: string;
+  /** The number of archives around the entry. */
+  readonly depth: number;
+  /** Whether the entry lies beside other submissions. It then is one student's, unless a platform has made it. */
+  readonly isAmongOthers: boolean;
+}
+
+/** What a folder or an archive holds: the attempts of a class, or the work of one student with this name. */
+type Content = Findings | { readonly student: string; readonly notes?: readonly string[] };
+
+/** Finds the attempts in the arguments of the command. */
+export async function findAttempts(entries: readonly Entry[], scratch: string): Promise<Findings> {
+  // With `download/*`, the shell gives the entries of a download as arguments.
+  const named = await readPlatforms(entries, 2);
+  const all: Findings[] = [named];
+  for (const entry of named.rest) {
+    const content = await contentOf(entry, { scratch, depth: 0, isAmongOthers: false });
+    const alone = 'student' in content ? readCanvas([entry], 1) : undefined;
+    all.push(alone?.attempts.length ? alone : findingsOf(entry, content));
+  }
+  return joinFindings(all);
+}
+
+/** @param studentsMin how many students make it certain that names such as `a_1_2_b.zip` are from Canvas */
+async function readPlatforms(entries: readonly Entry[], studentsMin: number): Promise<PlatformFindings> {
+  // macOS adds `._NAME` beside each file on some disks.
+  const isCandidate = ({ name, kind }: Entry): boolean => kind !== 'other' && !name.startsWith('._');
+  const gradescope = await readGradescope(entries.filter(isCandidate));
+  const moodle = readMoodle(gradescope.rest);
+  const blackboard = readBlackboard(moodle.rest);
+  const canvas = readCanvas(blackboard.rest, studentsMin);
+  const rest = [...canvas.rest, ...entries.filter((entry) => !isCandidate(entry))];
+  return { ...joinFindings([gradescope, moodle, blackboard, canvas]), rest };
+}
+
+async function contentOf(entry: Entry, place: Place): Promise<Content> {
+  const student = withoutEnding(entry.name);
+  if (entry.kind === 'folder') return contentOfFolder(entry, place);
+  if (entry.kind !== 'file' || place.depth === ARCHIVES_IN_ARCHIVES_MAX) return { student };
+  if (place.isAmongOthers && !mayBeDownload(entry)) return { student };
+  const path = mkdtempSync(join(place.scratch, 'archive-'));
+  let skipped: readonly FileAccount[];
+  try {
+    skipped = await unpackDownload(entry.path, path);
+  } catch (error) {
+    if (!(error instanceof Unreadable) && (error as NodeJS.ErrnoException).code === undefined) throw error;
+    const note = `If this is the download of a class, none of its students has a row. ${(error as Error).message}`;
+    return { student, notes: place.isAmongOthers ? [] : [note] };
+  }
+  const content = await contentOfFolder({ ...entry, path, kind: 'folder' }, { ...place, depth: place.depth + 1 });
+  if ('student' in content) return content;
+  const account = skipped.map((file) => ({ ...file, path: `${entry.source}/${file.path}` }));
+  return joinFindings([content, { attempts: [], account }]);
+}
+
+/** A project needs this many students beside its own files to be a download into which someone has unpacked it. */
+const STUDENTS_BESIDE_PROJECT_MIN = 3;
+
+async function contentOfFolder(folder: Entry, place: Place): Promise<Content> {
+  const student = withoutEnding(folder.name);
+  const isOne = isProject(folder);
+  const studentsMin = isOne ? STUDENTS_BESIDE_PROJECT_MIN : place.isAmongOthers ? 2 : 1;
+  const named = await readPlatforms(entriesIn(folder), studentsMin);
+  if (isOne && named.attempts.length < 2) return { student };
+  const containers = named.rest.filter(isContainer);
+  const account = named.rest.filter((entry) => !isContainer(entry)).map(accountOf);
+  const isWrapper = named.attempts.length === 0 && containers.length === 1;
+  const inner = { ...place, isAmongOthers: place.isAmongOthers || !isWrapper };
+  const contents: Content[] = [];
+  for (const entry of containers) contents.push(await contentOf(entry, inner));
+  const students = contents.filter((content) => 'student' in content);
+  if (named.attempts.length === 0 && students.length === contents.length) {
+    if (place.isAmongOthers || containers.length === 0) return { student };
+    // `ada/my-kv/` is Ada's project, and `submissions/ada/` is a class in which only Ada has handed in.
+    const isClass = isWrapper && GENERIC.test(student) && !GENERIC.test(students[0]!.student);
+    if (isWrapper && !isClass) return { student };
+  }
+  const found = containers.map((entry, i) => findingsOf(entry, contents[i]!));
+  return joinFindings([named, ...found, { attempts: [], account }]);
+}
+
+const GENERIC_WORDS = 'submissions?|downloads?|class|hand-?ins?|students|assignment|(?:my-?|type)?kv|labs?|project';
+/** Matches names that are not those of a student. */
+const GENERIC = new RegExp(`^(?:${GENERIC_WORDS})(?:$|\\P{L})`, 'iu');
+
+function findingsOf(entry: Entry, content: Content): Findings {
+  if (!('student' in content)) return content;
+  const attempt = { items: [itemOf(entry, entry.name)], source: entry.source };
+  const found = { owner: `path ${entry.path}`, name: content.student, notes: content.notes ?? [], attempt };
+  return { attempts: [found], account: [] };
+}
+
+/** Accounts for an entry of a download that no platform has named, and that cannot hold a project. */
+function accountOf(entry: Entry): FileAccount {
+  const ignored = (reason: string): FileAccount => ({ path: entry.source, use: 'ignored', reason });
+  if (isForeign(entry.name) || /^(?:thumbs\.db|desktop\.ini)$/i.test(entry.name))
+    return ignored('made by a system or a package manager');
+  if (isPackage(entry)) return ignored("TypeKV's package");
+  if (/\.(?:csv|tsv|xlsx?|ods|ya?ml)$|^(?:readme(?:\.\w+)?|index\.html)$/i.test(entry.name))
+    return ignored('a list or a description, not a hand-in');
+  const reason =
+    entry.kind === 'other'
+      ? 'links and devices are not followed. If it is a hand-in, give its target as an argument'
+      : "its name does not say whose it is. If it is a hand-in, move it into a folder with the student's name";
+  return { path: entry.source, use: 'ambiguous', reason };
+}
+
+/** A zip file ends with the list of its entries. This much of it has the last few hundred names. */
+const LIST_BYTES = 65_536;
+
+/**
+ * Whether an archive among submissions is worth unpacking, because it may be the download of a platform. Unpacking the
+ * archive of every student here would double the time of a dry run.
+ */
+function mayBeDownload({ path }: Entry): boolean {
+  let tail: string;
+  try {
+    const descriptor = openSync(path, 'r');
+    const bytes = Buffer.alloc(LIST_BYTES);
+    const length = readSync(descriptor, bytes, 0, LIST_BYTES, Math.max(0, fstatSync(descriptor).size - LIST_BYTES));
+    closeSync(descriptor);
+    tail = bytes.toString('latin1', 0, length);
+  } catch {
+    return false;
+  }
+  return /_assignsubmission_|submission_\d|_\d{4}(?:-\d\d){5}|_\d+_\d+_|anon_\w{5}_|_(?:link|text)\.html/.test(tail);
+}

@@ -1,0 +1,136 @@
+/**
+ * Canvas puts the files of all students into one folder. Its `ContentZipper` and `QuizSubmissionZipper` name them:
+ *
+ * ```text
+ * lovelaceada_LATE_123_4567_kv.zip           name, user id, file id, the student's file name
+ * lovelaceada_123_link.html                  a link; _text.html is a text entry
+ * LATE_anon_Ab3dE_4567_kv.zip                anonymous grading
+ * lovelace_ada123_question_89_4567_kv.zip    an upload in a quiz
+ * ```
+ *
+ * People give their own files such names, too: `lab1_2024_10_notes.zip`. So a name counts only if the folder as a
+ * whole is what Canvas would write.
+ */
+import type { HandedItem } from '#teach/hand-in/hand-in';
+
+import { textOf, withTexts } from '../addresses';
+import { type Entry, isContainer, itemOf, withoutEnding } from '../entries';
+import { type Findings, type PlatformFindings, groupsOf, joinFindings, restOf } from '../findings';
+
+interface CanvasName {
+  readonly entry: Entry;
+  readonly name: string;
+  readonly id: string;
+  readonly isLate: boolean;
+  /** 0 for a link or a text. */
+  readonly fileId: number;
+  readonly file: string;
+  /** Whether it has a word that only Canvas writes. */
+  readonly isMarked: boolean;
+}
+
+const ID = String.raw`(?<id>[1-9]\d*)`;
+const FILE = String.raw`(?<fileId>[1-9]\d*)_(?<file>.+)`;
+const TEXT = String.raw`(?:link|text)\.html`;
+const MARKED = [
+  `^(?<late>LATE_)?(?<name>anon_(?<id>[A-Za-z0-9]{5}))_(?:${FILE}|${TEXT})$`,
+  `^(?<name>.*?)_?${ID}_question_\\d+_${FILE}$`,
+  `^(?:(?<name>.*?)_)??(?<late>LATE|late)_${ID}_(?:${FILE}|${TEXT})$`,
+  `^(?<name>.*)_${ID}_${TEXT}$`,
+].map((pattern) => new RegExp(pattern, 's'));
+
+/** @param studentsMin how many students the names must have if none has a word that only Canvas writes */
+export function readCanvas(entries: readonly Entry[], studentsMin: number): PlatformFindings {
+  const names = consistent(chooseReadings(entries.map(readingsOf)));
+  const rest = restOf(entries, names);
+  const students = new Set(names.map(({ id }) => id)).size;
+  const isAlone = names.length > rest.filter(isContainer).length && names.every(({ fileId }) => fileId >= 100);
+  const isCanvas = names.some(({ isMarked }) => isMarked) || (students >= studentsMin && (students > 1 || isAlone));
+  if (!isCanvas) return { attempts: [], account: [], rest: entries };
+  // A folder into which two downloads were unpacked can have a student's files both with and without LATE.
+  return { ...joinFindings(groupsOf(names, ({ id, isLate }) => `${id} ${isLate}`).map(attemptOf)), rest };
+}
+
+/** A name has several readings if more than two numbers follow each other: `team_1_106_9004_kv.zip`. */
+function readingsOf(entry: Entry): readonly CanvasName[] {
+  const words = entry.name.split('_');
+  const isNumber = (i: number): boolean => /^[1-9]\d*$/.test(words[i]!) && i < words.length - 1;
+  const readings: CanvasName[] = [];
+  for (let i = 1; i < words.length - 2; i++) {
+    if (isNumber(i) && isNumber(i + 1)) {
+      const [name, file] = [words.slice(0, i).join('_'), words.slice(i + 2).join('_')];
+      readings.push({ entry, name, id: words[i]!, fileId: Number(words[i + 1]), file, isLate: false, isMarked: false });
+    } else if (readings.length > 0) break;
+  }
+  for (const pattern of MARKED) {
+    const { name = '', id, late, fileId = '0', file = '' } = pattern.exec(entry.name)?.groups ?? {};
+    // A word after the two ids belongs to the student's own file name.
+    if (id === undefined || /_\d+_\d+(?:_|$)/.test(name)) continue;
+    return [{ entry, name, id, fileId: Number(fileId), file, isLate: late !== undefined, isMarked: true }];
+  }
+  return readings.some(isDate) ? readings.filter((reading) => reading !== readings[0] && !isDate(reading)) : readings;
+}
+
+/** Whether the two numbers are a year and a month, or a date and a time. */
+function isDate({ id, fileId }: CanvasName): boolean {
+  if (/^20\d\d$/.test(id)) return fileId <= 12;
+  return /^20\d\d[01]\d[0-3]\d$/.test(id) && fileId < 240_000;
+}
+
+/** Canvas numbers all files in sequence, so the files of one assignment have similar ids. That decides a reading. */
+function chooseReadings(all: readonly (readonly CanvasName[])[]): readonly CanvasName[] {
+  const known = all.flatMap(([only, other]) => (other === undefined && only?.fileId ? [only.fileId] : []));
+  const median = known.sort((left, right) => left - right)[known.length >> 1];
+  const distance = ({ id, fileId }: CanvasName): number =>
+    median === undefined ? Number(id.length < 3) : Math.abs(Math.log(fileId / median));
+  return all.flatMap((readings) => [...readings].sort((left, right) => distance(left) - distance(right)).slice(0, 1));
+}
+
+/** In Canvas, a user id has one name and a file id has one file. If most names contradict this, none is from Canvas. */
+function consistent(names: readonly CanvasName[]): readonly CanvasName[] {
+  const contradicting = (keyOf: (name: CanvasName) => string, valueOf: (name: CanvasName) => string): CanvasName[] =>
+    groupsOf(names, keyOf).flatMap((group) => (new Set(group.map(valueOf)).size > 1 ? group : []));
+  const wrong = new Set(
+    [
+      ...contradicting(
+        ({ id }) => id,
+        ({ name }) => name,
+      ),
+      ...contradicting(
+        ({ fileId }) => String(fileId),
+        ({ file }) => withoutEnding(file).replace(/ ?\(\d+\)/, ''),
+      ),
+    ].filter(({ isMarked }) => !isMarked),
+  );
+  return wrong.size * 2 > names.length ? names.filter(({ isMarked }) => isMarked) : names.filter((n) => !wrong.has(n));
+}
+
+function attemptOf(names: readonly [CanvasName, ...CanvasName[]]): Findings {
+  const [{ name, id, isLate, entry }] = names;
+  const texts = names.filter(({ fileId }) => fileId === 0).map((text) => text.entry);
+  const { items, account } = withTexts(filesOf(names.filter(({ fileId }) => fileId > 0)), texts);
+  const sequence = Math.max(...names.map(({ fileId }) => fileId)) || undefined;
+  const attempt = { items, source: entry.source, isLate };
+  const notes = isLate ? ['The platform says that it is late.'] : [];
+  return {
+    attempts: [{ owner: `canvas ${id}`, platform: 'canvas', name: name || id, id, notes, attempt, sequence }],
+    account,
+  };
+}
+
+/** Canvas adds `-1` to a file name that the student has used before: `raw-api-1.ts`, `my-kv.tar-1.gz`. */
+const RESUBMITTED = /-\d+(?=(?:\.tar)?\.\w+$)/;
+
+function filesOf(names: readonly CanvasName[]): readonly HandedItem[] {
+  const isSource = ({ file }: CanvasName): boolean => file.endsWith('.ts');
+  return names.map((each) => {
+    const original = each.file.replace(RESUBMITTED, '');
+    if (original === each.file) return itemOf(each.entry, original);
+    // The number is the student's own if a file imports this name, or if it tells two archives apart.
+    const isOwn = isSource(each)
+      ? names.some((other) => isSource(other) && textOf(other.entry).includes(`/${each.file.slice(0, -3)}`))
+      : !/\.tar-\d+\./.test(each.file) &&
+        names.some((other) => other !== each && other.file.replace(RESUBMITTED, '') === original);
+    return itemOf(each.entry, isOwn ? each.file : original);
+  });
+}

@@ -1,0 +1,73 @@
+/** The first step of `class`: who has handed in what. No hand-in is opened for this, and no repository is cloned. */
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve, sep } from 'node:path';
+
+import { UsageError } from '#grader/usage-error';
+import { isRepositoryAddress } from '#teach/hand-in/repository';
+
+import { attemptAt } from './addresses';
+import type { Entry } from './entries';
+import { findAttempts } from './find-attempts';
+import { type FoundAttempt, groupsOf } from './findings';
+import type { Download, Student } from './student';
+
+/**
+ * Finds the students in folders, archives and addresses of repositories. Each is one submission, or contains many.
+ *
+ * @throws UsageError for an argument that does not exist
+ */
+export async function readDownloads(paths: readonly string[]): Promise<Download> {
+  const entries = entriesOf(paths.filter((path) => !isRepositoryAddress(path)));
+  const repositories = groupsOf(paths.filter(isRepositoryAddress).map(attemptAt), ({ owner }) => owner);
+  const scratch = mkdtempSync(join(tmpdir(), 'typekv-class-'));
+  const discard = (): void => rmSync(scratch, { recursive: true, force: true });
+  try {
+    const { attempts, account } = await findAttempts(entries, scratch);
+    const found = groupsOf([...attempts, ...repositories.map(([first]) => first)], ({ owner }) => owner);
+    return { students: withNamesakes(found.map(studentOf)), account, discard };
+  } catch (error) {
+    discard();
+    throw error;
+  }
+}
+
+/** In messages, an argument has its last name, or as many names as tell it from the other arguments. */
+function entriesOf(paths: readonly string[]): readonly Entry[] {
+  for (const path of paths) if (!existsSync(path)) throw new UsageError(`${path}: there is no such file or folder.`);
+  const all = [...new Set(paths.map((path) => resolve(path)))];
+  const tail = (path: string, length: number): string => path.split(sep).slice(-length).join('/');
+  return all.map((path) => {
+    const others = all.filter((other) => other !== path && basename(other) === basename(path));
+    let length = 1;
+    while (others.some((other) => tail(other, length) === tail(path, length))) length++;
+    const status = statSync(path);
+    const kind = status.isDirectory() ? 'folder' : status.isFile() ? 'file' : 'other';
+    return { name: basename(path).normalize('NFC'), path, source: tail(path, length), kind };
+  });
+}
+
+/** Joins the attempts of one student. Without times or sequence numbers, the later argument has the later attempt. */
+function studentOf(found: readonly FoundAttempt[]): Student {
+  const orders = [
+    // Times without an offset are all in one time zone, so any fixed offset orders them.
+    ({ attempt: { time } }: FoundAttempt) => (time ? Date.parse(time.replace(/T[\d:]+$/, '$&Z')) : undefined),
+    ({ sequence }: FoundAttempt) => sequence,
+    ({ attempt }: FoundAttempt) => Number(attempt.isLate === true),
+  ];
+  const order = orders.find((each) => found.every((attempt) => each(attempt) !== undefined))!;
+  const sorted = [...found].sort((left, right) => order(left)! - order(right)!);
+  const { name, id, email, login, platform, members, notes, ambiguity } = sorted.at(-1)!;
+  return { name, id, email, login, platform, members, notes, ambiguity, attempts: sorted.map(({ attempt }) => attempt) };
+}
+
+/** A name alone does not say whether two folders are by one student. Each keeps its row, with a note. */
+function withNamesakes(students: readonly Student[]): readonly Student[] {
+  const unidentified = students.filter(({ id, email, members }) => (id ?? email ?? members) === undefined);
+  return students.map((student) => {
+    const others = unidentified.filter((other) => other !== student && other.name === student.name);
+    if (others.length === 0 || !unidentified.includes(student)) return student;
+    const note = `Another row has the same name. This one is ${student.attempts[0]!.source}.`;
+    return { ...student, notes: [...student.notes, note] };
+  });
+}
