@@ -5,10 +5,10 @@ import { type RowSettings, countingWork, latenessOf } from '#teach/course/counti
 import type { Assignment } from '#teach/course/course';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
+import { readDownloads } from './downloads/read-downloads';
 import type { Student } from './downloads/student';
+import { studentKeys } from './downloads/student-keys';
 import type { FoundClass, Submission } from './submission';
-import { checkArguments, readSubmissions } from './submissions/read-submissions';
-import { submissionKeys } from './submissions/submission-keys';
 
 export interface ReadClassOptions {
   readonly selection: Selection;
@@ -22,17 +22,16 @@ export interface ReadClassOptions {
  * @throws UsageError for an argument that does not exist
  */
 export async function readClass(paths: readonly string[], options: ReadClassOptions): Promise<FoundClass> {
-  checkArguments(paths);
-  const found = [];
-  for (const path of paths)
-    for await (const each of readSubmissions(path, neededFolders(options.selection))) found.push(each);
-  const keys = submissionKeys(found);
-  const submissions = found.map(({ unreadable, ...each }, i): Submission => ({
-    key: keys[i]!,
-    ...each,
-    problem: unreadable === undefined ? undefined : { state: 'unreadable', reason: unreadable },
-  }));
-  return { submissions, account: [] };
+  const download = await readDownloads(paths);
+  try {
+    const keys = studentKeys(download.students);
+    const submissions: Submission[] = [];
+    for (const [i, student] of download.students.entries())
+      submissions.push(await submissionOf(student, keys[i]!, options));
+    return { submissions, account: download.account };
+  } finally {
+    download.discard();
+  }
 }
 
 /** Reads the attempt of a student that counts. */

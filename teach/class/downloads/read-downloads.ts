@@ -58,7 +58,17 @@ function studentOf(found: readonly FoundAttempt[]): Student {
   const order = orders.find((each) => found.every((attempt) => each(attempt) !== undefined))!;
   const sorted = [...found].sort((left, right) => order(left)! - order(right)!);
   const { name, id, email, login, platform, members, notes, ambiguity } = sorted.at(-1)!;
-  return { name, id, email, login, platform, members, notes, ambiguity, attempts: sorted.map(({ attempt }) => attempt) };
+  return {
+    name,
+    id,
+    email,
+    login,
+    platform,
+    members,
+    notes,
+    ambiguity,
+    attempts: sorted.map(({ attempt }) => attempt),
+  };
 }
 
 /** A name alone does not say whether two folders are by one student. Each keeps its row, with a note. */

@@ -33,7 +33,8 @@ interface Receipt {
   readonly originals: ReadonlyMap<string, string>;
 }
 
-const NAME = /^(?<head>.+?_.+?)_(?<word>[^_]+)_(?<day>\d{4}-\d\d-\d\d)-(?<clock>\d\d-\d\d-\d\d)(?:\.txt|_(?<file>.+))$/s;
+const NAME =
+  /^(?<head>.+?_.+?)_(?<word>[^_]+)_(?<day>\d{4}-\d\d-\d\d)-(?<clock>\d\d-\d\d-\d\d)(?:\.txt|_(?<file>.+))$/s;
 
 export function readBlackboard(entries: readonly Entry[]): PlatformFindings {
   const candidates = groupsOf(entries.flatMap(nameOf), ({ head, time }) => `${head} ${time}`).map((names) => {
@@ -77,8 +78,8 @@ function titlesOf(attempts: readonly { names: readonly BlackboardName[]; receipt
   const [first = [], ...others] = [...new Set(attempts.map(({ names }) => names[0]!.head))].map((h) => h.split('_'));
   const isCommon = (word: string, i: number): boolean =>
     i < first.length - 1 && others.every((other) => other[i] === word && i < other.length - 1);
-  // A title with spaces rarely has `_` as well, but usernames can have a common beginning.
-  const length = first[0]?.includes(' ') && others.length === 0 ? 1 : first.findIndex((word, i) => !isCommon(word, i));
+  // Usernames can have a common beginning, too. A title with spaces rarely has `_` as well, so it ends there.
+  const length = first[0]?.includes(' ') ? 1 : first.findIndex((word, i) => !isCommon(word, i));
   return [...titles.sort((left, right) => right.length - left.length), first.slice(0, length).join('_')];
 }
 

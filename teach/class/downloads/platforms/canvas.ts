@@ -66,9 +66,11 @@ function readingsOf(entry: Entry): readonly CanvasName[] {
     const { name = '', id, late, fileId = '0', file = '' } = pattern.exec(entry.name)?.groups ?? {};
     // A word after the two ids belongs to the student's own file name.
     if (id === undefined || /_\d+_\d+(?:_|$)/.test(name)) continue;
-    return [{ entry, name, id, fileId: Number(fileId), file, isLate: late !== undefined, isMarked: true }];
+    const marked = { entry, name, id, fileId: Number(fileId), file, isLate: late !== undefined, isMarked: true };
+    // `ada_123_4567_link.html` is a link of the group "ada 123", or Ada's file with the name `link.html`.
+    return [marked, ...readings.filter((reading) => reading.name.length < name.length)];
   }
-  return readings.some(isDate) ? readings.filter((reading) => reading !== readings[0] && !isDate(reading)) : readings;
+  return readings[0] !== undefined && isDate(readings[0]) ? [] : readings;
 }
 
 /** Whether the two numbers are a year and a month, or a date and a time. */
@@ -82,27 +84,23 @@ function chooseReadings(all: readonly (readonly CanvasName[])[]): readonly Canva
   const known = all.flatMap(([only, other]) => (other === undefined && only?.fileId ? [only.fileId] : []));
   const median = known.sort((left, right) => left - right)[known.length >> 1];
   const distance = ({ id, fileId }: CanvasName): number =>
-    median === undefined ? Number(id.length < 3) : Math.abs(Math.log(fileId / median));
+    median === undefined ? Number(id.length < 3) : Math.abs(Math.log(fileId === 0 ? 2 : fileId / median));
   return all.flatMap((readings) => [...readings].sort((left, right) => distance(left) - distance(right)).slice(0, 1));
 }
 
-/** In Canvas, a user id has one name and a file id has one file. If most names contradict this, none is from Canvas. */
+/**
+ * Leaves out the names that would merge students. In Canvas, a user id has one name, and two archives do not share a
+ * file id. If most names contradict this, only those with a word of Canvas count.
+ */
 function consistent(names: readonly CanvasName[]): readonly CanvasName[] {
-  const contradicting = (keyOf: (name: CanvasName) => string, valueOf: (name: CanvasName) => string): CanvasName[] =>
-    groupsOf(names, keyOf).flatMap((group) => (new Set(group.map(valueOf)).size > 1 ? group : []));
-  const wrong = new Set(
-    [
-      ...contradicting(
-        ({ id }) => id,
-        ({ name }) => name,
-      ),
-      ...contradicting(
-        ({ fileId }) => String(fileId),
-        ({ file }) => withoutEnding(file).replace(/ ?\(\d+\)/, ''),
-      ),
-    ].filter(({ isMarked }) => !isMarked),
-  );
-  return wrong.size * 2 > names.length ? names.filter(({ isMarked }) => isMarked) : names.filter((n) => !wrong.has(n));
+  const differ = (values: readonly string[]): boolean => new Set(values).size > 1;
+  const byUser = groupsOf(names, ({ id }) => id).filter((group) => differ(group.map(({ name }) => name)));
+  const byFile = groupsOf(
+    names.filter(({ entry }) => isContainer(entry)),
+    ({ name, fileId }) => `${fileId} ${name}`,
+  ).filter((group) => differ(group.map(({ file }) => withoutEnding(file).replace(/ ?\(\d+\)/, ''))));
+  const wrong = new Set([...byUser, ...byFile].flat());
+  return names.filter((name) => name.isMarked || (!wrong.has(name) && wrong.size * 2 <= names.length));
 }
 
 function attemptOf(names: readonly [CanvasName, ...CanvasName[]]): Findings {
