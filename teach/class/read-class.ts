@@ -3,6 +3,7 @@ import type { Selection } from '#grader/run/plan/plan';
 import { PARTS } from '#kit/parts';
 import { type RowSettings, countingWork, latenessOf } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
+import { matchSettings, undatedProblems } from '#teach/course/match-settings';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
 import { readDownloads } from './downloads/read-downloads';
@@ -25,10 +26,16 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
   const download = await readDownloads(paths);
   try {
     const keys = studentKeys(download.students);
+    const rows = download.students.map((student, i) => ({
+      key: keys[i]!,
+      identities: [student, ...(student.members ?? [])],
+    }));
+    const course = options.assignment && matchSettings(options.assignment, rows);
     const submissions: Submission[] = [];
     for (const [i, student] of download.students.entries())
-      submissions.push(await submissionOf(student, keys[i]!, options));
-    return { submissions, account: download.account };
+      submissions.push(await submissionOf(student, keys[i]!, options, course?.settings[i]));
+    const courseProblems = course && [...course.problems, ...undatedProblems(submissions)];
+    return { submissions, account: download.account, courseProblems };
   } finally {
     download.discard();
   }
