@@ -37,6 +37,9 @@ export function problemGroups(
 ): ProblemGroup[] {
   const inState = (state: SubmissionState): Problem[] =>
     rows.filter((row) => row.state === state).map((row) => ({ subject: row.name, reason: row.reason ?? '', row }));
+  const unmatched = rows.flatMap((row) =>
+    row.rosterProblem === undefined ? [] : [{ subject: row.name, reason: row.rosterProblem, row }],
+  );
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -44,6 +47,7 @@ export function problemGroups(
     { title: 'No verdict: grade again', exitCode: EXIT.internalError, problems: inState('no verdict') },
     { title: 'Ambiguous: decide what counts', exitCode: EXIT.failed, problems: inState('ambiguous') },
     { title: 'Cannot be read: ask the student', exitCode: EXIT.failed, problems: inState('unreadable') },
+    { title: 'Not on the roster: find out who they are', exitCode: EXIT.failed, problems: unmatched },
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
     { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },

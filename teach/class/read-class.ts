@@ -4,6 +4,9 @@ import { PARTS } from '#kit/parts';
 import { type RowSettings, countingWork, latenessOf } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { matchSettings, undatedProblems } from '#teach/course/match-settings';
+import { missingRow, withRoster } from '#teach/gradebook/class-gradebook';
+import { Gradebook } from '#teach/gradebook/gradebook';
+import type { Roster } from '#teach/gradebook/roster';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
 import { readDownloads } from './downloads/read-downloads';
@@ -14,6 +17,9 @@ import type { FoundClass, Submission } from './submission';
 export interface ReadClassOptions {
   readonly selection: Selection;
   readonly assignment?: Assignment;
+  readonly roster?: Roster;
+  /** The column of the gradebook that gets the grades. */
+  readonly column?: string;
   /** List remote repositories without cloning them. */
   readonly skipsRemote?: boolean;
 }
@@ -25,7 +31,10 @@ export interface ReadClassOptions {
 export async function readClass(paths: readonly string[], options: ReadClassOptions): Promise<FoundClass> {
   const download = await readDownloads(paths);
   try {
-    const keys = studentKeys(download.students);
+    const { roster, column } = options;
+    const gradebook = new Gradebook(download.students, { roster, column, title: columnTitle(options) });
+    const { known: students, missing } = withRoster(download.students, roster, gradebook.match);
+    const keys = studentKeys([...download.students, ...missing]);
     const rows = download.students.map((student, i) => ({
       key: keys[i]!,
       identities: [student, ...(student.members ?? [])],
@@ -71,6 +80,14 @@ export async function submissionOf(
     files: ambiguity === undefined ? files : new Map(),
     problem: ambiguity === undefined ? problem : { state: 'ambiguous', reason: ambiguity },
   };
+}
+
+/** The name of a new column of the gradebook, such as `TypeKV lab1`. */
+function columnTitle({ assignment, selection }: ReadClassOptions): string {
+  const graded = selection.parts.filter(({ name }) => !selection.assumed.has(name));
+  const isWhole = (lab: string): boolean => PARTS.every((part) => part.lab !== lab || graded.includes(part));
+  const names = new Set(graded.map(({ lab, name }) => (isWhole(lab) ? lab : name)));
+  return `TypeKV ${assignment?.name ?? [...names].join(' ')}`;
 }
 
 /** The folders of the graded parts and of all parts before them, unless these come from the reference. */

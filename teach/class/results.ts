@@ -73,7 +73,7 @@ export interface SubmissionOrigin extends Identity {
    * lower-case ASCII letters, digits and `-`, so it can be used in file names and URLs.
    */
   readonly key: string;
-  /** The student or group, as the learning platform or the folder names it. */
+  /** The student or group, as the roster, the learning platform or the folder names it. */
   readonly name: string;
   /** Where the submission was found, as a path that starts at the folder or archive given on the command line. */
   readonly source: string;
@@ -81,6 +81,8 @@ export interface SubmissionOrigin extends Identity {
   readonly platform?: Platform;
   /** The members of a group, if the platform lists several. */
   readonly members?: readonly Identity[];
+  /** Why the student, or a member of the group, was not found on the roster. */
+  readonly rosterProblem?: string;
   /** The attempt that counts. */
   readonly attempt?: CountedAttempt;
   /** The repository and the commit from which the files are taken. */

@@ -1,5 +1,6 @@
 import type { CourseProblem } from '#teach/course/course';
 import type { Timeliness } from '#teach/course/score';
+import type { Gradebook } from '#teach/gradebook/gradebook';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
 import type { SubmissionOrigin, SubmissionState } from './results';
@@ -19,6 +20,8 @@ export interface FoundClass {
   readonly submissions: readonly Submission[];
   /** The input files that belong to no submission. */
   readonly account: readonly FileAccount[];
+  /** Writes the file for the learning platform. Its students are the first of `submissions`, in the same order. */
+  readonly gradebook?: Gradebook;
   /** What the instructor must correct or add in the course file. */
   readonly courseProblems?: readonly CourseProblem[];
 }

@@ -32,11 +32,15 @@ import {
   readAssignment,
 } from '#teach/course/course-options';
 import { useOwnTests } from '#teach/own-tests/own-tests';
+import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
+import { readRoster } from '#teach/gradebook/roster';
 
 interface ClassFlags extends QueueFlags, CourseFlags {
   readonly out?: string;
   readonly dryRun?: boolean;
   readonly parts?: string;
+  readonly roster?: string;
+  readonly column?: string;
   readonly since?: string;
   readonly assume?: string;
   readonly test?: TestTexts;
@@ -52,6 +56,8 @@ export function define(command: Command): Action {
     .addOption(listOption('--parts <parts>', 'labs or parts (comma-separated; default: all but optional ones)'))
     .addOption(courseOption())
     .addOption(assignmentOption())
+    .option('--roster <file>', 'the export of your gradebook, or a table of the students (CSV)')
+    .option('--column <name>', 'the column of the gradebook that gets the grades (default: a new one)')
     .option('--since <file>', 'the class.json of an earlier run: show what has changed')
     .addOption(assumeOption())
     .addOption(testOption())
@@ -83,18 +89,27 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     seedBase,
   });
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
+  const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
+  roster?.notes.forEach((note) => print(note));
   const folder = flags.dryRun === true ? undefined : outputFolder(flags);
 
-  const found = await readClass(paths, { selection, assignment, skipsRemote: flags.dryRun });
+  const found = await readClass(paths, {
+    selection,
+    assignment,
+    roster,
+    column: flags.column,
+    skipsRemote: flags.dryRun,
+  });
   const handedIn = found.submissions.filter(({ problem }) => problem?.state !== 'missing');
   print(`Found ${quantity(handedIn.length, 'submission')}.`);
-  if (folder === undefined) return conclude(dryRunSummary(found));
+  if (folder === undefined) return conclude(withGradebookPlan(dryRunSummary(found), found, selection, assignment));
 
   const results = withScores(await grade(found, { selection, folder }, flags), found, assignment);
 
   folder.writeClass(results);
   writeViews(folder.path, results, { stubs: await stubTexts(), earlier });
-  return conclude(gradeSummary(results, join(folder.path, 'index.html')));
+  const summary = gradeSummary(results, join(folder.path, 'index.html'));
+  return conclude(writeGradebook(summary, found, results, folder.path));
 }
 
 function outputFolder({ out }: ClassFlags): ClassFolder {

@@ -86,7 +86,9 @@ function moodleWorksheet({ roster, column }: Target): ImportFormat {
     },
     howToImport:
       'In Moodle, open the submissions of the assignment, choose "Upload grading worksheet", and upload the file.' +
-      (roster === undefined ? ' Your language in Moodle must be English.' : ''),
+      (roster === undefined
+        ? ' Your language in Moodle must be English. For groups, the file is not valid: give the worksheet to --roster.'
+        : ''),
   };
 }
 

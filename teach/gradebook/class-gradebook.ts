@@ -1,0 +1,94 @@
+/** Connects the roster and the gradebook to `class`: the rows before the grade, and the file after it. */
+import { EXIT } from '#cli/exit-codes';
+import type { Selection } from '#grader/run/plan/plan';
+import type { Identity, Student } from '#teach/class/downloads/student';
+import type { ClassResults } from '#teach/class/results';
+import type { FoundClass, Submission } from '#teach/class/submission';
+import type { Summary } from '#teach/class/summary';
+import type { Assignment } from '#teach/course/course';
+import { rounded, weighted } from '#teach/course/score';
+import { worksheetTime } from '#teach/course/worksheet-time';
+
+import type { RosterMatch } from './match-roster';
+import type { Person, Roster } from './roster';
+
+/** A student of the download, completed by the roster. */
+export interface KnownStudent extends Student {
+  /** Every name, id and address by which the course file can name the student or a member of the group. */
+  readonly identities: readonly Identity[];
+  readonly rosterProblem?: string;
+}
+
+const NOT_ON_ROSTER = 'An author of this hand-in is not on the roster.';
+
+/** Adds what the roster says to the students of a download, and lists the people without a hand-in. */
+export function withRoster(
+  students: readonly Student[],
+  roster: Roster | undefined,
+  match: RosterMatch | undefined,
+): { known: KnownStudent[]; missing: Person[] } {
+  const known = students.map((student, i): KnownStudent => {
+    const { people = [], notes = [], problem } = match?.students[i] ?? {};
+    const identities = [student, ...(student.members ?? []), ...people.flatMap(identitiesOf)];
+    const time = roster && worksheetTime(roster, people);
+    const last = student.attempts.at(-1)!;
+    return {
+      ...student,
+      ...completed(student, people),
+      identities,
+      attempts: [...student.attempts.slice(0, -1), { ...last, time: last.time ?? time }],
+      notes: [...student.notes, ...notes, ...(problem?.state === 'unmatched' ? [NOT_ON_ROSTER] : [])],
+      ambiguity: student.ambiguity ?? (problem?.state === 'ambiguous' ? problem.reason : undefined),
+      rosterProblem: problem?.state === 'unmatched' ? problem.reason : undefined,
+    };
+  });
+  return { known, missing: [...(match?.missing ?? [])] };
+}
+
+function completed(student: Student, people: readonly Person[]): Partial<Student> {
+  const [person, other] = people;
+  if (person === undefined || student.members !== undefined) return {};
+  if (other !== undefined) return { members: people.map(({ name, id, email, login }) => ({ name, id, email, login })) };
+  const { id = person.id, email = person.email, login = person.login } = student;
+  return { name: person.name, id, email, login };
+}
+
+export function identitiesOf(person: Person): Identity[] {
+  return [person, ...person.ids.map((id) => ({ name: person.name, id }))];
+}
+
+export function missingRow({ name, id, email, login, line, repository }: Person, key: string): Submission {
+  const hint = repository === undefined ? '' : ' The roster names a repository: give it to the command as an argument.';
+  return {
+    ...{ key, name, id, email, login },
+    source: `line ${line} of the roster`,
+    notes: [],
+    files: new Map(),
+    problem: { state: 'missing', reason: `Nothing was handed in.${hint}` },
+  };
+}
+
+/** Adds the column that would get the grades to the summary of a dry run. */
+export function withGradebookPlan(
+  summary: Summary,
+  { gradebook }: FoundClass,
+  selection: Selection,
+  assignment: Assignment | undefined,
+): Summary {
+  const tests = selection.tests.map(({ test }) => test);
+  const points = tests.reduce((sum, test) => sum + test.points, 0);
+  const possible = assignment === undefined ? points : rounded(weighted(assignment, tests, tests));
+  return { ...summary, lines: [...summary.lines, ...(gradebook?.describe(possible) ?? [])] };
+}
+
+/** Writes the file for the platform into the folder `out`, and adds to the summary how to import it. */
+export function writeGradebook(summary: Summary, found: FoundClass, results: ClassResults, out: string): Summary {
+  if (found.gradebook === undefined) return summary;
+  const { submissions, possible, possibleScore } = results;
+  const graded = submissions.filter(({ state }) => state === 'graded');
+  const byKey = new Map(graded.map(({ key, earned, score }) => [key, possibleScore === undefined ? earned : score]));
+  const grades = found.submissions.map(({ key }) => byKey.get(key));
+  const { lines, isComplete } = found.gradebook.write(out, grades, possibleScore ?? possible);
+  const exitCode = !isComplete && summary.exitCode === EXIT.pass ? EXIT.failed : summary.exitCode;
+  return { lines: [...summary.lines, ...lines], exitCode };
+}
