@@ -6,6 +6,7 @@ import { appendFileSync, existsSync, readFileSync, readdirSync, renameSync, rmSy
 import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 
 import { chromium } from 'playwright-core';
 
@@ -16,6 +17,7 @@ import type { GradeResults } from '#grader/run/results';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 import { LABS } from '#kit/parts';
 import { freePorts } from '#server/supervisor/free-ports';
+import { SECRET } from '#teach/own-tests/testing/sample-course';
 
 import { STUDENT, copySolution, installEdition, removeEdition } from './testing/installed-edition';
 import { pageScripts } from './testing/user-folder';
@@ -58,6 +60,15 @@ describe('a new project', () => {
     expect(texts).toContain('export async function rawPut');
     expect(secret.filter((line) => texts.includes(line))).toEqual([]);
     expect(readdirSync(join(home, 'dist', 'site', 'source'))).not.toContain('reference');
+  });
+
+  test("the packed file has the instructor's public test, and no byte of the hidden one", () => {
+    const archive = gunzipSync(readFileSync(join(student.path, 'typekv.tgz')));
+    const texts = ['A get returns a value of 100 kB', SECRET, 'tests/exam', 'lab1/overwrite', 'rounds.at(-1));'];
+    expect(texts.filter((text) => archive.includes(text))).toEqual([texts[0]]);
+    expect(readFileSync(join(home, 'grader', 'extra-tests', 'tests', 'large-value.ts.txt'), 'utf8')).toContain(
+      texts[0],
+    );
   });
 
   test('every module that a file of the package imports or loads is installed', () => {
@@ -165,12 +176,18 @@ describe('a project with a complete solution', () => {
     expect(await project.output('npm run grade lab4a')).toMatch(/^20 of 20 points/m);
   });
 
+  test("the instructor's public test runs like the others, and its result is remembered", async () => {
+    const grade = 'CI= npx typekv grade lab1 --test large-value --no-type-check';
+    expect(await project.output(grade)).toMatch(/^5 of 5 points/m);
+    expect(await project.output(grade)).toContain('remembered');
+  });
+
   test('all parts in one command earn all points, without a type error', async () => {
     expect(await project.output(`npx typekv grade ${LABS.join(' ')} --seed 1 --json all.json`)).not.toContain(
       'type error',
     );
     const { earned, possible, version } = JSON.parse(project.read('all.json')) as GradeResults;
-    expect([earned, possible, `${version}\n`]).toEqual([1_100, 1_100, await project.output('npx typekv --version')]);
+    expect([earned, possible, `${version}\n`]).toEqual([1_105, 1_105, await project.output('npx typekv --version')]);
   });
 
   test('a missing file of TypeKV gives no verdict, and costs no points', async () => {

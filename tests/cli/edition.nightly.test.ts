@@ -48,7 +48,10 @@ describe('an update to an edition with the reference of lab1', () => {
     project.write('.typekv/given-files.json', JSON.stringify(given));
     written = withOldSignature(project.read('labs/lab1/raw-api.ts'));
     project.write('labs/lab1/raw-api.ts', written);
-    await student.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --reveal lab1 --out typekv-2.tgz`);
+    const test = 'course/tests/large-value.ts';
+    student.write(test, student.read(test).replace('points: 5', 'points: 6'));
+    const options = '--without-solutions --reveal lab1 --course course/course.yml';
+    await student.output(`${TYPEKV_OF_CHECKOUT} pack ${options} --out typekv-2.tgz`);
     printed = await project.output('npx typekv update ../typekv-2.tgz');
   });
 
@@ -56,6 +59,10 @@ describe('an update to an edition with the reference of lab1', () => {
     expect(printed).toContain('labs/lab1/raw-api.ts: you and the newer TypeKV changed rawGet. Yours stays.');
     expect(project.read('labs/lab1/raw-api.ts')).toBe(written);
     expect(project.read('labs/lab1/raw-api.ts.new')).toBe(project.read('node_modules/typekv/labs/lab1/raw-api.ts'));
+  });
+
+  test("brings the new version of the instructor's public test", async () => {
+    expect(await project.output('npx typekv grade lab1 --test large-value --no-type-check')).toMatch(/^6 of 6 points/m);
   });
 
   test('lets the student assume only the revealed part', async () => {

@@ -8,6 +8,7 @@ import { basename, dirname, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
+import { sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { TYPEKV_OF_CHECKOUT, UserFolder } from './user-folder';
 
@@ -23,10 +24,13 @@ export const STUDENT = { student, project, home: join(project.path, 'node_module
 /** npm 12 needs Node 22.22 or later. */
 const NEWEST_NPM = Number.parseInt(process.versions.node) >= 24 ? 'npm@12' : 'npm@11';
 
-/** Packs the edition and makes the project, both with the newest npm. */
+/** Packs the edition with the sample course, and makes the project, both with the newest npm. */
 export async function installEdition(): Promise<void> {
   const withNewestNpm = new UserFolder(student.path, [await installManager(NEWEST_NPM)]);
-  await withNewestNpm.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --out typekv.tgz`);
+  writeCourse(join(student.path, 'course'), sampleCourse());
+  await withNewestNpm.output(
+    `${TYPEKV_OF_CHECKOUT} pack --without-solutions --course course/course.yml --out typekv.tgz`,
+  );
   await withNewestNpm.output('npx --yes --prefer-offline ./typekv.tgz init my-kv');
 }
 
