@@ -4,7 +4,7 @@ import { PARTS } from '#kit/parts';
 import { type RowSettings, countingWork, latenessOf } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { matchSettings, undatedProblems } from '#teach/course/match-settings';
-import { missingRow, withRoster } from '#teach/gradebook/class-gradebook';
+import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
@@ -35,16 +35,17 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const gradebook = new Gradebook(download.students, { roster, column, title: columnTitle(options) });
     const { known: students, missing } = withRoster(download.students, roster, gradebook.match);
     const keys = studentKeys([...download.students, ...missing]);
-    const rows = download.students.map((student, i) => ({
-      key: keys[i]!,
-      identities: [student, ...(student.members ?? [])],
-    }));
+    const identities = [...students.map((student) => student.identities), ...missing.map(identitiesOf)];
+    const rows = keys.map((key, i) => ({ key, identities: identities[i]! }));
     const course = options.assignment && matchSettings(options.assignment, rows);
     const submissions: Submission[] = [];
-    for (const [i, student] of download.students.entries())
-      submissions.push(await submissionOf(student, keys[i]!, options, course?.settings[i]));
+    for (const [i, student] of students.entries()) {
+      const submission = await submissionOf(student, keys[i]!, options, course?.settings[i]);
+      submissions.push({ ...submission, rosterProblem: student.rosterProblem });
+    }
+    submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
     const courseProblems = course && [...course.problems, ...undatedProblems(submissions)];
-    return { submissions, account: download.account, courseProblems };
+    return { submissions, account: download.account, courseProblems, gradebook };
   } finally {
     download.discard();
   }
