@@ -44,6 +44,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/grading.md',
       'docs/glossary.md',
       'docs/instructors.md',
+      'docs/submissions.md',
       'docs/course-file.md',
       'docs/gradebook.md',
       'docs/systems.md',
@@ -75,7 +76,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
 ];
 
 const FOR_CHECKOUTS =
-  /^(?:docs\/(?:architecture|course-file|gradebook|instructors|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+  /^(?:docs\/(?:architecture|course-file|gradebook|instructors|performance|submissions|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
 
 /** The pages of the npm package: those for students. */
 export const PACKAGE_NAVIGATION: readonly NavigationGroup[] = NAVIGATION.map(({ title, files }) => ({
