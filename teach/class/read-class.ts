@@ -36,7 +36,7 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const { known: students, missing } = withRoster(download.students, roster, gradebook.match);
     const keys = studentKeys([...download.students, ...missing]);
     const identities = [...students.map((student) => student.identities), ...missing.map(identitiesOf)];
-    const rows = keys.map((key, i) => ({ key, identities: identities[i]! }));
+    const rows = keys.map((key, i) => ({ key, identities: identities[i]!, isMissing: i >= students.length }));
     const course = options.assignment && matchSettings(options.assignment, rows);
     const submissions: Submission[] = [];
     for (const [i, student] of students.entries()) {

@@ -51,6 +51,18 @@ test('the attempt and the commit that count follow the rule and the extension', 
   expect(chosen('revision: v1', Date.parse('2027-04-01T10:00Z'))).toEqual([3, { revision: 'v1' }]);
 });
 
+test('an attempt that Canvas marks as late is not the last one on time, unless the student has an extension', () => {
+  const attempts = [attemptAt(undefined, false), attemptAt(undefined, true)];
+  const onTime = assignmentWith(...DUE, 'attempt: last-on-time');
+  expect(countingWork(onTime, attempts, {}).attempt).toBe(attempts[0]);
+  expect(countingWork(onTime, attempts, { extension: Date.parse('2027-04-01T10:00Z') }).attempt).toBe(attempts[1]);
+});
+
+test('a replacement for a student who has handed in nothing is reported', () => {
+  const rows = [{ key: 'ada', identities: [], isMissing: true }];
+  expect(matchSettings(assignmentWith(...DUE, 'students: { ada: { use: a } }'), rows).problems).toHaveLength(1);
+});
+
 test('an entry of students names one row, or is reported', () => {
   const rows = [
     {

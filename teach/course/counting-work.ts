@@ -23,9 +23,11 @@ export function countingWork(assignment: Assignment, attempts: readonly Attempt[
   const deadline = row.extension ?? assignment.deadline;
   const closing = deadline === undefined ? undefined : plusDays(deadline, late.lastDay, zone);
   // An attempt with an unknown time is never skipped: its row has no score until the instructor states the time.
-  const lastUntil = (limit = Infinity): Attempt | undefined =>
-    attempts.filter((each) => (row.submitted ?? instantsOfAttempt(each, zone)[0] ?? -Infinity) <= limit).at(-1);
-  const onTime = assignment.attempt === 'last-on-time' ? lastUntil(deadline) : undefined;
+  const lastUntil = (limit = Infinity, among = attempts): Attempt | undefined =>
+    among.filter((each) => (row.submitted ?? instantsOfAttempt(each, zone)[0] ?? -Infinity) <= limit).at(-1);
+  // The platform's mark knows nothing of an extension or a time in the course file.
+  const unmarked = attempts.filter(({ isLate }) => isLate !== true || (row.extension ?? row.submitted) !== undefined);
+  const onTime = assignment.attempt === 'last-on-time' ? lastUntil(deadline, unmarked) : undefined;
   const attempt = assignment.attempt === 'first' ? attempts[0]! : (onTime ?? lastUntil(closing) ?? attempts.at(-1)!);
   const why =
     attempt === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;

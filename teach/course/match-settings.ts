@@ -11,15 +11,19 @@ export interface KnownRow {
   readonly key: string;
   /** The student or the members of the group, as the download and the roster know them. */
   readonly identities: readonly Identity[];
+  /** Whether the student is on the roster, and has handed in nothing. */
+  readonly isMissing?: boolean;
 }
 
 export interface MatchedSettings {
   /** In the order of the rows. */
   readonly settings: readonly RowSettings[];
-  /** The entries that name nobody. */
+  /** The entries that name nobody, or cannot take effect. */
   readonly problems: readonly CourseProblem[];
 }
 
+const NOTHING_TO_REPLACE =
+  "The student has handed in nothing that 'use' could replace. Give the files to the command as another argument.";
 const NOBODY = 'No student has this id, email address, login, name or key. Correct the entry, or remove it.';
 
 /**
@@ -38,7 +42,10 @@ export function matchSettings({ students }: Assignment, rows: readonly KnownRow[
       students.filter((entry) => found.get(entry) === row),
     ),
   );
-  return { settings, problems };
+  const unused = students
+    .filter((entry) => entry.use !== undefined && found.get(entry)?.isMissing === true)
+    .map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOTHING_TO_REPLACE }));
+  return { settings, problems: [...problems, ...unused] };
 }
 
 /** The rows that can get no score, because their time is unknown. */
