@@ -131,7 +131,8 @@ class SoakSession {
     for (const test of this.totals.values()) process.stdout.write(printCoverage(test));
     process.stdout.write(printResults(results, { typeErrors: [], ...styleFor(process.stdout) }));
     const idle = this.selection.tests.filter(({ test }) => !this.totals.has(test.id)).map(({ test }) => test.id);
-    if (idle.length > 0) process.stdout.write(`The time was too short to run: ${idle.join(', ')}.\n`);
+    if (idle.length > 0 && this.rounds.problems.length === 0)
+      process.stdout.write(`The time was too short to run: ${idle.join(', ')}.\n`);
     const problems = [...this.rounds.problems, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     if (problems.length > 0) return EXIT.internalError;

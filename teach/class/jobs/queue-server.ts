@@ -66,6 +66,7 @@ export class QueueServer {
   describe(error: unknown): string {
     const isConnected = this.redis.status === 'ready';
     const cause = (isConnected ? error : (this.connectionError ?? error)) as NodeJS.ErrnoException;
+    if (cause.name === 'MaxRetriesPerRequestError') return "The queue's server has closed the connection.";
     const { password } = this.redis.options;
     // Redis repeats the arguments of an unknown command. Errors of scripts end with the script's hash.
     const message = (cause.message || (cause.code ?? 'no reason')).replace(/(?:, with args| script:).*|\.$/s, '');

@@ -55,9 +55,11 @@ withRedis('a shared queue', () => {
     await once(spawn(process.execPath, ['-r', TYPESCRIPT_HOOK, program, server.url, String(LOCK_MS)]), 'exit');
   }
 
-  test('each job has its own results, whichever worker runs it', async () => {
+  test('jobs wait for workers, and each has its own results, whichever worker runs it', async () => {
     const jobs = ['a', 'b', 'c', 'd'].map(job);
     const ends = Promise.all(jobs.map((each) => queue.run(each)));
+    await until(() => lines.length > 0);
+    expect(lines).toEqual([expect.stringContaining('No worker')]);
     const workers = await Promise.all([startWorker(), startWorker()]);
     expect(await ends).toEqual(jobs.map(endOf));
     await Promise.all(workers.map((worker) => worker.close()));

@@ -129,7 +129,7 @@ export class SharedQueue implements JobQueue {
     const jobs = [...this.open.values()];
     // Read the queue before the results. A worker stores the results before the job leaves the queue, so a job that is
     // in neither place is lost.
-    const queued = new Set(await this.queue.getRanges(['waiting', 'active']));
+    const queued = new Set(await this.queue.getRanges(['waiting', 'active'], 0, -1));
     const failures = new Map((await this.queue.getFailed()).map((job) => [job?.id, job?.failedReason]));
     const results = await Promise.all(jobs.map(({ id }) => redis.getBuffer(resultsKey(this.queue.name, id))));
     let lost = 0;
