@@ -30,12 +30,14 @@ const SYSTEM = [
 ];
 
 /**
- * The paths of TypeKV that a grade or a type check loads. Solutions are not among them: `labs/`, `reference/`, the
+ * The paths of TypeKV that a grade or a type check loads. Solutions are not among them: `reference/`, the
  * solutions of earlier releases, and the cache of compiled solutions.
  */
 const OWN = [
   ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'server', 'sql', 'harness'],
   'teach/class/jobs',
+  // The suites of lab6 load the SQL front end, which imports the stubs.
+  'labs',
   ...['first-release', 'first-release-buffer', 'first-release-store', 'renamed', '09afe4b/types'].map(
     (name) => `releases/${name}.ts`,
   ),
