@@ -27,6 +27,8 @@ export interface HandInOptions {
   readonly use?: string;
   /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */
   readonly skipsRemote?: boolean;
+  /** Who reads the reason of a problem, and must act on it. Default: the instructor. */
+  readonly audience?: 'instructor' | 'student';
 }
 
 /** What became of an input file, or of a folder or an archive with all its files. */

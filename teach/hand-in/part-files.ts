@@ -1,1 +1,74 @@
-export { filesOfPart, hashOfFiles } from '#teach/class/submissions/take-files';
+/** What is known about the files of the parts: their names, and whether a file is still a stub. */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
+import { NotText, decodeText } from '#kit/decode-text';
+import { PART_FOLDERS } from '#kit/parts';
+import { treeFiles } from '#server/system/tree-files';
+
+let standard: ReadonlyMap<string, readonly string[]> | undefined;
+
+/** The names of the **standard files** of a part: the files that a new project has in the part's folder. */
+export function standardFiles(part: string): readonly string[] {
+  const namesIn = (folder: string): string[] => (existsSync(folder) ? readdirSync(folder).filter(isSource).sort() : []);
+  standard ??= new Map(PART_FOLDERS.map((each) => [each, namesIn(join(PROJECT_ROOT, 'labs', each))]));
+  return standard.get(part) ?? [];
+}
+
+export function isSource(name: string): boolean {
+  return /\.ts$/i.test(name) && !isForeign(name);
+}
+
+/**
+ * Whether a file is the TypeScript file `wanted`, perhaps renamed by a browser, an editor or a platform.
+ *
+ * *Example:* `raw-api (1).ts`, `raw-api-1.ts` and `raw-api.ts.txt` for `raw-api.ts`, but not `raw-api.js`.
+ */
+export function standsFor(name: string, wanted: string): boolean {
+  if (!/\.(?:ts|txt)$/i.test(name) || isForeign(name)) return false;
+  return isSimilar(name, wanted) || isSimilar(name.replace(/[-_ ]\d+(?=\.)/, ''), wanted);
+}
+
+/** The text of a source file, or `undefined` if its encoding is unknown. */
+export function textOf(bytes: Uint8Array): string | undefined {
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    if (error instanceof NotText) return undefined;
+    throw error;
+  }
+}
+
+const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?(?:\*\/|$)|'(?:\\.|[^'\\\n])*'?|"(?:\\.|[^"\\\n])*"?/g;
+const STUB_BODY = /\{\s*throw new NotImplemented\(\s*''[\s,]*\)[\s;]*\}/g;
+const CODE = /\b(?:return|await|throw|if|for|while)\b|\bthis\.|\)\s*(?::[\w\s<>[\]|,.]{1,200})?\{|\bconst\b[^;]{1,500}=>/;
+
+/**
+ * Whether no function of a file is written yet. We look at the code and not at a list of hashes, so the stubs of every
+ * release are recognized, also after a formatter has changed them.
+ */
+export function isStub(text: string): boolean {
+  if (!text.includes('NotImplemented(')) return false;
+  const code = text.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : "''"));
+  const rest = code.replace(STUB_BODY, ';');
+  return rest !== code && !CODE.test(rest);
+}
+
+/**
+ * Reads the source files of one part from a local solution, rather than from a student's hand-in.
+ * @param part the name of the part's folder, such as `lab1`. The returned paths begin with it
+ */
+export function filesOfPart(folder: string, part: string): ReadonlyMap<string, Uint8Array> {
+  const names = treeFiles(folder, '.').filter((name) => isSource(name) && !name.split('/').some(isForeign));
+  return new Map(names.map((name) => [`${part}/${name}`, readFileSync(join(folder, name))]));
+}
+
+/** SHA-256 of names and contents. */
+export function hashOfFiles(files: ReadonlyMap<string, Uint8Array>): string {
+  const hash = createHash('sha256');
+  for (const [path, bytes] of files) hash.update(`${path.length} ${path}${bytes.length} `).update(bytes);
+  return hash.digest('hex');
+}

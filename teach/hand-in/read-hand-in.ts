@@ -1,28 +1,181 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/**
+ * Finds the files to grade in what a student has handed in. `search-hand-in.ts` finds every version of each part, and
+ * `choose-files.ts` decides between them. Every input file ends as used, ignored with a reason, or ambiguous.
+ */
+import { existsSync } from 'node:fs';
+import { basename, dirname, isAbsolute } from 'node:path';
 
-import { cloneRepository } from '#teach/class/submissions/clone-repository';
-import { openSubmission } from '#teach/class/submissions/open-submission';
-import { takeFiles } from '#teach/class/submissions/take-files';
-
+import { choosePart } from './choose-files';
+import { type TreeFolder, type TreeNode, diskNode, filesOf } from './file-tree';
+import type { Candidate, Findings, Obstacle } from './findings';
 import type { HandIn, HandInOptions, HandedItem } from './hand-in';
-import { Unreadable } from './unreadable';
+import { standardFiles } from './part-files';
+import { isRemoteAddress, isRepositoryAddress, withoutCredentials } from './repository';
+import { HandInSearch } from './search-hand-in';
+import { reasonOf } from './unreadable';
 
-/** Finds the files to grade in what a student has handed in. */
+/** What to do about a problem. */
+const ADVICE = {
+  instructor: {
+    ambiguous: "Choose one with 'use' in the course file.",
+    unreadable: "Ask for the files again, and name them with 'use' in the course file.",
+  },
+  student: {
+    ambiguous: 'Remove what must not be graded, and hand in again.',
+    unreadable: 'Hand in the folder of your project, with its labs/, as a .zip or .tar.gz file without a password.',
+  },
+} as const;
+
+/** Never throws for a fault of the hand-in: the result then has a `problem`. */
 export async function readHandIn(items: readonly HandedItem[], options: HandInOptions): Promise<HandIn> {
-  const made = mkdtempSync(join(tmpdir(), 'typekv-class-'));
+  const { use, ...withoutChoice } = options;
+  if (use !== undefined && (isRepositoryAddress(use) || (isAbsolute(use) && existsSync(use))))
+    return readReplacement(items, use, withoutChoice);
+  const search = new HandInSearch(options);
   try {
-    const [first] = items;
-    if (first?.kind === 'repository') await cloneRepository(first.address, made);
-    const paths = items.filter((item) => item.kind === 'path');
-    const folder = first?.kind === 'repository' ? made : await openSubmission(paths, made);
-    const { files, notes } = takeFiles(folder, first!.source, options.parts);
-    return { files, notes, account: [] };
-  } catch (error) {
-    if (!(error instanceof Unreadable)) throw error;
-    return { files: new Map(), notes: [], account: [], problem: { state: 'unreadable', reason: error.message } };
+    const nodes = await searchAll(items, search, options);
+    const decision = decide(search.findings, options, items);
+    const account = nodes.flatMap((node) => search.findings.accountOf(node));
+    const { skipped, candidates, obstacles, notes } = search.findings;
+    const isUnknown = skipped.size > 0 && candidates.length + obstacles.length === 0;
+    return isUnknown ? { files: new Map(), notes, account } : { ...decision, account };
   } finally {
-    rmSync(made, { recursive: true, force: true });
+    search.discard();
   }
+}
+
+async function readReplacement(items: readonly HandedItem[], use: string, options: HandInOptions): Promise<HandIn> {
+  const source = isRepositoryAddress(use) ? withoutCredentials(use) : basename(use);
+  const item: HandedItem = isRepositoryAddress(use)
+    ? { kind: 'repository', address: use, isFromStudent: false, source }
+    : { kind: 'path', path: use, name: source, source };
+  const handIn = await readHandIn([item], options);
+  const reason = `The instructor has chosen ${source} instead.`;
+  const replaced = items.map((each) => ({ path: withoutCredentials(each.source), use: 'ignored' as const, reason }));
+  return { ...handIn, notes: [`The instructor has chosen ${source}.`, ...handIn.notes], account: [...replaced, ...handIn.account] };
+}
+
+/** @returns a node for each item */
+async function searchAll(
+  items: readonly HandedItem[],
+  search: HandInSearch,
+  { skipsRemote }: HandInOptions,
+): Promise<readonly TreeNode[]> {
+  const { findings } = search;
+  const [onDisk, others]: [TreeNode[], TreeNode[]] = [[], []];
+  const sources: string[] = [];
+  for (const item of items) {
+    const source = withoutCredentials(item.source).normalize('NFC');
+    const count = sources.filter((other) => other === source).length;
+    const path = count === 0 ? source : `${source}#${count + 1}`;
+    const placeholder = { kind: 'file', name: path, path, size: 0, read: () => Promise.resolve(new Uint8Array()) } as const;
+    sources.push(source);
+    if (item.kind === 'path') {
+      try {
+        onDisk.push(diskNode(item.path, item.name, path));
+      } catch (error) {
+        others.push(placeholder);
+        findings.obstacles.push({ node: placeholder, reason: reasonOf(error) });
+      }
+      continue;
+    }
+    others.push(placeholder);
+    const isRemote = item.isFromStudent ? isRemoteAddress(item.address) : !item.address.startsWith('file:');
+    if (skipsRemote === true && isRemote) {
+      findings.skipped.add(placeholder);
+      findings.notes.push(`${withoutCredentials(item.address)} was not cloned.`);
+      findings.mark(placeholder, 'used', 'It is cloned for the grade.');
+    } else await search.searchAddress(placeholder, item.address, item.isFromStudent);
+  }
+  const root: TreeFolder = { kind: 'folder', name: '', path: '', children: () => onDisk };
+  await search.searchItems(root);
+  return [...onDisk, ...others];
+}
+
+function decide(findings: Findings, options: HandInOptions, items: readonly HandedItem[]): Omit<HandIn, 'account'> {
+  const { use, audience = 'instructor' } = options;
+  const paths = use === undefined ? [] : pathsMeant(use, items);
+  const chosen = chosenCandidates(findings.candidates, paths);
+  const isMeant = ({ node }: Obstacle): boolean => paths.some((path) => isBelow(node.path, path));
+  const obstacles = findings.obstacles.filter((obstacle) => use === undefined || isMeant(obstacle));
+  const parts = options.parts.map((part) => ({ part, ...choosePart(part, findings, chosen) }));
+  const taken = parts.flatMap(({ part, taken: files }) => files.map((file) => ({ ...file, key: `${part}/${file.name}` })));
+  const repository = taken.find((file) => file.candidate.repository)?.candidate.repository;
+  for (const { node, reason } of findings.obstacles) findings.mark(node, 'ignored', reason);
+  const refuse = (state: 'unreadable' | 'ambiguous', ...sentences: readonly string[]): Omit<HandIn, 'account'> => {
+    const reason = [...sentences, ADVICE[audience][state]].join(' ');
+    const known = repository ?? findings.repositories[0];
+    findings.withdraw(state === 'ambiguous' ? 'ambiguous' : 'ignored', 'The hand-in is not graded.');
+    return { files: new Map(), notes: findings.notes, problem: { state, reason }, ...(known && { repository: known }) };
+  };
+
+  const places = [...new Set(findings.candidates.map(({ path }) => path))];
+  if (obstacles.length > 0) {
+    const sentences = obstacles.slice(0, 3).map(({ node, reason }) => `${node.path}: ${reason}`);
+    const readable = places.filter((place) => !obstacles.some(({ node }) => isBelow(node.path, place)));
+    if (readable.length === 0 || use !== undefined) return refuse('unreadable', ...sentences);
+    for (const { node, reason } of obstacles) findings.mark(node, 'ambiguous', reason);
+    return refuse('ambiguous', ...sentences, `It may differ from ${list(readable)}, which can be read.`);
+  }
+  if (use !== undefined && chosen.length === 0) {
+    const found = places.length > 0 ? [`It has ${list(places)}.`] : [];
+    return refuse(found.length > 0 ? 'ambiguous' : 'unreadable', `The hand-in has no part in '${use}'.`, ...found);
+  }
+  const open = parts.filter(({ rivals }) => rivals.length > 0);
+  if (open.length > 0) return refuse('ambiguous', ...open.slice(0, 3).map(({ part, rivals }) => describeRivals(part, rivals)));
+  if (taken.length === 0) return refuse('unreadable', ...whyNothing(findings, options.parts));
+  const notes = [...findings.notes, ...parts.flatMap((part) => part.notes)];
+  if (use !== undefined) notes.unshift(`The instructor has chosen ${use}.`);
+  const files = taken.sort((left, right) => (left.key < right.key ? -1 : 1)).map(({ key, bytes }) => [key, bytes] as const);
+  return { files: new Map(files), notes: [...new Set(notes)], ...(repository && { repository }) };
+}
+
+/** The instructor may begin a path with the name that the student gave an item. */
+function pathsMeant(use: string, items: readonly HandedItem[]): readonly string[] {
+  const path = use.normalize('NFC').replaceAll('\\', '/').replace(/^\.\/|\/+$/g, '');
+  const named = items.filter((item) => item.kind === 'path').filter(({ name }) => `${path}/`.startsWith(`${name}/`));
+  return [path, ...named.map(({ name, source }) => source.normalize('NFC') + path.slice(name.length))];
+}
+
+/** Whether `path` is in `folder`, whose first names may be left out. */
+function isBelow(path: string, folder: string): boolean {
+  return `/${path}/`.includes(`/${folder}/`);
+}
+
+/** A folder means the parts that are nearest to it, and not those of a project or a backup further down. */
+function chosenCandidates(candidates: readonly Candidate[], paths: readonly string[]): readonly Candidate[] {
+  const tests = [
+    (path: string, meant: string): boolean => path === meant,
+    (path: string, meant: string): boolean => `/${path}`.endsWith(`/${meant}`),
+    (path: string, meant: string): boolean => `/${dirname(path)}`.endsWith(`/${meant}/labs`),
+    (path: string, meant: string): boolean => `/${dirname(path)}`.endsWith(`/${meant}`),
+    isBelow,
+  ];
+  const files = candidates.flatMap((each) => each.files.map((file) => ({ ...each, path: file.file.path, files: [file] })));
+  const matches = (among: readonly Candidate[], test: (typeof tests)[number]): readonly Candidate[] =>
+    among.filter(({ path }) => paths.some((meant) => test(path, meant)));
+  const found = [...tests.map((test) => matches(candidates, test)), matches(files, tests[1]!)];
+  return found.find((each) => each.length > 0) ?? [];
+}
+
+function describeRivals(part: string, rivals: readonly Candidate[]): string {
+  const paths = list(rivals.map(({ path }) => path));
+  const shadow = rivals.find(({ shadowedBy }) => shadowedBy !== undefined)?.shadowedBy;
+  if (shadow === undefined) return `There are different versions of ${part}: ${paths}.`;
+  return `${shadow} has no work on ${part}, but another place has. The versions are ${paths}.`;
+}
+
+function whyNothing(findings: Findings, parts: readonly string[]): readonly string[] {
+  const files = [...findings.searched].flatMap((node) => (node.kind === 'folder' ? filesOf(node) : []));
+  const names = parts.flatMap(standardFiles).map((name) => name.replace(/\.ts$/, '.js'));
+  const compiled = files.find(({ name }) => names.includes(name));
+  const [first] = parts;
+  return [
+    `There is no ${first}/ and no labs/${first}/ with the TypeScript files of the part.`,
+    ...(compiled === undefined ? [] : [`${compiled.path} is compiled JavaScript, which is not graded.`]),
+  ];
+}
+
+function list(paths: readonly string[]): string {
+  return [...paths.slice(0, 4), ...(paths.length > 4 ? [`${paths.length - 4} more`] : [])].join(' and ');
 }

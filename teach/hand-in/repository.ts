@@ -1,1 +1,192 @@
-export { isBareRepository, isRepositoryAddress } from '#teach/class/submissions/clone-repository';
+/** Reads commits with git. No working tree is made, and no configuration or hook of a student is used. */
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+import { quantity } from '#kit/quantity';
+
+import type { ArchiveEntry } from './archives/entry';
+import { ARCHIVE_BYTES_MAX } from './archives/list-archive';
+import { type TreeFolder, type TreeNode, foldersOf } from './file-tree';
+import type { HandInOptions } from './hand-in';
+import { Unreadable } from './unreadable';
+
+/** If git takes longer, the repository is too large for a student's solution, or its server does not answer. */
+const GIT_MINUTES_MAX = 10;
+/** Files of a commit up to this size are read together, because a process per file is slow. */
+const BATCHED_BYTES_MAX = 100_000;
+const BATCHED_FILES_MAX = 100;
+
+/** Whether a text is a git address: `https://host/ada/kv.git`, `ssh://…`, `git@host:ada/kv.git`. */
+export function isRepositoryAddress(text: string): boolean {
+  return /^(?:https?|ssh|git|file):\/\//.test(text) || /^[\w.-]+@[\w.-]+:/.test(text);
+}
+
+/** Whether an address names a server with https or ssh. Only such an address is accepted from a student. */
+export function isRemoteAddress(text: string): boolean {
+  return /^(?:(?:https|ssh):\/\/\w|\w[\w.-]*@\w[\w.-]*:(?!:))\S+$/.test(text);
+}
+
+/** Removes passwords and tokens from the addresses in a text. */
+export function withoutCredentials(text: string): string {
+  return text.replace(/(https?:\/\/)[^/\s]*@/g, '$1').replace(/(ssh:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@');
+}
+
+const REPOSITORY_NAMES = ['HEAD', 'objects', 'refs'];
+
+/** Whether a folder is a repository without a working tree, as on a server. */
+export function isBareRepository(folder: string): boolean {
+  return REPOSITORY_NAMES.every((name) => existsSync(join(folder, name)));
+}
+
+export function isRepositoryFolder(folder: TreeFolder): boolean {
+  const has = (wanted: string): boolean => folder.children().some(({ name }) => name === wanted);
+  // Some archives leave out empty folders, and refs/ can be empty.
+  return has('HEAD') && has('objects') && (has('refs') || has('packed-refs'));
+}
+
+export interface Commit {
+  readonly commit: string;
+  readonly time: string;
+  readonly notes: readonly string[];
+}
+
+/** A bare repository in a temporary folder. Its methods throw `Unreadable`. */
+export class GitRepository {
+  private constructor(private readonly folder: string) {}
+
+  /** @param from an address, or the path of a bundle */
+  static async clone(
+    from: string,
+    folder: string,
+    { needsHistory, isFromStudent }: { readonly needsHistory: boolean; readonly isFromStudent: boolean },
+  ): Promise<GitRepository> {
+    const depth = needsHistory ? [] : ['--depth=1', '--no-tags', '--no-single-branch'];
+    await git(['clone', '--quiet', '--bare', '--template=', ...depth, '--', from, folder], { isFromStudent });
+    return new GitRepository(folder);
+  }
+
+  /** Takes only the objects and the references: the configuration of a repository can name programs to run. */
+  static async copy(from: TreeFolder, folder: string): Promise<GitRepository> {
+    mkdirSync(join(folder, 'refs'), { recursive: true });
+    const objects = foldersOf(from).find(({ name }) => name === 'objects')?.diskPath;
+    // Alternates name the objects of other repositories on this machine.
+    const isLinked = objects !== undefined && !existsSync(join(objects, 'info', 'alternates'));
+    if (isLinked) symlinkSync(resolve(objects), join(folder, 'objects'), 'junction');
+    const names = ['HEAD', 'packed-refs', 'shallow', 'refs', ...(isLinked ? [] : ['objects'])];
+    let bytes = 0;
+    const copy = async (node: TreeNode, to: string): Promise<void> => {
+      if (node.kind === 'folder') {
+        mkdirSync(to, { recursive: true });
+        for (const child of node.children()) await copy(child, join(to, child.name));
+      } else if (node.kind === 'file' && !/^\._|^alternates$|\0/i.test(node.name)) {
+        if ((bytes += node.size) > ARCHIVE_BYTES_MAX)
+          throw new Unreadable(`It has more than ${ARCHIVE_BYTES_MAX / 1e6} MB.`);
+        writeFileSync(to, await node.read());
+      }
+    };
+    for (const node of from.children()) if (names.includes(node.name)) await copy(node, join(folder, node.name));
+    return new GitRepository(folder);
+  }
+
+  /** The commit that counts. The default is the last commit of the default branch. */
+  async choose(wanted?: HandInOptions['commit']): Promise<Commit> {
+    if (wanted !== undefined && 'revision' in wanted) {
+      const found = (await this.find(wanted.revision)) ?? (await this.find(`origin/${wanted.revision}`));
+      if (found === undefined) throw new Unreadable(`It has no commit, branch or tag '${wanted.revision}'.`);
+      return found;
+    }
+    const last = (await this.find('HEAD')) ?? (await this.onlyBranch());
+    if (wanted === undefined || new Date(last.time) <= wanted.before) return last;
+    // A commit of a side branch can be older than its merge, so follow only the first parents.
+    const commits = await this.log('--first-parent', last.commit);
+    const later = commits.findIndex(({ time }) => new Date(time) <= wanted.before);
+    const limit = wanted.before.toISOString();
+    if (later < 0) throw new Unreadable(`It has no commit until ${limit}. The first is of ${commits.at(-1)!.time}.`);
+    return { ...commits[later]!, notes: [`Not graded: ${quantity(later, 'commit')} after ${limit}.`] };
+  }
+
+  async entries(commit: string): Promise<readonly ArchiveEntry[]> {
+    const lines = (await this.run(['ls-tree', '-r', '-l', '-z', commit])).toString().split('\0').slice(0, -1);
+    const listed = lines.map((line) => {
+      const [, mode, id, size, path] = /^(\d+) \w+ (\w+) +(\S+)\t(.*)$/s.exec(line)!;
+      return { mode: mode!, id: id!, size: Number(size) || 0, names: path!.normalize('NFC').split('/') };
+    });
+    const blobs = new Map<string, Uint8Array>();
+    return listed.map(({ mode, id, size, names }, i) => ({
+      ...{ names, size },
+      kind: mode === '160000' ? 'submodule' : mode === '120000' ? 'link' : 'file',
+      read: async () => {
+        if (!blobs.has(id)) {
+          const next = listed.slice(i + 1, i + BATCHED_FILES_MAX).filter((blob) => blob.size <= BATCHED_BYTES_MAX);
+          await this.readBlobs([id, ...next.map((blob) => blob.id)], blobs);
+        }
+        if (!blobs.has(id)) throw new Unreadable('The repository is damaged: the content of the file is missing.');
+        return blobs.get(id)!;
+      },
+    }));
+  }
+
+  private async readBlobs(ids: readonly string[], blobs: Map<string, Uint8Array>): Promise<void> {
+    const output = await this.run(['cat-file', '--batch'], `${ids.join('\n')}\n`);
+    for (let at = 0; at < output.length; ) {
+      const start = output.indexOf('\n', at) + 1;
+      const [id, , size] = output.toString('latin1', at, start - 1).split(' ');
+      if (size !== undefined) blobs.set(id!, output.subarray(start, start + Number(size)));
+      at = size === undefined ? start : start + Number(size) + 1;
+    }
+  }
+
+  private async find(revision: string): Promise<Commit | undefined> {
+    return (await this.log('-1', '--ignore-missing', '--end-of-options', `${revision}^{commit}`))[0];
+  }
+
+  /** The default branch of a bundle or of a new bare repository often does not exist. */
+  private async onlyBranch(): Promise<Commit> {
+    const [only, ...others] = await this.log('--no-walk', '--branches');
+    if (only === undefined) throw new Unreadable('It has no commits.');
+    if (others.length > 0) throw new Unreadable('It has several branches, and none is the default branch.');
+    return only;
+  }
+
+  private async log(...words: readonly string[]): Promise<readonly Commit[]> {
+    const output = await this.run(['rev-list', '--format=%H %cI', ...words, '--']);
+    const found = [...output.toString().matchAll(/^([\da-f]{40,}) (\S+)$/gm)];
+    return found.map(([, commit, time]) => ({ commit: commit!, time: time!, notes: [] }));
+  }
+
+  private run(words: readonly string[], input?: string): Promise<Buffer> {
+    return git([`--git-dir=${this.folder}`, '--no-replace-objects', ...words], { input });
+  }
+}
+
+const NO_PROMPTS = { GIT_ASKPASS: '', SSH_ASKPASS_REQUIRE: 'never', GCM_INTERACTIVE: 'never' };
+
+async function git(
+  words: readonly string[],
+  { input, isFromStudent = false }: { readonly input?: string | undefined; readonly isFromStudent?: boolean },
+): Promise<Buffer> {
+  const child = spawn('git', words, {
+    timeout: GIT_MINUTES_MAX * 60_000,
+    // ssh asks its questions on the terminal, and a detached process has none.
+    detached: isFromStudent && process.platform !== 'win32',
+    env: {
+      ...process.env,
+      ...(isFromStudent ? NO_PROMPTS : {}),
+      GIT_TERMINAL_PROMPT: '0',
+      GIT_ALLOW_PROTOCOL: 'file:git:http:https:ssh',
+    },
+  });
+  const pieces: Buffer[] = [];
+  let message = '';
+  child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
+  child.stderr.on('data', (piece: Buffer) => (message += piece.toString()));
+  // If git ends early, its exit code says so.
+  child.stdin.on('error', () => undefined).end(input);
+  const code = await new Promise<number | null>((done) => {
+    child.on('error', (error) => ((message = error.message), done(null))).on('close', done);
+  });
+  if (code === 0) return Buffer.concat(pieces);
+  const said = withoutCredentials(message).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
+  throw new Unreadable(`git cannot read it: ${said || `it took more than ${GIT_MINUTES_MAX} minutes`}.`);
+}

@@ -2,24 +2,39 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { findFile } from '#harness/workers/loader/find-file';
+import { findFile, findName, folded, namesIn } from '#harness/workers/loader/find-file';
 import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
 
 /**
- * Finds the folder that contains the parts' folders. It tries `path` and `path/labs`. If `path` has exactly one
+ * Finds the folder that contains the parts' folders. It tries `path/labs` and `path`. If `path` has exactly one
  * subfolder, it then tries the same there, because archives often add a level.
  *
  * @returns `undefined` if there is no such folder
  */
 export function partsHome(path: string): string | undefined {
-  const home = [path, findFile(path, join(path, 'labs'))].find((folder) => folder !== undefined && hasPart(folder));
+  const home = homeIn({ name: basename(path), path }, entriesOf)?.path;
   const [only, ...others] = foldersIn(path);
   return home ?? (only === undefined || others.length > 0 ? undefined : partsHome(join(path, only)));
 }
 
-function hasPart(folder: string): boolean {
-  return PART_FOLDERS.some((part) => findFile(folder, join(folder, part)) !== undefined);
+/**
+ * Returns the `labs/` in a folder if it has a part, or else the folder itself if it has one. So a project gets the same
+ * grade from outside as from inside, also with an old `lab1/` beside its `labs/`.
+ *
+ * @param list lists a folder, which can also be in an archive
+ */
+export function homeIn<Folder extends { readonly name: string }>(
+  folder: Folder,
+  list: (folder: Folder) => readonly Folder[],
+): Folder | undefined {
+  const labs = findName(list(folder), 'labs');
+  const homes = folded(folder.name) === 'labs' ? [folder, labs] : [labs, folder];
+  return homes.find((home) => home !== undefined && PART_FOLDERS.some((part) => findName(list(home), part)));
+}
+
+function entriesOf({ path }: { readonly path: string }): { name: string; path: string }[] {
+  return namesIn(path).map((name) => ({ name, path: join(path, name) }));
 }
 
 /** Finds a folder in `home` that is probably the missing folder of `part` under a wrong name: `lab1 (1)` for `lab1`. */

@@ -11,12 +11,20 @@ import { join, relative, sep } from 'node:path';
 export function findFile(home: string, path: string): string | undefined {
   let found = home;
   for (const wanted of relative(home, path).split(sep)) {
-    const names = namesIn(found);
-    const name = names.includes(wanted) ? wanted : names.find((other) => folded(other) === folded(wanted));
+    const entries = namesIn(found).map((each) => ({ name: each }));
+    const name = findName(entries, wanted)?.name;
     if (name === undefined) return undefined;
     found = join(found, name);
   }
   return found;
+}
+
+/** Finds the entry of a folder that a name means. The exact name is preferred. */
+export function findName<Entry extends { readonly name: string }>(
+  entries: readonly Entry[],
+  wanted: string,
+): Entry | undefined {
+  return entries.find(({ name }) => name === wanted) ?? entries.find(({ name }) => folded(name) === folded(wanted));
 }
 
 /** Normalizes case and accents, so that names that are equal on Windows and macOS compare as equal. */
@@ -24,7 +32,8 @@ export function folded(name: string): string {
   return name.normalize('NFC').toLowerCase();
 }
 
-function namesIn(folder: string): readonly string[] {
+/** The sorted names in a folder; none if there is no such folder. */
+export function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder).sort();
   } catch {

@@ -1,0 +1,156 @@
+/** Reads the versions of a part in one folder: the folder of the part, or a folder with loose files. */
+import { posix } from 'node:path';
+
+import { findName, folded } from '#harness/workers/loader/find-file';
+import { isForeign } from '#harness/workers/loader/similar-names';
+
+import { type TreeFile, type TreeFolder, below, filesOf, foldersOf } from './file-tree';
+import type { Candidate, Findings, SourceFile } from './findings';
+import { isSource, isStub, standardFiles, standsFor, textOf } from './part-files';
+import { Unreadable, reasonOf } from './unreadable';
+
+/** The maximum size of a source file. The loader has the same limit. */
+const FILE_BYTES_MAX = 1_000_000;
+/** The limits of a part. For comparison, the four labs of the reference have 33 files with 130 KB. */
+const FILES_MAX = 500;
+const BYTES_MAX = 2_000_000;
+
+type Origin = Pick<Candidate, 'part' | 'shadowedBy' | 'repository'>;
+
+export function hasStandardFile(folder: TreeFolder, part: string): boolean {
+  return filesOf(folder).some(({ name }) => standardFiles(part).some((wanted) => standsFor(name, wanted)));
+}
+
+/** Reads the TypeScript files below the folder of a part. */
+export async function readPartFolder(folder: TreeFolder, origin: Origin, findings: Findings): Promise<void> {
+  const sources = new Map(sourcesBelow(folder, '', findings));
+  const rivals: [TreeFile, string, string | undefined][] = [];
+  const notes = folded(folder.name) === origin.part ? [] : [`The folder '${folder.name}' was taken for ${origin.part}/.`];
+  for (const wanted of standardFiles(origin.part)) {
+    const similar = filesOf(folder).filter(({ name }) => standsFor(name, wanted));
+    const exact = findName(similar, wanted);
+    const taken = exact ?? similar[0];
+    if (taken === undefined) continue;
+    sources.set(taken, wanted);
+    if (exact === undefined) notes.push(renamed(taken, wanted));
+    for (const other of similar.filter((file) => file !== taken)) {
+      // `raw-api-2.ts` beside `raw-api.ts` can be a module that the student imports.
+      if (exact !== undefined && isSource(other.name) && (await isImported(other.name, sources))) continue;
+      sources.delete(other);
+      rivals.push([other, wanted, exact === undefined || other.name === exact.name ? undefined : exact.path]);
+    }
+  }
+  const seen = new Set<string>();
+  for (const [file, name] of sources) {
+    if (seen.has(name) && sources.delete(file)) rivals.push([file, name, undefined]);
+    seen.add(name);
+  }
+  await add({ ...origin, path: folder.path, isLoose: false, notes }, sources, folder, findings);
+  for (const [file, name, shadow] of rivals) {
+    const about = { ...origin, shadowedBy: origin.shadowedBy ?? shadow, path: file.path, isLoose: true };
+    await add({ ...about, notes: [renamed(file, name)] }, new Map([[file, name]]), folder, findings);
+  }
+}
+
+/** Reads the standard files of a part that are not in a folder of the part, each with the files that it imports. */
+export async function readLooseFiles(folder: TreeFolder, origin: Origin, findings: Findings): Promise<void> {
+  const { part } = origin;
+  for (const file of filesOf(folder)) {
+    const wanted = standardFiles(part).find((name) => standsFor(file.name, name));
+    if (wanted === undefined) continue;
+    // A project can have other programs with a name such as `get.ts`.
+    if (origin.shadowedBy !== undefined && !(await textIn(file)).includes('#kit/')) continue;
+    const sources = new Map([[file, wanted]]);
+    for (const [importer, name] of sources)
+      for (const path of await importsOf(importer, name)) {
+        if (standardFiles(part).includes(folded(path))) continue;
+        const [found, ...others] = imported(folder, path, findings);
+        if (found !== undefined) sources.set(found, path);
+        for (const other of others)
+          await add({ ...origin, path: other.path, isLoose: true, notes: [] }, new Map([[other, path]]), folder, findings);
+      }
+    const notes = [`The files of ${part} are not in a folder ${part}/.`];
+    if (folded(file.name) !== wanted) notes.push(renamed(file, wanted));
+    await add({ ...origin, path: file.path, isLoose: true, notes }, sources, folder, findings);
+  }
+}
+
+function renamed(file: TreeFile, name: string): string {
+  return `The file '${posix.basename(file.path)}' was taken for ${name}.`;
+}
+
+function sourcesBelow(folder: TreeFolder, path: string, findings: Findings): [TreeFile, string][] {
+  findings.searched.add(folder);
+  return folder.children().flatMap((node): [TreeFile, string][] => {
+    if (isForeign(node.name)) return [];
+    if (node.kind === 'folder') return sourcesBelow(node, below(path, node.name), findings);
+    return isSource(node.name) || node.kind === 'submodule' ? [[node, below(path, node.name)]] : [];
+  });
+}
+
+/** The paths that the relative imports of a file can mean, if the file has the path `name`. */
+async function importsOf(file: TreeFile, name: string): Promise<readonly string[]> {
+  const found = [...(await textIn(file)).matchAll(/\b(?:from|import|require)[\s(]*['"](\.\.?\/[^'"\n]+)['"]/g)];
+  const paths = found.map(([, path]) => posix.join(posix.dirname(name), path!).replace(/\.[jt]s$/, ''));
+  return paths.flatMap((path) => [`${path}.ts`, `${path}/index.ts`]);
+}
+
+/** Whether one of the files imports the file `name`, or something in the folder `name`. */
+async function isImported(name: string, importers: ReadonlyMap<TreeFile, string>): Promise<boolean> {
+  for (const [file, importer] of importers)
+    if ((await importsOf(file, importer)).some((path) => folded(`${path}/`).startsWith(folded(`${name}/`)))) return true;
+  return false;
+}
+
+/** The files below a folder that an import of `path` can mean. */
+function imported(folder: TreeFolder, path: string, findings: Findings): readonly TreeFile[] {
+  const [name, ...rest] = path.split('/') as [string, ...string[]];
+  findings.searched.add(folder);
+  if (rest.length === 0) return filesOf(folder).filter((file) => standsFor(file.name, name));
+  const inner = findName(foldersOf(folder), name);
+  return inner === undefined ? [] : imported(inner, rest.join('/'), findings);
+}
+
+/** The text of a file, or nothing. `add` reports why a file cannot be read. */
+async function textIn(file: TreeFile): Promise<string> {
+  return textOf(await bytesOf(file).catch((error: unknown) => (reasonOf(error), new Uint8Array()))) ?? '';
+}
+
+async function bytesOf(file: TreeFile): Promise<Uint8Array> {
+  if (file.kind !== 'file') throw new Unreadable(`It is a ${file.kind}, and its content was not handed in.`);
+  if (file.size > FILE_BYTES_MAX) throw new Unreadable(`It has more than ${FILE_BYTES_MAX / 1e6} MB.`);
+  const bytes = await file.read();
+  if (Buffer.from(bytes.subarray(0, 40)).toString().startsWith('version https://git-lfs'))
+    throw new Unreadable('It is a pointer of Git LFS, and its content was not handed in.');
+  return bytes;
+}
+
+async function add(
+  about: Omit<Candidate, 'files'>,
+  sources: ReadonlyMap<TreeFile, string>,
+  folder: TreeFolder,
+  findings: Findings,
+): Promise<void> {
+  const files: SourceFile[] = [];
+  const notes = [...about.notes];
+  const refuse = (node: TreeFile | TreeFolder, reason: string): void => {
+    if (about.shadowedBy === undefined) findings.obstacles.push({ node, reason });
+  };
+  let total = 0;
+  for (const [file, name] of sources) {
+    try {
+      const bytes = await bytesOf(file);
+      if (files.length === FILES_MAX || (total += bytes.length) > BYTES_MAX)
+        return refuse(folder, `It has more than ${FILES_MAX} source files, or more than ${BYTES_MAX / 1e6} MB of them.`);
+      const text = textOf(bytes);
+      if (text === undefined) notes.push(`${file.path} is neither UTF-8 nor UTF-16 with a byte-order mark.`);
+      files.push({ file, name, bytes, text: text ?? Buffer.from(bytes).toString('latin1'), isStub: isStub(text ?? '') });
+    } catch (error) {
+      const reason = reasonOf(error);
+      findings.mark(file, 'ignored', reason);
+      if (standardFiles(about.part).includes(name) || (await isImported(name, sources))) refuse(file, reason);
+      else notes.push(`${file.path} was left out. ${reason}`);
+    }
+  }
+  if (files.length > 0) findings.candidates.push({ ...about, notes, files });
+}

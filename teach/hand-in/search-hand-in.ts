@@ -1,0 +1,283 @@
+/** Finds every version of the needed parts in a hand-in: at any depth, in archives and in repositories. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { constants, gunzipSync } from 'node:zlib';
+
+import { homeIn } from '#grader/run/plan/parts-home';
+import { findName, folded } from '#harness/workers/loader/find-file';
+import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
+import { PART_FOLDERS } from '#kit/parts';
+
+import { formatOf, hasArchiveEnding } from './archives/formats';
+import { ARCHIVE_BYTES_MAX, listArchive } from './archives/list-archive';
+import { type TreeFile, type TreeFolder, type TreeNode, entryFolder, filesOf, foldersOf } from './file-tree';
+import { Findings } from './findings';
+import type { HandInOptions, RepositoryCommit } from './hand-in';
+import { textOf } from './part-files';
+import { hasStandardFile, readLooseFiles, readPartFolder } from './read-candidates';
+import { GitRepository, isRemoteAddress, isRepositoryFolder, withoutCredentials } from './repository';
+import { Unreadable, reasonOf } from './unreadable';
+
+const NESTED_ARCHIVES_MAX = 5;
+const ARCHIVES_MAX = 100;
+/** Files with these endings are not opened to see whether they are archives, unless they were handed in by themselves. */
+const NO_ARCHIVE = /\.(?:[cm]?[jt]sx?|json|map|md|html?|css|ya?ml|svg|png|jpe?g|gif|mp4|mov|pdf|docx|pptx|xlsx|od[tps])$/i;
+
+/** What is known about the surroundings of a folder. */
+interface Scope {
+  /** The folder that the student's own `grade` takes instead of anything here. */
+  readonly shadowedBy?: string | undefined;
+  /** Whether that folder has work of the student. */
+  readonly isSettled?: boolean;
+  readonly repository?: RepositoryCommit | undefined;
+  /** The number of archives and repositories around the folder. */
+  readonly depth: number;
+}
+
+export class HandInSearch {
+  readonly findings = new Findings();
+  private temporary: string | undefined;
+  private archives = 0;
+
+  constructor(private readonly options: HandInOptions) {}
+
+  /** @param items a folder with the files and folders that were handed in */
+  searchItems(items: TreeFolder): Promise<void> {
+    return this.searchFolder(items, { depth: 0 });
+  }
+
+  /** @param node stands for the repository in the account */
+  searchAddress(node: TreeNode, address: string, isFromStudent: boolean): Promise<void> {
+    return this.attempt(node, async () => {
+      if (isFromStudent && !isRemoteAddress(address))
+        throw new Unreadable('It is not the https or ssh address of a git repository.');
+      const needsHistory = this.options.commit !== undefined;
+      const git = await GitRepository.clone(address, this.newPath(), { needsHistory, isFromStudent });
+      await this.searchCommit(node, git, withoutCredentials(address), { depth: 0 });
+    });
+  }
+
+  /** Deletes the temporary files. */
+  discard(): void {
+    if (this.temporary !== undefined) rmSync(this.temporary, { recursive: true, force: true });
+  }
+
+  private async searchFolder(folder: TreeFolder, outer: Scope): Promise<void> {
+    if (isRepositoryFolder(folder)) return this.searchRepository(folder, folder.path, outer);
+    const history = foldersOf(folder).find(({ name }) => name === '.git');
+    if (history === undefined || !isRepositoryFolder(history)) return this.searchFiles(folder, outer);
+    return this.searchWorkingTree(folder, history, outer);
+  }
+
+  /** @param ofParts the scope of the parts' folders in `folder`, if it is the `labs/` of a project */
+  private async searchFiles(folder: TreeFolder, outer: Scope, ofParts = outer): Promise<void> {
+    const { findings } = this;
+    findings.searched.add(folder);
+    const home = homeIn(folder, foldersOf);
+    const labs = home === folder ? undefined : home;
+    let scope = outer;
+    if (labs !== undefined) {
+      // A project is a folder in which the student can run `grade`, even if it is inside another project.
+      const manifest = findName(filesOf(folder), 'package.json');
+      const own = manifest === undefined ? outer : { ...outer, shadowedBy: undefined, isSettled: false };
+      const before = findings.candidates.length;
+      await this.searchFiles(labs, { ...outer, shadowedBy: own.shadowedBy ?? labs.path }, own);
+      ofParts = { ...outer, shadowedBy: own.shadowedBy ?? labs.path };
+      if (manifest !== undefined) scope = { ...ofParts, isSettled: this.hasWorkSince(before) };
+      if (manifest !== undefined && (await isTypeKV(manifest))) return this.ignoreAllBut(folder, labs);
+    }
+    for (const part of this.options.parts) await readLooseFiles(folder, originOf(part, scope), findings);
+    for (const node of folder.children()) {
+      if (node === labs) continue;
+      if (isForeign(node.name)) this.ignoreForeign(node);
+      else if (node.kind !== 'folder') await this.attempt(node, () => this.searchFile(node, scope, folder.path === ''));
+      else if (labs !== undefined && folded(node.name) === 'reference')
+        findings.mark(node, 'ignored', 'It is the folder of the reference solution.');
+      else await this.attempt(node, () => this.searchSubfolder(node, folder, { scope, ofParts }));
+    }
+  }
+
+  private async searchSubfolder(
+    folder: TreeFolder,
+    parent: TreeFolder,
+    { scope, ofParts }: Record<'scope' | 'ofParts', Scope>,
+  ): Promise<void> {
+    const part = PART_FOLDERS.find((each) => isSimilar(folder.name, each));
+    // A project or a wrapper can have the name of a part, too.
+    if (part === undefined || !hasStandardFile(folder, part)) return this.searchFolder(folder, scope);
+    if (!this.options.parts.includes(part)) return;
+    const exact = findName(foldersOf(parent), part);
+    const isCopy = exact !== undefined && exact.name !== folder.name;
+    const shadowedBy = ofParts.shadowedBy ?? (isCopy ? exact.path : undefined);
+    await readPartFolder(folder, originOf(part, { ...ofParts, shadowedBy }), this.findings);
+  }
+
+  private async searchFile(file: TreeFile, scope: Scope, isItem: boolean): Promise<void> {
+    const { findings } = this;
+    if (file.kind !== 'file') return this.reportLink(file, scope);
+    const isNamed = hasArchiveEnding(file.name);
+    if (!isNamed && ((NO_ARCHIVE.test(file.name) && !isItem) || file.size > ARCHIVE_BYTES_MAX)) return;
+    if (scope.isSettled === true && !this.isChosen(file))
+      return isNamed ? findings.mark(file, 'ignored', `The student's own grade takes ${scope.shadowedBy}.`) : undefined;
+    if (file.size > ARCHIVE_BYTES_MAX) throw new Unreadable(`It has more than ${ARCHIVE_BYTES_MAX / 1e6} MB.`);
+    const bytes = await file.read();
+    const format = formatOf(bytes);
+    if (format === undefined && !isNamed) return;
+    if (isPackage(file, bytes) && !this.isChosen(file))
+      return findings.mark(file, 'ignored', 'It is the package of TypeKV.');
+    if (scope.depth >= NESTED_ARCHIVES_MAX || ++this.archives > ARCHIVES_MAX)
+      throw new Unreadable(`At most ${ARCHIVES_MAX} archives are read, and ${NESTED_ARCHIVES_MAX} inside each other.`);
+    if (format === 'bundle') {
+      const bundle = this.newPath();
+      writeFileSync(bundle, bytes);
+      const git = await GitRepository.clone(bundle, this.newPath(), { needsHistory: true, isFromStudent: true });
+      return this.searchCommit(file, git, file.path, scope);
+    }
+    const content = entryFolder(await listArchive(bytes), file.name, file.path);
+    findings.contents.set(file, content);
+    await this.searchFolder(content, { ...scope, depth: scope.depth + 1 });
+  }
+
+  /**
+   * The files of a working tree are what the student's own `grade` takes. But a clone on disk without changes stands for
+   * its repository, so it has a commit, and an earlier commit can count.
+   */
+  private async searchWorkingTree(folder: TreeFolder, history: TreeFolder, scope: Scope): Promise<void> {
+    const { candidates, notes } = this.findings;
+    const { commit } = this.options;
+    const before = candidates.length;
+    await this.searchFiles(folder, scope);
+    const found = candidates.slice(before);
+    const address = (await originIn(history)) ?? folder.path;
+    const searchHistory = (): Promise<void> =>
+      this.attempt(history, () => this.searchRepository(history, address, scope));
+    if (this.isChosen(history) || (found.length === 0 && scope.shadowedBy === undefined)) return searchHistory();
+    if (folder.diskPath === undefined) {
+      if (commit !== undefined && 'revision' in commit)
+        notes.push(`The files in ${folder.path} were graded, not '${commit.revision}' of ${history.path}.`);
+      return;
+    }
+    const last = await this.lastCommit(folder, history, before).catch((error: unknown) => void reasonOf(error));
+    if (last === undefined) {
+      notes.push(`${folder.path} has files that are not committed.`);
+      if (commit !== undefined) await searchHistory();
+    } else if (commit === undefined || ('before' in commit && new Date(last.time) <= commit.before)) {
+      const repository = { address, commit: last.commit, time: last.time };
+      candidates.splice(before, Infinity, ...found.map((candidate) => ({ ...candidate, repository })));
+    } else {
+      for (const { file } of candidates.splice(before).flatMap(({ files }) => files))
+        this.findings.mark(file, 'ignored', 'A commit of the repository counts instead.');
+      await searchHistory();
+    }
+  }
+
+  /** The last commit of a working tree, if it has the files of the candidates from the index `first` on. */
+  private async lastCommit(
+    folder: TreeFolder,
+    history: TreeFolder,
+    first: number,
+  ): Promise<Omit<RepositoryCommit, 'address'> | undefined> {
+    const git = await GitRepository.copy(history, this.newPath());
+    const last = await git.choose();
+    const entries = new Map((await git.entries(last.commit)).map((entry) => [entry.names.join('/'), entry]));
+    const own = this.findings.candidates.slice(first).filter(({ shadowedBy }) => shadowedBy === undefined);
+    for (const { file, text } of own.flatMap(({ files }) => files)) {
+      const entry = entries.get(file.path.slice(folder.path === '' ? 0 : folder.path.length + 1));
+      if (entry?.kind !== 'file' || entry.size > ARCHIVE_BYTES_MAX || textOf(await entry.read()) !== text)
+        return undefined;
+    }
+    return last;
+  }
+
+  private async searchRepository(folder: TreeFolder, address: string, scope: Scope): Promise<void> {
+    if (scope.depth >= NESTED_ARCHIVES_MAX) throw new Unreadable('It is inside too many archives and repositories.');
+    await this.searchCommit(folder, await GitRepository.copy(folder, this.newPath()), address, scope);
+  }
+
+  private async searchCommit(node: TreeNode, git: GitRepository, address: string, scope: Scope): Promise<void> {
+    const { commit, time, notes } = await git.choose(this.options.commit);
+    const repository = { address, commit, time };
+    const content = entryFolder(await git.entries(commit), node.name, node.path);
+    this.findings.notes.push(...notes);
+    this.findings.repositories.push(repository);
+    this.findings.contents.set(node, content);
+    await this.searchFiles(content, { ...scope, repository, depth: scope.depth + 1 });
+  }
+
+  private reportLink(file: TreeFile, { shadowedBy }: Scope): void {
+    const reason = `It is a ${file.kind}, and its content was not handed in.`;
+    const isNeeded = ['labs', ...this.options.parts].some((name) => isSimilar(file.name, name));
+    const isOwn = shadowedBy === undefined || file.path === `${shadowedBy}/${file.name}`;
+    if (isNeeded && isOwn) throw new Unreadable(reason);
+    if (file.kind === 'submodule') this.findings.notes.push(`${file.path}: ${reason}`);
+    this.findings.mark(file, 'ignored', reason);
+  }
+
+  private ignoreForeign(node: TreeNode): void {
+    // `.git` gets no mark, because a commit in it may be graded.
+    if (node.name === 'node_modules') this.findings.mark(node, 'ignored', 'It has installed packages.');
+  }
+
+  private ignoreAllBut(folder: TreeFolder, labs: TreeFolder): void {
+    for (const node of folder.children())
+      if (node !== labs && !isForeign(node.name)) this.findings.mark(node, 'ignored', 'It belongs to TypeKV itself.');
+  }
+
+  private hasWorkSince(first: number): boolean {
+    return this.findings.candidates
+      .slice(first)
+      .some(({ files, shadowedBy }) => shadowedBy === undefined && files.some(({ isStub }) => !isStub));
+  }
+
+  /** Whether the instructor's choice names an archive or a repository, or something in it. */
+  private isChosen({ name }: TreeNode): boolean {
+    return this.options.use?.normalize('NFC').split(/[/\\]/).includes(name) ?? false;
+  }
+
+  private async attempt(node: TreeNode, step: () => Promise<void>): Promise<void> {
+    try {
+      await step();
+    } catch (error) {
+      this.findings.obstacles.push({ node, reason: reasonOf(error) });
+    }
+  }
+
+  private newPath(): string {
+    this.temporary ??= mkdtempSync(join(tmpdir(), 'typekv-hand-in-'));
+    return join(mkdtempSync(join(this.temporary, 'git-')), 'repository');
+  }
+}
+
+function originOf(part: string, { shadowedBy, repository }: Scope): Parameters<typeof readPartFolder>[1] {
+  return { part, shadowedBy, repository };
+}
+
+async function smallText(file: TreeFile | undefined): Promise<string> {
+  if (file?.kind !== 'file' || file.size > 100_000) return '';
+  return textOf(await file.read().catch((error: unknown) => (reasonOf(error), new Uint8Array()))) ?? '';
+}
+
+/** Whether a package.json is that of a checkout of TypeKV or of its package. Both have other folders named `lab1`. */
+async function isTypeKV(manifest: TreeFile): Promise<boolean> {
+  const text = await smallText(manifest);
+  return /"name":\s*"typekv"/.test(text) && text.includes('"bin"');
+}
+
+async function originIn(history: TreeFolder): Promise<string | undefined> {
+  const config = await smallText(findName(filesOf(history), 'config'));
+  const [, address] = /^\[remote "origin"\][^[]*?^\s*url = (.+)$/m.exec(config) ?? [];
+  return address === undefined ? undefined : withoutCredentials(address);
+}
+
+/** Recognizes `typekv.tgz` by its name and by the top folder that npm gives every package, without unpacking it. */
+function isPackage({ name }: TreeFile, bytes: Uint8Array): boolean {
+  if (!/^typekv.*\.tgz$/i.test(name)) return false;
+  try {
+    const start = gunzipSync(bytes.subarray(0, 1024), { finishFlush: constants.Z_SYNC_FLUSH });
+    return start.toString('latin1', 0, 8) === 'package/';
+  } catch {
+    // The caller reports the damage when it unpacks the file.
+    return false;
+  }
+}
