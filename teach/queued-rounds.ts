@@ -7,7 +7,7 @@ import type { TestResult } from '#grader/run/results';
 
 import { type GradeJob, type JobEnd, encodeFiles } from './class/jobs/job';
 import { SharedQueue } from './class/jobs/shared-queue';
-import { filesOfPart } from './class/submissions/take-files';
+import { filesOfPart } from './hand-in/part-files';
 
 /** @throws UsageError if there is no server at this address */
 export async function queuedRounds(

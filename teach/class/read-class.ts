@@ -7,6 +7,7 @@ import { matchSettings, undatedProblems } from '#teach/course/match-settings';
 import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
+import { neededFolders } from '#teach/hand-in/part-files';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
 import { readDownloads } from './downloads/read-downloads';
@@ -89,10 +90,4 @@ function columnTitle({ assignment, selection }: ReadClassOptions): string {
   const isWhole = (lab: string): boolean => PARTS.every((part) => part.lab !== lab || graded.includes(part));
   const names = new Set(graded.map(({ lab, name }) => (isWhole(lab) ? lab : name)));
   return `TypeKV ${assignment?.name ?? [...names].join(' ')}`;
-}
-
-/** The folders of the graded parts and of all parts before them, unless these come from the reference. */
-function neededFolders({ parts, assumed }: Selection): readonly string[] {
-  const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
-  return [...new Set(PARTS.slice(0, last + 1).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
 }

@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { autograderArchive } from '#teach/gradescope/autograder-archive';
+import { neededFolders } from '#teach/hand-in/part-files';
 import { assumeOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
 import { print } from '#cli/print';
 import { isWriteError, reasonOf } from '#grader/file-error';
@@ -53,6 +54,7 @@ async function gradescope(parts: readonly string[], flags: GradescopeFlags): Pro
   foldersFor({ name: 'labs', folder: '/' }, selection.parts, selection.assumed);
   const reference = new Set(PARTS.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
   const archive = await autograderArchive({
+    parts: neededFolders(selection),
     words: wordsFor(parts, flags),
     seconds: timeout * 60 - MARGIN_SECONDS,
     reference,

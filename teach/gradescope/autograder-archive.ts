@@ -9,7 +9,11 @@ import { packEdition } from '#cli/pack/pack-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
+import { readerProgram } from './reader-program';
+
 export interface Autograder {
+  /** The folders of the parts that a student hands in. */
+  readonly parts: readonly string[];
   /** The command-line arguments that follow `typekv grade`. */
   readonly words: readonly string[];
   /** The time limit of the grade, in seconds. */
@@ -24,15 +28,17 @@ export interface Autograder {
 const PACKAGE = { name: 'autograder', private: true, dependencies: { typekv: 'file:typekv.tgz' } };
 
 /** The archive that an instructor uploads: `setup.sh`, `run_autograder`, and TypeKV as a package. */
-export async function autograderArchive({ words, seconds, reference }: Autograder): Promise<Uint8Array> {
+export async function autograderArchive({ parts, words, seconds, reference }: Autograder): Promise<Uint8Array> {
   const values = {
     NODE_VERSION: process.versions.node,
     ARGUMENTS: words.map(quote).join(' '),
+    PARTS: parts.join(' '),
     SECONDS: String(seconds),
   };
   const files = {
     'setup.sh': withMode(0o755, strToU8(template('setup.sh', values))),
     run_autograder: withMode(0o755, strToU8(template('run_autograder', values))),
+    'read-submission.js': withMode(0o644, await readerProgram()),
     'package.json': withMode(0o644, strToU8(`${JSON.stringify(PACKAGE, null, 2)}\n`)),
     'typekv.tgz': withMode(0o644, await packedEdition(reference)),
   };

@@ -36,7 +36,9 @@ export function choosePart(part: string, findings: Findings, chosen: readonly Ca
   }
   if (rivals.length > 0) return { taken, rivals, notes: [] };
   const others = shadowed.filter((candidate) => workOf([candidate]).some((file) => !isIn(taken, file)));
-  const notes = others.map(({ path, shadowedBy }) => `${path} was not graded: the student's own grade takes ${shadowedBy}.`);
+  const notes = others.map(
+    ({ path, shadowedBy }) => `${path} was not graded: the student's own grade takes ${shadowedBy}.`,
+  );
   return { taken, rivals, notes: [...notesOn(part, taken), ...notes] };
 }
 

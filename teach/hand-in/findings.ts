@@ -53,7 +53,8 @@ export class Findings {
 
   /** Changes the marks of the used files, if the hand-in turns out to have a problem. */
   withdraw(use: FileAccount['use'], reason: string): void {
-    for (const [node, mark] of this.marks) if (mark.use === 'used' && !this.skipped.has(node)) this.marks.set(node, { use, reason });
+    for (const [node, mark] of this.marks)
+      if (mark.use === 'used' && !this.skipped.has(node)) this.marks.set(node, { use, reason });
   }
 
   /** Accounts for every file below a node. A folder or an archive without anything of interest is one entry. */

@@ -4,10 +4,17 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import type { Selection } from '#grader/run/plan/plan';
 import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
 import { NotText, decodeText } from '#kit/decode-text';
-import { PART_FOLDERS } from '#kit/parts';
+import { PARTS, PART_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
+
+/** The folders that a student hands in: those of the graded parts and the parts before them, unless they are assumed. */
+export function neededFolders({ parts, assumed }: Selection): readonly string[] {
+  const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
+  return [...new Set(PARTS.slice(0, last + 1).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
+}
 
 let standard: ReadonlyMap<string, readonly string[]> | undefined;
 
@@ -44,7 +51,8 @@ export function textOf(bytes: Uint8Array): string | undefined {
 
 const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?(?:\*\/|$)|'(?:\\.|[^'\\\n])*'?|"(?:\\.|[^"\\\n])*"?/g;
 const STUB_BODY = /\{\s*throw new NotImplemented\(\s*''[\s,]*\)[\s;]*\}/g;
-const CODE = /\b(?:return|await|throw|if|for|while)\b|\bthis\.|\)\s*(?::[\w\s<>[\]|,.]{1,200})?\{|\bconst\b[^;]{1,500}=>/;
+const CODE =
+  /\b(?:return|await|throw|if|for|while)\b|\bthis\.|\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;]{1,500}=>/;
 
 /**
  * Whether no function of a file is written yet. We look at the code and not at a list of hashes, so the stubs of every

@@ -25,7 +25,8 @@ export function hasStandardFile(folder: TreeFolder, part: string): boolean {
 export async function readPartFolder(folder: TreeFolder, origin: Origin, findings: Findings): Promise<void> {
   const sources = new Map(sourcesBelow(folder, '', findings));
   const rivals: [TreeFile, string, string | undefined][] = [];
-  const notes = folded(folder.name) === origin.part ? [] : [`The folder '${folder.name}' was taken for ${origin.part}/.`];
+  const notes =
+    folded(folder.name) === origin.part ? [] : [`The folder '${folder.name}' was taken for ${origin.part}/.`];
   for (const wanted of standardFiles(origin.part)) {
     const similar = filesOf(folder).filter(({ name }) => standsFor(name, wanted));
     const exact = findName(similar, wanted);
@@ -67,7 +68,12 @@ export async function readLooseFiles(folder: TreeFolder, origin: Origin, finding
         const [found, ...others] = imported(folder, path, findings);
         if (found !== undefined) sources.set(found, path);
         for (const other of others)
-          await add({ ...origin, path: other.path, isLoose: true, notes: [] }, new Map([[other, path]]), folder, findings);
+          await add(
+            { ...origin, path: other.path, isLoose: true, notes: [] },
+            new Map([[other, path]]),
+            folder,
+            findings,
+          );
       }
     const notes = [`The files of ${part} are not in a folder ${part}/.`];
     if (folded(file.name) !== wanted) notes.push(renamed(file, wanted));
@@ -98,7 +104,8 @@ async function importsOf(file: TreeFile, name: string): Promise<readonly string[
 /** Whether one of the files imports the file `name`, or something in the folder `name`. */
 async function isImported(name: string, importers: ReadonlyMap<TreeFile, string>): Promise<boolean> {
   for (const [file, importer] of importers)
-    if ((await importsOf(file, importer)).some((path) => folded(`${path}/`).startsWith(folded(`${name}/`)))) return true;
+    if ((await importsOf(file, importer)).some((path) => folded(`${path}/`).startsWith(folded(`${name}/`))))
+      return true;
   return false;
 }
 
@@ -141,10 +148,19 @@ async function add(
     try {
       const bytes = await bytesOf(file);
       if (files.length === FILES_MAX || (total += bytes.length) > BYTES_MAX)
-        return refuse(folder, `It has more than ${FILES_MAX} source files, or more than ${BYTES_MAX / 1e6} MB of them.`);
+        return refuse(
+          folder,
+          `It has more than ${FILES_MAX} source files, or more than ${BYTES_MAX / 1e6} MB of them.`,
+        );
       const text = textOf(bytes);
       if (text === undefined) notes.push(`${file.path} is neither UTF-8 nor UTF-16 with a byte-order mark.`);
-      files.push({ file, name, bytes, text: text ?? Buffer.from(bytes).toString('latin1'), isStub: isStub(text ?? '') });
+      files.push({
+        file,
+        name,
+        bytes,
+        text: text ?? Buffer.from(bytes).toString('latin1'),
+        isStub: isStub(text ?? ''),
+      });
     } catch (error) {
       const reason = reasonOf(error);
       findings.mark(file, 'ignored', reason);

@@ -10,7 +10,18 @@ import { treeFiles } from '#server/system/tree-files';
 
 import { isStub } from './part-files';
 import { readHandIn } from './read-hand-in';
-import { API, type Files, STORAGE, SampleFolder, lab1, outcome, project, stub, work, zip } from './testing/sample-hand-ins';
+import {
+  API,
+  type Files,
+  STORAGE,
+  SampleFolder,
+  lab1,
+  outcome,
+  project,
+  stub,
+  work,
+  zip,
+} from './testing/sample-hand-ins';
 
 let folder: SampleFolder;
 beforeEach(() => (folder = new SampleFolder()));
@@ -25,7 +36,10 @@ test.each<[string, Files]>([
   ['a project beside an archive of stubs', { 'a.zip': zip(project('my-kv', 'stubs')), 'b.zip': zip(mine) }],
   ['a project below starter files', { ...project('repo', 'stubs'), ...project('repo/my-kv', 'new') }],
   ['labs/ beside an old lab1/', { ...mine, ...lab1('my-kv/lab1', 'old') }],
-  ['a project with backups', { ...mine, ...lab1('my-kv/old/labs/lab1', 'old'), ...lab1('my-kv/labs/lab1 copy', 'old'), 'my-kv/b.zip': '' }],
+  [
+    'a project with backups',
+    { ...mine, ...lab1('my-kv/old/labs/lab1', 'old'), ...lab1('my-kv/labs/lab1 copy', 'old'), 'my-kv/b.zip': '' },
+  ],
   ['a project with a copy of a file', { ...mine, 'my-kv/labs/lab1/raw-api (1).ts': work('old') }],
   ['a project with the reference', { ...mine, ...lab1('my-kv/reference/lab1', 'reference') }],
   ['a project with packages', { ...mine, ...project('node_modules/typekv', 'old'), '__MACOSX/lab1/._raw-api.ts': '' }],
@@ -63,15 +77,29 @@ test('two projects that each have one file written are not mixed', async () => {
 
 test('two items with one name are both read, and a replacement on disk settles it', async () => {
   folder.write({ a: zip(mine), b: zip(project('my-kv', 'old')) });
-  const items = ['a', 'b'].map((file) => ({ kind: 'path' as const, path: join(folder.path, file), name: 'kv.zip', source: 'kv.zip' }));
+  const items = ['a', 'b'].map((file) => ({
+    kind: 'path' as const,
+    path: join(folder.path, file),
+    name: 'kv.zip',
+    source: 'kv.zip',
+  }));
   const read = async (use?: string): Promise<string> => outcome(await readHandIn(items, { parts: ['lab1'], use }));
-  expect([await read(), await read('kv.zip#2'), await read(items[0]!.path)]).toEqual(['ambiguous', 'old,old', 'new,new']);
+  expect([await read(), await read('kv.zip#2'), await read(items[0]!.path)]).toEqual([
+    'ambiguous',
+    'old,old',
+    'new,new',
+  ]);
 });
 
 test('every file is accounted for, and the package of TypeKV is not graded', async () => {
   folder.write(project('package', 'stubs'));
   create({ sync: true, gzip: true, cwd: folder.path, file: join(folder.path, 'typekv.tgz') }, ['package']);
-  const files = { ...mine, 'typekv.tgz': folder.bytes('typekv.tgz'), 'my-kv/node_modules/a/b.js': '', 'notes/a.md': '' };
+  const files = {
+    ...mine,
+    'typekv.tgz': folder.bytes('typekv.tgz'),
+    'my-kv/node_modules/a/b.js': '',
+    'notes/a.md': '',
+  };
   const { account } = await folder.handIn({ 'a.zip': zip(files) });
   expect(account.map(({ path, use, reason }) => `${path} ${use}: ${reason}`)).toEqual([
     'a.zip/my-kv/labs/lab1/raw-api.ts used: It is graded as lab1/raw-api.ts.',
@@ -120,7 +148,9 @@ test('a link is not followed', async () => {
 
 test('every stub is recognized, but no solution, and no stub with one written function', () => {
   const wrong = (name: string, expected: boolean): string[] =>
-    treeFiles(PROJECT_ROOT, name).filter((file) => isStub(decodeText(readFileSync(join(PROJECT_ROOT, file)))) !== expected);
+    treeFiles(PROJECT_ROOT, name).filter(
+      (file) => isStub(decodeText(readFileSync(join(PROJECT_ROOT, file)))) !== expected,
+    );
   expect([...wrong('labs', true), ...wrong('reference', false)]).toEqual([]);
   for (const body of ['', 'engine.open();', 'return {};'])
     expect(isStub(stub(STORAGE).replace(/throw new NotImplemented\(.*/, body))).toBe(false);

@@ -52,7 +52,11 @@ async function readReplacement(items: readonly HandedItem[], use: string, option
   const handIn = await readHandIn([item], options);
   const reason = `The instructor has chosen ${source} instead.`;
   const replaced = items.map((each) => ({ path: withoutCredentials(each.source), use: 'ignored' as const, reason }));
-  return { ...handIn, notes: [`The instructor has chosen ${source}.`, ...handIn.notes], account: [...replaced, ...handIn.account] };
+  return {
+    ...handIn,
+    notes: [`The instructor has chosen ${source}.`, ...handIn.notes],
+    account: [...replaced, ...handIn.account],
+  };
 }
 
 /** @returns a node for each item */
@@ -68,7 +72,13 @@ async function searchAll(
     const source = withoutCredentials(item.source).normalize('NFC');
     const count = sources.filter((other) => other === source).length;
     const path = count === 0 ? source : `${source}#${count + 1}`;
-    const placeholder = { kind: 'file', name: path, path, size: 0, read: () => Promise.resolve(new Uint8Array()) } as const;
+    const placeholder = {
+      kind: 'file',
+      name: path,
+      path,
+      size: 0,
+      read: () => Promise.resolve(new Uint8Array()),
+    } as const;
     sources.push(source);
     if (item.kind === 'path') {
       try {
@@ -99,7 +109,9 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
   const isMeant = ({ node }: Obstacle): boolean => paths.some((path) => isBelow(node.path, path));
   const obstacles = findings.obstacles.filter((obstacle) => use === undefined || isMeant(obstacle));
   const parts = options.parts.map((part) => ({ part, ...choosePart(part, findings, chosen) }));
-  const taken = parts.flatMap(({ part, taken: files }) => files.map((file) => ({ ...file, key: `${part}/${file.name}` })));
+  const taken = parts.flatMap(({ part, taken: files }) =>
+    files.map((file) => ({ ...file, key: `${part}/${file.name}` })),
+  );
   const repository = taken.find((file) => file.candidate.repository)?.candidate.repository;
   for (const { node, reason } of findings.obstacles) findings.mark(node, 'ignored', reason);
   const refuse = (state: 'unreadable' | 'ambiguous', ...sentences: readonly string[]): Omit<HandIn, 'account'> => {
@@ -122,17 +134,23 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
     return refuse(found.length > 0 ? 'ambiguous' : 'unreadable', `The hand-in has no part in '${use}'.`, ...found);
   }
   const open = parts.filter(({ rivals }) => rivals.length > 0);
-  if (open.length > 0) return refuse('ambiguous', ...open.slice(0, 3).map(({ part, rivals }) => describeRivals(part, rivals)));
+  if (open.length > 0)
+    return refuse('ambiguous', ...open.slice(0, 3).map(({ part, rivals }) => describeRivals(part, rivals)));
   if (taken.length === 0) return refuse('unreadable', ...whyNothing(findings, options.parts));
   const notes = [...findings.notes, ...parts.flatMap((part) => part.notes)];
   if (use !== undefined) notes.unshift(`The instructor has chosen ${use}.`);
-  const files = taken.sort((left, right) => (left.key < right.key ? -1 : 1)).map(({ key, bytes }) => [key, bytes] as const);
+  const files = taken
+    .sort((left, right) => (left.key < right.key ? -1 : 1))
+    .map(({ key, bytes }) => [key, bytes] as const);
   return { files: new Map(files), notes: [...new Set(notes)], ...(repository && { repository }) };
 }
 
 /** The instructor may begin a path with the name that the student gave an item. */
 function pathsMeant(use: string, items: readonly HandedItem[]): readonly string[] {
-  const path = use.normalize('NFC').replaceAll('\\', '/').replace(/^\.\/|\/+$/g, '');
+  const path = use
+    .normalize('NFC')
+    .replaceAll('\\', '/')
+    .replace(/^\.\/|\/+$/g, '');
   const named = items.filter((item) => item.kind === 'path').filter(({ name }) => `${path}/`.startsWith(`${name}/`));
   return [path, ...named.map(({ name, source }) => source.normalize('NFC') + path.slice(name.length))];
 }
@@ -151,7 +169,9 @@ function chosenCandidates(candidates: readonly Candidate[], paths: readonly stri
     (path: string, meant: string): boolean => `/${dirname(path)}`.endsWith(`/${meant}`),
     isBelow,
   ];
-  const files = candidates.flatMap((each) => each.files.map((file) => ({ ...each, path: file.file.path, files: [file] })));
+  const files = candidates.flatMap((each) =>
+    each.files.map((file) => ({ ...each, path: file.file.path, files: [file] })),
+  );
   const matches = (among: readonly Candidate[], test: (typeof tests)[number]): readonly Candidate[] =>
     among.filter(({ path }) => paths.some((meant) => test(path, meant)));
   const found = [...tests.map((test) => matches(candidates, test)), matches(files, tests[1]!)];

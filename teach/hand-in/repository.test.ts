@@ -15,7 +15,10 @@ const before = { before: new Date('2030-01-02T00:00:00Z') };
 
 beforeAll(() => {
   folder.git('.', 'init --initial-branch=main kv');
-  for (const [version, time] of [['old', '2030-01-01T12:00:00Z'], ['new', '2030-01-03T12:00:00Z']] as const) {
+  for (const [version, time] of [
+    ['old', '2030-01-01T12:00:00Z'],
+    ['new', '2030-01-03T12:00:00Z'],
+  ] as const) {
     folder.write(project('kv', version));
     for (const words of ['add .', `commit -m ${version}`, `tag ${version}`]) folder.git('kv', words, time);
     commits.push(folder.git('kv', 'rev-parse HEAD'));
@@ -24,7 +27,10 @@ beforeAll(() => {
 afterAll(() => folder.remove());
 
 function read(from: string, options: Partial<HandInOptions> = {}, isFromStudent = false): Promise<HandIn> {
-  return readHandIn([{ kind: 'repository', address: from, isFromStudent, source: from }], { parts: ['lab1'], ...options });
+  return readHandIn([{ kind: 'repository', address: from, isFromStudent, source: from }], {
+    parts: ['lab1'],
+    ...options,
+  });
 }
 
 test('a repository gives its last commit, and records it with the whole address', async () => {

@@ -129,7 +129,7 @@ export class GitRepository {
 
   private async readBlobs(ids: readonly string[], blobs: Map<string, Uint8Array>): Promise<void> {
     const output = await this.run(['cat-file', '--batch'], `${ids.join('\n')}\n`);
-    for (let at = 0; at < output.length; ) {
+    for (let at = 0; at < output.length;) {
       const start = output.indexOf('\n', at) + 1;
       const [id, , size] = output.toString('latin1', at, start - 1).split(' ');
       if (size !== undefined) blobs.set(id!, output.subarray(start, start + Number(size)));

@@ -21,8 +21,9 @@ import { Unreadable, reasonOf } from './unreadable';
 
 const NESTED_ARCHIVES_MAX = 5;
 const ARCHIVES_MAX = 100;
-/** Files with these endings are not opened to see whether they are archives, unless they were handed in by themselves. */
-const NO_ARCHIVE = /\.(?:[cm]?[jt]sx?|json|map|md|html?|css|ya?ml|svg|png|jpe?g|gif|mp4|mov|pdf|docx|pptx|xlsx|od[tps])$/i;
+/** In an archive or a project, files with these endings are not opened to see whether they are archives. */
+const NO_ARCHIVE =
+  /\.(?:[cm]?[jt]sx?|json|map|md|html?|css|ya?ml|svg|png|jpe?g|gif|mp4|mov|pdf|docx|pptx|xlsx|od[tps])$/i;
 
 /** What is known about the surroundings of a folder. */
 interface Scope {
@@ -91,7 +92,7 @@ export class HandInSearch {
     for (const node of folder.children()) {
       if (node === labs) continue;
       if (isForeign(node.name)) this.ignoreForeign(node);
-      else if (node.kind !== 'folder') await this.attempt(node, () => this.searchFile(node, scope, folder.path === ''));
+      else if (node.kind !== 'folder') await this.attempt(node, () => this.searchFile(node, scope));
       else if (labs !== undefined && folded(node.name) === 'reference')
         findings.mark(node, 'ignored', 'It is the folder of the reference solution.');
       else await this.attempt(node, () => this.searchSubfolder(node, folder, { scope, ofParts }));
@@ -113,11 +114,12 @@ export class HandInSearch {
     await readPartFolder(folder, originOf(part, { ...ofParts, shadowedBy }), this.findings);
   }
 
-  private async searchFile(file: TreeFile, scope: Scope, isItem: boolean): Promise<void> {
+  private async searchFile(file: TreeFile, scope: Scope): Promise<void> {
     const { findings } = this;
     if (file.kind !== 'file') return this.reportLink(file, scope);
     const isNamed = hasArchiveEnding(file.name);
-    if (!isNamed && ((NO_ARCHIVE.test(file.name) && !isItem) || file.size > ARCHIVE_BYTES_MAX)) return;
+    const isHandedIn = scope.depth === 0 && scope.shadowedBy === undefined;
+    if (!isNamed && ((NO_ARCHIVE.test(file.name) && !isHandedIn) || file.size > ARCHIVE_BYTES_MAX)) return;
     if (scope.isSettled === true && !this.isChosen(file))
       return isNamed ? findings.mark(file, 'ignored', `The student's own grade takes ${scope.shadowedBy}.`) : undefined;
     if (file.size > ARCHIVE_BYTES_MAX) throw new Unreadable(`It has more than ${ARCHIVE_BYTES_MAX / 1e6} MB.`);

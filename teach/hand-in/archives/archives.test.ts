@@ -89,7 +89,12 @@ test.each<[string, Uint8Array | string]>([
 });
 
 test('a download keeps large files, writes only into its folder, and reports what it cannot write', async () => {
-  const files = { 'ada/report.pdf': Buffer.alloc(1_500_000), '..\\..\\ben.zip': 'b', 'eva-1': 'first', 'eva-2': 'second' };
+  const files = {
+    'ada/report.pdf': Buffer.alloc(1_500_000),
+    '..\\..\\ben.zip': 'b',
+    'eva-1': 'first',
+    'eva-2': 'second',
+  };
   folder.write({ 'all.zip': patched(zip(files), 'eva-2', 'eva-1') });
   const account = await unpackDownload(join(folder.path, 'all.zip'), join(folder.path, 'out'));
   expect(account).toMatchObject([{ path: 'eva-1', use: 'ambiguous' }]);

@@ -29,12 +29,16 @@ export function project(folder: string, version: string): Files {
 }
 
 export function zip(files: Files): Buffer {
-  return Buffer.from(zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, Buffer.from(text)]))));
+  return Buffer.from(
+    zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, Buffer.from(text)]))),
+  );
 }
 
 /** The versions of the graded files, or the state of the problem. */
 export function outcome({ files, problem }: HandIn): string {
-  const versions = [...files.values()].map((bytes) => /^import '#kit\/errors'; \/\/ (.*)/.exec(decodeText(bytes))?.[1] ?? 'stubs');
+  const versions = [...files.values()].map(
+    (bytes) => /^import '#kit\/errors'; \/\/ (.*)/.exec(decodeText(bytes))?.[1] ?? 'stubs',
+  );
   return problem?.state ?? versions.join();
 }
 
@@ -56,8 +60,14 @@ export class SampleFolder {
   /** @param time the date of new commits */
   git(folder: string, words: string, time = '2030-01-01T00:00:00Z'): string {
     const user = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
-    const options = { cwd: join(this.path, folder), env: { ...process.env, GIT_COMMITTER_DATE: time }, stdio: 'pipe' } as const;
-    return execFileSync('git', [...user, ...words.split(' ')], options).toString().trim();
+    const options = {
+      cwd: join(this.path, folder),
+      env: { ...process.env, GIT_COMMITTER_DATE: time },
+      stdio: 'pipe',
+    } as const;
+    return execFileSync('git', [...user, ...words.split(' ')], options)
+      .toString()
+      .trim();
   }
 
   /** Reads files and folders of this folder as the items of one hand-in. */
