@@ -74,7 +74,12 @@ const NUMBER = /^[+-]?\d+(?:\.\d+)?$/;
  */
 function cell(value: Cell): string {
   if (typeof value !== 'string') return String(value ?? '');
-  const text = visibleText(value).replace(/[\n\t]+/g, ' ');
-  const harmless = FORMULA.test(text) && !NUMBER.test(text) ? `'${text}` : text;
+  const harmless = asText(value);
   return /^[\w ./:-]*$/.test(harmless) ? harmless : `"${harmless.replaceAll('"', '""')}"`;
+}
+
+/** A text in one line, which no spreadsheet runs as a formula. */
+export function asText(value: string): string {
+  const text = visibleText(value).replace(/[\n\t]+/g, ' ');
+  return FORMULA.test(text) && !NUMBER.test(text) ? `'${text}` : text;
 }

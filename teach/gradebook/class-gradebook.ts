@@ -42,7 +42,13 @@ export function withRoster(
       rosterProblem: problem?.state === 'unmatched' ? problem.reason : undefined,
     };
   });
-  return { known, missing: [...(match?.missing ?? [])] };
+  // `--since` takes rows with different ids for different people. So a row gets no id that its hand-in would not have.
+  const hasOtherIds = known.some(({ id }, i) => {
+    const people = match?.students[i]!.people ?? [];
+    return people.length === 1 && id !== people[0]!.id;
+  });
+  const missing = (match?.missing ?? []).map((person) => (hasOtherIds ? { ...person, id: undefined } : person));
+  return { known, missing };
 }
 
 function completed(student: Student, people: readonly Person[]): Partial<Student> {

@@ -1,4 +1,4 @@
-/** The way of the grades back into the gradebook of a learning platform. Read this file first. */
+/** Writes grades for the gradebook of a learning platform, with the identities of the roster or of the download. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

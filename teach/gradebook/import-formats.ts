@@ -1,7 +1,7 @@
 /** The files that the platforms import. Each has the columns that identify a person, and one column of grades. */
 import type { Options } from 'csv-stringify/sync';
 
-import { visibleText } from '#kit/visible-text';
+import { asText } from '#teach/class/csv';
 
 import type { GradeColumn } from './grade-column';
 import type { ColumnKind } from './headers';
@@ -145,14 +145,6 @@ function blackboard({ roster, column }: Target): ImportFormat {
       'In Blackboard, choose Work Offline and Upload in the Grade Center (Ultra: Upload Gradebook).' +
       (isNew ? ' Then edit the new column, and set its points possible.' : ''),
   };
-}
-
-/** Matches text that a spreadsheet would run as a formula, even if it is quoted (OWASP, CSV Injection). */
-const FORMULA = /^[\s\ufeff]*[=+\-@\uff1d\uff0b\uff0d\uff20]/;
-
-function asText(value: string): string {
-  const text = visibleText(value).replace(/[\n\t]+/g, ' ');
-  return FORMULA.test(text) ? `'${text}` : text;
 }
 
 /** A key must be written unchanged. One such as `-ada` can be, because it cannot call a function or a program. */

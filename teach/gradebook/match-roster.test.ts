@@ -27,7 +27,7 @@ test("the platform's id decides, and a namesake with another id is not on the ro
 });
 
 test("Moodle's participant number is an id of the worksheet, but not of the grade export", () => {
-  expect(outcome(WORKSHEET, moodle('A. A.', '11'))[0]).toBe('3');
+  expect(outcome(WORKSHEET, moodle('A. Ames', '11'), moodle('Gelb', '12'))).toEqual(['3', 'ambiguous', 'missing 5']);
   const [match] = matchRoster(rosterFrom(MOODLE_EXPORT), [moodle('Ada Ames', '11')]).students;
   expect(match).toMatchObject({ people: [{ name: 'Ada Ames' }], notes: [expect.stringContaining('by name only')] });
 });

@@ -130,8 +130,13 @@ class RosterMatcher {
     const isOwnId = this.isOwnPlatform(author.platform);
     const byId = this.byId(author).filter((person) => this.platforms.has(author.platform) || named.includes(person));
     if (isOwnId && byId.length === 1) {
-      const note = `Matched to the roster by id, although the name differs: ${label(byId[0]!)}.`;
-      return { people: byId, note: mayBeOnePerson(author, byId[0]!) ? undefined : note };
+      const person = byId[0]!;
+      if (mayBeOnePerson(author, person) || nameKey(author.name) === nameKey(person.group ?? ''))
+        return { people: byId };
+      // Moodle numbers groups and participants independently.
+      if (author.platform === 'moodle' && person.group !== undefined)
+        return { people: byId, doubt: `${label(author)} can be ${label(person)}, or a group that the roster lacks.` };
+      return { people: byId, note: `Matched to the roster by id, although the name differs: ${label(person)}.` };
     }
     const byAccount = this.byAccount(author, student);
     const both = byId.filter((person) => byAccount.includes(person));

@@ -35,7 +35,11 @@ test('the example gives the scores of the page, and no score for an unknown time
   const time = '2027-03-04 09:00:00.000000000 Z';
   handIn({ ada: time, bob: time, eve: undefined });
 
-  const { status, stdout } = await runTypekv(...words.map((word) => word.replace('..', folder)), '--seeds', '1');
+  const people = ['ada', 'bob', 'eve'].map((name, i) => `${name},${i + 1},,${name}@example.edu,A`);
+  writeFileSync(join(folder, 'roster.csv'), ['Student,ID,SIS User ID,SIS Login ID,Section', ...people].join('\n'));
+  const options = ['--seeds', '1', '--roster', join(folder, 'roster.csv')];
+
+  const { status, stdout } = await runTypekv(...words.map((word) => word.replace('..', folder)), ...options);
 
   expect([status, stdout]).toEqual([1, expect.stringMatching(/eve.*\n +No score/)]);
   const results = JSON.parse(readFileSync(join(folder, 'grades', 'store', 'class.json'), 'utf8')) as ClassResults;
@@ -46,4 +50,6 @@ test('the example gives the scores of the page, and no score for an unknown time
     ['eve', 100, undefined, undefined],
   ]);
   expect(results.submissions[1]!.notes.join(' ')).toContain('Penalty: 20% (10% per day, after 1 free day).');
+  const forCanvas = readFileSync(join(folder, 'grades', 'store', 'import-canvas.csv'), 'utf8');
+  expect(forCanvas.match(/[^,]+(?=\r\n)/g)).toEqual(['TypeKV store', '20', '20', '16']);
 });
