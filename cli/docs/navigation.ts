@@ -75,8 +75,8 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const FOR_CHECKOUTS =
-  /^(?:docs\/(?:architecture|course-file|gradebook|instructors|performance|submissions|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+const CHECKOUT_PAGES = 'architecture|course-file|gradebook|instructors|performance|submissions|decisions/.*';
+const FOR_CHECKOUTS = new RegExp(`^(?:docs/(?:${CHECKOUT_PAGES})|CONTRIBUTING|SECURITY)\\.md$`);
 
 /** The pages of the npm package: those for students. */
 export const PACKAGE_NAVIGATION: readonly NavigationGroup[] = NAVIGATION.map(({ title, files }) => ({

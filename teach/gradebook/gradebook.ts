@@ -71,7 +71,10 @@ export class Gradebook {
     if (column.index !== undefined || format === 'moodle-worksheet')
       return [`The grades are for the column "${column.header}", ${points}.`];
     if (this.exported === undefined)
-      return [`The grades are for a column "${column.header}", ${points}. To choose one, use --roster and --column.`];
+      return [
+        `The grades are for a column "${column.header}", ${points}.`,
+        "To fill an existing column, give the gradebook's export to --roster, and the column to --column.",
+      ];
     const others = gradeColumns(this.exported).filter(({ obstacle }) => obstacle === undefined);
     const choice = others.length > 0 ? [`To fill an existing column, give it to --column: ${headersOf(others)}.`] : [];
     return [`The grades are for a new column "${column.header}", ${points}.`, ...choice];
