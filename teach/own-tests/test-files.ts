@@ -99,7 +99,7 @@ function refuseHiddenFiles(folder: string, shown: SourceFiles, hidden: readonly 
     if (secret === undefined) continue;
     throw new UsageError(
       importer === undefined
-        ? `${path} is listed as public, and ${path === secret ? 'also' : `with the name ${secret}`} as hidden. Choose one.`
+        ? `${path} is listed as public, and ${path === secret ? 'also' : `as ${secret}`} as hidden. Choose one.`
         : `${importer} belongs to public tests, but it imports the hidden file ${secret}. Students would get that ` +
             'file. Move the shared code into a third file.',
     );

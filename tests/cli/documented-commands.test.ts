@@ -11,6 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
 import { PART_FOLDERS } from '#kit/parts';
 import { buildSite } from '#tools/site/build-site';
+import { sampleCourse } from '#teach/own-tests/testing/sample-course';
 
 const { scripts } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
   scripts: Record<string, string>;
@@ -55,6 +56,8 @@ function mistake(name: string, rest: readonly string[]): string | undefined {
 function mistakeOfTest(rest: readonly string[]): string | undefined {
   const at = rest.indexOf('--test');
   if (at < 0) return undefined;
+  const isInExample = Object.values(sampleCourse()).some((source) => source.includes(`', '${rest[at + 1]}', {`));
+  if (rest.includes('--course') && isInExample) return undefined;
   try {
     // Pass the parts that the command names, because `select` finds the tests of an optional part only if it is named.
     select({ parts: rest.slice(0, at).filter((word) => /^lab\d\w*$/.test(word)), test: rest[at + 1]! });

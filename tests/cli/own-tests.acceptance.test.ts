@@ -51,7 +51,7 @@ test('grade --course shows a failure of a hidden test with a report whose comman
   });
 });
 
-test('class counts public and hidden tests, and gives students neither source nor commands of hidden ones', async () => {
+test('class counts public and hidden tests, and gives students no source or command of a hidden one', async () => {
   const out = join(folder, 'out');
   const ended = await runTypekv('class', join(folder, 'class'), '--course', course, '--out', out, '--seeds', '1');
   expect(ended).toMatchObject({ status: EXIT.pass });

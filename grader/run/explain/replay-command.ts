@@ -20,7 +20,9 @@ export type ReplayedRun =
   /** The path of a file that was written with a report. */
   | { readonly kind: 'file'; readonly testId: string; readonly file: string };
 
-/** A command that repeats a run. One line, for a shell in the same folder. Empty if the reader does not have the test. */
+/**
+ * A command that repeats a run. One line, for a shell in the same folder. Empty if the reader does not have the test.
+ */
 export function replayCommand(
   run: ReplayedRun,
   { solution, assumed }: GradedCode,
