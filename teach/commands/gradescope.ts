@@ -4,6 +4,16 @@ import type { Command } from 'commander';
 
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import {
+  type CourseFlags,
+  assignmentOption,
+  courseOption,
+  partsToGrade,
+  readAssignment,
+} from '#teach/course/course-options';
+import { gradescopePolicy, gradescopeRemarks } from '#teach/course/gradescope-policy';
+import { rounded, weighted } from '#teach/course/score';
+import { useOwnTests } from '#teach/own-tests/own-tests';
 import { autograderArchive } from '#teach/gradescope/autograder-archive';
 import { neededFolders } from '#teach/hand-in/part-files';
 import { assumeOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
@@ -15,7 +25,7 @@ import { UsageError } from '#grader/usage-error';
 import { PARTS } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 
-interface GradescopeFlags {
+interface GradescopeFlags extends CourseFlags {
   readonly out: string;
   readonly assume?: string;
   readonly test?: TestTexts;
@@ -29,6 +39,8 @@ export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts (default: all but optional ones)')
     .requiredOption('--out <FILE>', 'the file to write: autograder.zip')
+    .addOption(courseOption())
+    .addOption(assignmentOption())
     .addOption(assumeOption())
     .addOption(testOption())
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
@@ -45,10 +57,14 @@ export function define(command: Command): Action {
 const MARGIN_SECONDS = 30;
 
 /** Writes the archive that makes Gradescope grade submissions. */
-async function gradescope(parts: readonly string[], flags: GradescopeFlags): Promise<ExitCode> {
+async function gradescope(named: readonly string[], flags: GradescopeFlags): Promise<ExitCode> {
   const { out, timeout } = flags;
   if (!out.endsWith('.zip'))
     throw new UsageError(`--out ${out}: Gradescope accepts only files whose names end with .zip.`);
+  const assignment = readAssignment(flags);
+  const policy = assignment && gradescopePolicy(assignment);
+  const parts = partsToGrade(assignment, { ...flags, parts: named });
+  useOwnTests(flags);
   const selection = select({ parts, ...flags });
   // Call this only to check that the reference of the assumed parts exists. The folder of the submission is a dummy.
   foldersFor({ name: 'labs', folder: '/' }, selection.parts, selection.assumed);
@@ -58,6 +74,7 @@ async function gradescope(parts: readonly string[], flags: GradescopeFlags): Pro
     words: wordsFor(parts, flags),
     seconds: timeout * 60 - MARGIN_SECONDS,
     reference,
+    policy,
   });
   write(out, archive);
   const points = selection.tests.reduce((sum, { test }) => sum + test.points, 0);
@@ -65,6 +82,11 @@ async function gradescope(parts: readonly string[], flags: GradescopeFlags): Pro
     `Wrote ${out} (${(archive.length / 1e6).toFixed(1)} MB): ` +
       `${quantity(selection.tests.length, 'test')}, ${points} points.`,
   );
+  if (assignment !== undefined) {
+    const tests = selection.tests.map(({ test }) => test);
+    print(`The highest score is ${rounded(weighted(assignment, tests, tests))}. Enter it as the autograder's points.`);
+    for (const remark of gradescopeRemarks(assignment)) print(remark);
+  }
   return EXIT.pass;
 }
 

@@ -8,8 +8,9 @@ import { extraTestFiles } from '#grader/catalogue/extra-tests';
 import { packEdition } from '#cli/pack/pack-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
+import type { GradescopePolicy } from '#teach/course/gradescope-score';
 
-import { readerProgram } from './reader-program';
+import { bundleStep } from './bundle-step';
 
 export interface Autograder {
   /** The folders of the parts that a student hands in. */
@@ -23,12 +24,14 @@ export interface Autograder {
    * solutions.
    */
   readonly reference: ReadonlySet<string>;
+  /** The weights and deadlines of the course file, if there is one. */
+  readonly policy?: GradescopePolicy;
 }
 
 const PACKAGE = { name: 'autograder', private: true, dependencies: { typekv: 'file:typekv.tgz' } };
 
 /** The archive that an instructor uploads: `setup.sh`, `run_autograder`, and TypeKV as a package. */
-export async function autograderArchive({ parts, words, seconds, reference }: Autograder): Promise<Uint8Array> {
+export async function autograderArchive({ parts, words, seconds, reference, policy }: Autograder): Promise<Uint8Array> {
   const values = {
     NODE_VERSION: process.versions.node,
     ARGUMENTS: words.map(quote).join(' '),
@@ -38,7 +41,11 @@ export async function autograderArchive({ parts, words, seconds, reference }: Au
   const files = {
     'setup.sh': withMode(0o755, strToU8(template('setup.sh', values))),
     run_autograder: withMode(0o755, strToU8(template('run_autograder', values))),
-    'read-submission.js': withMode(0o644, await readerProgram()),
+    'read-submission.js': withMode(0o644, await bundleStep('read-submission')),
+    ...(policy && {
+      'apply-course.js': withMode(0o644, await bundleStep('apply-course')),
+      'policy.json': withMode(0o644, strToU8(JSON.stringify(policy))),
+    }),
     'package.json': withMode(0o644, strToU8(`${JSON.stringify(PACKAGE, null, 2)}\n`)),
     'typekv.tgz': withMode(0o644, await packedEdition(reference)),
   };

@@ -8,12 +8,12 @@ import { create } from 'tar';
 import { PROJECT_ROOT } from '#grader/root';
 import { API, type Files, SampleFolder, lab1, project, work } from '#teach/hand-in/testing/sample-hand-ins';
 
-import { readerProgram } from './reader-program';
+import { bundleStep } from './bundle-step';
 
 const folder = new SampleFolder();
 
 beforeAll(async () => {
-  folder.write({ 'source/read-submission.js': await readerProgram(), ...project('my-kv', 'new') });
+  folder.write({ 'source/read-submission.js': await bundleStep('read-submission'), ...project('my-kv', 'new') });
   mkdirSync(join(folder.path, 'source', 'node_modules'));
   symlinkSync(PROJECT_ROOT, join(folder.path, 'source', 'node_modules', 'typekv'), 'junction');
 });

@@ -20,6 +20,9 @@ import { dirname, join, relative } from 'node:path';
 import { unzipSync } from 'fflate';
 
 import { EXIT } from '#cli/exit-codes';
+import { gradescopePolicy } from '#teach/course/gradescope-policy';
+import { DUE, LATE, assignmentWith } from '#teach/course/testing/sample-assignment';
+import { bundleStep } from '#teach/gradescope/bundle-step';
 import { PROJECT_ROOT } from '#grader/root';
 import { freePorts } from '#server/supervisor/free-ports';
 
@@ -154,6 +157,22 @@ describe('the archive for Gradescope', () => {
     const [, failed] = await gradeSubmission((folder) => cpSync(join(home, 'labs'), folder, { recursive: true }));
     expect(JSON.parse(failed)).toMatchObject({ score: 0 });
     expect(failed).toContain('npx typekv grade lab1 --test put-then-get --seed 1\\n');
+  });
+
+  test('with a course file, the score has its weight and its penalty; without a time there is no result', async () => {
+    const policy = join(autograder, 'source', 'policy.json');
+    const metadata = join(autograder, 'submission_metadata.json');
+    const solve = (folder: string): void => cpSync(join(home, 'reference'), folder, { recursive: true });
+    writeFileSync(join(autograder, 'source', 'apply-course.js'), await bundleStep('apply-course'));
+    writeFileSync(policy, JSON.stringify(gradescopePolicy(assignmentWith(...DUE, LATE))));
+    try {
+      expect(await gradeSubmission(solve)).toEqual([3, '']);
+      writeFileSync(metadata, JSON.stringify({ created_at: '2027-03-29T03:00:00.365935-07:00', users: [] }));
+      const [status, results] = await gradeSubmission(solve);
+      expect([status, JSON.parse(results)]).toMatchObject([0, { score: 18, tests: [{ score: 20, max_score: 20 }] }]);
+    } finally {
+      rmSync(policy);
+    }
   });
 
   test('a student with misplaced files reads where they belong; a failure of the machine is no result', async () => {

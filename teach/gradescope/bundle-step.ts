@@ -14,10 +14,10 @@ const INSTALLED_ROOT: Plugin = {
   },
 };
 
-/** Bundles `read-submission.ts` into one file, because the package has neither `teach/` nor its libraries. */
-export async function readerProgram(): Promise<Uint8Array> {
+/** Bundles a step of the autograder into one file, because the package has neither `teach/` nor its libraries. */
+export async function bundleStep(step: 'read-submission' | 'apply-course'): Promise<Uint8Array> {
   const { outputFiles } = await build({
-    entryPoints: [join(PROJECT_ROOT, 'teach', 'gradescope', 'read-submission.ts')],
+    entryPoints: [join(PROJECT_ROOT, 'teach', 'gradescope', `${step}.ts`)],
     absWorkingDir: PROJECT_ROOT,
     bundle: true,
     platform: 'node',
