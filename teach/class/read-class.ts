@@ -71,6 +71,10 @@ export async function submissionOf(
   // Without files there is no grade. Then the time does not matter, and that of a commit is not known.
   const timing = files.size === 0 ? undefined : assignment && latenessOf(assignment, { attempt, repository }, settings);
   const { source, time, isLate } = attempt;
+  // The instructor's choice of files replaces an incomplete attempt.
+  const damage = work?.options.use === undefined ? attempt.damage : undefined;
+  const incomplete = damage === undefined ? undefined : { state: 'unreadable' as const, reason: damage };
+  const obstacle = ambiguity === undefined ? incomplete : { state: 'ambiguous' as const, reason: ambiguity };
   const others = attempts
     .flatMap((other) => (other === attempt ? [] : other.items))
     .map((item) => ({ path: item.source, use: 'ignored' as const, reason: 'another attempt counts' }));
@@ -78,9 +82,9 @@ export async function submissionOf(
     ...{ key, name, id, email, login, platform, members, source, repository, timing },
     attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },
     account: [...account, ...others],
-    notes: [...student.notes, ...(work?.notes ?? []), ...notes, ...(timing?.notes ?? [])],
-    files: ambiguity === undefined ? files : new Map(),
-    problem: ambiguity === undefined ? problem : { state: 'ambiguous', reason: ambiguity },
+    notes: [...student.notes, ...(attempt.notes ?? []), ...(work?.notes ?? []), ...notes, ...(timing?.notes ?? [])],
+    files: obstacle === undefined ? files : new Map(),
+    problem: obstacle ?? problem,
   };
 }
 

@@ -16,7 +16,6 @@ export function attemptAt(address: string): FoundAttempt {
     owner: `repository ${[host, ...path].join('/')}`,
     name: path.slice(-2).join('/') || source,
     login,
-    notes: [],
     attempt: { source, items: [{ kind: 'repository', address, isFromStudent: false, source }] },
   };
 }
@@ -50,10 +49,13 @@ export function textOf({ path, kind }: Entry): string {
 /**
  * The items of an attempt that may have typed texts beside its files. A text gives the repositories that it names. If
  * there is nothing else, the text itself is the item, so that the student has a row that says what is missing.
+ *
+ * @param otherwise the account of a text that gives no item
  */
 export function withTexts(
   files: readonly HandedItem[],
   texts: readonly Entry[],
+  otherwise: Omit<FileAccount, 'path'> = { use: 'ignored', reason: 'The text names no other git repository.' },
 ): { readonly items: readonly HandedItem[]; readonly account: readonly FileAccount[] } {
   const links = texts.flatMap((entry) => linksIn(textOf(entry)).map((address) => ({ entry, address })));
   const certain = links.filter(({ address }) => isGitAddress(address));
@@ -68,8 +70,7 @@ export function withTexts(
   const items = [...files, ...repositories.values()];
   if (items.length === 0) return { items: texts.map((entry) => itemOf(entry, entry.name)), account: [] };
   const unused = texts.filter((entry) => !items.some(({ source }) => source === entry.source));
-  const reason = 'a text of the platform that names no other git repository';
-  return { items, account: unused.map(({ source }) => ({ path: source, use: 'ignored', reason })) };
+  return { items, account: unused.map(({ source }) => ({ path: source, ...otherwise })) };
 }
 
 const LINK = /\b(?:(?:https?|ssh):\/\/|git@[\w.-]+:)[^\s<>"'`&()[\]\u3000-\u303f\uff00-\uffef]+/gi;

@@ -42,7 +42,7 @@ export function itemOf({ path, source }: Entry, name: string): HandedItem {
 }
 
 export function withoutEnding(name: string): string {
-  return name.replace(/(?<=.)\.(?:zip|tgz|tar(?:\.\w+)?|t[xb]z2?|rar|7z|git)$/i, '');
+  return name.replace(/(?<=.)\.(?:zipx?|tgz|tar(?:\.\w+)?|t[xb]z2?|rar|7z|git|bundle)$/i, '');
 }
 
 /** Whether an entry is TypeKV's package, which lies beside each project. */

@@ -2,7 +2,7 @@
  * Decides what a folder or an archive is: a download of a platform, a folder of submissions, or one submission. The
  * decision rests on all entries of a folder, never on one name.
  */
-import { closeSync, fstatSync, mkdtempSync, openSync, readSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { isForeign } from '#harness/workers/loader/similar-names';
@@ -10,7 +10,9 @@ import { unpackDownload } from '#teach/hand-in/archives/unpack-download';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 import { Unreadable } from '#teach/hand-in/unreadable';
 
+import { addPlaceholder, mayBeDownload, withDamage } from './download-archives';
 import { type Entry, entriesIn, isContainer, isPackage, isProject, itemOf, withoutEnding } from './entries';
+import { isClass } from './folder-names';
 import { type Findings, type PlatformFindings, joinFindings } from './findings';
 import { readBlackboard } from './platforms/blackboard';
 import { readCanvas } from './platforms/canvas';
@@ -37,13 +39,19 @@ type Content = Findings | { readonly student: string; readonly notes?: readonly 
 export async function findAttempts(entries: readonly Entry[], scratch: string): Promise<Findings> {
   // With `download/*`, the shell gives the entries of a download as arguments.
   const named = await readPlatforms(entries, 2);
-  const all: Findings[] = [named];
+  const contents = new Map<Entry, Content>();
+  const account: FileAccount[] = [];
   for (const entry of named.rest) {
-    const content = await contentOf(entry, { scratch, depth: 0, isAmongOthers: false });
-    const alone = 'student' in content ? readCanvas([entry], 1) : undefined;
-    all.push(alone?.attempts.length ? alone : findingsOf(entry, content));
+    const file = entries.length > 1 && !isContainer(entry) ? accountOf(entry) : undefined;
+    if (file?.use === 'ignored') account.push(file);
+    else contents.set(entry, await contentOf(entry, { scratch, depth: 0, isAmongOthers: false }));
   }
-  return joinFindings(all);
+  // The files of one student count as Canvas's only now, because a whole download can have such a name, too.
+  const singles = [...contents.keys()].filter((entry) => 'student' in contents.get(entry)!);
+  const canvas = readCanvas(singles, 1);
+  const others = [...contents].filter(([entry]) => !singles.includes(entry) || canvas.rest.includes(entry));
+  const found = others.map(([entry, content]) => findingsOf(entry, content));
+  return joinFindings([named, canvas, ...found, { attempts: [], account }]);
 }
 
 /** @param studentsMin how many students make it certain that names such as `a_1_2_b.zip` are from Canvas */
@@ -72,10 +80,10 @@ async function contentOf(entry: Entry, place: Place): Promise<Content> {
     const note = `If this is the download of a class, none of its students has a row. ${(error as Error).message}`;
     return { student, notes: place.isAmongOthers ? [] : [note] };
   }
-  const content = await contentOfFolder({ ...entry, path, kind: 'folder' }, { ...place, depth: place.depth + 1 });
-  if ('student' in content) return content;
   const account = skipped.map((file) => ({ ...file, path: `${entry.source}/${file.path}` }));
-  return joinFindings([content, { attempts: [], account }]);
+  for (const file of skipped) if (file.use === 'ambiguous') addPlaceholder(path, file.path);
+  const content = await contentOfFolder({ ...entry, path, kind: 'folder' }, { ...place, depth: place.depth + 1 });
+  return 'student' in content ? content : withDamage(content, account);
 }
 
 /** A project needs this many students beside its own files to be a download into which someone has unpacked it. */
@@ -95,58 +103,30 @@ async function contentOfFolder(folder: Entry, place: Place): Promise<Content> {
   for (const entry of containers) contents.push(await contentOf(entry, inner));
   const students = contents.filter((content) => 'student' in content);
   if (named.attempts.length === 0 && students.length === contents.length) {
-    if (place.isAmongOthers || containers.length === 0) return { student };
-    // `ada/my-kv/` is Ada's project, and `submissions/ada/` is a class in which only Ada has handed in.
-    const isClass = isWrapper && GENERIC.test(student) && !GENERIC.test(students[0]!.student);
-    if (isWrapper && !isClass) return { student };
+    const names = students.map((inside) => inside.student);
+    if (place.isAmongOthers || !isClass(student, names)) return { student };
   }
   const found = containers.map((entry, i) => findingsOf(entry, contents[i]!));
   return joinFindings([named, ...found, { attempts: [], account }]);
 }
 
-const GENERIC_WORDS = 'submissions?|downloads?|class|hand-?ins?|students|assignment|(?:my-?|type)?kv|labs?|project';
-/** Matches names that are not those of a student. */
-const GENERIC = new RegExp(`^(?:${GENERIC_WORDS})(?:$|\\P{L})`, 'iu');
-
 function findingsOf(entry: Entry, content: Content): Findings {
   if (!('student' in content)) return content;
-  const attempt = { items: [itemOf(entry, entry.name)], source: entry.source };
-  const found = { owner: `path ${entry.path}`, name: content.student, notes: content.notes ?? [], attempt };
-  return { attempts: [found], account: [] };
+  const attempt = { items: [itemOf(entry, entry.name)], source: entry.source, notes: content.notes };
+  return { attempts: [{ owner: `path ${entry.path}`, name: content.student, attempt }], account: [] };
 }
 
 /** Accounts for an entry of a download that no platform has named, and that cannot hold a project. */
 function accountOf(entry: Entry): FileAccount {
   const ignored = (reason: string): FileAccount => ({ path: entry.source, use: 'ignored', reason });
   if (isForeign(entry.name) || /^(?:thumbs\.db|desktop\.ini)$/i.test(entry.name))
-    return ignored('made by a system or a package manager');
-  if (isPackage(entry)) return ignored("TypeKV's package");
+    return ignored('A system or a package manager has made it.');
+  if (isPackage(entry)) return ignored("It is TypeKV's package.");
   if (/\.(?:csv|tsv|xlsx?|ods|ya?ml)$|^(?:readme(?:\.\w+)?|index\.html)$/i.test(entry.name))
-    return ignored('a list or a description, not a hand-in');
+    return ignored('It is a list or a description, and not a hand-in.');
   const reason =
     entry.kind === 'other'
-      ? 'links and devices are not followed. If it is a hand-in, give its target as an argument'
-      : "its name does not say whose it is. If it is a hand-in, move it into a folder with the student's name";
+      ? 'It is a link or a device. If it leads to a hand-in, give this as an argument.'
+      : "It is in no student's folder. If it is a hand-in, move it into a folder with the student's name.";
   return { path: entry.source, use: 'ambiguous', reason };
-}
-
-/** A zip file ends with the list of its entries. This much of it has the last few hundred names. */
-const LIST_BYTES = 65_536;
-
-/**
- * Whether an archive among submissions is worth unpacking, because it may be the download of a platform. Unpacking the
- * archive of every student here would double the time of a dry run.
- */
-function mayBeDownload({ path }: Entry): boolean {
-  let tail: string;
-  try {
-    const descriptor = openSync(path, 'r');
-    const bytes = Buffer.alloc(LIST_BYTES);
-    const length = readSync(descriptor, bytes, 0, LIST_BYTES, Math.max(0, fstatSync(descriptor).size - LIST_BYTES));
-    closeSync(descriptor);
-    tail = bytes.toString('latin1', 0, length);
-  } catch {
-    return false;
-  }
-  return /_assignsubmission_|submission_\d|_\d{4}(?:-\d\d){5}|_\d+_\d+_|anon_\w{5}_|_(?:link|text)\.html/.test(tail);
 }

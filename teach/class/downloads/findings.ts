@@ -5,7 +5,7 @@ import type { Entry } from './entries';
 import type { Attempt, Student } from './student';
 
 /** An attempt, and who has made it. */
-export interface FoundAttempt extends Omit<Student, 'attempts'> {
+export interface FoundAttempt extends Omit<Student, 'attempts' | 'notes'> {
   /** Equal for two attempts only if they are certainly by the same student. */
   readonly owner: string;
   readonly attempt: Attempt;

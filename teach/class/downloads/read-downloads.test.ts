@@ -49,6 +49,8 @@ test.each([
   [[API, 'lab1_2024_10_notes.zip', 'report_101_500_a.pdf', 'slides_102_501_b.pdf']],
   [['kv_1_2_final.zip']],
   [['report.pdf']],
+  [[`my-kv/${API}`, `my-kv-old/${API}`, 'docs/notes.md']],
+  [['lab1.zip', 'lab2a.zip']],
 ])('a folder or an archive with %j is one student', async (paths) => {
   expect(await rows(below('ada/', named(...paths)), 'ada')).toEqual(['ada: ada']);
   expect(await rows({ 'ada.zip': zip(named(...paths)) }, 'ada.zip')).toEqual(['ada: ada.zip']);
@@ -58,6 +60,23 @@ test('a download with one student names the student', async () => {
   expect(await rows(named(`ada/my-kv/${API}`))).toEqual(['ada: ada']);
   expect(await rows(named('lab1/ada_101_9001_raw-api.ts'))).toEqual(['ada (101): raw-api.ts']);
   expect(await rows(named('ada_101_9001_kv.zip'), 'ada_101_9001_kv.zip')).toEqual(['ada (101): kv.zip']);
+});
+
+test.each([
+  ['lab1-ada', 'mine', 'lab1-ada'],
+  ['1001', 'mine', '1001'],
+  ['CS 101 submissions', 'ada', 'ada'],
+  ['Lab 1', 'ada', 'ada'],
+  ['submissions', 'my-kv', 'submissions'],
+])('the project %s/%s/ is named %s', async (outer, inner, name) => {
+  expect((await read(named(`${outer}/${inner}/${API}`), outer)).students).toMatchObject([{ name }]);
+});
+
+test('the entries of a download can be the arguments', async () => {
+  const all = async (...paths: string[]): Promise<readonly string[]> => rows(named(...paths), ...paths);
+  expect(await all('a_1_501_x.ts', 'a_1_502_y.ts', 'grades.csv')).toEqual(['a (1): x.ts, y.ts']);
+  expect(await all('a_1_501_x.ts', 'b_2_502_y.ts')).toEqual(['a (1): x.ts', 'b (2): y.ts']);
+  expect(await all('a_1_501_x.zip', 'b_1_502_x.zip')).toHaveLength(2);
 });
 
 test('a project that was unpacked into a download hides no student', async () => {
@@ -113,7 +132,9 @@ test('repositories with one name are named by their owners, without credentials'
 
 test('a damaged download has a row that says so, and a missing one is refused', async () => {
   const { students } = await read({ 'all.zip': zip(named('ada.zip', 'ben.zip')).subarray(0, 90) }, 'all.zip');
-  expect(students).toMatchObject([{ name: 'all', notes: [expect.stringContaining('none of its students has a row')] }]);
+  expect(students).toMatchObject([
+    { attempts: [{ notes: [expect.stringContaining('none of its students has a row')] }] },
+  ]);
   await expect(read({}, 'nowhere')).rejects.toThrow('there is no such file or folder');
 });
 

@@ -57,7 +57,9 @@ function studentOf(found: readonly FoundAttempt[]): Student {
   ];
   const order = orders.find((each) => found.every((attempt) => each(attempt) !== undefined))!;
   const sorted = [...found].sort((left, right) => order(left)! - order(right)!);
-  const { name, id, email, login, platform, members, notes, ambiguity } = sorted.at(-1)!;
+  const { name, id, email, login, platform, members, ambiguity } = sorted.at(-1)!;
+  const earlier = [...new Set(found.map((each) => each.name))].filter((other) => other !== name && other !== id);
+  const notes = earlier.map((other) => `Another attempt with this id has the name ${other}.`);
   return {
     name,
     id,

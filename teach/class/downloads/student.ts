@@ -21,6 +21,10 @@ export interface Attempt {
   readonly time?: string;
   /** Whether the platform says that it is late. */
   readonly isLate?: boolean;
+  /** Remarks for the instructor, if this attempt counts. */
+  readonly notes?: readonly string[];
+  /** Why the download does not have the whole attempt, and what to do. It must then get no grade. */
+  readonly damage?: string;
 }
 
 /** A student or a group in a download. Each becomes one row of the results. */

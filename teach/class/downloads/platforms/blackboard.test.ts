@@ -16,7 +16,7 @@ test('the receipt gives the real name, the username and the original names, and 
   expect(await rows(files)).toEqual(['Ada (Addie) Çelik (a_celik): kv.zip | my kv.zip', 'b_b (b_b): notes.txt']);
   const { students, account } = await read(files);
   expect(students[0]!.attempts.map(({ time }) => time)).toEqual(['2026-10-01T12:00:00', '2026-10-02T09:30:00']);
-  expect(account).toMatchObject([{ path: `download/${second}.txt`, use: 'ignored' }]);
+  expect(account).toMatchObject([{ path: `download/${second}.txt`, use: 'used' }]);
 });
 
 test('a student who has only typed a text has an attempt', async () => {

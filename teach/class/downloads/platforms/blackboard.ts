@@ -36,6 +36,8 @@ interface Receipt {
 const NAME =
   /^(?<head>.+?_.+?)_(?<word>[^_]+)_(?<day>\d{4}-\d\d-\d\d)-(?<clock>\d\d-\d\d-\d\d)(?:\.txt|_(?<file>.+))$/s;
 
+const RECEIPT = { use: 'used', reason: 'It is the receipt of an attempt.' } as const;
+
 export function readBlackboard(entries: readonly Entry[]): PlatformFindings {
   const candidates = groupsOf(entries.flatMap(nameOf), ({ head, time }) => `${head} ${time}`).map((names) => {
     const receipt = names.find(({ file }) => file === undefined);
@@ -92,10 +94,12 @@ function attemptOf(names: readonly BlackboardName[], receipt: Receipt | undefine
   const files = names.flatMap(({ entry, file }) =>
     file === undefined ? [] : [itemOf(entry, receipt?.originals.get(entry.name) ?? file)],
   );
-  const { items, account } = withTexts(files, receipt === undefined ? [] : [receipt.entry]);
-  const lacking = (receipt?.originals.size ?? 0) - files.length;
-  const notes = lacking > 0 ? [`The download lacks ${lacking} of the files that the receipt lists.`] : [];
-  const attempt = { items, source: items[0]!.source, time: names[0]!.time };
+  const { items, account } = withTexts(files, receipt === undefined ? [] : [receipt.entry], RECEIPT);
+  const damage =
+    (receipt?.originals.size ?? 0) > files.length
+      ? `The download lacks files that ${receipt!.entry.source} lists. Download the submissions again.`
+      : undefined;
+  const attempt = { items, source: items[0]!.source, time: names[0]!.time, damage };
   const owner = `blackboard ${id.toLowerCase()}`;
-  return { attempts: [{ owner, platform: 'blackboard', name: receipt?.name || id, id, notes, attempt }], account };
+  return { attempts: [{ owner, platform: 'blackboard', name: receipt?.name || id, id, attempt }], account };
 }

@@ -108,10 +108,9 @@ function attemptOf(names: readonly [CanvasName, ...CanvasName[]]): Findings {
   const texts = names.filter(({ fileId }) => fileId === 0).map((text) => text.entry);
   const { items, account } = withTexts(filesOf(names.filter(({ fileId }) => fileId > 0)), texts);
   const sequence = Math.max(...names.map(({ fileId }) => fileId)) || undefined;
-  const attempt = { items, source: entry.source, isLate };
-  const notes = isLate ? ['The platform says that it is late.'] : [];
+  const attempt = { items, source: entry.source, isLate, notes: isLate ? ['The platform says that it is late.'] : [] };
   return {
-    attempts: [{ owner: `canvas ${id}`, platform: 'canvas', name: name || id, id, notes, attempt, sequence }],
+    attempts: [{ owner: `canvas ${id}`, platform: 'canvas', name: name || id, id, attempt, sequence }],
     account,
   };
 }

@@ -44,7 +44,7 @@ test('the metadata give names, ids, groups and times, and neither a folder nor a
       attempts: [{ time: '2026-10-02T08:00:00Z' }],
     },
     { name: 'submission_4', ambiguity: expect.stringContaining('does not say whose submission_4 is') },
-    { name: 'Eva', attempts: [{ items: [] }], notes: [expect.stringContaining('does not have it')] },
+    { name: 'Eva', attempts: [{ damage: expect.stringContaining('does not have it') }] },
   ]);
   expect(account).toMatchObject([{ path: 'download/submission_metadata.yml', use: 'used' }]);
 });

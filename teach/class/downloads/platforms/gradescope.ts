@@ -40,7 +40,7 @@ export async function readGradescope(entries: readonly Entry[]): Promise<Platfor
   });
   return {
     attempts,
-    account: [{ path: file.source, use: 'used', reason: 'the names of the students' }],
+    account: [{ path: file.source, use: 'used', reason: 'It has the names of the students.' }],
     rest: entries.filter((entry) => entry !== file && !named.includes(entry)),
   };
 }
@@ -78,9 +78,10 @@ function attemptOf(
 ): FoundAttempt {
   const members = submittersOf(fields?.get('submitters') ?? []);
   const items = entries.map((entry) => itemOf(entry, entry.name));
-  const attempt = { items, source, time: timeOf(fields?.get('created_at') ?? []) };
-  const notes = items.length === 0 ? [`${METADATA} lists ${key}, but the download does not have it.`] : [];
-  const found = { platform: 'gradescope' as const, attempt, notes };
+  const damage =
+    items.length === 0 ? `${METADATA} lists ${key}, but the download does not have it. Export it again.` : undefined;
+  const attempt = { items, source, time: timeOf(fields?.get('created_at') ?? []), damage };
+  const found = { platform: 'gradescope' as const, attempt };
   if (members.length === 0) {
     const ambiguity = `${METADATA} does not say whose ${key} is. Export the submissions from Gradescope again.`;
     return { ...found, owner: `path ${source}`, name: key, ambiguity };

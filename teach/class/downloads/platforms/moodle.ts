@@ -55,7 +55,7 @@ function attemptOf(names: readonly [MoodleName, ...MoodleName[]]): Findings {
   );
   const attempt = { items: items.length > 0 ? items : [itemOf(entry, entry.name)], source: entry.source };
   return {
-    attempts: [{ owner: ownerOf(names[0]), platform: 'moodle', name: name || entry.name, id, notes: [], attempt }],
+    attempts: [{ owner: ownerOf(names[0]), platform: 'moodle', name: name || entry.name, id, attempt }],
     account,
   };
 }
