@@ -13,6 +13,8 @@ export type HandedItem =
   | {
       readonly kind: 'repository';
       readonly address: string;
+      /** The branch or tag that takes the place of the default branch. */
+      readonly branch?: string;
       /** Whether the address comes from a student, and not from the instructor. It must then name a remote server. */
       readonly isFromStudent: boolean;
       readonly source: string;

@@ -95,7 +95,7 @@ async function searchAll(
       findings.skipped.add(placeholder);
       findings.notes.push(`${withoutCredentials(item.address)} was not cloned.`);
       findings.mark(placeholder, 'used', 'It is cloned for the grade.');
-    } else await search.searchAddress(placeholder, item.address, item.isFromStudent);
+    } else await search.searchAddress(placeholder, item.address, item.isFromStudent, item.branch);
   }
   const root: TreeFolder = { kind: 'folder', name: '', path: '', children: () => onDisk };
   await search.searchItems(root);

@@ -59,10 +59,15 @@ export class GitRepository {
   static async clone(
     from: string,
     folder: string,
-    { needsHistory, isFromStudent }: { readonly needsHistory: boolean; readonly isFromStudent: boolean },
+    {
+      needsHistory,
+      isFromStudent,
+      branch,
+    }: { readonly needsHistory: boolean; readonly isFromStudent: boolean; readonly branch?: string },
   ): Promise<GitRepository> {
     const depth = needsHistory ? [] : ['--depth=1', '--no-tags', '--no-single-branch'];
-    await git(['clone', '--quiet', '--bare', '--template=', ...depth, '--', from, folder], { isFromStudent });
+    const head = branch === undefined ? [] : [`--branch=${branch}`];
+    await git(['clone', '--quiet', '--bare', '--template=', ...depth, ...head, '--', from, folder], { isFromStudent });
     return new GitRepository(folder);
   }
 

@@ -49,12 +49,12 @@ export class HandInSearch {
   }
 
   /** @param node stands for the repository in the account */
-  searchAddress(node: TreeNode, address: string, isFromStudent: boolean): Promise<void> {
+  searchAddress(node: TreeNode, address: string, isFromStudent: boolean, branch?: string): Promise<void> {
     return this.attempt(node, async () => {
       if (isFromStudent && !isRemoteAddress(address))
         throw new Unreadable('It is not the https or ssh address of a git repository.');
       const needsHistory = this.options.commit !== undefined;
-      const git = await GitRepository.clone(address, this.newPath(), { needsHistory, isFromStudent });
+      const git = await GitRepository.clone(address, this.newPath(), { needsHistory, isFromStudent, branch });
       await this.searchCommit(node, git, withoutCredentials(address), { depth: 0 });
     });
   }

@@ -3,13 +3,14 @@ import { readFileSync } from 'node:fs';
 
 import { NotText, decodeText } from '#kit/decode-text';
 import type { FileAccount, HandedItem } from '#teach/hand-in/hand-in';
+import { withoutCredentials } from '#teach/hand-in/repository';
 
 import { type Entry, itemOf } from './entries';
 import type { FoundAttempt } from './findings';
 
 /** A repository is named by its owner and its own name, because many students call theirs `my-kv`. */
 export function attemptAt(address: string): FoundAttempt {
-  const source = address.replace(/^(https?:\/\/)[^/]*@/i, '$1').replace(/^(\w+:\/\/[^/:@]*):[^/]*@/, '$1@');
+  const source = withoutCredentials(address);
   const { host, path } = locate(address);
   const login = path.at(-2)?.replace(/^~/, '');
   return {
@@ -62,15 +63,26 @@ export function withTexts(
   // A university's own git server can have any name. So any link counts if the student has handed in nothing else.
   const named = certain.length > 0 || files.length > 0 ? certain : links;
   const repositories = new Map(
-    named.map(({ entry: { source }, address }): [string, HandedItem] => [
-      attemptAt(address).owner,
-      { kind: 'repository', address, isFromStudent: true, source },
-    ]),
+    named.map(({ entry: { source }, address: link }): [string, HandedItem] => {
+      const { address, branch } = repositoryOf(link);
+      const item = { kind: 'repository', address, branch, isFromStudent: true, source } as const;
+      return [`${attemptAt(address).owner} ${branch}`, item];
+    }),
   );
   const items = [...files, ...repositories.values()];
   if (items.length === 0) return { items: texts.map((entry) => itemOf(entry, entry.name)), account: [] };
   const unused = texts.filter((entry) => !items.some(({ source }) => source === entry.source));
   return { items, account: unused.map(({ source }) => ({ path: source, ...otherwise })) };
+}
+
+/** Matches the page of a branch, or of a folder or file in it, on GitHub, GitLab, Gitea and Forgejo. */
+const BRANCH_PAGE = /^(https:\/\/[^/]+\/[^/]+\/.+?)\/(?:(?:-\/)?(?:tree|blob)|src\/branch)\/([^/]+)/;
+
+/** Students copy the address from their browser, and git cannot clone that of a page. */
+function repositoryOf(link: string): { readonly address: string; readonly branch?: string } {
+  const page = link.replace(/[?#].*/, '');
+  const [, address, branch] = BRANCH_PAGE.exec(page) ?? [];
+  return address === undefined ? { address: page } : { address, branch: decodeName(branch!) };
 }
 
 const LINK = /\b(?:(?:https?|ssh):\/\/|git@[\w.-]+:)[^\s<>"'`&()[\]\u3000-\u303f\uff00-\uffef]+/gi;
@@ -92,6 +104,6 @@ function isGitAddress(address: string): boolean {
   if (!/^http/i.test(address) || /\.git\/?$/.test(address)) return true;
   const { host, path } = locate(address);
   const isGitHost = /(?:^|\.)(?:git|github|gitlab|gitea|forgejo|bitbucket|codeberg)[.-]/.test(host);
-  const isPage = /^docs\.|\.io$/.test(host) || /^(?:issues|pull|discussions|wiki)$/.test(path[2] ?? '');
+  const isPage = /^docs\.|\.io$/.test(host) || /^(?:issues|pull|blob|discussions|wiki)$/.test(path[2] ?? '');
   return isGitHost && !isPage && path.length >= 2;
 }

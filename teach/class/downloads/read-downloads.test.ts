@@ -14,7 +14,7 @@ test('each of eight students has a row, whatever they have handed in on whicheve
     'b_102_link.html': '<a href="https://git.example/b.git">x</a>',
     'c_103_text.html': '<p>https://git.example/c.git</p>',
     'D_104_assignsubmission_onlinetext/onlinetext.html': 'https://git.example/d.git',
-    'e_105_9002_report.pdf': new Uint8Array(2000),
+    'e_105_9002_report.pdf': new Uint8Array(2_000_000),
   });
   expect(await rows({ 'all.zip': archive }, 'all.zip')).toEqual([
     'D (104): https://git.example/d.git',
@@ -136,6 +136,17 @@ test('a damaged download has a row that says so, and a missing one is refused', 
     { attempts: [{ notes: [expect.stringContaining('none of its students has a row')] }] },
   ]);
   await expect(read({}, 'nowhere')).rejects.toThrow('there is no such file or folder');
+});
+
+test('a student whose file in the download is damaged has a row, and the attempt is marked', async () => {
+  const archive = zip({ 'ada_101_9001_raw-api.ts': 'x'.repeat(1000), ...named('ben_102_9002_kv.zip') });
+  // The compressed bytes of the first entry follow its header of 30 bytes and its name.
+  const start = 30 + 'ada_101_9001_raw-api.ts'.length;
+  const { students } = await read({ 'all.zip': archive.fill(0xff, start, start + 4) }, 'all.zip');
+  expect(students.map(({ name, attempts }) => [name, attempts[0]!.damage])).toEqual([
+    ['ada', expect.stringContaining('all.zip/ada_101_9001_raw-api.ts was not unpacked')],
+    ['ben', undefined],
+  ]);
 });
 
 const LAYOUTS: readonly ((name: string, id: number, fileId: number, file: string) => string)[] = [

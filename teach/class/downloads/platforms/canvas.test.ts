@@ -45,6 +45,15 @@ test('the page of a link gives its target once, and no address of its own markup
 });
 
 test.each([
+  ['https://git.example/ada/kv?tab=readme#top', undefined],
+  ['https://git.example/ada/kv/tree/lab1/labs', 'lab1'],
+  ['https://git.example/ada/kv/-/tree/lab1?ref_type=heads', 'lab1'],
+])('the page %s names its repository and branch', async (link, branch) => {
+  const { students } = await read({ 'ada_101_link.html': `<a href="${link}">x</a>` });
+  expect(students[0]!.attempts[0]!.items).toMatchObject([{ address: 'https://git.example/ada/kv', branch }]);
+});
+
+test.each([
   [['lab1_2024_10_ada.zip', 'lab1_2024_11_ben.zip']],
   [['kv_20261001_1200_ada.zip', 'kv_20261001_1300_ben.zip']],
   [['ada_101_500_kv.zip', 'ben_101_501_kv.zip']],

@@ -1,4 +1,4 @@
-import { API, named, read } from '../testing/downloads';
+import { API, named, read, zip } from '../testing/downloads';
 
 const METADATA = `---
 submission_1:
@@ -47,4 +47,12 @@ test('the metadata give names, ids, groups and times, and neither a folder nor a
     { name: 'Eva', attempts: [{ damage: expect.stringContaining('does not have it') }] },
   ]);
   expect(account).toMatchObject([{ path: 'download/submission_metadata.yml', use: 'used' }]);
+});
+
+test('metadata of more than 1 MB in an archive name the students', async () => {
+  const history = `  - :results:\n      output: ${'x'.repeat(6000)}\n`.repeat(90);
+  const entry = (n: number): string => `submission_${n}:\n  :submitters:\n  - :name: S${n}\n  :history:\n${history}`;
+  const files = named(`export/submission_1/${API}`, `export/submission_2/${API}`);
+  const archive = zip({ ...files, 'export/submission_metadata.yml': entry(1) + entry(2) });
+  expect((await read({ 'all.zip': archive }, 'all.zip')).students).toMatchObject([{ name: 'S1' }, { name: 'S2' }]);
 });
