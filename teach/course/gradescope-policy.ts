@@ -31,7 +31,7 @@ export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
 export function gradescopeRemarks({ students }: Assignment): readonly string[] {
   const extended = students.filter(({ extension }) => extension !== undefined).map(({ id }) => id);
   const unused = students.filter(({ use, submitted }) => use !== undefined || submitted !== undefined);
-  const check = `${quantity(extended.length, 'extension')}: ${extended.join(', ')}. Compare with the roster on Gradescope.`;
+  const check = `${quantity(extended.length, 'extension')}: ${extended.join(', ')}. Check them on Gradescope.`;
   return [
     ...(extended.length === 0 ? [] : [check]),
     ...unused.map(

@@ -1,4 +1,4 @@
-/** Goal: the course file takes effect in results.json. Method: one grade, with metadata as Gradescope documents them. */
+/** Goal: the course file takes effect in results.json. Method: one grade, with Gradescope's documented metadata. */
 import { gradescopePolicy } from './gradescope-policy';
 import { scoredGrade } from './gradescope-score';
 import { DUE, LATE, assignmentWith } from './testing/sample-assignment';

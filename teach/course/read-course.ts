@@ -119,7 +119,7 @@ function extensionOf(setting: Setting, deadline: number, course: Course): number
   return extension;
 }
 
-/** Only a path that begins with `./` or `../` is on disk. So a file beside the course file never shadows a student's. */
+/** Only a path that begins with `./` or `../` is on disk. So no file of the instructor hides a student's. */
 function useOf(setting: Setting, { folder }: Course): string {
   const text = setting.text();
   if (!/^\.\.?[/\\]/.test(text)) return text;

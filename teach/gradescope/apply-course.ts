@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
+import { decodeText } from '#kit/decode-text';
 import {
   type GradescopeGrade,
   type GradescopePolicy,
@@ -11,7 +12,7 @@ import {
   scoredGrade,
 } from '#teach/course/gradescope-score';
 
-const read = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'));
+const read = (file: string): unknown => JSON.parse(decodeText(readFileSync(file)));
 
 const [policy, metadata, results] = process.argv.slice(2) as [string, string, string];
 try {
