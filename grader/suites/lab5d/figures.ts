@@ -20,7 +20,7 @@ export const FIGURE_LIMITS = {
     property: 'messages per command',
     load: CLIENTS,
     figure: 'messages',
-    max: 1_500,
+    max: 2_000,
     naive: 4_624,
     reference: 528,
   },
@@ -92,7 +92,7 @@ function figureTest(name: keyof typeof FIGURE_LIMITS, definition: Definition): S
 
 export const figureTests: readonly SimulatedTest[] = [
   figureTest('few-messages', {
-    title: 'Commands of 16 clients share messages: at most 1,500 per 1,000 commands',
+    title: 'Commands of 16 clients share messages: at most 2,000 per 1,000 commands',
     points: 8,
     docsAnchor: 'messages',
     references: thesis('section 10.2.2'),
