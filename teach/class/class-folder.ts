@@ -24,8 +24,6 @@ export interface FinishedSubmission {
 const CLASS_FILE = 'class.json';
 /** The name under which finished submissions are recorded, so that an interrupted run can resume. */
 const FINISHED = '.finished';
-/** The record of the files that the last run wrote beside `class.json`. No key begins with `_`. */
-const WRITTEN = '_written.json';
 
 /** The output folder of `npx typekv class`. */
 export class ClassFolder {
@@ -82,22 +80,12 @@ export class ClassFolder {
     writeWhole(join(this.path, 'times.json'), asJson(times));
   }
 
-  /**
-   * Writes `class.json`, and removes what earlier runs wrote and this run does not: the folders of submissions that are
-   * gone, and files that depend on an option.
-   *
-   * @param optional the texts of the files that depend on an option, by their names
-   */
-  writeClass(results: ClassResults, optional: ReadonlyMap<string, string | Uint8Array> = new Map()): void {
+  /** Writes `class.json`, and removes the folders of submissions that only earlier runs had. */
+  writeClass(results: ClassResults): void {
     const keys = new Set(results.submissions.map(({ key }) => key));
     makeFolder(join(this.path, 'submissions'));
     for (const entry of readdirSync(join(this.path, 'submissions'), { withFileTypes: true }))
       if (entry.isDirectory() && !keys.has(entry.name)) this.remove(entry.name);
-    const record = join(this.path, FINISHED, WRITTEN);
-    const written = readJson(record) ?? {};
-    for (const name of readdirSync(this.path)) if (written[name] === true) rmSync(join(this.path, name));
-    writeWhole(record, asJson(Object.fromEntries(Array.from(optional.keys(), (name) => [name, true]))));
-    for (const [name, content] of optional) writeWhole(join(this.path, name), content);
     writeWhole(join(this.path, CLASS_FILE), asJson(results));
   }
 
@@ -118,8 +106,8 @@ function withoutTime({ execution_time: _, ...results }: ReturnType<typeof grades
 }
 
 /** Writes a file atomically, by renaming a temporary file, so that an interrupted run leaves no partial file. */
-function writeWhole(file: string, content: string | Uint8Array): void {
-  writeFileSync(`${file}.new`, content);
+function writeWhole(file: string, text: string): void {
+  writeFileSync(`${file}.new`, text);
   replaceFile(`${file}.new`, file);
 }
 

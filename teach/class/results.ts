@@ -125,8 +125,6 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly score?: number;
   /** Only if it is late. */
   readonly lateness?: Lateness;
-  /** Whether the tests ran in the sandbox of the operating system. Missing if no test ran. */
-  readonly isSandboxed?: boolean;
   /** SHA-256 of the student's files, in hexadecimal digits; `null` if there are none. Equal files have equal hashes. */
   readonly filesHash: string | null;
   /**

@@ -68,6 +68,12 @@ test('the pages account for the files, and whatever a student or a platform has 
   expect(visible(own)).toMatch(/No grade .* attempt 1 of 2, .* commit .* Files ambiguous .* used .* ignored /);
 });
 
+test('the overview says how many submissions ran without the sandbox', () => {
+  const submissions = sampleClass.submissions.map((row, i) => ({ ...row, sandboxed: [false, true][i] }));
+  expect(overviewPage({ results: { ...sampleClass, submissions } }, '')).toContain('; 1 ran without the sandbox');
+  expect(page).not.toContain('without the sandbox');
+});
+
 test('a failed test has the reasons that students share, and each student leads to the report of the failure', () => {
   expect(visible(page)).toMatch(
     /An acknowledged write survives a crash 2 of 3 students fail lab1\/crash durability rawGet.* 1 student: =1\+1/,

@@ -65,9 +65,11 @@ function summary({ submissions, possible, options }: ClassResults): string {
   const firstSeed = options.seedBase === 1 ? '' : `, seeds from ${options.seedBase} on`;
   const assumed = options.assumed.length === 0 ? '' : `, with the reference of ${options.assumed.join(', ')}`;
   const middle = median === undefined ? '' : `, median ${median} of ${possible} points`;
+  const exposed = submissions.filter(({ sandboxed }) => sandboxed === false).length;
+  const sandbox = exposed === 0 ? '' : `; ${exposed} ran without the sandbox`;
   const handedIn = submissions.filter(({ state }) => state !== 'missing').length;
   const open = handedIn === points.length ? '' : `, ${handedIn - points.length} without a grade`;
-  return `${quantity(handedIn, 'submission')}${open}${middle}${seeds}${firstSeed}${assumed}`;
+  return `${quantity(handedIn, 'submission')}${open}${middle}${seeds}${firstSeed}${assumed}${sandbox}`;
 }
 
 /** The section about everything that the instructor must act on. It comes first. */

@@ -44,7 +44,7 @@ function lab1Of(solution: string): Record<string, string> {
 /** The files of `labs/lab1/` in the student's project. Each contains `mark`, so no other hand-in has them. */
 export function workOf({ isCorrect }: HandInPlan, mark: string): Record<string, string> {
   const files = Object.entries(isCorrect ? REFERENCE : STUBS);
-  return Object.fromEntries(files.map(([name, text]) => [name, `${text}export const mark = '${mark}';\n`]));
+  return Object.fromEntries(files.map(([name, text]) => [name, `${text}export function mark() { return '${mark}'; }\n`]));
 }
 
 export function projectOf(work: Tree): Tree {
