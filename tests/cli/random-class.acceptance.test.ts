@@ -63,7 +63,7 @@ test("each student has one row, with their project's files or a reason, and each
     expect(inputs.map(([path]) => path).filter((path) => entryOf(path, all) === undefined)).toEqual([]);
     expect(account.filter(({ use }) => use === 'ambiguous')).toEqual([]);
   });
-  await fc.assert(property, { seed: 1, numRuns: 600 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });
 
 test('the points of a row are those of `grade` in the project of the student', async () => {

@@ -38,7 +38,8 @@ const LAYOUTS = {
   'moodle without folders': ({ id, name, handIn }) =>
     below(`${name}_${id}_assignsubmission_file_`, handInOf(handIn, id, false)),
   blackboard: (student) => ({
-    ...(student.earlier && blackboardAttempt(student, '2026-09-30-23-00-00', handInOf(student.earlier, 'first', false))),
+    ...(student.earlier &&
+      blackboardAttempt(student, '2026-09-30-23-00-00', handInOf(student.earlier, 'first', false))),
     ...blackboardAttempt(student, '2026-10-01-12-00-00', handInOf(student.handIn, student.id, false)),
   }),
   gradescope: ({ id, handIn }) => below(`submission_7${id}/`, handInOf(handIn, id, true)),

@@ -44,7 +44,9 @@ function lab1Of(solution: string): Record<string, string> {
 /** The files of `labs/lab1/` in the student's project. Each contains `mark`, so no other hand-in has them. */
 export function workOf({ isCorrect }: HandInPlan, mark: string): Record<string, string> {
   const files = Object.entries(isCorrect ? REFERENCE : STUBS);
-  return Object.fromEntries(files.map(([name, text]) => [name, `${text}export function mark() { return '${mark}'; }\n`]));
+  return Object.fromEntries(
+    files.map(([name, text]) => [name, `${text}export function mark() { return '${mark}'; }\n`]),
+  );
 }
 
 export function projectOf(work: Tree): Tree {
@@ -84,7 +86,9 @@ export function handInOf(plan: HandInPlan, mark: string, allowsFolders: boolean)
     ...only('two projects', { 'final.zip': below('my-kv/', projectOf(workOf(plan, 'final'))) }),
     ...only(
       'corrected file',
-      packing === 'loose files' ? { 'fix.zip': below('lab1/', workOf(plan, 'fix')) } : { 'raw-api.ts': workOf(plan, 'fix')['raw-api.ts']! },
+      packing === 'loose files'
+        ? { 'fix.zip': below('lab1/', workOf(plan, 'fix')) }
+        : { 'raw-api.ts': workOf(plan, 'fix')['raw-api.ts']! },
     ),
   };
 }

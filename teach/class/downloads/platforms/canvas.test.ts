@@ -9,6 +9,7 @@ test.each([
   ['team_f_106_4567_kv.zip', 'team_f (106): kv.zip'],
   ['team_1_106_4567_kv.zip', 'team_1 (106): kv.zip'],
   ['team_101_LATE_106_4567_kv.zip', 'team_101 (106): kv.zip'],
+  ['team_2_3_LATE_106_4567_kv.zip', 'team_2_3 (106): kv.zip'],
   ['team_1_106_link.html', 'team_1 (106): team_1_106_link.html'],
   ['ada_123_4567_link.html', 'ada (123): link.html'],
   ['ada_123_4567_20261001_kv.zip', 'ada (123): 20261001_kv.zip'],

@@ -64,8 +64,8 @@ function readingsOf(entry: Entry): readonly CanvasName[] {
   }
   for (const pattern of MARKED) {
     const { name = '', id, late, fileId = '0', file = '' } = pattern.exec(entry.name)?.groups ?? {};
-    // A word after the two ids belongs to the student's own file name.
-    if (id === undefined || /_\d+_\d+(?:_|$)/.test(name)) continue;
+    // A word after the two ids belongs to the student's own file name. Small numbers can be in a group's name.
+    if (id === undefined || /_\d+_\d{3,}(?:_|$)/.test(name)) continue;
     const marked = { entry, name, id, fileId: Number(fileId), file, isLate: late !== undefined, isMarked: true };
     // `ada_123_4567_link.html` is a link of the group "ada 123", or Ada's file with the name `link.html`.
     return [marked, ...readings.filter((reading) => reading.name.length < name.length)];
