@@ -42,12 +42,13 @@ test('a dry run lists each student with their files, and the problems last', () 
     use: 'ignored',
     reason: 'not a file of a part',
   }));
+  const used = (path: string): FileAccount => ({ path: `class/101.zip/${path}`, use: 'used', reason: 'graded' });
   const submissions = [
     submission('202', { problem: { state: 'ambiguous', reason: 'There are two projects.' } }),
     submission('101', {
       files: new Map([['lab1/raw-api.ts', new Uint8Array()]]),
       attempt: { number: 2, count: 2, time: '2026-10-01T12:00:00' },
-      account: [...reports, { path: 'class/101.zip/lab1/raw-api.ts', use: 'used', reason: 'graded' }],
+      account: [...reports, used('lab1/raw-api.ts'), used('lab1/keys.ts'), used('lab2a/log.ts')],
     }),
     submission('303', { name: 'Ben\nDry run:', source: 'https://git.example/ben' }),
     submission('404', { name: 'Eva', problem: { state: 'missing', reason: 'Nothing was handed in.' } }),
@@ -62,7 +63,7 @@ Ada (202)
 Ada (101)
   from      class/101.zip
   attempt   2 of 2, 2026-10-01 12:00:00
-  used      lab1/raw-api.ts: graded
+  used      lab1/{raw-api.ts, keys.ts}, lab2a/log.ts: graded
   ignored   report-a.pdf, report-b.pdf, report-c.pdf, report-d.pdf,
             report-e.pdf, report-f.pdf and 2 more: not a file of a part
 

@@ -64,8 +64,18 @@ function accountLines(account: readonly FileAccount[], source?: string): string[
   return accountGroups(account, source).flatMap(({ use, reason, paths }) => {
     const listed = use === 'ignored' ? paths.slice(0, IGNORED_LISTED_MAX) : paths;
     const more = listed.length === paths.length ? '' : ` and ${paths.length - listed.length} more`;
-    return labelled(use, `${listed.join(', ')}${more}: ${reason}`);
+    return labelled(use, `${byFolder(listed)}${more}: ${reason}`);
   });
+}
+
+/** Names a folder once for all its files: `labs/lab1/{raw-api.ts, standalone-storage.ts}, package.json`. */
+function byFolder(paths: readonly string[]): string {
+  const folderOf = (path: string): string => path.slice(0, path.slice(0, -1).lastIndexOf('/') + 1);
+  const lists = [...new Set(paths.map(folderOf))].map((folder) => {
+    const names = paths.filter((path) => folderOf(path) === folder).map((path) => path.slice(folder.length));
+    return folder === '' || names.length === 1 ? folder + names.join(', ') : `${folder}{${names.join(', ')}}`;
+  });
+  return lists.join(', ');
 }
 
 function problemLines({ title, problems }: ProblemGroup): string[] {

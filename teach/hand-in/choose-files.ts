@@ -29,7 +29,8 @@ export function choosePart(part: string, findings: Findings, chosen: readonly Ca
   const taken = rivals.length > 0 ? [] : merge(running);
   for (const version of versionsOf(all)) {
     const { file, name, candidate } = version;
-    if (taken.some((each) => each.file === file)) findings.mark(file, 'used', `It is graded as ${part}/${name}.`);
+    const asWhat = file.path.endsWith(`/${part}/${name}`) ? '' : ` as ${part}/${name}`;
+    if (taken.some((each) => each.file === file)) findings.mark(file, 'used', `It is graded${asWhat}.`);
     else if (rivals.some(({ path }) => path === candidate.path))
       findings.mark(file, 'ambiguous', `There are several versions of ${part}.`);
     else findings.mark(file, 'ignored', whyIgnored(version, taken, chosen.length > 0));
@@ -58,6 +59,13 @@ function rivalsOf(running: readonly Candidate[], shadowed: readonly Candidate[])
   const hasWork = (candidate: Candidate): boolean => workOf([candidate]).length > 0;
   // The student's own grade finds only stubs, but there is work in another place.
   if (work.length === 0) return shadowed.some(hasWork) ? [...running, ...shadowed.filter(hasWork)] : [];
+  // A project without work hides nothing, because another project is graded.
+  const isWorkedIn = (place: string): boolean =>
+    work.some(
+      ({ file, candidate }) => `${file.path}/`.startsWith(`${place}/`) || place.startsWith(`${candidate.path}/`),
+    );
+  const exposed = workOf(shadowed).filter((file) => !isWorkedIn(file.candidate.shadowedBy!) && !isIn(work, file));
+  if (exposed.length > 0) return [...new Set([...work, ...exposed].map(({ candidate }) => candidate))];
   const differing = work.filter(({ name, text }) => work.some((other) => other.name === name && other.text !== text));
   if (differing.length > 0) return [...new Set(differing.map(({ candidate }) => candidate))];
   // Loose files complete a folder. Two folders do not complete each other: the student has never run the mixture.

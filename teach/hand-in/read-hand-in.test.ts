@@ -102,8 +102,8 @@ test('every file is accounted for, and the package of TypeKV is not graded', asy
   };
   const { account } = await folder.handIn({ 'a.zip': zip(files) });
   expect(account.map(({ path, use, reason }) => `${path} ${use}: ${reason}`)).toEqual([
-    'a.zip/my-kv/labs/lab1/raw-api.ts used: It is graded as lab1/raw-api.ts.',
-    'a.zip/my-kv/labs/lab1/standalone-storage.ts used: It is graded as lab1/standalone-storage.ts.',
+    'a.zip/my-kv/labs/lab1/raw-api.ts used: It is graded.',
+    'a.zip/my-kv/labs/lab1/standalone-storage.ts used: It is graded.',
     'a.zip/my-kv/node_modules/ ignored: It has installed packages.',
     'a.zip/my-kv/package.json ignored: It belongs to no graded part.',
     'a.zip/notes/ ignored: It belongs to no graded part.',

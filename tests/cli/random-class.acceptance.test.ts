@@ -63,7 +63,11 @@ test("each student has one row, with their project's files or a reason, and each
     expect(inputs.map(([path]) => path).filter((path) => entryOf(path, all) === undefined)).toEqual([]);
     expect(account.filter(({ use }) => use === 'ambiguous')).toEqual([]);
   });
-  await fc.assert(property, { seed: 1, numRuns: 60 });
+  // A corrected file beside the project is a second reading, also if it lies in a project that has only stubs.
+  const handIn = { isCorrect: true, packing: 'folder', harmless: ['starter above'], fatal: 'corrected file' } as const;
+  const students = ['101', '102'].map((id) => ({ id, name: 'Ada', isLate: false, handIn, earlier: undefined }));
+  const example = { layout: 'moodle', isArchive: false, hasTopFolder: false, students } as const;
+  await fc.assert(property, { seed: 1, numRuns: 60, examples: [[example]] });
 });
 
 test('the points of a row are those of `grade` in the project of the student', async () => {

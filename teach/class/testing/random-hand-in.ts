@@ -59,7 +59,7 @@ export function handInOf(plan: HandInPlan, mark: string, allowsFolders: boolean)
   if (fatal === 'only a report') return { 'report.pdf': '%PDF-1.7' };
   if (fatal === 'damaged') return { 'my-kv.zip': 'PK\u0003\u0004 and no more' };
   const only = (mistake: (typeof HARMLESS | typeof FATAL)[number], tree: Tree): Tree =>
-    [...harmless, fatal].includes(mistake) ? tree : {};
+    [...harmless, fatal].some((each) => each === mistake) ? tree : {};
   const work = workOf(plan, mark);
   const project = below('my-kv/', {
     ...projectOf(work),
