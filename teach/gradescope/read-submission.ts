@@ -1,6 +1,6 @@
 /**
  * The first step of the autograder: `node read-submission.js SUBMISSION RESULTS PART...`. It writes the files to grade
- * into `labs/`, and the notes for the student into `notes`. If there is nothing to grade, it writes the results instead.
+ * into `labs/`, and the notes for the student into `notes`. If there is nothing to grade, it writes the results.
  */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -102,6 +102,9 @@ function notesOn(part: string, taken: readonly Version[]): readonly string[] {
   return [
     ...candidates.flatMap(({ notes }) => notes),
     ...(isMixed ? [`The files of ${part} are from ${candidates.map(({ path }) => path).join(' and ')}.`] : []),
+    ...candidates
+      .filter(({ path }) => /(?:^|\/)reference\//i.test(path))
+      .map(({ path }) => `${path} may be the reference solution.`),
     ...missing.map((name) => `There is no ${part}/${name}.`),
     ...(taken.every(({ isStub }) => isStub) ? [`The files of ${part} are untouched stubs.`] : []),
   ];

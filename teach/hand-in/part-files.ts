@@ -10,7 +10,7 @@ import { NotText, decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
 
-/** The folders that a student hands in: those of the graded parts and the parts before them, unless they are assumed. */
+/** The folders that a student hands in: the graded parts and the parts before them, unless they are assumed. */
 export function neededFolders({ parts, assumed }: Selection): readonly string[] {
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
   return [...new Set(PARTS.slice(0, last + 1).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
@@ -51,8 +51,8 @@ export function textOf(bytes: Uint8Array): string | undefined {
 
 const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?(?:\*\/|$)|'(?:\\.|[^'\\\n])*'?|"(?:\\.|[^"\\\n])*"?/g;
 const STUB_BODY = /\{\s*throw new NotImplemented\(\s*''[\s,]*\)[\s;]*\}/g;
-const CODE =
-  /\b(?:return|await|throw|if|for|while)\b|\bthis\.|\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;]{1,500}=>/;
+const STATEMENT = /\b(?:return|await|throw|if|for|while)\b|\bthis\./;
+const FUNCTION_BODY = /\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;]{1,500}=>/;
 
 /**
  * Whether no function of a file is written yet. We look at the code and not at a list of hashes, so the stubs of every
@@ -62,7 +62,7 @@ export function isStub(text: string): boolean {
   if (!text.includes('NotImplemented(')) return false;
   const code = text.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : "''"));
   const rest = code.replace(STUB_BODY, ';');
-  return rest !== code && !CODE.test(rest);
+  return rest !== code && !STATEMENT.test(rest) && !FUNCTION_BODY.test(rest);
 }
 
 /**

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { isForeign } from '#harness/workers/loader/similar-names';
 
-import { type TreeFile, type TreeFolder, below, filesOf, foldersOf } from './file-tree';
+import { type TreeFile, type TreeFolder, type TreeNode, below, filesOf, foldersOf } from './file-tree';
 import type { Candidate, Findings, SourceFile } from './findings';
 import { isSource, isStub, standardFiles, standsFor, textOf } from './part-files';
 import { Unreadable, reasonOf } from './unreadable';
@@ -81,6 +81,22 @@ export async function readLooseFiles(folder: TreeFolder, origin: Origin, finding
   }
 }
 
+/** Reads the loose files that a folder of a part imports: the student has corrected them, or had forgotten them. */
+export async function readLooseHelpers(files: readonly TreeFile[], findings: Findings): Promise<void> {
+  const folders = findings.candidates.filter(({ isLoose, shadowedBy }) => !isLoose && shadowedBy === undefined);
+  for (const { part, files: sources } of files.length === 0 ? [] : folders) {
+    const imports = new Set((await Promise.all(sources.map(({ file, name }) => importsOf(file, name)))).flat());
+    const helpers = [...imports].filter((path) => !path.startsWith('../') && !standardFiles(part).includes(path));
+    for (const file of files) {
+      const path = helpers.find((each) => standsFor(file.name, posix.basename(each)));
+      // Every import can mean an `index.ts`, so that name alone proves nothing.
+      if (path === undefined || (path.endsWith('/index.ts') && !sources.some(({ name }) => name === path))) continue;
+      const about = { part, path: file.path, isLoose: true, shadowedBy: undefined, repository: undefined, notes: [] };
+      await add(about, new Map([[file, path]]), file, findings);
+    }
+  }
+}
+
 function renamed(file: TreeFile, name: string): string {
   return `The file '${posix.basename(file.path)}' was taken for ${name}.`;
 }
@@ -135,12 +151,12 @@ async function bytesOf(file: TreeFile): Promise<Uint8Array> {
 async function add(
   about: Omit<Candidate, 'files'>,
   sources: ReadonlyMap<TreeFile, string>,
-  folder: TreeFolder,
+  place: TreeNode,
   findings: Findings,
 ): Promise<void> {
   const files: SourceFile[] = [];
   const notes = [...about.notes];
-  const refuse = (node: TreeFile | TreeFolder, reason: string): void => {
+  const refuse = (node: TreeNode, reason: string): void => {
     if (about.shadowedBy === undefined) findings.obstacles.push({ node, reason });
   };
   let total = 0;
@@ -148,10 +164,7 @@ async function add(
     try {
       const bytes = await bytesOf(file);
       if (files.length === FILES_MAX || (total += bytes.length) > BYTES_MAX)
-        return refuse(
-          folder,
-          `It has more than ${FILES_MAX} source files, or more than ${BYTES_MAX / 1e6} MB of them.`,
-        );
+        return refuse(place, `It has more than ${FILES_MAX} source files, or more than ${BYTES_MAX / 1e6} MB of them.`);
       const text = textOf(bytes);
       if (text === undefined) notes.push(`${file.path} is neither UTF-8 nor UTF-16 with a byte-order mark.`);
       files.push({

@@ -140,6 +140,18 @@ test.each<[Files, string]>([
   });
 });
 
+test('a folder reference/ by itself is graded with a note', async () => {
+  expect((await folder.handIn(lab1('reference/lab1', 'new'))).notes).toEqual([
+    'reference/lab1 may be the reference solution.',
+  ]);
+});
+
+test('a helper file beside the project is a second version, or completes the project', async () => {
+  const files = { ...mine, [`my-kv/labs/lab1/${API}`]: "import './util';", 'util.ts': work('new') };
+  expect([...(await folder.handIn(files)).files.keys()]).toContain('lab1/util.ts');
+  expect(outcome(await folder.handIn({ ...files, 'my-kv/labs/lab1/util.ts': work('old') }))).toBe('ambiguous');
+});
+
 test('a link is not followed', async () => {
   folder.write({ [`kv/lab1/${STORAGE}`]: work('new'), 'outside.ts': work('outside') });
   symlinkSync(join(folder.path, 'outside.ts'), join(folder.path, 'kv', 'lab1', API));

@@ -14,8 +14,8 @@ import { ARCHIVE_BYTES_MAX, listArchive } from './archives/list-archive';
 import { type TreeFile, type TreeFolder, type TreeNode, entryFolder, filesOf, foldersOf } from './file-tree';
 import { Findings } from './findings';
 import type { HandInOptions, RepositoryCommit } from './hand-in';
-import { textOf } from './part-files';
-import { hasStandardFile, readLooseFiles, readPartFolder } from './read-candidates';
+import { isSource, textOf } from './part-files';
+import { hasStandardFile, readLooseFiles, readLooseHelpers, readPartFolder } from './read-candidates';
 import { GitRepository, isRemoteAddress, isRepositoryFolder, withoutCredentials } from './repository';
 import { Unreadable, reasonOf } from './unreadable';
 
@@ -40,12 +40,15 @@ export class HandInSearch {
   readonly findings = new Findings();
   private temporary: string | undefined;
   private archives = 0;
+  /** The files outside of projects and of the folders of parts. */
+  private readonly looseFiles: TreeFile[] = [];
 
   constructor(private readonly options: HandInOptions) {}
 
   /** @param items a folder with the files and folders that were handed in */
-  searchItems(items: TreeFolder): Promise<void> {
-    return this.searchFolder(items, { depth: 0 });
+  async searchItems(items: TreeFolder): Promise<void> {
+    await this.searchFolder(items, { depth: 0 });
+    await readLooseHelpers(this.looseFiles, this.findings);
   }
 
   /** @param node stands for the repository in the account */
@@ -89,6 +92,7 @@ export class HandInSearch {
       if (manifest !== undefined && (await isTypeKV(manifest))) return this.ignoreAllBut(folder, labs);
     }
     for (const part of this.options.parts) await readLooseFiles(folder, originOf(part, scope), findings);
+    if (scope.shadowedBy === undefined) this.looseFiles.push(...filesOf(folder).filter(({ name }) => isSource(name)));
     for (const node of folder.children()) {
       if (node === labs) continue;
       if (isForeign(node.name)) this.ignoreForeign(node);
@@ -142,24 +146,27 @@ export class HandInSearch {
   }
 
   /**
-   * The files of a working tree are what the student's own `grade` takes. But a clone on disk without changes stands for
-   * its repository, so it has a commit, and an earlier commit can count.
+   * The files of a working tree are what the student's own `grade` takes. But a clone on disk without changes stands
+   * for its repository, so it has a commit, and an earlier commit can count.
    */
   private async searchWorkingTree(folder: TreeFolder, history: TreeFolder, scope: Scope): Promise<void> {
-    const { candidates, notes } = this.findings;
-    const { commit } = this.options;
-    const before = candidates.length;
+    const { candidates, obstacles, notes } = this.findings;
+    const { commit, skipsRemote } = this.options;
+    const [before, obstaclesBefore] = [candidates.length, obstacles.length];
     await this.searchFiles(folder, scope);
     const found = candidates.slice(before);
     const address = (await originIn(history)) ?? folder.path;
     const searchHistory = (): Promise<void> =>
       this.attempt(history, () => this.searchRepository(history, address, scope));
-    if (this.isChosen(history) || (found.length === 0 && scope.shadowedBy === undefined)) return searchHistory();
+    const isEmpty = found.length === 0 && obstacles.length === obstaclesBefore;
+    if (this.isChosen(history) || (isEmpty && scope.shadowedBy === undefined)) return searchHistory();
     if (folder.diskPath === undefined) {
       if (commit !== undefined && 'revision' in commit)
         notes.push(`The files in ${folder.path} were graded, not '${commit.revision}' of ${history.path}.`);
       return;
     }
+    // A preview needs no commit if the files are graded in any case.
+    if (commit === undefined && skipsRemote === true) return;
     const last = await this.lastCommit(folder, history, before).catch((error: unknown) => void reasonOf(error));
     if (last === undefined) {
       notes.push(`${folder.path} has files that are not committed.`);

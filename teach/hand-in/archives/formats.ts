@@ -1,4 +1,5 @@
 /** Recognizes archives by their content, because browsers and students rename files. */
+import { Header } from 'tar';
 
 /** How many bytes `formatOf` needs. */
 export const SIGNATURE_BYTES = 512;
@@ -23,7 +24,18 @@ export type Format = (typeof SIGNATURES)[number][0];
 
 export function formatOf(bytes: Uint8Array): Format | undefined {
   const start = Buffer.from(bytes.subarray(0, SIGNATURE_BYTES)).toString('latin1');
-  return SIGNATURES.find(([, offset, signature]) => start.startsWith(signature, offset))?.[0];
+  const known = SIGNATURES.find(([, offset, signature]) => start.startsWith(signature, offset))?.[0];
+  return known ?? (isTarHeader(bytes) ? 'tar' : undefined);
+}
+
+/** The oldest format of tar has no signature, so we test the checksum of the header. */
+function isTarHeader(bytes: Uint8Array): boolean {
+  try {
+    return bytes.length >= SIGNATURE_BYTES && new Header(Buffer.from(bytes.subarray(0, SIGNATURE_BYTES))).cksumValid;
+  } catch {
+    // A field is not a number.
+    return false;
+  }
 }
 
 export function hasArchiveEnding(name: string): boolean {
