@@ -54,7 +54,7 @@ export async function findAttempts(entries: readonly Entry[], scratch: string): 
   return joinFindings([named, canvas, ...found, { attempts: [], account }]);
 }
 
-/** @param studentsMin how many students make it certain that names such as `a_1_2_b.zip` are from Canvas */
+/** @param studentsMin how many students it takes to believe that names such as `a_1_2_b.zip` are from Canvas */
 async function readPlatforms(entries: readonly Entry[], studentsMin: number): Promise<PlatformFindings> {
   // macOS adds `._NAME` beside each file on some disks.
   const isCandidate = ({ name, kind }: Entry): boolean => kind !== 'other' && !name.startsWith('._');

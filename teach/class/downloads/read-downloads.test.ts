@@ -49,6 +49,8 @@ test.each([
   [[API, 'lab1_2024_10_notes.zip', 'report_101_500_a.pdf', 'slides_102_501_b.pdf']],
   [['kv_1_2_final.zip']],
   [['report.pdf']],
+  [[API, 'trace_1_500_a.json', 'trace_2_501_b.json', 'trace_3_502_c.json']],
+  [[`my-kv/${API}`, 'lab_1_link.html']],
   [[`my-kv/${API}`, `my-kv-old/${API}`, 'docs/notes.md']],
   [['lab1.zip', 'lab2a.zip']],
 ])('a folder or an archive with %j is one student', async (paths) => {

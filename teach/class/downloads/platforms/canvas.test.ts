@@ -41,7 +41,8 @@ test("a number at the end of a file's name stays if it is the student's own", as
 test('the page of a link gives its target once, and no address of its own markup', async () => {
   const page = `<!DOCTYPE html PUBLIC "-//W3C//DTD XHTML 1.0 Transitional//EN"
     "http://www.w3.org/TR/xhtml1/DTD/xhtml1-transitional.dtd"><html xmlns="http://www.w3.org/1999/xhtml">
-    <meta http-equiv="Refresh" content="0; url=https://code.example/ada/kv"><a href="https://code.example/ada/kv">x</a>`;
+    <meta http-equiv="Refresh" content="0; url=https://code.example/ada/kv">
+    <a href="https://code.example/ada/kv">x</a>`;
   expect(await rows({ 'ada_101_link.html': page })).toEqual(['ada (101): https://code.example/ada/kv']);
 });
 

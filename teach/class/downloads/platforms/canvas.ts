@@ -39,16 +39,29 @@ const MARKED = [
   `^(?<name>.*)_${ID}_${TEXT}$`,
 ].map((pattern) => new RegExp(pattern, 's'));
 
-/** @param studentsMin how many students the names must have if none has a word that only Canvas writes */
+/** @param studentsMin how many different names of students it takes to believe that the entries are from Canvas */
 export function readCanvas(entries: readonly Entry[], studentsMin: number): PlatformFindings {
   const names = consistent(chooseReadings(entries.map(readingsOf)));
   const rest = restOf(entries, names);
-  const students = new Set(names.map(({ id }) => id)).size;
-  const isAlone = names.length > rest.filter(isContainer).length && names.every(({ fileId }) => fileId >= 100);
-  const isCanvas = names.some(({ isMarked }) => isMarked) || (students >= studentsMin && (students > 1 || isAlone));
-  if (!isCanvas) return { attempts: [], account: [], rest: entries };
+  if (!isConvincing(names, { others: rest.filter(isContainer).length, studentsMin }))
+    return { attempts: [], account: [], rest: entries };
   // A folder into which two downloads were unpacked can have a student's files both with and without LATE.
   return { ...joinFindings(groupsOf(names, ({ id, isLate }) => `${id} ${isLate}`).map(attemptOf)), rest };
+}
+
+/** People number their files from 1, and Canvas's ids are rarely so small. */
+const ID_MIN = 100;
+
+/** @param others the number of other folders and archives beside the names */
+function isConvincing(
+  names: readonly CanvasName[],
+  { others, studentsMin }: { readonly others: number; readonly studentsMin: number },
+): boolean {
+  const isEnough = new Set(names.map(({ name, id }) => name || id)).size >= studentsMin;
+  const hasMark = names.some(({ isMarked, id, fileId }) => isMarked && (id.length > 2 || fileId >= ID_MIN));
+  if (hasMark) return isEnough || others === 0;
+  const isSeveral = new Set(names.map(({ id }) => id)).size > 1;
+  return isEnough && (isSeveral || (names.length > others && names.every(({ fileId }) => fileId >= ID_MIN)));
 }
 
 /** A name has several readings if more than two numbers follow each other: `team_1_106_9004_kv.zip`. */
