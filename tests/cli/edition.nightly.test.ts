@@ -62,7 +62,9 @@ describe('an update to an edition with the reference of lab1', () => {
   });
 
   test("brings the new version of the instructor's public test", async () => {
-    expect(await project.output('npx typekv grade lab1 --test large-value --no-type-check')).toMatch(/^6 of 6 points/m);
+    expect(await project.output('npx typekv grade lab1 --test large-value --solution reference')).toMatch(
+      /^6 of 6 points/m,
+    );
   });
 
   test('lets the student assume only the revealed part', async () => {
