@@ -1,4 +1,6 @@
 /** Words about a submission that the terminal and the pages share. They are plain text: escape them for a page. */
+import { posix } from 'node:path';
+
 import { quantity } from '#kit/quantity';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
@@ -10,10 +12,11 @@ export function idOf({ id, email, login }: Identity): string | undefined {
   return id ?? email ?? login;
 }
 
-/** `Ada Lovelace (101)`, or only the name if nothing else is known. */
+/** `Ada Lovelace (101)`, or only the name if no id is known or the name has it, as `ada/my-kv` does. */
 export function nameWithId(identity: Identity): string {
   const id = idOf(identity);
-  return id === undefined || id === identity.name ? identity.name : `${identity.name} (${id})`;
+  const { name } = identity;
+  return id === undefined || `${name}/`.startsWith(`${id}/`) || name.endsWith(` (${id})`) ? name : `${name} (${id})`;
 }
 
 /** Adds the id to the names of namesakes, or the key if the id does not tell them apart. */
@@ -60,17 +63,17 @@ export interface AccountGroup extends Omit<FileAccount, 'path'> {
 /**
  * Groups an account by use and reason: ambiguous files first, ignored ones last.
  *
- * @param source paths below it are shortened to their rest
+ * @param source if all paths begin with it or with its folder, they are shortened by this
  */
-export function accountGroups(account: readonly FileAccount[], source?: string): AccountGroup[] {
-  const prefix = source === undefined ? undefined : `${source.replace(/\/$/, '')}/`;
-  const shorten = (path: string): string =>
-    (prefix !== undefined && path.startsWith(prefix) && path.slice(prefix.length)) || path;
+export function accountGroups(account: readonly FileAccount[], source = ''): AccountGroup[] {
+  const prefix = (source === '' ? [] : [`${source}/`, `${posix.dirname(source)}/`]).find((folder) =>
+    account.every(({ path }) => path.startsWith(folder) && path !== folder),
+  );
   return (['ambiguous', 'used', 'ignored'] as const).flatMap((use) => {
     const byReason = new Map<string, string[]>();
     for (const file of account.filter((each) => each.use === use)) {
       if (!byReason.has(file.reason)) byReason.set(file.reason, []);
-      byReason.get(file.reason)!.push(shorten(file.path));
+      byReason.get(file.reason)!.push(file.path.slice(prefix?.length));
     }
     return Array.from(byReason, ([reason, paths]) => ({ use, reason, paths }));
   });

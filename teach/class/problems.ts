@@ -2,6 +2,7 @@
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
+import { nameWithId } from './describe';
 import type { SubmissionOrigin, SubmissionState } from './results';
 
 /** A row of the results. Before the grade, a row without a problem has no state. */
@@ -11,7 +12,7 @@ export interface ProblemRow extends SubmissionOrigin {
 }
 
 export interface Problem {
-  /** The student, or the path of a file. */
+  /** The student with the id by which the course file names them, or the path of a file. */
   readonly subject: string;
   readonly reason: string;
   /** The row that it is about. */
@@ -36,9 +37,9 @@ export function problemGroups(
   courseProblems: readonly Problem[] = [],
 ): ProblemGroup[] {
   const inState = (state: SubmissionState): Problem[] =>
-    rows.filter((row) => row.state === state).map((row) => ({ subject: row.name, reason: row.reason ?? '', row }));
+    rows.filter((row) => row.state === state).map((row) => ({ subject: nameWithId(row), reason: row.reason ?? '', row }));
   const unmatched = rows.flatMap((row) =>
-    row.rosterProblem === undefined ? [] : [{ subject: row.name, reason: row.rosterProblem, row }],
+    row.rosterProblem === undefined ? [] : [{ subject: nameWithId(row), reason: row.rosterProblem, row }],
   );
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')

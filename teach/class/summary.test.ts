@@ -82,7 +82,7 @@ Files without a student: find out whose they are (1)
     It names no student.
 
 Nothing handed in (1)
-  Eva
+  Eva (404)
 
 Dry run: 1 of 3 submissions would be graded. Nothing was written.
 Not checked: 1 submission in a repository that was not cloned.`);

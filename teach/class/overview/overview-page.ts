@@ -86,7 +86,7 @@ ${problems.map(problemItem).join('\n')}
 function problemItem({ subject, reason, row }: Problem): string {
   if (row === undefined) return `<li><code>${nameMarkup(subject)}</code> ${text(reason)}</li>`;
   const about = row.state === 'missing' ? '' : ` ${text(reason)} <code>${text(row.source)}</code>`;
-  return `<li><strong>${studentLink(row)}</strong>${about}</li>`;
+  return `<li><strong>${studentLink({ ...row, name: subject })}</strong>${about}</li>`;
 }
 
 function otherFiles({ account = [] }: ClassResults): string | undefined {
