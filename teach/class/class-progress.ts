@@ -13,6 +13,7 @@ export class ClassProgress {
   constructor(private readonly total: number) {}
 
   finished({ result }: FinishedSubmission, isKnown: boolean): void {
+    if (result.state === 'missing') return;
     this.done++;
     const { state, earned, reason } = result;
     // The summary lists the submissions for which no test runs.

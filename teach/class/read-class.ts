@@ -77,7 +77,7 @@ export async function submissionOf(
   const obstacle = ambiguity === undefined ? incomplete : { state: 'ambiguous' as const, reason: ambiguity };
   const others = attempts
     .flatMap((other) => (other === attempt ? [] : other.items))
-    .map((item) => ({ path: item.source, use: 'ignored' as const, reason: 'another attempt counts' }));
+    .map((item) => ({ path: item.source, use: 'ignored' as const, reason: 'Another attempt counts.' }));
   return {
     ...{ key, name, id, email, login, platform, members, source, repository, timing },
     attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },

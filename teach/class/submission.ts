@@ -15,6 +15,11 @@ export interface Submission extends SubmissionOrigin {
   readonly timing?: Timeliness;
 }
 
+/** The rows of the students who have handed in something. */
+export function handedIn({ submissions }: FoundClass): readonly Submission[] {
+  return submissions.filter(({ problem }) => problem?.state !== 'missing');
+}
+
 /** Everything that was found in the arguments of `class`. */
 export interface FoundClass {
   readonly submissions: readonly Submission[];

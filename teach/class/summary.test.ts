@@ -32,6 +32,12 @@ Cannot be read: ask the student (1)
 Graded 3 of 5 submissions. Open index.html.`);
 });
 
+test('a path with spaces stays on one line, so that it can be copied', () => {
+  const source = 'submissions.zip/Ada Augusta Lovelace_101_assignsubmission_file/my kv.zip';
+  const submissions = [{ ...sampleClass.submissions[3]!, source, reason: `There are versions: ${source} and more.` }];
+  expect(gradeSummary({ ...sampleClass, submissions }, 'index.html').lines).toContain(`    ${source} and`);
+});
+
 function submission(id: string, about: Partial<Submission>): Submission {
   return { key: id, name: 'Ada', id, source: `class/${id}.zip`, notes: [], files: new Map(), ...about };
 }

@@ -82,9 +82,18 @@ function problemLines({ title, problems }: ProblemGroup): string[] {
   const entries = problems.flatMap(({ subject, reason, row }) => [
     ...indented(subject, 2),
     // The title says all about a student who has handed in nothing.
-    ...(row?.state === 'missing' ? [] : indented(reason, 4)),
+    ...(row?.state === 'missing' ? [] : reasonLines(reason, row)),
   ]);
   return ['', `${title} (${problems.length})`, ...entries];
+}
+
+/** Keeps each path on one line, also if it has spaces, because the instructor copies it into the course file. */
+function reasonLines(reason: string, row: ProblemRow | undefined): string[] {
+  const paths = row === undefined ? [] : [row.source, ...(row.account ?? []).map(({ path }) => path)];
+  const names = new Set(paths.flatMap((path) => path.split('/')).filter((name) => /\S +\S/.test(name)));
+  const longestFirst = [...names].sort((left, right) => right.length - left.length);
+  const joined = longestFirst.reduce((text, name) => text.split(name).join(name.replaceAll(' ', '\0')), reason);
+  return indented(joined, 4).map((line) => line.replaceAll('\0', ' '));
 }
 
 function share(count: number, total: number): string {

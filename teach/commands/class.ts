@@ -19,7 +19,7 @@ import { type QueueFlags, openQueue } from '#teach/class/open-queue';
 import { readClass } from '#teach/class/read-class';
 import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults } from '#teach/class/results';
-import type { FoundClass } from '#teach/class/submission';
+import { type FoundClass, handedIn } from '#teach/class/submission';
 import { type Summary, dryRunSummary, gradeSummary } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
@@ -100,8 +100,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     column: flags.column,
     skipsRemote: flags.dryRun,
   });
-  const handedIn = found.submissions.filter(({ problem }) => problem?.state !== 'missing');
-  print(`Found ${quantity(handedIn.length, 'submission')}.`);
+  print(`Found ${quantity(handedIn(found).length, 'submission')}.`);
   if (folder === undefined) return conclude(withGradebookPlan(dryRunSummary(found), found, selection, assignment));
 
   const results = withScores(await grade(found, { selection, folder }, flags), found, assignment);
@@ -128,7 +127,7 @@ async function grade(
   flags: ClassFlags,
 ): Promise<ClassResults> {
   const { queue, sandbox } = await openQueue(flags);
-  const total = found.submissions.length;
+  const total = handedIn(found).length;
   const progress = new ClassProgress(total);
   const interrupt = (): void => {
     print(`Interrupted: ${progress.done} of ${total} are done. Run the same command again to continue.`);

@@ -109,6 +109,8 @@ test('the page of a student names no other student, and leads to its own reports
   const [ada, ben] = sampleClass.submissions;
   const own = studentPage(ben!, sampleClass);
   expect(own).not.toContain(ada!.name);
+  const unclear = { ...ben!, state: 'ambiguous' as const, reason: `It may be from ${ada!.name}.` };
+  expect(studentPage(unclear, sampleClass)).not.toContain(ada!.name);
   expect(own).toContain('<a href="./reports/lab1-crash-2.html">');
   expect(visible(own)).toContain('5 of 20 points');
   expect(visible(own)).toMatch(

@@ -12,7 +12,9 @@ import { frame, linkTo, nameMarkup } from './frame';
  * folder to the student.
  */
 export function studentPage(submission: SubmissionResult, results: ClassResults): string {
-  const { name, reason, notes, typeErrors = [] } = submission;
+  const { name, state, notes, typeErrors = [] } = submission;
+  // The full reason is for the instructor. It can name the other students whose files these may be.
+  const reason = state === 'ambiguous' ? 'It is not certain which files count, or whose they are.' : submission.reason;
   const byId = new Map(submission.tests.map((test) => [test.id, test]));
   const points = gradeWords(submission, results);
   const rows = results.tests.flatMap((test) => {

@@ -35,6 +35,9 @@ tbody th { font-weight: 500; }
 .points { white-space: nowrap; font-weight: 600; }
 .all { color: var(--leader); }
 
+.note { overflow-wrap: anywhere; }
+main > .note:first-child { margin-top: 12px; }
+
 .reasons { margin: 2px 0 12px; padding: 0; columns: 560px; column-gap: 28px; list-style: none; }
 .reasons li { padding: 2px 0; break-inside: avoid; overflow-wrap: anywhere; }
 .reasons code { color: var(--muted); }
