@@ -37,7 +37,9 @@ export function problemGroups(
   courseProblems: readonly Problem[] = [],
 ): ProblemGroup[] {
   const inState = (state: SubmissionState): Problem[] =>
-    rows.filter((row) => row.state === state).map((row) => ({ subject: nameWithId(row), reason: row.reason ?? '', row }));
+    rows
+      .filter((row) => row.state === state)
+      .map((row) => ({ subject: nameWithId(row), reason: row.reason ?? '', row }));
   const unmatched = rows.flatMap((row) =>
     row.rosterProblem === undefined ? [] : [{ subject: nameWithId(row), reason: row.rosterProblem, row }],
   );

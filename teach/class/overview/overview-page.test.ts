@@ -48,9 +48,8 @@ test('text of students is never markup', () => {
 });
 
 test('submissions without a grade come first, with their reasons', () => {
-  expect(visible(page)).toMatch(
-    /attention No verdict.* finn The grade took .* Cannot be read.* eva The archive is damaged\. eva\.zip Students Find/,
-  );
+  expect(visible(page)).toMatch(/attention No verdict.* finn The grade took .* Cannot be read/);
+  expect(visible(page)).toMatch(/Cannot be read.* eva The archive is damaged\. eva\.zip Students Find/);
 });
 
 test('the pages account for the files, and whatever a student or a platform has named stays text', () => {
