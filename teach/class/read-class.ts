@@ -15,6 +15,9 @@ import type { Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
 import type { FoundClass, Submission } from './submission';
 
+/** The number of hand-ins that are read at the same time. Reading a repository mostly waits for git. */
+const READERS = 4;
+
 export interface ReadClassOptions {
   readonly selection: Selection;
   readonly assignment?: Assignment;
@@ -40,10 +43,15 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const rows = keys.map((key, i) => ({ key, identities: identities[i]!, isMissing: i >= students.length }));
     const course = options.assignment && matchSettings(options.assignment, rows);
     const submissions: Submission[] = [];
-    for (const [i, student] of students.entries()) {
-      const submission = await submissionOf(student, keys[i]!, options, course?.settings[i]);
-      submissions.push({ ...submission, rosterProblem: student.rosterProblem });
-    }
+    // The readers share one iterator, so each student is read once.
+    const unread = students.entries();
+    const readRemaining = async (): Promise<void> => {
+      for (const [i, student] of unread) {
+        const submission = await submissionOf(student, keys[i]!, options, course?.settings[i]);
+        submissions[i] = { ...submission, rosterProblem: student.rosterProblem };
+      }
+    };
+    await Promise.all(Array.from({ length: READERS }, readRemaining));
     submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
     const courseProblems = course && [...course.problems, ...undatedProblems(submissions)];
     return { submissions, account: download.account, courseProblems, gradebook };

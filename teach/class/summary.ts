@@ -48,6 +48,11 @@ export function dryRunSummary({ submissions, account, courseProblems }: FoundCla
   return { lines, exitCode: exitCodeOf(groups) };
 }
 
+/** Appends paragraphs to a summary, wrapped like its other lines. */
+export function withRemarks(summary: Summary, remarks: readonly string[]): Summary {
+  return { ...summary, lines: [...summary.lines, ...remarks.flatMap((remark) => indented(remark, 0))] };
+}
+
 function submissionLines(submission: Submission): string[] {
   const { source, account = [], notes, problem } = submission;
   return [

@@ -4,7 +4,7 @@ import type { Selection } from '#grader/run/plan/plan';
 import type { Identity, Student } from '#teach/class/downloads/student';
 import type { ClassResults } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
-import type { Summary } from '#teach/class/summary';
+import { type Summary, withRemarks } from '#teach/class/summary';
 import type { Assignment } from '#teach/course/course';
 import { rounded, weighted } from '#teach/course/score';
 import { worksheetTime } from '#teach/course/worksheet-time';
@@ -84,7 +84,7 @@ export function withGradebookPlan(
   const tests = selection.tests.map(({ test }) => test);
   const points = tests.reduce((sum, test) => sum + test.points, 0);
   const possible = assignment === undefined ? points : rounded(weighted(assignment, tests, tests));
-  return { ...summary, lines: [...summary.lines, ...(gradebook?.describe(possible) ?? [])] };
+  return withRemarks(summary, gradebook?.describe(possible) ?? []);
 }
 
 /** Writes the file for the platform into the folder `out`, and adds to the summary how to import it. */
@@ -96,5 +96,5 @@ export function writeGradebook(summary: Summary, found: FoundClass, results: Cla
   const grades = found.submissions.map(({ key }) => byKey.get(key));
   const { lines, isComplete } = found.gradebook.write(out, grades, possibleScore ?? possible);
   const exitCode = !isComplete && summary.exitCode === EXIT.pass ? EXIT.failed : summary.exitCode;
-  return { lines: [...summary.lines, ...lines], exitCode };
+  return withRemarks({ ...summary, exitCode }, lines);
 }

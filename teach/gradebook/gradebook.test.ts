@@ -98,3 +98,14 @@ test.each<[Platform, string | undefined, string, string]>([
 ])('a column that cannot get the grades is refused: %s %#', (platform, roster, column, message) => {
   expect(() => written(platform, [['Ada', '1', 5]], roster, column)).toThrow(message);
 });
+
+test('hand-ins from several platforms give no file without a roster, and a remark says so', () => {
+  const students = ['canvas', 'moodle'].map((platform) => ({
+    name: 'Ada',
+    id: '7',
+    platform,
+    attempts: [],
+    notes: [],
+  }));
+  expect(new Gradebook(students as never, { title: 'lab1' }).describe(100).join()).toContain('several platforms');
+});

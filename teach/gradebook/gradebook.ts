@@ -33,6 +33,10 @@ type Format = keyof typeof IMPORT_FORMATS;
 
 const FORMATS_WITH_IDS = ['canvas', 'moodle-worksheet', 'blackboard'] as const;
 
+const SEVERAL_PLATFORMS =
+  'There is no file to import, because the hand-ins come from several platforms. ' +
+  'Give the export of your gradebook to --roster.';
+
 /** Create it before grading: it refuses a wrong `--column`, and says which hand-ins are ambiguous. */
 export class Gradebook {
   /** Who the hand-ins belong to, and who is missing. Undefined without a roster. */
@@ -64,7 +68,7 @@ export class Gradebook {
 
   /** Says which column will get the grades, if they have this maximum. */
   describe(possible: number): string[] {
-    if (this.target === undefined) return [];
+    if (this.target === undefined) return formatsOfDownload(this.students).length > 1 ? [SEVERAL_PLATFORMS] : [];
     const { format, column } = this.target;
     const max = column.possible || possible;
     const points = `out of ${max} points${max === possible ? '' : `, scaled from ${possible}`}`;
@@ -90,7 +94,7 @@ export class Gradebook {
   write(out: string, grades: readonly (number | undefined)[], possible: number): WrittenGradebook {
     for (const platform of ['canvas', 'moodle', 'blackboard'])
       rmSync(join(out, `import-${platform}.csv`), { force: true });
-    if (this.target === undefined) return { lines: [], isComplete: true };
+    if (this.target === undefined) return { lines: this.describe(possible), isComplete: true };
     const { column } = this.target;
     const max = column.possible || possible;
     const format = IMPORT_FORMATS[this.target.format]({
@@ -151,8 +155,12 @@ export class Gradebook {
 
 /** Without an export, a file is possible only if the download comes from one platform, and has its ids. */
 function formatOfDownload(students: readonly Student[]): Format | undefined {
-  const formats = FORMATS_WITH_IDS.filter((format) =>
+  const formats = formatsOfDownload(students);
+  return formats.length === 1 ? formats[0] : undefined;
+}
+
+function formatsOfDownload(students: readonly Student[]): readonly Format[] {
+  return FORMATS_WITH_IDS.filter((format) =>
     students.some(({ platform, id }) => platform === PLATFORM_OF_IDS[format] && id !== undefined),
   );
-  return formats.length === 1 ? formats[0] : undefined;
 }
