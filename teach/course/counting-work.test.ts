@@ -83,3 +83,13 @@ test('an entry of students names one row, or is reported', () => {
   expect(() => match('Ada: { use: a }')).toThrow('course.yml:7: Ada: this names several rows: team, ada-2');
   expect(() => match('team: { use: a }', 'Bob: { use: b }')).toThrow('course.yml:8: use: course.yml:7 has another');
 });
+
+test("a student's settings choose an earlier attempt by one of its files, or a branch", () => {
+  const attempts = ['kv.zip', 'report.pdf'].map((name) => ({
+    ...attemptAt(),
+    items: [{ kind: 'path' as const, path: name, name, source: `download/ada_${name}` }],
+  }));
+  for (const use of ['kv.zip', 'download/ada_kv.zip/labs'])
+    expect(countingWork(assignment, attempts, { use }).attempt).toBe(attempts[0]);
+  expect(countingWork(assignment, attempts, { revision: 'final' }).options.commit).toEqual({ revision: 'final' });
+});

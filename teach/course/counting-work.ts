@@ -1,4 +1,6 @@
 /** Which attempt and which commit of a student count, and how late they are. */
+import { basename, isAbsolute } from 'node:path';
+
 import type { Attempt } from '#teach/class/downloads/student';
 import type { HandInOptions, RepositoryCommit } from '#teach/hand-in/hand-in';
 
@@ -19,7 +21,8 @@ export interface CountingWork {
 
 /** @param attempts at least one, the oldest first */
 export function countingWork(assignment: Assignment, attempts: readonly Attempt[], row: RowSettings): CountingWork {
-  const { zone, late, commit } = assignment;
+  const { zone, late } = assignment;
+  const commit = row.revision === undefined ? assignment.commit : { revision: row.revision };
   const deadline = row.extension ?? assignment.deadline;
   const closing = deadline === undefined ? undefined : plusDays(deadline, late.lastDay, zone);
   // An attempt with an unknown time is never skipped: its row has no score until the instructor states the time.
@@ -28,9 +31,10 @@ export function countingWork(assignment: Assignment, attempts: readonly Attempt[
   // The platform's mark knows nothing of an extension or a time in the course file.
   const unmarked = attempts.filter(({ isLate }) => isLate !== true || (row.extension ?? row.submitted) !== undefined);
   const onTime = assignment.attempt === 'last-on-time' ? lastUntil(deadline, unmarked) : undefined;
-  const attempt = assignment.attempt === 'first' ? attempts[0]! : (onTime ?? lastUntil(closing) ?? attempts.at(-1)!);
-  const why =
-    attempt === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;
+  const usual = assignment.attempt === 'first' ? attempts[0]! : (onTime ?? lastUntil(closing) ?? attempts.at(-1)!);
+  const attempt = [usual, ...attempts.toReversed()].find((each) => isNamedBy(row.use, each)) ?? usual;
+  const rule = usual === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;
+  const why = attempt === usual ? rule : `use: ${row.use}`;
   const before = commit === 'last-on-time' ? deadline : closing;
   const dated = before === undefined ? undefined : { before: new Date(before) };
   return {
@@ -39,6 +43,15 @@ export function countingWork(assignment: Assignment, attempts: readonly Attempt[
     notes:
       attempts.length > 1 ? [`Attempt ${attempts.indexOf(attempt) + 1} of ${attempts.length} counts (${why}).`] : [],
   };
+}
+
+/** Whether the path `use` contains the name of a file of an attempt, as the student or the download calls it. */
+function isNamedBy(use: string | undefined, { items }: Attempt): boolean {
+  if (use === undefined || isAbsolute(use)) return false;
+  const names = use.normalize('NFC').split(/[/\\]/);
+  return items.some(
+    (item) => item.kind === 'path' && [item.name, basename(item.source)].some((name) => names.includes(name)),
+  );
 }
 
 const TOO_LATE = 'later attempts are too late to be accepted';

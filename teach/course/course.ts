@@ -49,6 +49,8 @@ export interface StudentSettings {
   readonly submitted?: number;
   /** A path in the hand-in, an address, or the absolute path of a replacement on disk. */
   readonly use?: string;
+  /** The branch, tag or commit that counts in the student's repository. */
+  readonly revision?: string;
 }
 
 /** A file with tests of the instructor's own. */

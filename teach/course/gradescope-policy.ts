@@ -30,12 +30,12 @@ export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
 /** What the instructor must know about the settings of students in the archive. */
 export function gradescopeRemarks({ students }: Assignment): readonly string[] {
   const extended = students.filter(({ extension }) => extension !== undefined).map(({ id }) => id);
-  const unused = students.filter(({ use, submitted }) => use !== undefined || submitted !== undefined);
+  const unused = students.filter(({ use, submitted, revision }) => (use ?? submitted ?? revision) !== undefined);
   const check = `${quantity(extended.length, 'extension')}: ${extended.join(', ')}. Check them on Gradescope.`;
   return [
     ...(extended.length === 0 ? [] : [check]),
     ...unused.map(
-      ({ place, id }) => `${place}: ${id}: only class reads use and submitted. They are not in the archive.`,
+      ({ place, id }) => `${place}: ${id}: only class reads use, revision and submitted. They are not in the archive.`,
     ),
   ].map(visibleText);
 }

@@ -67,7 +67,7 @@ function rowNamedBy({ id, place }: StudentSettings, rows: readonly KnownRow[]): 
 }
 
 function merged({ key }: KnownRow, entries: readonly StudentSettings[]): RowSettings {
-  const only = <Field extends 'use' | 'submitted'>(field: Field): StudentSettings[Field] | undefined => {
+  const only = <Field extends 'use' | 'submitted' | 'revision'>(field: Field): StudentSettings[Field] | undefined => {
     const [first, ...others] = entries.filter((entry) => entry[field] !== undefined);
     const other = others.find((entry) => entry[field] !== first![field]);
     if (other === undefined) return first?.[field];
@@ -78,6 +78,7 @@ function merged({ key }: KnownRow, entries: readonly StudentSettings[]): RowSett
     extension: extensions.length === 0 ? undefined : Math.max(...extensions),
     submitted: only('submitted'),
     use: only('use'),
+    revision: only('revision'),
   };
 }
 

@@ -96,7 +96,7 @@ function lateOf(setting: Setting): LatePolicy {
 }
 
 function studentOf(setting: Setting, deadline: number | undefined, course: Course): StudentSettings {
-  const { extension, submitted, use } = setting.fields(['extension', 'submitted', 'use']);
+  const { extension, submitted, use, revision } = setting.fields(['extension', 'submitted', 'use', 'revision']);
   if (deadline === undefined) (extension ?? submitted)?.refuse(NEEDS_DEADLINE);
   return {
     id: setting.key,
@@ -104,6 +104,7 @@ function studentOf(setting: Setting, deadline: number | undefined, course: Cours
     extension: extension && extensionOf(extension, deadline!, course),
     submitted: submitted && instantOf(submitted, course),
     use: use && useOf(use, course),
+    revision: revision?.text(),
   };
 }
 

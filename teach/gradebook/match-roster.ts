@@ -247,7 +247,9 @@ function spellingsOf(name: string): Set<string> {
 
 function mayBeOnePerson(author: Author, person: Person): boolean {
   const hasNoName = author.name === author.id || [person.email, ...person.ids].includes(person.name);
-  return hasNoName || wordsOf(person.name).some((word) => word.length > 1 && nameKey(author.name).includes(word));
+  // A Latin letter alone is an initial, but one Chinese character can be a whole name.
+  const words = wordsOf(person.name).filter((word) => !/^[a-z]$/.test(word));
+  return hasNoName || words.some((word) => nameKey(author.name).includes(word));
 }
 
 function addressesOf({ attempts }: Student): string[] {

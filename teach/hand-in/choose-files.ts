@@ -1,4 +1,6 @@
 /** Decides which version of each part is graded, or that the hand-in does not say. */
+import { posix } from 'node:path';
+
 import type { Candidate, Findings, SourceFile } from './findings';
 import { standardFiles } from './part-files';
 
@@ -50,7 +52,12 @@ function inTheRunning(all: readonly Candidate[], chosen: readonly Candidate[]): 
   const preferred = inChoice.some(isOwn) ? inChoice.filter(isOwn) : inChoice;
   const names = new Set(versionsOf(preferred).map(({ name }) => name));
   if (preferred.some(({ part }) => standardFiles(part).every((name) => names.has(name)))) return preferred;
-  const rest = all.filter(isOwn).map((each) => ({ ...each, files: each.files.filter(({ name }) => !names.has(name)) }));
+  // A chosen file outside of labs/ brings the other files of the part that lie beside it.
+  const isBeside = ({ isLoose, path }: Candidate): boolean =>
+    isLoose && preferred.some((each) => each.isLoose && posix.dirname(each.path) === posix.dirname(path));
+  const rest = all
+    .filter((each) => isOwn(each) || isBeside(each))
+    .map((each) => ({ ...each, files: each.files.filter(({ name }) => !names.has(name)) }));
   return [...preferred, ...rest];
 }
 
@@ -94,10 +101,15 @@ function whyIgnored(version: Version, taken: readonly Version[], isChosen: boole
   return 'Other files of its part are ambiguous.';
 }
 
+/** The standard files that a part lacks, although it has others. Such a part cannot be loaded. */
+export function missingFiles(part: string, taken: readonly Version[]): readonly string[] {
+  const missing = standardFiles(part).filter((name) => !taken.some((file) => file.name === name));
+  return taken.length === 0 ? [] : missing.map((name) => `${part}/${name}`);
+}
+
 function notesOn(part: string, taken: readonly Version[]): readonly string[] {
   if (taken.length === 0) return [`There is no ${part}/.`];
   const candidates = [...new Set(taken.map(({ candidate }) => candidate))];
-  const missing = standardFiles(part).filter((name) => !taken.some((file) => file.name === name));
   const isMixed = candidates.length > 1 && candidates.some(({ isLoose }) => !isLoose);
   return [
     ...candidates.flatMap(({ notes }) => notes),
@@ -105,7 +117,7 @@ function notesOn(part: string, taken: readonly Version[]): readonly string[] {
     ...candidates
       .filter(({ path }) => /(?:^|\/)reference\//i.test(path))
       .map(({ path }) => `${path} may be the reference solution.`),
-    ...missing.map((name) => `There is no ${part}/${name}.`),
+    ...missingFiles(part, taken).map((path) => `There is no ${path}.`),
     ...(taken.every(({ isStub }) => isStub) ? [`The files of ${part} are untouched stubs.`] : []),
   ];
 }

@@ -38,6 +38,8 @@ export class Findings {
   readonly obstacles: Obstacle[] = [];
   readonly notes: string[] = [];
   readonly repositories: RepositoryCommit[] = [];
+  /** The branches with later commits than the graded one, if nobody has chosen a branch. */
+  readonly laterBranches: string[] = [];
   /** The contents of the archives and repositories that were opened. */
   readonly contents = new Map<TreeNode, TreeFolder>();
   /** The folders whose children were looked at. */

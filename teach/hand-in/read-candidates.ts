@@ -34,7 +34,8 @@ export async function readPartFolder(folder: TreeFolder, origin: Origin, finding
     if (taken === undefined) continue;
     sources.set(taken, wanted);
     if (exact === undefined) notes.push(renamed(taken, wanted));
-    for (const other of similar.filter((file) => file !== taken)) {
+    const copies = exact === undefined ? [] : await renamedCopies(exact, folder, origin.part);
+    for (const other of new Set([...similar.filter((file) => file !== taken), ...copies])) {
       // `raw-api-2.ts` beside `raw-api.ts` can be a module that the student imports.
       if (exact !== undefined && isSource(other.name) && (await isImported(other.name, sources))) continue;
       sources.delete(other);
@@ -51,6 +52,21 @@ export async function readPartFolder(folder: TreeFolder, origin: Origin, finding
     const about = { ...origin, shadowedBy: origin.shadowedBy ?? shadow, path: file.path, isLoose: true };
     await add({ ...about, notes: [renamed(file, name)] }, new Map([[file, name]]), folder, findings);
   }
+}
+
+/** The files that extend the name of a file and export one of its names: `raw-api-final.ts` for `raw-api.ts`. */
+async function renamedCopies(file: TreeFile, folder: TreeFolder, part: string): Promise<readonly TreeFile[]> {
+  const stem = folded(file.name).replace(/\.ts$/, '');
+  const exportsOf = async (each: TreeFile): Promise<readonly string[]> =>
+    Array.from((await textIn(each)).matchAll(/^export (?:async )?(?:function|class) (\w+)/gm), ([, name]) => name!);
+  const copies: TreeFile[] = [];
+  for (const other of filesOf(folder)) {
+    if (!isSource(other.name) || !folded(other.name).includes(stem) || standardFiles(part).includes(folded(other.name)))
+      continue;
+    const [names, otherNames] = [await exportsOf(file), await exportsOf(other)];
+    if (otherNames.some((name) => names.includes(name))) copies.push(other);
+  }
+  return copies;
 }
 
 /** Reads the standard files of a part that are not in a folder of the part, each with the files that it imports. */

@@ -69,6 +69,22 @@ test.each<[string, Files, string]>([
   expect(outcome(await folder.handIn(files, { use: 'other' }))).toBe('ambiguous');
 });
 
+test.each([`kv/${API}`, 'kv'])('with work beside labs/ and stubs in it, choosing %s grades no stub', async (use) => {
+  expect(outcome(await folder.handIn({ ...project('kv', 'stubs'), ...lab1('kv', 'new') }, { use }))).toBe('new,new');
+});
+
+test('a renamed copy of a file is named in a note, and can be chosen', async () => {
+  const version = (name: string): string => `${work(name)}export function rawGet() {}`;
+  const files = {
+    ...mine,
+    [`my-kv/labs/lab1/${API}`]: version('old'),
+    'my-kv/labs/lab1/raw-api-final.ts': version('new'),
+  };
+  const handIn = await folder.handIn(files);
+  expect([outcome(handIn), handIn.notes]).toEqual(['old,new', [expect.stringContaining('final.ts was not graded')]]);
+  expect(outcome(await folder.handIn(files, { use: 'raw-api-final.ts' }))).toBe('new,new');
+});
+
 test('two projects that each have one file written are not mixed', async () => {
   const files = { ...project('a', 'stubs'), ...project('b', 'stubs') };
   const written = { [`a/labs/lab1/${API}`]: work('a'), [`b/labs/lab1/${STORAGE}`]: work('b') };
@@ -118,7 +134,7 @@ test('--solution takes labs/ of a project, and not an old lab1/ beside it', () =
 
 test('loose files of several parts go to their parts, with the files that they import', async () => {
   const files = { ...lab1('.', 'new'), 'log.ts': "import { a } from './util.js';", 'util-1.ts': '', 'other.ts': '' };
-  const handIn = await folder.handIn(files, { parts: ['lab1', 'lab2a', 'lab2b'] });
+  const handIn = await folder.handIn(files, { parts: ['lab1', 'lab2a', 'lab2b'], audience: 'student' });
   expect([...handIn.files.keys()]).toEqual([`lab1/${API}`, `lab1/${STORAGE}`, 'lab2a/log.ts', 'lab2a/util.ts']);
   expect(handIn.notes).toEqual(expect.arrayContaining(['There is no lab2a/ready.ts.', 'There is no lab2b/.']));
 });
@@ -131,6 +147,8 @@ test('stubs are graded with a note, and the reference never replaces them', asyn
 test.each<[Files, string]>([
   [{ 'dist/lab1/raw-api.js': '' }, 'dist/lab1/raw-api.js is compiled JavaScript'],
   [{ 'report.pdf': '%PDF' }, 'There is no lab1/'],
+  [{ 'kv/labs/lab2a/log.ts': work('new') }, 'It has lab2a.'],
+  [{ [API]: work('new') }, `It is incomplete: there is no lab1/${STORAGE}.`],
   [{ ...mine, [`my-kv/labs/lab1/${API}`]: 'version https://git-lfs.github.com/spec/v1\n' }, 'pointer of Git LFS'],
   [{ ...mine, [`my-kv/labs/lab1/${API}`]: ' '.repeat(1_000_001) }, 'more than 1 MB'],
 ])('a hand-in without readable work has no files, and a reason (%#)', async (files, reason) => {

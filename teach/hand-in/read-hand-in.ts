@@ -5,12 +5,14 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute } from 'node:path';
 
-import { choosePart } from './choose-files';
-import { type TreeFolder, type TreeNode, diskNode, filesOf } from './file-tree';
+import { PART_FOLDERS } from '#kit/parts';
+
+import { choosePart, missingFiles } from './choose-files';
+import { type TreeFolder, type TreeNode, diskNode, filesOf, foldersOf } from './file-tree';
 import type { Candidate, Findings, Obstacle } from './findings';
 import type { HandIn, HandInOptions, HandedItem } from './hand-in';
 import { standardFiles } from './part-files';
-import { isRemoteAddress, isRepositoryAddress, withoutCredentials } from './repository';
+import { isRemoteAddress, isRepositoryAddress, repositoryOf, withoutCredentials } from './repository';
 import { HandInSearch } from './search-hand-in';
 import { reasonOf } from './unreadable';
 
@@ -47,7 +49,7 @@ export async function readHandIn(items: readonly HandedItem[], options: HandInOp
 async function readReplacement(items: readonly HandedItem[], use: string, options: HandInOptions): Promise<HandIn> {
   const source = isRepositoryAddress(use) ? withoutCredentials(use) : basename(use);
   const item: HandedItem = isRepositoryAddress(use)
-    ? { kind: 'repository', address: use, isFromStudent: false, source }
+    ? { kind: 'repository', ...repositoryOf(use), isFromStudent: false, source }
     : { kind: 'path', path: use, name: source, source };
   const handIn = await readHandIn([item], options);
   const reason = `The instructor has chosen ${source} instead.`;
@@ -114,12 +116,13 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
   );
   const repository = taken.find((file) => file.candidate.repository)?.candidate.repository;
   for (const { node, reason } of findings.obstacles) findings.mark(node, 'ignored', reason);
-  const refuse = (state: 'unreadable' | 'ambiguous', ...sentences: readonly string[]): Omit<HandIn, 'account'> => {
-    const reason = [...sentences, ADVICE[audience][state]].join(' ');
+  const withProblem = (state: 'unreadable' | 'ambiguous', reason: string): Omit<HandIn, 'account'> => {
     const known = repository ?? findings.repositories[0];
     findings.withdraw(state === 'ambiguous' ? 'ambiguous' : 'ignored', 'The hand-in is not graded.');
     return { files: new Map(), notes: findings.notes, problem: { state, reason }, ...(known && { repository: known }) };
   };
+  const refuse = (state: 'unreadable' | 'ambiguous', ...sentences: readonly string[]): Omit<HandIn, 'account'> =>
+    withProblem(state, [...sentences, ADVICE[audience][state]].join(' '));
 
   const places = [...new Set(findings.candidates.map(({ path }) => path))];
   if (obstacles.length > 0) {
@@ -136,8 +139,22 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
   const open = parts.filter(({ rivals }) => rivals.length > 0);
   if (open.length > 0)
     return refuse('ambiguous', ...open.slice(0, 3).map(({ part, rivals }) => describeRivals(part, rivals)));
+  const lacksWork = parts.some(({ taken: files }) => files.every(({ isStub }) => isStub));
+  const branches = findings.laterBranches.length === 0 ? undefined : list(findings.laterBranches);
+  // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.
+  if (audience === 'instructor' && use === undefined) {
+    if (lacksWork && branches !== undefined)
+      return withProblem(
+        'ambiguous',
+        `The default branch has no work on a part, but there are later commits on ${branches}. ` +
+          "Name the branch that counts with 'revision' for this student in the course file.",
+      );
+    const missing = parts.flatMap(({ part, taken: files }) => missingFiles(part, files));
+    if (missing.length > 0) return refuse('unreadable', `It is incomplete: there is no ${list(missing)}.`);
+  }
   if (taken.length === 0) return refuse('unreadable', ...whyNothing(findings, options.parts));
   const notes = [...findings.notes, ...parts.flatMap((part) => part.notes)];
+  if (branches !== undefined) notes.push(`Not graded: later commits on ${branches}.`);
   if (use !== undefined) notes.unshift(`The instructor has chosen ${use}.`);
   const files = taken
     .sort((left, right) => (left.key < right.key ? -1 : 1))
@@ -174,7 +191,10 @@ function chosenCandidates(candidates: readonly Candidate[], paths: readonly stri
   );
   const matches = (among: readonly Candidate[], test: (typeof tests)[number]): readonly Candidate[] =>
     among.filter(({ path }) => paths.some((meant) => test(path, meant)));
-  const found = [...tests.map((test) => matches(candidates, test)), matches(files, tests[1]!)];
+  const [exact, ending, ...inFolder] = tests.map((test) => matches(candidates, test));
+  // If a project has only stubs in labs/, its folder means the work that lies elsewhere in it.
+  const withWork = inFolder.filter((each) => each.some(({ files: own }) => own.some(({ isStub }) => !isStub)));
+  const found = [exact!, ending!, ...withWork, ...inFolder, matches(files, tests[1]!)];
   return found.find((each) => each.length > 0) ?? [];
 }
 
@@ -190,8 +210,11 @@ function whyNothing(findings: Findings, parts: readonly string[]): readonly stri
   const names = parts.flatMap(standardFiles).map((name) => name.replace(/\.ts$/, '.js'));
   const compiled = files.find(({ name }) => names.includes(name));
   const [first] = parts;
+  const folders = [...findings.searched].flatMap((node) => (node.kind === 'folder' ? foldersOf(node) : []));
+  const others = PART_FOLDERS.filter((part) => !parts.includes(part) && folders.some(({ name }) => name === part));
   return [
     `There is no ${first}/ and no labs/${first}/ with the TypeScript files of the part.`,
+    ...(others.length === 0 ? [] : [`It has ${list(others)}.`]),
     ...(compiled === undefined ? [] : [`${compiled.path} is compiled JavaScript, which is not graded.`]),
   ];
 }

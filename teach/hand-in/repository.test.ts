@@ -69,6 +69,21 @@ test('changes that are not committed are graded, unless a commit must count', as
   expect(outcome(await folder.read(['changed'], { commit: before, use: 'changed' }))).toBe('newest,newest');
 });
 
+test('work on another branch gives no grade until the instructor names the branch', async () => {
+  folder.git('.', 'init --initial-branch=main branched');
+  for (const [version, words] of [
+    ['stubs', 'checkout -b solution'],
+    ['new', 'checkout main'],
+  ] as const) {
+    folder.write(project('branched', version));
+    for (const each of ['add .', `commit -m ${version}`, words]) folder.git('branched', each);
+  }
+  const from = address.replace(/kv$/, 'branched');
+  expect((await read(from)).problem).toEqual({ state: 'ambiguous', reason: expect.stringContaining('on solution.') });
+  expect(outcome(await read(from, { commit: { revision: 'solution' } }))).toBe('new,new');
+  expect(outcome(await read(from, { commit: { revision: 'main' } }))).toBe('stubs,stubs');
+});
+
 test('a submodule in the place of the parts is named', async () => {
   folder.git('.', 'init outer');
   folder.git('outer', `update-index --add --cacheinfo 160000,${commits[0]},labs`);

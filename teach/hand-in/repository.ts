@@ -32,6 +32,26 @@ export function withoutCredentials(text: string): string {
   return text.replace(/(https?:\/\/)[^/\s]*@/g, '$1').replace(/(ssh:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@');
 }
 
+/** Matches the page of a branch, or of a folder or file in it, on GitHub, GitLab, Gitea and Forgejo. */
+const BRANCH_PAGE = /^(https:\/\/[^/]+\/[^/]+\/.+?)\/(?:(?:-\/)?(?:tree|blob)|src\/branch)\/([^/]+)/;
+
+/** People copy the address from their browser, and git cannot clone that of a page. */
+export function repositoryOf(link: string): { readonly address: string; readonly branch?: string } {
+  if (!/^https?:/.test(link)) return { address: link };
+  const page = link.replace(/[?#].*/, '');
+  const [, address, branch] = BRANCH_PAGE.exec(page) ?? [];
+  return address === undefined ? { address: page } : { address, branch: decodeName(branch!) };
+}
+
+/** Decodes a name in a URL. A name with an invalid escape stays as it is. */
+export function decodeName(name: string): string {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return name;
+  }
+}
+
 const REPOSITORY_NAMES = ['HEAD', 'objects', 'refs'];
 
 /** Whether a folder is a repository without a working tree, as on a server. */
@@ -109,6 +129,17 @@ export class GitRepository {
     const limit = wanted.before.toISOString();
     if (later < 0) throw new Unreadable(`It has no commit until ${limit}. The first is of ${commits.at(-1)!.time}.`);
     return { ...commits[later]!, notes: [`Not graded: ${quantity(later, 'commit')} after ${limit}.`] };
+  }
+
+  /** The branches whose last commits are other than `chosen`, not earlier, and not after the time `before`. */
+  async laterBranches(chosen: Omit<Commit, 'notes'>, before?: Date): Promise<readonly string[]> {
+    const format = '--format=%(objectname) %(committerdate:iso-strict) %(refname:short)';
+    const lines = (await this.run(['for-each-ref', format, 'refs/heads'])).toString().split('\n').slice(0, -1);
+    const isLater = (time: Date): boolean => time >= new Date(chosen.time) && (before === undefined || time <= before);
+    return lines
+      .map((line) => line.split(' '))
+      .filter(([commit, time]) => commit !== chosen.commit && isLater(new Date(time!)))
+      .map(([, , name]) => name!);
   }
 
   async entries(commit: string): Promise<readonly ArchiveEntry[]> {

@@ -32,6 +32,8 @@ interface Scope {
   /** Whether that folder has work of the student. */
   readonly isSettled?: boolean;
   readonly repository?: RepositoryCommit | undefined;
+  /** The branch that the address of the repository names. */
+  readonly branch?: string | undefined;
   /** The number of archives and repositories around the folder. */
   readonly depth: number;
 }
@@ -58,7 +60,7 @@ export class HandInSearch {
         throw new Unreadable('It is not the https or ssh address of a git repository.');
       const needsHistory = this.options.commit !== undefined;
       const git = await GitRepository.clone(address, this.newPath(), { needsHistory, isFromStudent, branch });
-      await this.searchCommit(node, git, withoutCredentials(address), { depth: 0 });
+      await this.searchCommit(node, git, withoutCredentials(address), { depth: 0, branch });
     });
   }
 
@@ -205,7 +207,10 @@ export class HandInSearch {
   }
 
   private async searchCommit(node: TreeNode, git: GitRepository, address: string, scope: Scope): Promise<void> {
-    const { commit, time, notes } = await git.choose(this.options.commit);
+    const wanted = this.options.commit;
+    const { commit, time, notes } = await git.choose(wanted);
+    if (scope.branch === undefined && (wanted === undefined || 'before' in wanted))
+      this.findings.laterBranches.push(...(await git.laterBranches({ commit, time }, wanted?.before)));
     const repository = { address, commit, time };
     const content = entryFolder(await git.entries(commit), node.name, node.path);
     this.findings.notes.push(...notes);

@@ -3,21 +3,22 @@ import { readFileSync } from 'node:fs';
 
 import { NotText, decodeText } from '#kit/decode-text';
 import type { FileAccount, HandedItem } from '#teach/hand-in/hand-in';
-import { withoutCredentials } from '#teach/hand-in/repository';
+import { decodeName, repositoryOf, withoutCredentials } from '#teach/hand-in/repository';
 
 import { type Entry, itemOf } from './entries';
 import type { FoundAttempt } from './findings';
 
 /** A repository is named by its owner and its own name, because many students call theirs `my-kv`. */
-export function attemptAt(address: string): FoundAttempt {
-  const source = withoutCredentials(address);
+export function attemptAt(link: string): FoundAttempt {
+  const source = withoutCredentials(link);
+  const { address, branch } = repositoryOf(link);
   const { host, path } = locate(address);
   const login = path.at(-2)?.replace(/^~/, '');
   return {
     owner: `repository ${[host, ...path].join('/')}`,
     name: path.slice(-2).join('/') || source,
     login,
-    attempt: { source, items: [{ kind: 'repository', address, isFromStudent: false, source }] },
+    attempt: { source, items: [{ kind: 'repository', address, branch, isFromStudent: false, source }] },
   };
 }
 
@@ -27,14 +28,6 @@ function locate(address: string): { readonly host: string; readonly path: readon
     /^\w+:\/\/(?:[^/]*@)?([^/]*)([^?#]*)/.exec(address) ?? /^[^@]*@([^:]*):(.*)/.exec(address) ?? [];
   const path = rest.replace(/\/?\.git\/*$/, '').split('/');
   return { host: host.toLowerCase(), path: path.filter((name) => name !== '').map(decodeName) };
-}
-
-function decodeName(name: string): string {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
 }
 
 /** The text of a file that a platform has written. It is empty if the file is not text. */
@@ -73,16 +66,6 @@ export function withTexts(
   if (items.length === 0) return { items: texts.map((entry) => itemOf(entry, entry.name)), account: [] };
   const unused = texts.filter((entry) => !items.some(({ source }) => source === entry.source));
   return { items, account: unused.map(({ source }) => ({ path: source, ...otherwise })) };
-}
-
-/** Matches the page of a branch, or of a folder or file in it, on GitHub, GitLab, Gitea and Forgejo. */
-const BRANCH_PAGE = /^(https:\/\/[^/]+\/[^/]+\/.+?)\/(?:(?:-\/)?(?:tree|blob)|src\/branch)\/([^/]+)/;
-
-/** Students copy the address from their browser, and git cannot clone that of a page. */
-function repositoryOf(link: string): { readonly address: string; readonly branch?: string } {
-  const page = link.replace(/[?#].*/, '');
-  const [, address, branch] = BRANCH_PAGE.exec(page) ?? [];
-  return address === undefined ? { address: page } : { address, branch: decodeName(branch!) };
 }
 
 const LINK = /\b(?:(?:https?|ssh):\/\/|git@[\w.-]+:)[^\s<>"'`&()[\]\u3000-\u303f\uff00-\uffef]+/gi;

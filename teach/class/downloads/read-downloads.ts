@@ -57,7 +57,9 @@ function studentOf(found: readonly FoundAttempt[]): Student {
   ];
   const order = orders.find((each) => found.every((attempt) => each(attempt) !== undefined))!;
   const sorted = [...found].sort((left, right) => order(left)! - order(right)!);
-  const { name, id, email, login, platform, members, ambiguity } = sorted.at(-1)!;
+  const { id, email, login, platform, members, ambiguity } = sorted.at(-1)!;
+  // An attempt without Blackboard's receipt has only the id as its name.
+  const { name } = sorted.findLast((each) => each.name !== id) ?? sorted.at(-1)!;
   const earlier = [...new Set(found.map((each) => each.name))].filter((other) => other !== name && other !== id);
   const notes = earlier.map((other) => `Another attempt with this id has the name ${other}.`);
   return {
