@@ -34,3 +34,9 @@ test('a missing person gets no id of another kind than the ids of the hand-ins',
   const { missing } = rows(MOODLE_EXPORT, handedIn('Ada Ames', { id: '500', platform: 'moodle' }));
   expect(missing).toMatchObject([{ id: undefined, email: 'bo@uni.example' }]);
 });
+
+test("a draft in Moodle's worksheet gets a note", () => {
+  const worksheet = 'Identifier,Full name,Status,Grade\nParticipant 5,Ada Ames,Draft (not submitted),';
+  const [row] = rows(worksheet, handedIn('Ada Ames', { id: '5', platform: 'moodle' })).known;
+  expect(row!.notes).toContainEqual(expect.stringContaining('draft'));
+});

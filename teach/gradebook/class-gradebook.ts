@@ -20,6 +20,7 @@ export interface KnownStudent extends Student {
 }
 
 const NOT_ON_ROSTER = 'An author of this hand-in is not on the roster.';
+const DRAFT = 'The worksheet shows this hand-in as a draft that was not submitted.';
 
 /** Adds what the roster says to the students of a download, and lists the people without a hand-in. */
 export function withRoster(
@@ -37,7 +38,12 @@ export function withRoster(
       ...completed(student, people),
       identities,
       attempts: [...student.attempts.slice(0, -1), { ...last, time: last.time ?? time }],
-      notes: [...student.notes, ...notes, ...(problem?.state === 'unmatched' ? [NOT_ON_ROSTER] : [])],
+      notes: [
+        ...student.notes,
+        ...notes,
+        ...(problem?.state === 'unmatched' ? [NOT_ON_ROSTER] : []),
+        ...(isDraft(roster, people) ? [DRAFT] : []),
+      ],
       ambiguity: student.ambiguity ?? (problem?.state === 'ambiguous' ? problem.reason : undefined),
       rosterProblem: problem?.state === 'unmatched' ? problem.reason : undefined,
     };
@@ -49,6 +55,12 @@ export function withRoster(
   });
   const missing = (match?.missing ?? []).map((person) => (hasOtherIds ? { ...person, id: undefined } : person));
   return { known, missing };
+}
+
+/** Moodle's download also has drafts. Only the column `Status` of its English worksheet tells them apart. */
+function isDraft(roster: Roster | undefined, people: readonly Person[]): boolean {
+  const column = roster?.headers.indexOf('Status') ?? -1;
+  return people.some(({ cells }) => cells[column]?.startsWith('Draft (not submitted)') === true);
 }
 
 function completed(student: Student, people: readonly Person[]): Partial<Student> {

@@ -18,7 +18,7 @@ export interface Version extends SourceFile {
 
 const versionsOf = (candidates: readonly Candidate[]): Version[] =>
   candidates.flatMap((candidate) => candidate.files.map((file) => ({ ...file, candidate })));
-const workOf = (candidates: readonly Candidate[]): Version[] => versionsOf(candidates).filter(({ isStub }) => !isStub);
+const workOf = (candidates: readonly Candidate[]): Version[] => versionsOf(candidates).filter(({ isWork }) => isWork);
 const isIn = (files: readonly SourceFile[], { name, text }: SourceFile): boolean =>
   files.some((file) => file.name === name && file.text === text);
 
@@ -40,7 +40,7 @@ export function choosePart(part: string, findings: Findings, chosen: readonly Ca
   if (rivals.length > 0) return { taken, rivals, notes: [] };
   const others = shadowed.filter((candidate) => workOf([candidate]).some((file) => !isIn(taken, file)));
   const notes = others.map(
-    ({ path, shadowedBy }) => `${path} was not graded: the student's own grade takes ${shadowedBy}.`,
+    ({ path, shadowedBy }) => `${path} was not graded, because 'npx typekv grade' in the project takes ${shadowedBy}.`,
   );
   return { taken, rivals, notes: [...notesOn(part, taken), ...notes] };
 }
@@ -93,11 +93,11 @@ function merge(running: readonly Candidate[]): readonly Version[] {
 }
 
 function whyIgnored(version: Version, taken: readonly Version[], isChosen: boolean): string {
-  const { isStub, name, candidate } = version;
-  if (isStub) return 'It is an untouched stub.';
+  const { isWork, name, candidate } = version;
+  if (!isWork) return 'It is an untouched stub, or a test.';
   if (isIn(taken, version)) return `It is a copy of ${taken.find((each) => each.name === name)!.file.path}.`;
   if (isChosen) return 'The instructor has chosen other files.';
-  if (candidate.shadowedBy !== undefined) return `The student's own grade takes ${candidate.shadowedBy}.`;
+  if (candidate.shadowedBy !== undefined) return `'npx typekv grade' in the project takes ${candidate.shadowedBy}.`;
   return 'Other files of its part are ambiguous.';
 }
 
@@ -118,6 +118,6 @@ function notesOn(part: string, taken: readonly Version[]): readonly string[] {
       .filter(({ path }) => /(?:^|\/)reference\//i.test(path))
       .map(({ path }) => `${path} may be the reference solution.`),
     ...missingFiles(part, taken).map((path) => `There is no ${path}.`),
-    ...(taken.every(({ isStub }) => isStub) ? [`The files of ${part} are untouched stubs.`] : []),
+    ...(taken.some(({ isWork }) => isWork) ? [] : [`The files of ${part} are untouched stubs.`]),
   ];
 }

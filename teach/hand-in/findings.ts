@@ -10,7 +10,8 @@ export interface SourceFile {
   readonly bytes: Uint8Array;
   /** Equal for two files that differ only in their encoding and their line ends. */
   readonly text: string;
-  readonly isStub: boolean;
+  /** False for an untouched stub, and for a test: every new project has one, and no grade loads it. */
+  readonly isWork: boolean;
 }
 
 /** One version of a part: a folder of the part, or loose files. */

@@ -188,7 +188,7 @@ async function add(
         name,
         bytes,
         text: text ?? Buffer.from(bytes).toString('latin1'),
-        isStub: isStub(text ?? ''),
+        isWork: !isStub(text ?? '') && !/\.test\.ts$/i.test(name),
       });
     } catch (error) {
       const reason = reasonOf(error);

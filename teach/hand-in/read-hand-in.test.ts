@@ -73,6 +73,13 @@ test.each([`kv/${API}`, 'kv'])('with work beside labs/ and stubs in it, choosing
   expect(outcome(await folder.handIn({ ...project('kv', 'stubs'), ...lab1('kv', 'new') }, { use }))).toBe('new,new');
 });
 
+test('the example test of a new project is no work of the student', async () => {
+  const example = readFileSync(join(PROJECT_ROOT, 'docs', 'examples', 'raw-api.test.ts'));
+  const fresh = { ...project('kv', 'stubs'), 'kv/labs/lab1/raw-api.test.ts': example };
+  expect((await folder.handIn(fresh)).notes).toEqual(['The files of lab1 are untouched stubs.']);
+  expect(outcome(await folder.handIn({ ...fresh, ...lab1('kv/labs/lab1 - Copy', 'new') }))).toBe('ambiguous');
+});
+
 test('a renamed copy of a file is named in a note, and can be chosen', async () => {
   const version = (name: string): string => `${work(name)}export function rawGet() {}`;
   const files = {
@@ -146,7 +153,7 @@ test('stubs are graded with a note, and the reference never replaces them', asyn
 
 test.each<[Files, string]>([
   [{ 'dist/lab1/raw-api.js': '' }, 'dist/lab1/raw-api.js is compiled JavaScript'],
-  [{ 'report.pdf': '%PDF' }, 'There is no lab1/'],
+  [{ 'report.pdf': '%PDF' }, 'It has report.pdf.'],
   [{ 'kv/labs/lab2a/log.ts': work('new') }, 'It has lab2a.'],
   [{ [API]: work('new') }, `It is incomplete: there is no lab1/${STORAGE}.`],
   [{ ...mine, [`my-kv/labs/lab1/${API}`]: 'version https://git-lfs.github.com/spec/v1\n' }, 'pointer of Git LFS'],

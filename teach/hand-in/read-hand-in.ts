@@ -20,7 +20,7 @@ import { reasonOf } from './unreadable';
 const ADVICE = {
   instructor: {
     ambiguous: "Choose one with 'use' in the course file.",
-    unreadable: "Ask for the files again, and name them with 'use' in the course file.",
+    unreadable: "Ask the student for the files or for access, or repair a copy. Name it with 'use' in the course file.",
   },
   student: {
     ambiguous: 'Remove what must not be graded, and hand in again.',
@@ -96,7 +96,7 @@ async function searchAll(
     if (skipsRemote === true && isRemote) {
       findings.skipped.add(placeholder);
       findings.notes.push(`${withoutCredentials(item.address)} was not cloned.`);
-      findings.mark(placeholder, 'used', 'It is cloned for the grade.');
+      findings.mark(placeholder, 'used', 'A real run will clone it.');
     } else await search.searchAddress(placeholder, item.address, item.isFromStudent, item.branch);
   }
   const root: TreeFolder = { kind: 'folder', name: '', path: '', children: () => onDisk };
@@ -139,7 +139,7 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
   const open = parts.filter(({ rivals }) => rivals.length > 0);
   if (open.length > 0)
     return refuse('ambiguous', ...open.slice(0, 3).map(({ part, rivals }) => describeRivals(part, rivals)));
-  const lacksWork = parts.some(({ taken: files }) => files.every(({ isStub }) => isStub));
+  const lacksWork = parts.some(({ taken: files }) => !files.some(({ isWork }) => isWork));
   const branches = findings.laterBranches.length === 0 ? undefined : list(findings.laterBranches);
   // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.
   if (audience === 'instructor' && use === undefined) {
@@ -154,7 +154,7 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
   }
   if (taken.length === 0) return refuse('unreadable', ...whyNothing(findings, options.parts));
   const notes = [...findings.notes, ...parts.flatMap((part) => part.notes)];
-  if (branches !== undefined) notes.push(`Not graded: later commits on ${branches}.`);
+  if (branches !== undefined) notes.push(`Later commits on ${branches} do not count.`);
   if (use !== undefined) notes.unshift(`The instructor has chosen ${use}.`);
   const files = taken
     .sort((left, right) => (left.key < right.key ? -1 : 1))
@@ -193,7 +193,7 @@ function chosenCandidates(candidates: readonly Candidate[], paths: readonly stri
     among.filter(({ path }) => paths.some((meant) => test(path, meant)));
   const [exact, ending, ...inFolder] = tests.map((test) => matches(candidates, test));
   // If a project has only stubs in labs/, its folder means the work that lies elsewhere in it.
-  const withWork = inFolder.filter((each) => each.some(({ files: own }) => own.some(({ isStub }) => !isStub)));
+  const withWork = inFolder.filter((each) => each.some(({ files: own }) => own.some(({ isWork }) => isWork)));
   const found = [exact!, ending!, ...withWork, ...inFolder, matches(files, tests[1]!)];
   return found.find((each) => each.length > 0) ?? [];
 }
@@ -212,9 +212,10 @@ function whyNothing(findings: Findings, parts: readonly string[]): readonly stri
   const [first] = parts;
   const folders = [...findings.searched].flatMap((node) => (node.kind === 'folder' ? foldersOf(node) : []));
   const others = PART_FOLDERS.filter((part) => !parts.includes(part) && folders.some(({ name }) => name === part));
+  const instead = others.length > 0 ? others : files.map(({ name }) => name);
   return [
     `There is no ${first}/ and no labs/${first}/ with the TypeScript files of the part.`,
-    ...(others.length === 0 ? [] : [`It has ${list(others)}.`]),
+    ...(instead.length === 0 ? [] : [`It has ${list(instead)}.`]),
     ...(compiled === undefined ? [] : [`${compiled.path} is compiled JavaScript, which is not graded.`]),
   ];
 }

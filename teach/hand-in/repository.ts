@@ -128,7 +128,10 @@ export class GitRepository {
     const later = commits.findIndex(({ time }) => new Date(time) <= wanted.before);
     const limit = wanted.before.toISOString();
     if (later < 0) throw new Unreadable(`It has no commit until ${limit}. The first is of ${commits.at(-1)!.time}.`);
-    return { ...commits[later]!, notes: [`Not graded: ${quantity(later, 'commit')} after ${limit}.`] };
+    return {
+      ...commits[later]!,
+      notes: [`The last commit until ${limit} counts, without ${quantity(later, 'later commit')}.`],
+    };
   }
 
   /** The branches whose last commits are other than `chosen`, not earlier, and not after the time `before`. */

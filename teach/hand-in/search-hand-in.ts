@@ -127,7 +127,9 @@ export class HandInSearch {
     const isHandedIn = scope.depth === 0 && scope.shadowedBy === undefined;
     if (!isNamed && ((NO_ARCHIVE.test(file.name) && !isHandedIn) || file.size > ARCHIVE_BYTES_MAX)) return;
     if (scope.isSettled === true && !this.isChosen(file))
-      return isNamed ? findings.mark(file, 'ignored', `The student's own grade takes ${scope.shadowedBy}.`) : undefined;
+      return isNamed
+        ? findings.mark(file, 'ignored', `'npx typekv grade' in the project takes ${scope.shadowedBy}.`)
+        : undefined;
     if (file.size > ARCHIVE_BYTES_MAX) throw new Unreadable(`It has more than ${ARCHIVE_BYTES_MAX / 1e6} MB.`);
     const bytes = await file.read();
     const format = formatOf(bytes);
@@ -241,7 +243,7 @@ export class HandInSearch {
   private hasWorkSince(first: number): boolean {
     return this.findings.candidates
       .slice(first)
-      .some(({ files, shadowedBy }) => shadowedBy === undefined && files.some(({ isStub }) => !isStub));
+      .some(({ files, shadowedBy }) => shadowedBy === undefined && files.some(({ isWork }) => isWork));
   }
 
   /** Whether the instructor's choice names an archive or a repository, or something in it. */
