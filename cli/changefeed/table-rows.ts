@@ -14,8 +14,7 @@ import type { Value } from '#kit/sql/value';
 import { rangeOfPrefix } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
 import type { checkFormat } from '#sql/catalogue/row-format';
-import { DEFAULT_DATABASE, decodeSchema, findTable } from '#sql/catalogue/schema';
-import { SCHEMA_KEY } from '#sql/catalogue/schema-node';
+import { SCHEMA_KEY, DEFAULT_DATABASE, decodeSchema, findTable } from '#sql/catalogue/schema';
 import type { readRow } from '#sql/rows/read-row';
 
 import type { ChangeLines } from './key-lines';

@@ -2,21 +2,36 @@
  * The format of `kv export`: one JSON object per line.
  *
  * ```text
- * {"typekv":1,"timestamp":"468532103168032768"}
- * {"key":"greeting","value":"hello"}
- * {"cf":"default","key":{"hex":"00ff"},"value":"raw"}
+ * {"typekv":2,"timestamp":"468532103168032768"}
+ * {"key":"greeting","value":"hello","n":1,"crc":"…"}
+ * {"cf":"default","key":{"hex":"00ff"},"value":"raw","n":2,"crc":"…"}
  * {"entries":2}
  * ```
  *
  * The first line has the format's version, and the timestamp at which the transactional data was read. The timestamp is
  * missing if the cluster has no transactions. Entries with a column family are raw (non-transactional) data. Bytes are
- * text, or an object with hexadecimal digits if they are not UTF-8. A file without the last line is incomplete.
+ * text, or an object with hexadecimal digits if they are not UTF-8. `n` counts the entries, and `crc` is `checksumOf`.
+ * A file without the last line is incomplete.
+ *
+ * Version 1 has neither `n` nor `crc`, and no entries with a `space`.
  */
+import { crc32 } from 'node:zlib';
+
 import { UsageError } from '#grader/usage-error';
-import { bytesOf, toHex } from '#kit/bytes';
+import { RESERVED_KEYS_START } from '#cluster/keys/key-ranges';
+import { bytesOf, compareBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 
-export const DUMP_VERSION = 1;
+export const DUMP_VERSION = 2;
+
+/**
+ * The key spaces of transactions, besides that of `kv txn`:
+ *
+ * - `schema`: the definitions of all databases and tables. It is the first entry, and its key is empty.
+ * - `sql`: rows, index entries and counters, with the keys of `kit/sql/keys`.
+ * - `reserved`: the keys from `RESERVED_KEYS_START` on, whole.
+ */
+const SPACES = ['schema', 'sql', 'reserved'] as const;
 
 export interface DumpHeader {
   readonly typekv: number;
@@ -26,13 +41,21 @@ export interface DumpHeader {
 export interface DumpEntry {
   /** The column family of a raw entry. Missing for transactional data. */
   readonly cf?: string;
+  readonly space?: (typeof SPACES)[number];
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
 
+/** An entry with the fields `n` and `crc` of its line, which are not checked yet. */
+export interface EntryLine {
+  readonly entry: DumpEntry;
+  readonly number: unknown;
+  readonly crc: unknown;
+}
+
 export type DumpLine =
   | ({ readonly kind: 'header' } & DumpHeader)
-  | ({ readonly kind: 'entry' } & DumpEntry)
+  | ({ readonly kind: 'entry' } & EntryLine)
   | { readonly kind: 'end'; readonly entries: number };
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -46,34 +69,73 @@ export function shown(bytes: Uint8Array): string | { hex: string } {
   }
 }
 
-export function entryLine({ cf, key, value }: DumpEntry): string {
-  return `${JSON.stringify({ ...(cf !== undefined && { cf }), key: shown(key), value: shown(value) })}\n`;
+/** @param number counts the entries of the export from 1 */
+export function entryLine(header: DumpHeader, number: number, entry: DumpEntry): string {
+  const { cf, space, key, value } = entry;
+  const crc = checksumOf(header, number, entry);
+  return `${JSON.stringify({ cf, space, key: shown(key), value: shown(value), n: number, crc })}\n`;
+}
+
+/**
+ * The CRC-32 of an entry and of its place, so that a line of another export does not pass either. It covers the bytes
+ * and not their JSON, so it stays valid if a program saves the file in another encoding.
+ */
+export function checksumOf({ timestamp }: DumpHeader, number: number, { cf, space, key, value }: DumpEntry): string {
+  const place = JSON.stringify([timestamp, number, cf, space, key.length]);
+  return crc32(Buffer.concat([bytesOf(place), key, value]))
+    .toString(16)
+    .padStart(8, '0');
 }
 
 /** @throws UsageError if the text is not a line of this format */
 export function parseDumpLine(text: string): DumpLine {
-  const { typekv, timestamp, entries, cf, key, value } = objectIn(text);
-  if (typekv === DUMP_VERSION && (timestamp === undefined || isDigits(timestamp)))
-    return { kind: 'header', typekv, ...(timestamp !== undefined && { timestamp }) };
-  if (typekv !== undefined)
+  const fields = objectIn(text);
+  if ('typekv' in fields) return headerIn(fields);
+  if (!('entries' in fields)) return { kind: 'entry', ...entryIn(fields) };
+  const { entries, ...others } = fields;
+  checkNone(others);
+  if (typeof entries !== 'number') throw new UsageError('its field "entries" is not a number');
+  return { kind: 'end', entries };
+}
+
+function headerIn({ typekv, timestamp, ...others }: Partial<Record<string, unknown>>): DumpLine {
+  if (typekv !== 1 && typekv !== DUMP_VERSION)
     throw new UsageError(
-      `it has version ${JSON.stringify(typekv)} of the format, and this version of TypeKV reads ${DUMP_VERSION}`,
+      `it has version ${JSON.stringify(typekv)} of the format, and this version of TypeKV reads 1 and ${DUMP_VERSION}`,
     );
-  if (typeof entries === 'number') return { kind: 'end', entries };
-  if (cf !== undefined && !DATA_COLUMN_FAMILIES.some((family) => family === cf))
-    throw new UsageError(`there is no column family ${JSON.stringify(cf)}`);
-  return {
-    kind: 'entry',
+  checkNone(others);
+  if (timestamp !== undefined && !isDigits(timestamp)) throw new UsageError('its timestamp is not a text of digits');
+  return { kind: 'header', typekv, timestamp };
+}
+
+function entryIn({ cf, space, key, value, n, crc, ...others }: Partial<Record<string, unknown>>): EntryLine {
+  checkNone(others);
+  const entry = {
+    cf: oneOf(DATA_COLUMN_FAMILIES, cf, 'column family'),
+    space: oneOf(cf === undefined ? SPACES : [], space, 'key space'),
     key: bytesIn(key, 'key'),
     value: bytesIn(value, 'value'),
-    ...(cf !== undefined && { cf: cf as string }),
   };
+  if (entry.space === 'reserved' && compareBytes(entry.key, RESERVED_KEYS_START) < 0)
+    throw new UsageError('its key is not one of the reserved keys');
+  return { entry, number: n, crc };
+}
+
+function oneOf<Name extends string>(names: readonly Name[], value: unknown, what: string): Name | undefined {
+  const found = names.find((name) => name === value);
+  if (found !== value) throw new UsageError(`there is no ${what} ${JSON.stringify(value)}`);
+  return found;
+}
+
+function checkNone(fields: object): void {
+  const [name] = Object.keys(fields);
+  if (name !== undefined) throw new UsageError(`it has the unknown field ${JSON.stringify(name)}`);
 }
 
 function objectIn(text: string): Partial<Record<string, unknown>> {
   try {
     const parsed = JSON.parse(text) as unknown;
-    if (typeof parsed === 'object' && parsed !== null) return parsed;
+    if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) return parsed;
   } catch {
     // Invalid JSON is reported below, like any other text that is not an object.
   }
@@ -85,30 +147,11 @@ function isDigits(value: unknown): value is string {
 }
 
 function bytesIn(value: unknown, name: string): Uint8Array {
-  if (typeof value === 'string') return bytesOf(value);
+  if (typeof value === 'string') {
+    if (/\p{Surrogate}/u.test(value)) throw new UsageError(`its ${name} has half of a surrogate pair`);
+    return bytesOf(value);
+  }
   const { hex } = (value ?? {}) as { hex?: unknown };
   if (typeof hex === 'string' && /^(?:[0-9a-f]{2})*$/i.test(hex)) return new Uint8Array(Buffer.from(hex, 'hex'));
   throw new UsageError(`its ${name} is neither a text nor {"hex":"…"}`);
-}
-
-/**
- * Splits a stream of bytes into lines, without their newlines. Only a line feed ends a line.
- * @param ended called with whether the last line ends with a newline
- */
-export async function* linesOf(
-  source: AsyncIterable<Uint8Array>,
-  ended: (isComplete: boolean) => void = () => undefined,
-): AsyncGenerator<string> {
-  const pieces: Uint8Array[] = [];
-  const line = (end: Uint8Array): string => Buffer.concat([...pieces.splice(0), end]).toString('utf8');
-  for await (const chunk of source) {
-    let start = 0;
-    for (let at = chunk.indexOf(0x0a); at >= 0; at = chunk.indexOf(0x0a, start)) {
-      yield line(chunk.subarray(start, at));
-      start = at + 1;
-    }
-    if (start < chunk.length) pieces.push(chunk.subarray(start));
-  }
-  ended(pieces.length === 0);
-  if (pieces.length > 0) yield line(new Uint8Array(0));
 }

@@ -3,14 +3,23 @@ import { type FileHandle, open } from 'node:fs/promises';
 
 import { UsageError } from '#grader/usage-error';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
-import { type Data, Transaction } from '#server/connect/data';
+import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
+import { RESERVED_KEYS_START, SQL_PREFIX, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
+import { KeySpace } from '#cluster/keys/key-space';
+import { Transaction } from '#server/connect/data';
 import { RawData } from '#server/connect/raw-data';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
+import { SCHEMA_KEY } from '#sql/catalogue/schema';
+import { belongsToTable } from '#sql/catalogue/table-import';
+import { EMPTY_BYTES, bytesOf, concatBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
+import type { KeyValue } from '#kit/engine';
 import { nextUserKey } from '#kit/mvcc/keys';
 
-import { DUMP_VERSION, type DumpEntry, entryLine, linesOf, parseDumpLine } from './dump-format';
+import { DUMP_VERSION, type DumpEntry, entryLine } from './dump-format';
+import { DumpReader } from './dump-reader';
+import { linesOf } from './text-lines';
 
 /** How far an earlier export has written a file. */
 interface Progress {
@@ -25,7 +34,7 @@ interface Progress {
 const WRITE_CHARACTERS = 64 * 1024;
 
 /**
- * Exports all data of a cluster: first the transactional data as of one timestamp, then the raw data.
+ * Exports all data of a cluster: first those of SQL and of transactions as of one timestamp, then the raw data.
  *
  * @param file the output file, or `undefined` for standard output. An unfinished export in the file is resumed
  * @returns the number of entries
@@ -37,12 +46,12 @@ export async function exportData(cluster: ClusterClient, times: CallTimes, file:
   const output = new Output(file === undefined ? undefined : await open(file, 'a'));
   try {
     await output.begin(progress?.bytes);
-    if (progress === undefined)
-      output.add(`${JSON.stringify({ typekv: DUMP_VERSION, timestamp: transaction?.startTimestamp.toString() })}\n`);
+    const timestamp = progress === undefined ? transaction?.startTimestamp.toString() : progress.timestamp;
+    const header = { typekv: DUMP_VERSION, timestamp };
+    if (progress === undefined) output.add(`${JSON.stringify(header)}\n`);
     let entries = progress?.entries ?? 0;
     for await (const entry of entriesAfter(progress?.last, sourcesOf(cluster, times, transaction))) {
-      output.add(entryLine(entry));
-      entries++;
+      output.add(entryLine(header, ++entries, entry));
       if (output.isFull) await output.write();
       if (!output.isUseful) return entries;
     }
@@ -55,27 +64,47 @@ export async function exportData(cluster: ClusterClient, times: CallTimes, file:
 }
 
 function begin(cluster: ClusterClient, times: CallTimes, progress: Progress | undefined): Promise<ClientTransaction> {
-  const client = cluster.transactions({ ...times, lockWaitMs: times.timeoutMs });
+  const client = cluster.transactions({ ...times, lockWaitMs: times.timeoutMs, keyPrefix: EMPTY_BYTES });
   return progress?.timestamp === undefined ? client.begin() : client.beginAt(BigInt(progress.timestamp));
 }
 
-interface Source {
-  /** The column family of raw data, or `undefined` for transactional data. */
-  readonly cf: string | undefined;
-  readonly data: Data;
+/** The entries of one key space or column family. */
+interface Source extends Pick<DumpEntry, 'cf' | 'space'> {
+  /** @param start the first key */
+  scan(start: Uint8Array): AsyncIterable<KeyValue>;
 }
 
 function sourcesOf(cluster: ClusterClient, times: CallTimes, transaction: ClientTransaction | undefined): Source[] {
-  const raw = DATA_COLUMN_FAMILIES.map((cf) => ({ cf, data: new RawData(cluster.keys(times), cf) }));
+  const raw = DATA_COLUMN_FAMILIES.map((cf): Source => {
+    const data = new RawData(cluster.keys(times), cf);
+    return { cf, scan: (start) => data.scan({ start }) };
+  });
   // Export the transactional data first, because garbage collection deletes old versions after some time.
-  return [...(transaction === undefined ? [] : [{ cf: undefined, data: new Transaction(transaction) }]), ...raw];
+  return [...(transaction === undefined ? [] : snapshotSources(new Transaction(transaction))), ...raw];
+}
+
+/** @param snapshot has no key prefix, so that it reads all key spaces at one timestamp */
+function snapshotSources(snapshot: Transaction): Source[] {
+  async function* scan(prefix: Uint8Array, start: Uint8Array, keeps = (_: Uint8Array): boolean => true) {
+    const keys = new KeySpace(prefix);
+    for await (const entry of snapshot.scan({ prefix, start: keys.position(start) }))
+      if (keeps(keys.userKey(entry.key))) yield keys.entry(entry);
+  }
+  return [
+    // The schema is the first entry, so that an import can refuse the tables before it writes anything.
+    { space: 'schema', scan: (start) => scan(concatBytes(SQL_PREFIX, SCHEMA_KEY), start) },
+    { space: 'sql', scan: (start) => scan(SQL_PREFIX, start, belongsToTable) },
+    { scan: (start) => scan(TRANSACTION_PREFIX, start) },
+    { space: 'reserved', scan: (start) => snapshot.scan({ start: start.length > 0 ? start : RESERVED_KEYS_START }) },
+  ];
 }
 
 async function* entriesAfter(last: DumpEntry | undefined, sources: readonly Source[]): AsyncGenerator<DumpEntry> {
-  const first = last === undefined ? 0 : sources.findIndex(({ cf }) => cf === last.cf);
-  for (const [i, { cf, data }] of sources.slice(first).entries()) {
-    const start = i === 0 && last !== undefined ? nextUserKey(last.key) : undefined;
-    for await (const { key, value } of data.scan(start && { start })) yield { cf, key, value };
+  const first = last === undefined ? 0 : sources.findIndex(({ cf, space }) => cf === last.cf && space === last.space);
+  if (first < 0) throw new NoTransactions();
+  for (const [i, { cf, space, scan }] of sources.slice(first).entries()) {
+    const start = i === 0 && last !== undefined ? nextUserKey(last.key) : EMPTY_BYTES;
+    for await (const { key, value } of scan(start)) yield { cf, space, key, value };
   }
 }
 
@@ -84,33 +113,31 @@ async function* entriesAfter(last: DumpEntry | undefined, sources: readonly Sour
  * @throws UsageError if the file cannot be resumed
  */
 async function progressOf(file: string): Promise<Progress | undefined> {
-  const refuse = (reason: string): never => {
-    throw new UsageError(`${file} ${reason}. Use another name, or delete the file.`);
-  };
-  let [timestamp, last, entries, bytes, number]: [string | undefined, DumpEntry | undefined, number, number, number] = [
-    undefined,
-    undefined,
-    0,
-    0,
-    0,
-  ];
-  let isComplete = true;
-  let pending: string | undefined;
-  const take = (text: string): void => {
-    const line =
-      number++ === 0 && !text.startsWith('{"typekv"') ? refuse('exists and is no export') : parseDumpLine(text);
-    if (line.kind === 'end') refuse('is a complete export');
-    if (line.kind === 'header') timestamp = line.timestamp;
-    if (line.kind === 'entry') [last, entries] = [line, entries + 1];
-    bytes += Buffer.byteLength(text) + 1;
-  };
-  for await (const text of linesOf(createReadStream(file), (isWhole) => (isComplete = isWhole))) {
-    if (pending !== undefined) take(pending);
-    pending = text;
+  const reader = new DumpReader();
+  let last: DumpEntry | undefined;
+  let bytes = 0;
+  try {
+    for await (const line of linesOf(createReadStream(file))) {
+      const isOwn = line.encoding === 'utf-8' && (line.number > 1 || beginsLikeHeader(line.bytes));
+      if (!isOwn) throw new UsageError('it exists and is no export, or another program has saved it');
+      // Ignore the last line if it is truncated.
+      if (!line.isEnded) break;
+      last = reader.take(line) ?? last;
+      bytes = line.end;
+    }
+    if (reader.isComplete) throw new UsageError('it is a complete export');
+    if (reader.header !== undefined && reader.header.typekv !== DUMP_VERSION)
+      throw new UsageError('an earlier release began it, so it would lack the tables of SQL');
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new UsageError(`${file} cannot be continued: ${error.message}. Use another name, or delete the file.`);
   }
-  // Ignore the last line if it is truncated.
-  if (pending !== undefined && isComplete) take(pending);
-  return number === 0 ? undefined : { timestamp, entries, last, bytes };
+  return reader.header && { timestamp: reader.header.timestamp, entries: reader.entries, last, bytes };
+}
+
+function beginsLikeHeader(bytes: Uint8Array): boolean {
+  const start = bytesOf('{"typekv"');
+  return bytes.length > 0 && bytes.subarray(0, start.length).every((byte, i) => byte === start[i]);
 }
 
 /** Buffers lines, and writes them in batches. */

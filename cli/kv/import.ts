@@ -2,13 +2,18 @@ import { UsageError } from '#grader/usage-error';
 import { Backoff } from '#cluster/client/backoff';
 import type { KvClient } from '#cluster/client/kv-client';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import { NoTransactions, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
+import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
+import { SQL_PREFIX, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { RawData } from '#server/connect/raw-data';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import { ProcessRuntime } from '#server/system/process-runtime';
+import { decodeSchema } from '#sql/catalogue/schema';
+import { TableImport } from '#sql/catalogue/table-import';
+import { EMPTY_BYTES } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 
-import { type DumpEntry, linesOf, parseDumpLine } from './dump-format';
+import type { DumpEntry, DumpHeader } from './dump-format';
+import { DumpReader } from './dump-reader';
 
 // The error handler is empty: this runtime sets no timers, so no callback can fail.
 const runtime = new ProcessRuntime(() => undefined);
@@ -18,6 +23,8 @@ export interface Imported {
   /** All entries up to this line are written. */
   readonly lines: number;
   readonly entries: number;
+  /** Whether a write of entries was sent to the cluster. */
+  readonly hasWritten: boolean;
   /** The error that stopped the import. */
   readonly error?: Error;
 }
@@ -29,51 +36,57 @@ const BATCH_BYTES = 512 * 1024;
 /** The maximum number of batches that are written at the same time. */
 const BATCHES_MAX = 8;
 
+export interface ImportInput {
+  read(): AsyncIterable<Uint8Array>;
+  /** Whether `read` can be called again, as for a file. Then all lines are checked before the first is written. */
+  readonly isRepeatable: boolean;
+}
+
 /**
- * Imports the entries of an export. Existing entries are overwritten, so an import can be repeated safely.
+ * Imports the entries of an export. Existing entries are overwritten, so an import that has stopped can be repeated.
+ * The tables of SQL appear at the end, all at once: see `TableImport`.
  * @param skip the number of lines that were already imported
  */
 export async function importData(
   cluster: ClusterClient,
   times: Required<CallTimes>,
-  source: AsyncIterable<Uint8Array>,
+  input: ImportInput,
   skip: number,
 ): Promise<Imported> {
   const writer = new BatchWriter(cluster, times);
-  let [line, isComplete] = [0, false];
+  const reader = new DumpReader();
   try {
-    for await (const text of linesOf(source)) {
-      line++;
-      const parsed = parsedLine(text, line);
-      isComplete = parsed.kind === 'end';
-      if (parsed.kind === 'entry' && line > skip) await writer.add(parsed, line);
+    if (input.isRepeatable) await checkAll(input, skip);
+    for await (const { entry, line } of reader.read(input.read())) {
+      if (entry.space === 'schema') await writer.beginTables(entry.value, reader.header!, line <= skip);
+      else if (line > skip) await writer.add(entry, line);
     }
-    await writer.finish(line);
-    return {
-      lines: line,
-      entries: writer.entries,
-      ...(!isComplete && { error: new Error('the file has no last line, so the export was not complete') }),
-    };
+    checkSkip(reader, skip);
+    await writer.finish();
+    return { lines: reader.lines, entries: writer.entries, hasWritten: true };
   } catch (error) {
-    return { lines: Math.max(skip, await writer.stop()), entries: writer.entries, error: error as Error };
+    const lines = Math.max(skip, await writer.stop());
+    return { lines, entries: writer.entries, hasWritten: writer.hasWritten, error: error as Error };
   }
 }
 
-function parsedLine(text: string, line: number): ReturnType<typeof parseDumpLine> {
-  try {
-    const parsed = parseDumpLine(text);
-    if ((line === 1) !== (parsed.kind === 'header'))
-      throw new UsageError(line === 1 ? 'it is not the first line of an export' : 'it is a second first line');
-    return parsed;
-  } catch (error) {
-    throw error instanceof UsageError ? new UsageError(`line ${line} cannot be read: ${error.message}`) : error;
-  }
+async function checkAll(input: ImportInput, skip: number): Promise<void> {
+  const reader = new DumpReader();
+  for await (const _ of reader.read(input.read()));
+  checkSkip(reader, skip);
+}
+
+function checkSkip({ lines }: DumpReader, skip: number): void {
+  if (skip > lines) throw new UsageError(`--skip is ${skip}, and the export has only ${lines} lines`);
 }
 
 /** Writes entries in concurrent batches, and tracks the line up to which all entries are written. */
 class BatchWriter {
   entries = 0;
-  private readonly transactions: TransactionClient | undefined;
+  hasWritten = false;
+  private tables: TableImport | undefined;
+  /** The clients for transactions, by key prefix. */
+  private readonly clients = new Map<Uint8Array, TransactionClient>();
   private readonly keys: KvClient;
   private batch: DumpEntry[] = [];
   private bytes = 0;
@@ -83,28 +96,33 @@ class BatchWriter {
   private writtenLine = 0;
 
   constructor(
-    cluster: ClusterClient,
+    private readonly cluster: ClusterClient,
     private readonly times: Required<CallTimes>,
   ) {
-    this.transactions =
-      cluster.scheduler && cluster.transactions({ ...times, lockWaitMs: times.timeoutMs, usesOnePhaseCommit: true });
     this.keys = cluster.keys(times);
+  }
+
+  /** @param isResumed whether an earlier import has written some of the rows */
+  async beginTables(schema: Uint8Array, { timestamp = '' }: DumpHeader, isResumed: boolean): Promise<void> {
+    const tables = new TableImport({ client: this.transactions(SQL_PREFIX), runtime }, decodeSchema(schema), timestamp);
+    await this.repeat(() => tables.begin(isResumed));
+    this.tables = tables;
+    if (!isResumed) this.entries++;
   }
 
   async add(entry: DumpEntry, line: number): Promise<void> {
     const size = entry.key.length + entry.value.length;
-    const isFull =
-      this.batch.length === BATCH_ENTRIES || this.bytes + size > BATCH_BYTES || this.batch[0]?.cf !== entry.cf;
-    if (isFull && this.batch.length > 0) await this.flush();
+    const isFull = this.batch.length === BATCH_ENTRIES || this.bytes + size > BATCH_BYTES;
+    if (isFull || this.batch[0]?.cf !== entry.cf || this.batch[0]?.space !== entry.space) await this.flush();
     this.batch.push(entry);
     this.bytes += size;
     this.lastLine = line;
   }
 
-  async finish(lastLine: number): Promise<void> {
+  async finish(): Promise<void> {
     await this.flush();
     while (this.running.length > 0) await this.first();
-    this.writtenLine = lastLine;
+    await this.repeat(async () => this.tables?.publish());
   }
 
   /**
@@ -143,18 +161,31 @@ class BatchWriter {
   }
 
   private async write(batch: readonly DumpEntry[]): Promise<void> {
-    const { cf } = batch[0]!;
-    if (cf === undefined) await this.repeat(() => this.commit(batch));
-    else {
+    const { cf, space } = batch[0]!;
+    if (cf === undefined) {
+      const client = this.transactions(space === 'reserved' ? EMPTY_BYTES : TRANSACTION_PREFIX);
+      this.hasWritten = true;
+      await this.repeat(() => (space === 'sql' ? this.tables!.write(batch) : this.commit(client, batch)));
+    } else {
+      this.hasWritten = true;
       const data = new RawData(this.keys, cf);
       await Promise.all(batch.map(({ key, value }) => this.repeat(() => data.put(key, value))));
     }
     this.entries += batch.length;
   }
 
-  private async commit(batch: readonly DumpEntry[]): Promise<void> {
-    if (this.transactions === undefined) throw new NoTransactions();
-    await this.transactions.run(async (transaction) => {
+  /** @throws NoTransactions */
+  private transactions(keyPrefix: Uint8Array): TransactionClient {
+    const { cluster, times } = this;
+    const client =
+      this.clients.get(keyPrefix) ??
+      cluster.transactions({ ...times, lockWaitMs: times.timeoutMs, usesOnePhaseCommit: true, keyPrefix });
+    this.clients.set(keyPrefix, client);
+    return client;
+  }
+
+  private async commit(client: TransactionClient, batch: readonly DumpEntry[]): Promise<void> {
+    await client.run(async (transaction) => {
       for (const { key, value } of batch) transaction.put(key, value);
     }, this.times.timeoutMs);
   }

@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs';
+import { type Stats, createReadStream, fstatSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 
 import { EXIT, type ExitCode } from '#cli/exit-codes';
@@ -10,7 +10,7 @@ import { Unavailable } from '#kit/unavailable';
 
 import { exportData } from './export';
 import type { KvFlags } from './flags';
-import { importData } from './import';
+import { type ImportInput, importData } from './import';
 import { complain } from './raw-operations';
 import { Shell } from './shell';
 import { runLines } from './txn';
@@ -68,22 +68,34 @@ export async function importEntries(
   { skip }: KvFlags,
   times: Required<CallTimes>,
 ): Promise<ExitCode> {
-  const source = file === undefined ? process.stdin : createReadStream(file);
-  const { lines, entries, error } = await importData(
-    cluster,
-    patient(times),
-    source as AsyncIterable<Uint8Array>,
-    skip,
-  );
+  const { lines, entries, hasWritten, error } = await importData(cluster, patient(times), inputOf(file), skip);
   if (error === undefined) {
     print(`Imported ${quantity(entries, 'entry', 'entries')}.`);
     return EXIT.pass;
   }
   printError(
-    `The import stopped: ${error.message}. Everything up to line ${lines} is written. ` +
-      `To continue there, add --skip ${lines}.`,
+    hasWritten
+      ? `The import stopped: ${error.message}. Everything up to line ${lines} is written. ` +
+          `To continue there, add --skip ${lines}.`
+      : `Nothing was imported: ${error.message}.`,
   );
   return EXIT.failed;
+}
+
+/** @param file `undefined` for standard input, which the shell may have connected to a file */
+function inputOf(file: string | undefined): ImportInput {
+  if (file !== undefined) return { read: () => createReadStream(file), isRepeatable: isFile(() => statSync(file)) };
+  if (!isFile(() => fstatSync(0))) return { read: () => process.stdin, isRepeatable: false };
+  return { read: () => createReadStream('', { fd: 0, start: 0, autoClose: false }), isRepeatable: true };
+}
+
+function isFile(status: () => Stats): boolean {
+  try {
+    return status().isFile();
+  } catch {
+    // Reading the input reports the error.
+    return false;
+  }
 }
 
 /** Runs `work`, and prints an explanation if the transaction or export fails. */

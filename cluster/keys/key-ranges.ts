@@ -19,5 +19,8 @@ export const SQL_PREFIX = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff
 /** The prefix of the keys in which copiers of change feeds store their progress. */
 export const COPIER_PREFIX = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x76);
 
+/** The first of the reserved keys. Only a client without a key prefix can write them. */
+export const RESERVED_KEYS_START = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x77);
+
 /** The key at which the range of raw keys ends and that of transactions begins. */
 export const RAW_KEYS_END = lockKey(TRANSACTION_PREFIX).slice(0, TRANSACTION_PREFIX.length + 1);

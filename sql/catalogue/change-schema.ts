@@ -5,9 +5,10 @@ import type { Schema } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { nodesBehind } from '#labs/lab6b/nodes-behind';
 
+import { nowOf, readLeases, untilLoaded } from './leases';
 import { withFormat } from './row-format';
-import { encodeSchema } from './schema';
-import { SCHEMA_KEY, type SchemaNode, nowOf, readLeases, readLiveLeases, readSchema } from './schema-node';
+import { SCHEMA_KEY, encodeSchema } from './schema';
+import { type SchemaNode, readSchema } from './schema-node';
 
 /**
  * Makes the next version of the schema.
@@ -72,14 +73,4 @@ function sortedJson(table: Table): string {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     return Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)));
   });
-}
-
-/** Waits until every node has loaded the schema version. After that, a client sees the change on any server. */
-async function untilLoaded(node: SchemaNode, version: number): Promise<void> {
-  const backoff = new Backoff(node.runtime);
-  for (;;) {
-    const leases = await readLiveLeases(node);
-    if (leases.every((lease) => lease.version >= version)) return;
-    await backoff.wait();
-  }
 }

@@ -8,8 +8,9 @@ import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession } from '#sql/testing/memory-sql';
 
+import { readLiveLeases } from './leases';
 import { NodeHost } from './node-host';
-import { SchemaNode, readLiveLeases } from './schema-node';
+import { SchemaNode } from './schema-node';
 
 const UNIQUE_V: Index = { id: 1, name: 'by_v', columns: [1], isUnique: true, state: 'backfill' };
 

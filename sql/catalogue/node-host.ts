@@ -11,7 +11,8 @@ import { RowWriter } from '#sql/rows/row-writer';
 
 import { changeSchema } from './change-schema';
 import { deleteRange } from './delete-range';
-import { type SchemaNode, readLiveLeases } from './schema-node';
+import { readLiveLeases } from './leases';
+import type { SchemaNode } from './schema-node';
 import type { TransactionUse } from './transaction-use';
 
 /** The maximum number of backfill batches that may fail in a row. */

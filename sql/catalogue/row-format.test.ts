@@ -1,8 +1,7 @@
 import { SqlNode } from '#sql/sql-node';
 import { TestSession, memoryData } from '#sql/testing/memory-sql';
 
-import { decodeSchema, encodeSchema } from './schema';
-import { SCHEMA_KEY } from './schema-node';
+import { SCHEMA_KEY, decodeSchema, encodeSchema } from './schema';
 
 test('the format of the reference never changes, and a server refuses tables in another format', async () => {
   const data = await memoryData();

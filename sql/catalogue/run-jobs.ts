@@ -16,7 +16,8 @@ import { runIndexJob } from '#labs/lab6b/index-jobs';
 import { changeSchema } from './change-schema';
 import { deleteRange } from './delete-range';
 import { NodeHost } from './node-host';
-import { type SchemaNode, readLiveLeases } from './schema-node';
+import { readLiveLeases } from './leases';
+import type { SchemaNode } from './schema-node';
 
 /**
  * Works on a job until it is done. Every step can be repeated, so another node can continue at any point, and two nodes

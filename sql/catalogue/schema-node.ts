@@ -3,25 +3,19 @@ import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome'
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { bytesOf } from '#kit/bytes';
 import type { Runtime } from '#kit/runtime';
-import { rangeOfPrefix } from '#kit/store/key-range';
-import { decomposeTimestamp } from '#kit/timestamp';
 import { Unavailable } from '#kit/unavailable';
 import { catalogueKey } from '#kit/sql/keys';
 import type { Schema } from '#kit/sql/schema';
 import type { SchemaLease } from '#kit/sql/schema-lease';
 
+import { nowOf } from './leases';
 import { checkFormat } from './row-format';
-import { FIRST_SCHEMA, decodeSchema } from './schema';
+import { FIRST_SCHEMA, SCHEMA_KEY, decodeSchema } from './schema';
 import { SCHEMA_TIMES } from './schema-times';
 import { TransactionUse } from './transaction-use';
 
-export const SCHEMA_KEY = catalogueKey('schema');
-const LEASES = catalogueKey('lease/');
-
 /** The part of `Runtime` that the code in `sql/` uses. */
 export type SqlRuntime = Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
-
-const decoder = new TextDecoder();
 
 /**
  * One server's view of the schema. The server holds a lease on the schema version that it uses, and publishes the lease
@@ -165,23 +159,4 @@ export async function readSchema(transaction: ClientTransaction): Promise<Schema
   const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
   checkFormat(schema);
   return schema;
-}
-
-/** The leases of all nodes, as of the start of the transaction. */
-export async function readLeases(transaction: ClientTransaction): Promise<SchemaLease[]> {
-  const entries = await transaction.scan({ ...rangeOfPrefix(LEASES), limit: 10_000 });
-  return entries.map(({ value }) => JSON.parse(decoder.decode(value)) as SchemaLease);
-}
-
-/** The leases that have not expired. */
-export async function readLiveLeases({ client }: SchemaNode): Promise<SchemaLease[]> {
-  const transaction = await client.begin();
-  const leases = await readLeases(transaction);
-  transaction.rollback();
-  return leases.filter(({ expiresAtMs }) => expiresAtMs >= nowOf(transaction));
-}
-
-/** The time of the cluster at which the transaction began, in milliseconds. */
-export function nowOf({ startTimestamp }: ClientTransaction): number {
-  return decomposeTimestamp(startTimestamp).physicalMs;
 }

@@ -1,7 +1,10 @@
 import { bytesOf } from '#kit/bytes';
 import { unknownTable } from '#kit/sql/errors';
+import { catalogueKey } from '#kit/sql/keys';
 import type { Schema } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
+
+export const SCHEMA_KEY = catalogueKey('schema');
 
 export const DEFAULT_DATABASE = 'test';
 

@@ -9,8 +9,7 @@ import type { Index, Table } from '#kit/sql/table';
 import { rangeOfPrefix } from '#kit/store/key-range';
 import { printTimestamp } from '#kit/timestamp';
 import type * as IndexEntries from '#labs/lab6a/index-entries';
-import { decodeSchema } from '#sql/catalogue/schema';
-import { SCHEMA_KEY } from '#sql/catalogue/schema-node';
+import { SCHEMA_KEY, decodeSchema } from '#sql/catalogue/schema';
 import type * as ReadRow from '#sql/rows/read-row';
 
 import type { SqlNodeService } from './boot-sql-node';

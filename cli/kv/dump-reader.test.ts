@@ -1,0 +1,88 @@
+import * as fc from 'fast-check';
+
+import { bytesOf } from '#kit/bytes';
+
+import { type DumpEntry, entryLine } from './dump-format';
+import { DumpReader } from './dump-reader';
+
+const HEADER = { typekv: 2, timestamp: '7' };
+
+const anyBytes = fc.oneof(
+  fc.uint8Array({ maxLength: 9 }),
+  // Other programs treat some of these characters as line breaks. Others contain the bytes of one in UTF-16.
+  fc.string({ unit: fc.constantFrom(...'a"\n\r\u2028\ufeff\0ü😀\u0a05\u0100') }).map(bytesOf),
+);
+
+const ENCODINGS: ((text: string) => Uint8Array)[] = [
+  (text) => Buffer.from(text),
+  (text) => Buffer.from(`\ufeff${text}`),
+  (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
+  (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
+];
+
+function linesWith(entries: readonly DumpEntry[]): string[] {
+  const lines = entries.map((entry, i) => entryLine(HEADER, i + 1, entry).slice(0, -1));
+  return [JSON.stringify(HEADER), ...lines, JSON.stringify({ entries: entries.length })];
+}
+
+async function read(bytes: Uint8Array, size = 1_000): Promise<DumpEntry[]> {
+  async function* pieces(): AsyncGenerator<Uint8Array> {
+    for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
+  }
+  const entries = [];
+  for await (const { entry } of new DumpReader().read(pieces())) entries.push(entry);
+  return entries;
+}
+
+test('any bytes come back, in every encoding, with any line ends, in whatever pieces the file is read', async () => {
+  const entry = fc.record({ cf: fc.constantFrom(undefined, 'default', 'write'), key: anyBytes, value: anyBytes });
+  const property = fc.asyncProperty(
+    fc.array(entry, { maxLength: 4 }),
+    fc.integer({ min: 1, max: 50 }),
+    fc.constantFrom(...ENCODINGS),
+    fc.constantFrom('\n', '\r\n', '\n\n', '\r\n \r\n'),
+    fc.boolean(),
+    async (entries, size, encode, end, isEnded) => {
+      expect(await read(encode(linesWith(entries).join(end) + (isEnded ? end : '')), size)).toEqual(entries);
+    },
+  );
+  await fc.assert(property, { seed: 1, numRuns: 300 });
+});
+
+const LINES = linesWith(['a', 'b', 'c'].map((key) => ({ key: bytesOf(key), value: bytesOf('café') })));
+const OLD = ['{"typekv":1}', '{"key":"a","value":"1"}', '{"cf":"lock","key":"a","value":"2"}', '{"entries":2}'];
+
+test('an export of version 1 is read', async () => {
+  expect((await read(Buffer.from(OLD.join('\n')))).map(({ cf }) => cf)).toEqual([undefined, 'lock']);
+});
+
+test('a file that is cut at any byte is refused', async () => {
+  const file = Buffer.from(LINES.join('\n'));
+  for (let end = 1; end < file.length; end++) await expect(read(file.subarray(0, end))).rejects.toThrow(/line \d.*cut/);
+});
+
+test('Windows-1252 is refused at its first line that is not UTF-8', async () => {
+  await expect(read(Buffer.from(LINES.join('\n'), 'latin1'))).rejects.toThrow(/^line 2 .* not UTF-8/);
+});
+
+test.each<[string, string[], RegExp]>([
+  ['no lines', [], /is empty/],
+  ['a missing line', LINES.toSpliced(2, 1), /^line 3 .* missing/],
+  ['a missing last entry', LINES.toSpliced(3, 1), /^line 4 .* missing/],
+  ['a missing first line', LINES.slice(1), /^line 1 .* not the first line/],
+  ['a repeated line', LINES.toSpliced(2, 0, LINES[1]!), /^line 3 .* repeated/],
+  ['a changed value', LINES.with(2, LINES[2]!.replace('caf', 'kaf')), /^line 3 .* checksum/],
+  ['a changed timestamp', LINES.with(0, LINES[0]!.replace('7', '8')), /^line 2 .* or the first line/],
+  ['a second export', [...LINES, ...LINES], /^line 6 .* after the last line/],
+  ['a missing line in version 1', OLD.toSpliced(1, 1), /^line 3 .* missing/],
+  ['a repeated line in version 1', OLD.with(2, OLD[1]!), /^line 3 .* repeats/],
+  ['a later version', ['{"typekv":3}'], /version 3 of the format/],
+  ['other text', OLD.with(1, 'hello'), /^line 2 .* not a JSON object/],
+  ['no value', OLD.with(1, '{"key":"a"}'), /its value is neither/],
+  ['half of a byte', OLD.with(1, '{"key":{"hex":"0"},"value":""}'), /its key is neither/],
+  ['half of a character', OLD.with(1, '{"key":"\\ud800","value":""}'), /surrogate/],
+  ['an unknown field', OLD.with(1, '{"cg":"lock","key":"a","value":""}'), /unknown field "cg"/],
+  ['an unknown column family', OLD.with(1, '{"cf":"raft","key":"a","value":""}'), /no column family "raft"/],
+])('a file with %s is refused', async (_, lines, message) => {
+  await expect(read(Buffer.from(`${lines.join('\n')}\n`))).rejects.toThrow(message);
+});

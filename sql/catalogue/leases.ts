@@ -1,0 +1,48 @@
+import { Backoff } from '#cluster/client/backoff';
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import type { Runtime } from '#kit/runtime';
+import { catalogueKey } from '#kit/sql/keys';
+import type { SchemaLease } from '#kit/sql/schema-lease';
+import { rangeOfPrefix } from '#kit/store/key-range';
+import { decomposeTimestamp } from '#kit/timestamp';
+
+/** The prefix of the keys of the schema leases. */
+const LEASES = catalogueKey('lease/');
+
+/** What a program needs to read and write the catalogue. */
+export interface CatalogueAccess {
+  readonly client: TransactionClient;
+  readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>;
+}
+
+const decoder = new TextDecoder();
+
+/** The leases of all nodes, as of the start of the transaction. */
+export async function readLeases(transaction: ClientTransaction): Promise<SchemaLease[]> {
+  const entries = await transaction.scan({ ...rangeOfPrefix(LEASES), limit: 10_000 });
+  return entries.map(({ value }) => JSON.parse(decoder.decode(value)) as SchemaLease);
+}
+
+/** The leases that have not expired. */
+export async function readLiveLeases({ client }: CatalogueAccess): Promise<SchemaLease[]> {
+  const transaction = await client.begin();
+  const leases = await readLeases(transaction);
+  transaction.rollback();
+  return leases.filter(({ expiresAtMs }) => expiresAtMs >= nowOf(transaction));
+}
+
+/** The time of the cluster at which the transaction began, in milliseconds. */
+export function nowOf({ startTimestamp }: ClientTransaction): number {
+  return decomposeTimestamp(startTimestamp).physicalMs;
+}
+
+/** Waits until every node has loaded the schema version. After that, a client sees the change on any server. */
+export async function untilLoaded(access: CatalogueAccess, version: number): Promise<void> {
+  const backoff = new Backoff(access.runtime);
+  for (;;) {
+    const leases = await readLiveLeases(access);
+    if (leases.every((lease) => lease.version >= version)) return;
+    await backoff.wait();
+  }
+}

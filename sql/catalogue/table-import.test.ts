@@ -1,0 +1,95 @@
+import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
+import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { transactionCalls } from '#cluster/transactions/transaction-service';
+import { type Schema, withTable } from '#kit/sql/schema';
+import { memoryOptions } from '#sql/memory/memory-options';
+import { SqlNode } from '#sql/sql-node';
+import { withIndex } from '#sql/statements/define-table';
+import { TestSession } from '#sql/testing/memory-sql';
+
+import { SCHEMA_KEY, decodeSchema } from './schema';
+import { TableImport, belongsToTable } from './table-import';
+
+const ORDERS = [
+  'CREATE TABLE orders (id INT PRIMARY KEY AUTO_INCREMENT, item VARCHAR(9) UNIQUE, v INT)',
+  "INSERT INTO orders (item, v) VALUES ('tea', 5), ('rice', 4)",
+];
+
+async function cluster(clock: VirtualClock, statements: readonly string[]) {
+  const client = new TransactionClient(await memoryOptions(transactionCalls, clock, () => clock.now()));
+  const log = (message: string): never => {
+    throw new Error(message);
+  };
+  const node = new SqlNode({ client, runtime: clock, now: () => clock.now(), log });
+  await node.start();
+  const session = new TestSession(node);
+  for (const sql of statements) await session.run(sql);
+  return { client, node, session };
+}
+
+/** A snapshot of `ORDERS`, and a running cluster whose own table has the same id. */
+async function setUp(clock: VirtualClock) {
+  const source = await cluster(clock, ORDERS);
+  const snapshot = await source.client.begin();
+  const schema = decodeSchema(await snapshot.get(SCHEMA_KEY));
+  const entries = (await snapshot.scan({ limit: 100 })).filter(({ key }) => belongsToTable(key));
+  await source.node.stop();
+  const target = await cluster(clock, ['CREATE TABLE own (id INT PRIMARY KEY)', 'INSERT INTO own VALUES (1)']);
+  const newImport = (imported: Schema = schema): TableImport =>
+    new TableImport({ client: target.client, runtime: clock }, imported, 'snapshot');
+  return { ...target, clock, schema, entries, newImport };
+}
+
+function withTarget(check: (parts: Awaited<ReturnType<typeof setUp>>) => Promise<void>): () => Promise<void> {
+  return () => {
+    const clock = new VirtualClock();
+    return clock.run(setUp(clock).then((parts) => check(parts).finally(() => parts.node.stop())));
+  };
+}
+
+test(
+  'an import that stops and continues gives a running server rows, indexes and counters, beside its own tables',
+  withTarget(async ({ session, entries, newImport }) => {
+    const [first, second] = [newImport(), newImport()];
+    await expect(first.begin(true)).rejects.toThrow('no line can be skipped');
+    await first.begin(false);
+    await first.write(entries.slice(0, 2));
+    await session.run('CREATE TABLE meanwhile (id INT PRIMARY KEY)');
+    await expect(session.run('SELECT * FROM orders')).rejects.toThrow("doesn't exist");
+    await second.begin(true);
+    await second.write(entries.slice(2));
+    await second.publish();
+    await expect(first.write(entries)).rejects.toThrow('has finished');
+    await session.run("INSERT INTO orders (item) VALUES ('salt')");
+    expect(await session.run('SELECT id, item FROM orders ORDER BY id')).toBe('1 tea, 2 rice, 1001 salt');
+    await expect(session.run("INSERT INTO orders (item) VALUES ('tea')")).rejects.toThrow('Duplicate');
+    expect([await session.run('SELECT * FROM own'), await session.run('SELECT * FROM meanwhile')]).toEqual(['1', '']);
+  }),
+);
+
+test(
+  'a server finishes the index that was being added at the time of the snapshot',
+  withTarget(async ({ session, clock, schema, entries, newImport }) => {
+    const table = withIndex(schema.tables[0]!, { kind: 'plain', name: 'by_v', columns: ['v'] }, 'write-only');
+    const job = { kind: 'addIndex', owner: 'other', tableId: table.id, indexId: table.indexes.at(-1)!.id } as const;
+    const tables = newImport({ ...withTable(schema, table), jobs: [job] });
+    await tables.begin(false);
+    await tables.write(entries);
+    await tables.publish();
+    await clock.sleep(20_000);
+    expect(await session.run('EXPLAIN SELECT id FROM orders WHERE v > 0')).toContain('index by_v only');
+    expect(await session.run('SELECT id FROM orders WHERE v > 0')).toBe('2, 1');
+  }),
+);
+
+test(
+  'another row format is refused, and so is a name that is taken before or during the import',
+  withTarget(async ({ session, schema, newImport }) => {
+    await expect(newImport({ ...schema, rowFormat: 'other' }).begin(false)).rejects.toThrow('different formats');
+    const tables = newImport();
+    await tables.begin(false);
+    await session.run('CREATE TABLE ORDERS (id INT PRIMARY KEY)');
+    await expect(tables.publish()).rejects.toThrow('"test.orders"');
+    await expect(newImport().begin(false)).rejects.toThrow('"test.orders"');
+  }),
+);

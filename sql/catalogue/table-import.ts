@@ -1,0 +1,146 @@
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import { concatBytes } from '#kit/bytes';
+import { decodeUint64, encodeUint64 } from '#kit/codec/uint64';
+import type { KeyValue } from '#kit/engine';
+import { TypeKVError } from '#kit/errors';
+import { catalogueKey, tablePrefix } from '#kit/sql/keys';
+import type { Schema } from '#kit/sql/schema';
+
+import { type CatalogueAccess, untilLoaded } from './leases';
+import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, isSameName } from './schema';
+
+const TABLE_PREFIX = tablePrefix({ id: 0 });
+
+const decoder = new TextDecoder();
+
+/** The table of a row, an index entry or a counter, and the same key for another table. */
+function tableKeyOf(key: Uint8Array): { readonly id: number; withId(id: number): Uint8Array } | undefined {
+  if (key[0] === TABLE_PREFIX[0] && key.length >= TABLE_PREFIX.length)
+    return {
+      id: new DataView(key.buffer, key.byteOffset).getUint32(1),
+      withId: (id) => concatBytes(tablePrefix({ id }), key.subarray(TABLE_PREFIX.length)),
+    };
+  const counter = /^m\/id\/(\d+)$/.exec(decoder.decode(key));
+  return counter === null ? undefined : { id: Number(counter[1]), withId: (id) => catalogueKey(`id/${id}`) };
+}
+
+/** Whether a key of SQL is a row, an index entry or a counter. The others are the schema and the state of programs. */
+export function belongsToTable(key: Uint8Array): boolean {
+  return tableKeyOf(key) !== undefined;
+}
+
+/**
+ * Adds the tables of another cluster's snapshot to this cluster, while SQL servers run.
+ *
+ * The tables get ids that this cluster has never used, so their keys cannot meet those of another table, and no server
+ * has cached anything about them. No server sees them until `publish` puts them into the schema. Unfinished schema
+ * changes come with them, and a server adopts these jobs like those of a node that has died. Each step can be repeated.
+ *
+ * The methods throw the TypeKVError `InvalidArgument` if the tables do not fit into this cluster, and the errors of
+ * `TransactionClient.run`.
+ */
+export class TableImport {
+  /** Holds `offset` from `begin` until `publish`, so that an import that has stopped continues with the same ids. */
+  private readonly offsetKey: Uint8Array;
+  /** What is added to the id of each table. */
+  private offset = 0;
+
+  /** @param name identifies the snapshot */
+  constructor(
+    private readonly access: CatalogueAccess,
+    private readonly imported: Schema,
+    name: string,
+  ) {
+    this.offsetKey = catalogueKey(`import/${name}`);
+  }
+
+  /**
+   * Reserves the ids of the tables.
+   * @param isResumed whether the caller will leave out entries that an earlier import has written
+   */
+  async begin(isResumed: boolean): Promise<void> {
+    this.offset = await this.access.client.run(async (transaction) => {
+      const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
+      this.checkFits(schema);
+      const reserved = await this.storedOffset(transaction);
+      if (reserved !== undefined) return reserved;
+      if (isResumed) throw refused('no import of these tables has begun in this cluster, so no line can be skipped');
+      const offset = schema.nextTableId - 1;
+      const nextTableId = offset + this.imported.nextTableId;
+      transaction.put(SCHEMA_KEY, encodeSchema({ ...schema, version: schema.version + 1, nextTableId }));
+      transaction.put(this.offsetKey, encodeUint64(BigInt(offset)));
+      return offset;
+    });
+  }
+
+  /** Writes rows, index entries and counters. @param entries have the keys of the other cluster */
+  write(entries: readonly KeyValue[]): Promise<void> {
+    return this.access.client.run(async (transaction) => {
+      // Once the tables are in use, an old row would no longer agree with their indexes.
+      if ((await this.storedOffset(transaction)) !== this.offset)
+        throw refused('another import of the same tables has finished');
+      for (const { key, value } of entries) {
+        const found = tableKeyOf(key);
+        if (found === undefined || found.id < 1 || found.id >= this.imported.nextTableId)
+          throw refused('an entry of SQL belongs to no table of its schema');
+        transaction.put(found.withId(found.id + this.offset), value);
+      }
+    });
+  }
+
+  /** Puts the tables into the schema, and waits until every server knows them. */
+  async publish(): Promise<void> {
+    const version = await this.access.client.run(async (transaction) => {
+      const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
+      if ((await this.storedOffset(transaction)) !== this.offset) return schema.version;
+      this.checkFits(schema);
+      const merged = this.merged(schema);
+      transaction.put(SCHEMA_KEY, encodeSchema(merged));
+      transaction.delete(this.offsetKey);
+      return merged.version;
+    });
+    await untilLoaded(this.access, version);
+  }
+
+  private async storedOffset(transaction: ClientTransaction): Promise<number | undefined> {
+    const stored = await transaction.get(this.offsetKey);
+    return stored && Number(decodeUint64(stored));
+  }
+
+  private checkFits(schema: Schema): void {
+    const { tables, rowFormat } = this.imported;
+    const taken = tables.filter(({ database, name }) => findTable(schema, database, name) !== undefined);
+    if (taken.length > 0) {
+      const names = taken.map(({ database, name }) => JSON.stringify(`${database}.${name}`)).join(', ');
+      throw refused(`the cluster already has tables of the export: ${names}. Drop or rename them first`);
+    }
+    if (tables.length > 0 && schema.tables.length > 0 && rowFormat !== schema.rowFormat)
+      throw refused(
+        'the tables of the export and those of the cluster were created with solutions of lab6a that write rows in ' +
+          'different formats. Use a cluster without tables',
+      );
+  }
+
+  private merged(schema: Schema): Schema {
+    const { imported, offset } = this;
+    const version = schema.version + 1;
+    const isNew = (name: string): boolean => !schema.databases.some((other) => isSameName(name, other));
+    const databases = [...schema.databases, ...imported.databases.filter(isNew)];
+    const tables = imported.tables.map((table) => {
+      const database = databases.find((name) => isSameName(name, table.database)) ?? table.database;
+      return { ...table, id: table.id + offset, database, version };
+    });
+    return {
+      ...schema,
+      version,
+      databases,
+      tables: [...schema.tables, ...tables],
+      jobs: [...schema.jobs, ...imported.jobs.map((job) => ({ ...job, tableId: job.tableId + offset }))],
+      rowFormat: tables.length > 0 ? imported.rowFormat : schema.rowFormat,
+    };
+  }
+}
+
+function refused(reason: string): TypeKVError {
+  return new TypeKVError('InvalidArgument', reason);
+}
