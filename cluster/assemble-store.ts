@@ -61,7 +61,7 @@ export interface AssemblyEnvironment extends StoreFile.StoreEnvironment {
 export interface SchedulerMember
   extends
     Pick<GroupFile.SchedulerGroupOptions, 'wasInitialized' | 'scheduler'>,
-    Pick<GroupFile.SchedulerGroupEnvironment, 'engine' | 'wallClock' | 'elected'> {
+    Pick<GroupFile.SchedulerGroupEnvironment, 'engine' | 'wallClock' | 'elected' | 'identity'> {
   /** The ids of the stores with which the cluster was created. */
   readonly founders: readonly number[];
   readonly raft?: RaftFeatures | undefined;
@@ -183,7 +183,7 @@ export class AssembledStore {
         raft,
       },
       { Store, Scheduler },
-      { engine, runtime, transport, failed, wallClock, observer, elected },
+      { engine, runtime, transport, failed, wallClock, observer, elected, identity: member.identity },
     );
   }
 

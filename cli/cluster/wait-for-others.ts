@@ -1,7 +1,9 @@
 import { connectionProblem } from '#server/grpc/connection-problem';
 import { type ClusterStatus, isComplete } from '#server/supervisor/cluster-status';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
-import { securityOf } from '#server/directory/network-record';
+import { identityOf, securityOf } from '#server/directory/network-record';
+import { askStore } from '#server/grpc/client/ask-store';
+import { INSPECT } from '#server/grpc/serve/inspection-service';
 
 const POLL_MS = 300;
 
@@ -22,7 +24,13 @@ export async function waitForOthers(cluster: LocalCluster, timeoutMs: number): P
 export async function problemsOfOthers(cluster: LocalCluster): Promise<string[]> {
   const security = securityOf(cluster.record);
   const lines = [...cluster.others.addresses].map(async ([id, address]) => {
-    const problem = await connectionProblem(address, security);
+    const wanted = { cluster: identityOf(cluster.record), storeId: id };
+    const problem =
+      (await connectionProblem(address, security)) ??
+      (await askStore(address, security, INSPECT, {}, wanted).then(
+        () => undefined,
+        (error: Error) => error.message,
+      ));
     return problem === undefined ? [] : [`  store ${id} at ${address}: ${problem}`];
   });
   return (await Promise.all(lines)).flat();

@@ -60,7 +60,11 @@ export async function openData(
   const place = flags.address ?? flags.directory;
   const cluster = await find(flags);
   const client = cluster && new ClusterClient(cluster);
-  if (client !== undefined && (await client.connection.reachesAny(CONNECT_MS))) {
+  const isReached = await client?.connection.reachesAny(CONNECT_MS).catch((error: Error) => {
+    client.close();
+    throw new UsageError(`The cluster ${place} does not answer: ${error.message}.`);
+  });
+  if (client !== undefined && isReached === true) {
     const security = securityOf(cluster!);
     return {
       client: transactionsOf(client),

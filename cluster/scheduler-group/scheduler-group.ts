@@ -13,6 +13,7 @@ import type { RaftMessage } from '#kit/wire/raft-server';
 import { adminCommand } from '#kit/store/command';
 import { isInitialized } from '#kit/store/region';
 
+import { agreeOnIdentity } from './agree-on-identity';
 import { GroupEngine } from './group-engine';
 import { FIRST_ALLOCATED_ID, GROUP_REGION_ID, groupRegion } from './group-region';
 import { Lease } from './lease';
@@ -45,6 +46,16 @@ export interface SchedulerGroupEnvironment extends Pick<
   readonly wallClock: () => number;
   /** Called when this member becomes the scheduler. It returns a function that is called when the member steps down. */
   readonly elected?: () => () => void;
+  /** Default: the cluster has no identity. */
+  readonly identity?: IdentityAgreement | undefined;
+}
+
+/** How a member takes part in `agreeOnIdentity` when it becomes the scheduler. */
+export interface IdentityAgreement {
+  /** The identity that this store knows, or else a random one that stays the same. */
+  proposal(): string;
+  /** Called with the committed identity, before the scheduler answers a call. If it throws, the store fails. */
+  agreed(identity: string): void;
 }
 
 /** How long a scheduler that could not read its state waits before it tries again, in milliseconds. */
@@ -222,7 +233,7 @@ export class SchedulerGroup {
    * @throws Unavailable if this member loses the leadership first
    */
   private async startScheduler(engine: GroupEngine, term: number): Promise<Scheduler> {
-    const { runtime, wallClock } = this.environment;
+    const { runtime, wallClock, identity } = this.environment;
     const config = { ...this.options.scheduler, firstId: FIRST_ALLOCATED_ID };
     for (;;) {
       // Yield even before the first attempt. The caller is an observer callback of the store, and must not re-enter the
@@ -230,6 +241,7 @@ export class SchedulerGroup {
       await runtime.sleep(0);
       if (this.leadership?.term !== term) throw new Unavailable('this store is the scheduler no more');
       try {
+        if (identity !== undefined) identity.agreed(await agreeOnIdentity(engine, identity.proposal()));
         return await this.code.Scheduler.start(config, { engine, runtime: { now: wallClock } });
       } catch (error) {
         if (!isLeadershipError(error)) throw error;

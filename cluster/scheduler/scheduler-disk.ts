@@ -1,12 +1,13 @@
 /**
  * The scheduler's records on its disk, in the column family `default`:
  *
- *     0x01            Cluster: the identity of the cluster
+ *     0x01            Cluster: its id in the protocol, and the number of replicas
  *     0x02 store id   Store
  *     0x03            all ids below this one may have been allocated
  *     0x04            all timestamps before this millisecond may have been allocated
  *     0x05            the safe point of garbage collection, a timestamp
  *     0x06            the configured number of replicas at the time when a client overrode it
+ *     0x10            the random identity of a real cluster: see `agreeOnIdentity`
  *
  * The cluster is bootstrapped if it has a store: stores are never deleted, only marked as tombstones.
  * Regions are not stored, because the copy would be stale after a restart. Their leaders report them again within one

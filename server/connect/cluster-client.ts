@@ -12,6 +12,7 @@ import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { allAddresses, securityOf } from '#server/directory/network-record';
 import { ProcessRuntime } from '#server/system/process-runtime';
+import { ClusterIdentity } from '#cluster/cluster-identity';
 import { SchedulerAccess } from './scheduler-access';
 
 export type CallTimes = Pick<RegionRequestsOptions, 'tryTimeoutMs' | 'timeoutMs'>;
@@ -44,6 +45,8 @@ const LOCK_TTL_MS = 3_000;
 
 /** The information that a client needs to connect to a cluster. */
 export interface ReachableCluster extends Pick<ClusterFile, 'addresses' | 'network'> {
+  /** The cluster's identity, or `UPGRADED`. Default: that of the first store that answers. */
+  readonly identity?: string | undefined;
   /** Missing if the cluster has no scheduler. */
   readonly scheduler?: object;
 }
@@ -62,8 +65,10 @@ export class ClusterClient {
   constructor(cluster: ReachableCluster, failed?: (failure: CallFailure) => void) {
     const addresses = allAddresses(cluster);
     const security = securityOf(cluster);
-    this.scheduler = cluster.scheduler && new SchedulerAccess(addresses, { ...(security && { security }) });
-    this.connection = new GrpcConnection(addresses, failed, this.scheduler?.addressOf, security);
+    const identity = new ClusterIdentity(cluster.identity);
+    this.scheduler =
+      cluster.scheduler && new SchedulerAccess(addresses, { cluster: identity, ...(security && { security }) });
+    this.connection = new GrpcConnection(addresses, failed, this.scheduler?.addressOf, security, identity);
     const region = wholeRegion(addresses.size);
     this.regions = this.scheduler?.regions ?? (() => Promise.resolve(region));
   }

@@ -43,7 +43,7 @@ const CONNECT_MS = 2_000;
 
 /**
  * Connects to a running cluster.
- * @throws Unavailable if there is none
+ * @throws Unavailable if there is none, or if another cluster answers at its addresses
  */
 export async function connect(options: ConnectOptions = {}): Promise<Database> {
   const environment = placeInEnvironment();
@@ -59,7 +59,11 @@ export async function connect(options: ConnectOptions = {}): Promise<Database> {
   if (cluster === undefined)
     throw new Unavailable(`there is no cluster in ${directory}: start one with npx typekv cluster`);
   const client = new ClusterClient(cluster);
-  if (await client.connection.reachesAny(CONNECT_MS)) return new Database(client, timeoutMs);
+  const isReached = await client.connection.reachesAny(CONNECT_MS).catch((error: Error) => {
+    client.close();
+    throw new Unavailable(error.message);
+  });
+  if (isReached) return new Database(client, timeoutMs);
   client.close();
   throw new Unavailable(
     `the cluster ${address === undefined ? `in ${directory}` : `at ${address}`} does not run: ` +

@@ -8,17 +8,25 @@ import { ClusterError } from '#server/directory/cluster-error';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { StoreAddresses } from '#server/directory/cluster-record';
 import { readSecurity } from '#server/directory/security-files';
+import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
 
 /**
  * Asks the given stores, one after the other, for the addresses of the scheduler's members.
  * @param places `host:port`, or several of them separated by commas
+ * @param cluster learns the identity of the store that answers
  * @throws Unavailable if no store answers; the message names each store and the cause
  */
-export async function findCluster(places: string, security: Security | undefined): Promise<StoreAddresses> {
+export async function findCluster(
+  places: string,
+  security: Security | undefined,
+  cluster: ClusterIdentity,
+): Promise<StoreAddresses> {
   const problems: string[] = [];
   for (const address of places.split(',')) {
     try {
-      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create());
+      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create(), {
+        cluster,
+      });
       const members = (found as GetMembersResponse).members.flatMap(({ name, clientUrls }) => {
         const storeId = Number(/^store-(\d+)$/.exec(name)?.[1]);
         return storeId > 0 && clientUrls.length > 0
@@ -64,14 +72,17 @@ export async function reachCluster({
     throw new ClusterError('--ca and --token-file belong together: name both, or none');
   const security = ca !== undefined && tokenFile !== undefined ? { ca, tokenFile } : undefined;
   if (address !== undefined) {
-    const addresses = await findCluster(address, security && readSecurity(security));
+    const cluster = new ClusterIdentity();
+    const addresses = await findCluster(address, security && readSecurity(security), cluster);
     return {
+      identity: cluster.current,
       addresses,
       scheduler: {},
       ...(security && { network: { listen: addresses, others: new Map(), security } }),
     };
   }
-  const found = readClusterFile(directory);
+  const file = readClusterFile(directory);
+  const found = file && { ...file, identity: file.identity ?? UPGRADED };
   return found?.network !== undefined && security !== undefined
     ? { ...found, network: { ...found.network, security } }
     : found;

@@ -6,7 +6,10 @@ import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import { Unavailable } from '#kit/unavailable';
 
-/** The id of every cluster that runs as real processes. */
+/**
+ * The cluster id in the messages of the protocol. It is the same for all clusters, because clients of earlier releases
+ * send it. `ClusterIdentity` tells clusters apart.
+ */
 export const CLUSTER_ID = 1;
 
 /** A client of the cluster's scheduler, with lookups of regions and store addresses. */

@@ -8,6 +8,7 @@ import { ClusterError } from './cluster-error';
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
 import { networkIn, networkJson } from './network-record';
 import { replaceFile, syncFolder } from '#server/system/files';
+import { isIdentity } from '#cluster/cluster-identity';
 
 const NAME = 'cluster.json';
 
@@ -29,7 +30,7 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
 
 /** @throws Error if the text does not have the format of `writeClusterFile` */
 function clusterIn(text: string): ClusterFile {
-  const { schema, stores, initialized, scheduler, network } =
+  const { schema, identity, stores, initialized, scheduler, network } =
     (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
@@ -38,7 +39,13 @@ function clusterIn(text: string): ClusterFile {
   // that none can start on an empty disk.
   const ids = initialized ?? [...found.addresses.keys()];
   if (!isIds(ids)) throw new Error('its list of initialized stores is not a list of ids');
-  return { ...found, initialized: new Set(ids), ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }) };
+  if (identity !== undefined && !isIdentity(identity)) throw new Error('its identity is not that of a cluster');
+  return {
+    ...found,
+    ...(identity !== undefined && { identity }),
+    initialized: new Set(ids),
+    ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }),
+  };
 }
 
 function storesIn(stores: unknown): Pick<ClusterFile, 'addresses' | 'removed'> {
@@ -75,6 +82,7 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
   const file = join(directory, NAME);
   const content = {
     schema: DATA_FORMAT,
+    identity: cluster.identity,
     ...(network === undefined ? { stores: storeList(cluster) } : { stores: [], network: networkJson(cluster) }),
     initialized: sorted(initialized),
     ...(scheduler && { scheduler: { ...scheduler, initialized: sorted(scheduler.initialized) } }),

@@ -7,6 +7,8 @@ export type StoreAddresses = ReadonlyMap<number, string>;
 
 /** The content of `cluster.json`, which records the stores of a cluster's directory. */
 export interface ClusterFile {
+  /** See `cluster/cluster-identity.ts`. Missing until the stores of an earlier release's cluster agree on one. */
+  readonly identity?: string;
   readonly addresses: StoreAddresses;
   /** The ids of the stores whose disks were initialized. None of them may start on an empty disk again. */
   readonly initialized: ReadonlySet<number>;

@@ -1,5 +1,6 @@
 import { parseListenAddress } from '#server/grpc/listen-address';
 import type { Security } from '#server/grpc/security';
+import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
 import type { ClusterFile, StoreAddresses } from './cluster-record';
 import { readSecurity, type SecurityFiles } from './security-files';
 
@@ -16,6 +17,11 @@ export function allAddresses({ addresses, network }: Reachable): StoreAddresses 
  */
 export function securityOf({ network }: Reachable): Security | undefined {
   return network?.security && readSecurity(network.security);
+}
+
+/** The cluster that programs on this machine must reach when they call the stores. */
+export function identityOf({ identity = UPGRADED }: Pick<ClusterFile, 'identity'>): ClusterIdentity {
+  return new ClusterIdentity(identity);
 }
 
 /**

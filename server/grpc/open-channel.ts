@@ -1,5 +1,6 @@
 import { connectivityState, type Client } from '@grpc/grpc-js';
 import { TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import { expectIdentity, type StoreOfCluster } from './check-identity';
 import { STORE_MESSAGE_LIMITS } from './limits';
 import { channelSecurity, type Security } from './security';
 
@@ -19,14 +20,16 @@ const CHANNEL_OPTIONS = {
 /**
  * Opens a client of one store. It connects at its first use, and reconnects automatically. Without `security`, the
  * connection is not encrypted.
+ * @param wanted the store that each call must reach. Default: whichever answers
  */
-export function openChannel(address: string, security?: Security): TinyKvClient {
+export function openChannel(address: string, security?: Security, wanted?: StoreOfCluster): TinyKvClient {
   const [credentials, options] = channelSecurity(address, security);
   // Do not use the process's shared subchannel pool, so that closing this client closes its connection.
   return new TinyKvClient(address, credentials, {
     ...CHANNEL_OPTIONS,
     ...options,
     'grpc.use_local_subchannel_pool': 1,
+    ...(wanted && { interceptors: [expectIdentity(address, wanted)] }),
   });
 }
 

@@ -11,6 +11,7 @@ import { wholeRegion } from '#cluster/keys/whole-region';
 import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import { LevelEngine } from '#kit/engines/level-engine';
 import type { RaftMessage } from '#kit/wire/raft-server';
+import { identifyStore } from './identify-store';
 import { LeaderWatch } from './leader-watch';
 import { EventLog } from './log/event-log';
 import type { Log } from './log/store-log';
@@ -36,6 +37,8 @@ export interface StoreEvents {
    * store must not communicate.
    */
   readonly initialized: () => Promise<void>;
+  /** See `identifyStore`. */
+  readonly identified?: (identity: string) => void;
   /** The store has become the leader of a region, or the region that it leads has changed. */
   readonly leads: (region: PeerInspection) => void;
   /**
@@ -70,9 +73,11 @@ export async function runStore(
   const listen = options.listen ?? address;
   const eventLog = new EventLog(log);
   const security = options.security && readSecurity(options.security);
+  const { cluster, agreement } = identifyStore(options, events);
   const scheduler =
     member &&
     new SchedulerAccess(addresses, {
+      cluster,
       reconnected: () => assembled.store.schedulerRestarted(),
       ...(security && { security }),
     });
@@ -80,6 +85,7 @@ export async function runStore(
   const otherAddresses = new Map(options.addresses.filter(([id]) => id !== storeId));
   const transport = new GrpcTransport(otherAddresses, scheduler?.addressOf, {
     security,
+    cluster,
     sender: { storeId, address },
     lost: (to, reason) => eventLog.lost(to, reason),
     disconnected: (id) => assembled.disconnected(id),
@@ -120,9 +126,10 @@ export async function runStore(
         scheduler: { clusterId: CLUSTER_ID, maxReplicas: member.replicas },
         raft: options.raft,
         engine: new LevelEngine({ directory: member.directory }),
+        identity: agreement,
         wallClock: () => Date.now(),
         elected: () => eventLog.whileScheduler(),
-        connect: () => new GrpcConnection(new Map(), undefined, scheduler!.addressOf, security),
+        connect: () => new GrpcConnection(new Map(), undefined, scheduler!.addressOf, security, cluster),
       },
     },
   );
@@ -151,6 +158,7 @@ export async function runStore(
   const server = await startStoreServer({
     listen,
     ...(security && { security }),
+    identity: { cluster, storeId },
     refused: (reason, caller) => eventLog.refused(reason, caller),
     inspect: async (): Promise<RemoteInspection> => ({ storeId, process: process.pid, ...(await inspect()) }),
     handlers: {

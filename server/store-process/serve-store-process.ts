@@ -21,7 +21,12 @@ export async function serveStoreProcess(options: StoreProcessOptions, load: () =
     const store = await runStore(
       options,
       load(),
-      { initialized, leads: (region) => tell({ kind: 'leads', region }), failed: fail },
+      {
+        initialized,
+        identified: (identity) => tell({ kind: 'identified', identity }),
+        leads: (region) => tell({ kind: 'leads', region }),
+        failed: fail,
+      },
       log,
     );
     stopWhenTold(store);

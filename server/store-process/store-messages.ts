@@ -7,6 +7,8 @@ import type { PeerInspection, StoreInspection } from './store-inspection';
 /** The options of a store's process: the first argument of its command line, as JSON. */
 export interface StoreProcessOptions {
   readonly storeId: number;
+  /** The identity of the cluster. Missing if an earlier release has created it, and `cluster.json` has none yet. */
+  readonly identity?: string;
   /** The address of each store of the cluster, this one included: `[1, '127.0.0.1:20160']`. */
   readonly addresses: readonly (readonly [storeId: number, address: string])[];
   /** Where the store listens. Default: its address. */
@@ -52,6 +54,8 @@ export type FromStore =
    * The store's disk is initialized. The store does not join the cluster until the supervisor answers with `recorded`.
    */
   | { readonly kind: 'initialized' }
+  /** The store has learned the identity of its cluster, which an earlier release has created. */
+  | { readonly kind: 'identified'; readonly identity: string }
   /** The store accepts requests. */
   | { readonly kind: 'started' }
   /** The store has become the leader of a region, or the region that it leads has changed. */

@@ -6,6 +6,7 @@ import { readClusterFile, writeClusterFile } from '#server/directory/cluster-fil
 import type { ClusterFile, NetworkRecord, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
 import { nextPlace } from './listening-places';
 import { securityOf } from '#server/directory/network-record';
+import { identityOfDirectory } from '#server/directory/folder-identity';
 import { OtherStores } from './other-stores';
 import { type PlaceOptions, placeStores } from './place-stores';
 
@@ -52,7 +53,12 @@ export class DirectoryRecord {
    * of the previous start until this start succeeds (`savePlaces`).
    */
   begin(known: ClusterFile | undefined, scheduler: SchedulerRecord | undefined): void {
-    this.save({ ...(known ?? { ...this.places(), initialized: new Set() }), ...(scheduler && { scheduler }) });
+    const identity = identityOfDirectory(this.options.directory, known);
+    this.save({
+      ...(known ?? { ...this.places(), initialized: new Set() }),
+      ...(identity !== undefined && { identity }),
+      ...(scheduler && { scheduler }),
+    });
   }
 
   private save(file: ClusterFile): void {
@@ -71,6 +77,16 @@ export class DirectoryRecord {
   /** Where the stores of this directory listen. */
   get listen(): StoreAddresses {
     return new Map([...this.addresses].map(([id, address]) => [id, this.network?.listen.get(id) ?? address]));
+  }
+
+  /** Records the identity on which the stores of an earlier release's cluster have agreed. */
+  identified(identity: string): void {
+    if (this.file.identity !== undefined) return;
+    try {
+      this.save({ ...this.file, identity });
+    } catch {
+      // The folders have the identity, and the next change or start writes it.
+    }
   }
 
   /** Records that the disks of a store are initialized. */

@@ -9,6 +9,7 @@ import { findCluster } from '#server/connect/find-cluster';
 import { securityOf } from '#server/directory/network-record';
 import { type PlaceOptions, placeStores } from './place-stores';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
+import { ClusterIdentity, isIdentity } from '#cluster/cluster-identity';
 
 export interface JoinOptions extends PlaceOptions {
   readonly regionMaxBytes?: number;
@@ -33,12 +34,14 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   const [listen] = (network?.listen ?? addresses).values();
   const security = securityOf({ addresses, network });
   await checkAdvertised(address!, parseListenAddress(listen!));
-  const { storeId, others, replicas } = await register(at, security);
+  const cluster = new ClusterIdentity();
+  const { storeId, others, replicas } = await register(at, security, cluster);
   if ([...others.values()].includes(address!))
     throw new ClusterError(
       `another store of the cluster has the address ${address}. Choose another one with --listen or --advertise`,
     );
   writeClusterFile(directory, {
+    ...(isIdentity(cluster.current) && { identity: cluster.current }),
     addresses: new Map([[storeId, address!]]),
     initialized: new Set(),
     network: { ...network, listen: new Map([[storeId, listen!]]), others },
@@ -55,10 +58,11 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
 async function register(
   at: string,
   security: Security | undefined,
+  cluster: ClusterIdentity,
 ): Promise<{ storeId: number; others: StoreAddresses; replicas: number }> {
   let access: SchedulerAccess | undefined;
   try {
-    access = new SchedulerAccess(await findCluster(at, security), { ...(security && { security }) });
+    access = new SchedulerAccess(await findCluster(at, security, cluster), { cluster, ...(security && { security }) });
     const stores = await access.client.allStores();
     const replicas = await access.replicas();
     return {

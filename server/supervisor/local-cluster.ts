@@ -7,7 +7,7 @@ import { type RaftFeatures, raftFeatures, type RaftKind } from '#cluster/profile
 import type { LogOptions } from '#server/store-process/log/store-log';
 import { DirectoryRecord } from './directory-record';
 import { checkPorts } from './listening-places';
-import { allAddresses } from '#server/directory/network-record';
+import { allAddresses, identityOf } from '#server/directory/network-record';
 import type { OtherStores } from './other-stores';
 import type { PlaceOptions } from './place-stores';
 import { schedulerRecord } from './scheduler-record';
@@ -125,9 +125,10 @@ export class LocalCluster {
     if (this.hasProcess(storeId)) throw new ClusterError(`store ${storeId} runs already`);
     const { directory, program, addressesFrom = () => this.addresses, log, events = {} } = this.options;
     const { network } = this.recorded.places();
-    const { initialized, scheduler } = this.record;
+    const { identity, initialized, scheduler } = this.record;
     const options = {
       storeId,
+      ...(identity !== undefined && { identity }),
       addresses: [...allAddresses({ addresses: addressesFrom(storeId), network })],
       ...(network && { listen: network.listen.get(storeId)! }),
       ...(network?.security && { security: network.security }),
@@ -140,6 +141,7 @@ export class LocalCluster {
     };
     const store = new StoreProcess(options, program, {
       initialized: () => this.recorded.initialized(storeId),
+      identified: (learned) => this.recorded.identified(learned),
       leads: (region) => events.leads?.(storeId, region.term, region),
       output: (line) => events.output?.(storeId, line),
     });
@@ -224,7 +226,7 @@ export class LocalCluster {
 
   /** The state of a store; `undefined` if it does not run, or does not answer in time. */
   async inspect(storeId: number): Promise<StoreInspection | undefined> {
-    if (this.others.has(storeId)) return this.others.inspect(storeId);
+    if (this.others.has(storeId)) return this.others.inspect(storeId, identityOf(this.record));
     return this.shouldRun.has(storeId) ? this.processes.get(storeId)?.inspect() : undefined;
   }
 

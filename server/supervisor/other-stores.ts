@@ -5,6 +5,7 @@ import { type Store, StoreState } from '#kit/wire/meta';
 import type { StoreAddresses } from '#server/directory/cluster-record';
 import type { KnownStore } from './cluster-status';
 import type { RemoteInspection, StoreInspection } from '#server/store-process/store-inspection';
+import type { ClusterIdentity } from '#cluster/cluster-identity';
 
 /** The stores of a cluster that run on other machines. */
 export class OtherStores {
@@ -47,11 +48,11 @@ export class OtherStores {
     return isNews;
   }
 
-  /** Fetches the state of a store over gRPC; `undefined` if it does not answer. */
-  async inspect(storeId: number): Promise<StoreInspection | undefined> {
+  /** Fetches the state of a store over gRPC; `undefined` if it does not answer, or a wrong store does. */
+  async inspect(storeId: number, cluster: ClusterIdentity): Promise<StoreInspection | undefined> {
     const address = this.known.get(storeId);
     if (address === undefined || address === null) return undefined;
-    const inspection = await askStore(address, this.security, INSPECT, {}).catch(() => undefined);
+    const inspection = await askStore(address, this.security, INSPECT, {}, { cluster, storeId }).catch(() => undefined);
     if (inspection === undefined) this.processes.delete(storeId);
     else this.processes.set(storeId, (inspection as RemoteInspection).process);
     return inspection as RemoteInspection | undefined;

@@ -5,7 +5,7 @@ import { ClusterError } from '#server/directory/cluster-error';
 import { StartFailed } from './start-failures';
 import { type ClusterStatus, hasMajority, isComplete, type StoreStatus } from './cluster-status';
 import type { LocalCluster } from './local-cluster';
-import { allAddresses, securityOf } from '#server/directory/network-record';
+import { allAddresses, identityOf, securityOf } from '#server/directory/network-record';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 
 export interface StoreChangesEvents {
@@ -138,6 +138,7 @@ export class StoreChanges {
   private access(): SchedulerAccess {
     const security = securityOf(this.cluster.record);
     return (this.scheduler ??= new SchedulerAccess(allAddresses(this.cluster.record), {
+      cluster: identityOf(this.cluster.record),
       ...(security && { security }),
     }));
   }

@@ -41,6 +41,8 @@ export interface StoreEnd {
 export interface StoreProcessEvents {
   /** Called when the store has initialized its disk. If it throws, the store does not start. */
   readonly initialized: () => void;
+  /** Called when the store has learned the identity of its cluster. */
+  readonly identified?: (identity: string) => void;
   /** Called when the store becomes the leader of a region, or when a region that it leads changes. */
   readonly leads: (region: PeerInspection) => void;
   readonly output: (line: string) => void;
@@ -155,6 +157,7 @@ export class StoreProcess {
   private hear(message: FromStore, started: () => void, events: StoreProcessEvents): void {
     this.hasStarted ||= message.kind === 'started';
     if (message.kind === 'initialized') this.record(events);
+    else if (message.kind === 'identified') events.identified?.(message.identity);
     else if (message.kind === 'started') started();
     else if (message.kind === 'leads') events.leads(message.region);
     else if (message.kind === 'inspection') this.inspecting.shift()?.(message.inspection);

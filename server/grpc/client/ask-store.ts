@@ -3,9 +3,11 @@ import { Unavailable } from '#kit/unavailable';
 import { connectionProblem } from '#server/grpc/connection-problem';
 import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import type { Security } from '#server/grpc/security';
+import { isWrongStore, type StoreOfCluster } from '#server/grpc/check-identity';
 
 /**
  * Sends one request to one store, on a new connection.
+ * @param wanted the store that must answer. Default: any
  * @throws Unavailable if there is no response; the message names the store and the cause
  */
 export async function askStore<Request, Response>(
@@ -13,9 +15,10 @@ export async function askStore<Request, Response>(
   security: Security | undefined,
   { path, requestSerialize, responseDeserialize }: MethodDefinition<Request, Response>,
   request: Request,
+  wanted?: StoreOfCluster,
   timeoutMs = 2_000,
 ): Promise<Response> {
-  const client = openChannel(address, security);
+  const client = openChannel(address, security, wanted);
   try {
     if (!(await becomesReady(client, timeoutMs))) {
       const problem =
@@ -28,7 +31,11 @@ export async function askStore<Request, Response>(
         error === null
           ? resolve(response!)
           : reject(
-              new Unavailable(`the store at ${address} refuses the request: ${error.details || status[error.code]}`),
+              new Unavailable(
+                isWrongStore(error)
+                  ? error.details
+                  : `the store at ${address} refuses the request: ${error.details || status[error.code]}`,
+              ),
             );
       client.makeUnaryRequest(
         path,

@@ -11,6 +11,9 @@ import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import type { Security } from '#server/grpc/security';
 import { MAX_BATCH_BYTES } from '#server/grpc/batch-writer';
+import type { ClusterIdentity } from '#cluster/cluster-identity';
+import { HealthService } from '#cluster/services/gen/health';
+import { isWrongStore, type StoreOfCluster, WRONG_CLUSTER } from '#server/grpc/check-identity';
 
 /** A call without an answer, and the reason in human-readable form. */
 export interface CallFailure {
@@ -29,8 +32,21 @@ class KnownStore {
   constructor(
     readonly address: string,
     security: Security | undefined,
+    private readonly wanted: StoreOfCluster | undefined,
   ) {
-    this.client = openChannel(address, security);
+    this.client = openChannel(address, security, wanted);
+  }
+
+  /** Makes a call without an effect, to find out who answers. Returns the problem if it is a wrong store. */
+  async identityProblem(timeoutMs: number): Promise<string | undefined> {
+    if (this.wanted === undefined) return undefined;
+    const { path, requestSerialize, responseDeserialize } = HealthService.check;
+    const options = { deadline: Date.now() + timeoutMs };
+    return new Promise((resolve) => {
+      this.client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { service: '' }, options, (error) =>
+        resolve(error !== null && isWrongStore(error) ? error.details : undefined),
+      );
+    });
   }
 
   /** Sends an encoded request: on the shared stream if possible, otherwise as a unary call. */
@@ -79,13 +95,13 @@ class KnownStore {
 const CONNECT_TIMEOUT_MS = 1_000;
 
 /** The statuses of a request that had no effect, and that every other store would reject too. */
-const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTICATED];
+const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTICATED, WRONG_CLUSTER];
 
 /**
  * A client's connections to stores over gRPC: one per store, opened at its first call.
  *
- * A call is `refused` only if the connection failed, so nothing was sent. After the request was sent, any failure (a
- * timeout, a lost connection, a store that stops) makes it `unknown`.
+ * A call is `refused` only if the connection failed, so nothing was sent, or if it has reached a wrong store. Any
+ * other failure (a timeout, a lost connection, a store that stops) makes it `unknown`.
  */
 export class GrpcConnection implements StoreConnection {
   private readonly clients = new Map<number, KnownStore>();
@@ -97,15 +113,17 @@ export class GrpcConnection implements StoreConnection {
    * @param failed called for each call without a response
    * @param source looks up the addresses of other stores
    * @param security the cluster's credentials, if it uses TLS
+   * @param cluster the cluster whose stores must answer. Default: nothing is checked
    */
   constructor(
     addresses: ReadonlyMap<number, string>,
     private readonly failed: (failure: CallFailure) => void = () => undefined,
     source?: AddressSource,
     private readonly security?: Security,
+    private readonly cluster?: ClusterIdentity,
   ) {
     this.addresses = new AddressBook(addresses, source);
-    for (const [storeId, address] of addresses) this.clients.set(storeId, new KnownStore(address, security));
+    for (const [storeId, address] of addresses) this.clients.set(storeId, this.open(storeId, address));
   }
 
   /**
@@ -137,27 +155,41 @@ export class GrpcConnection implements StoreConnection {
         `InvalidArgument: the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes: request less at once`,
       );
     this.failed({ storeId, address, reason: reasonOf(outcome.error) });
-    return { kind: 'unknown' };
+    return { kind: isWrongStore(outcome.error) ? 'refused' : 'unknown' };
+  }
+
+  private open(storeId: number, address: string): KnownStore {
+    const { security, cluster } = this;
+    return new KnownStore(address, security, cluster && { cluster, storeId });
   }
 
   private async connect(storeId: number): Promise<KnownStore | undefined> {
     const address = await this.addresses.find(storeId);
     if (address === undefined || this.isClosed) return undefined;
     // Another call may have connected while this one waited.
-    const known = this.clients.get(storeId) ?? new KnownStore(address, this.security);
+    const known = this.clients.get(storeId) ?? this.open(storeId, address);
     this.clients.set(storeId, known);
     return known;
   }
 
-  /** Whether any store can be reached. Completes as soon as one can, or after `timeoutMs` milliseconds. */
+  /**
+   * Whether any store can be reached. Completes as soon as one can, or after `timeoutMs` milliseconds.
+   * @throws RequestRefused if only wrong stores answer
+   */
   async reachesAny(timeoutMs: number): Promise<boolean> {
-    const attempts = [...this.clients.values()].map(async ({ client }) => {
-      if (!(await becomesReady(client, timeoutMs))) throw new Error('not this one');
+    const attempts = [...this.clients.values()].map(async (store) => {
+      if (!(await becomesReady(store.client, timeoutMs))) throw new Error('not this one');
+      const problem = await store.identityProblem(timeoutMs);
+      if (problem !== undefined) throw new RequestRefused(problem);
     });
     // Does not wait for slow stores after one was reached.
     return Promise.any(attempts).then(
       () => true,
-      () => false,
+      ({ errors }: AggregateError) => {
+        const refusal = errors.find((error): error is RequestRefused => error instanceof RequestRefused);
+        if (refusal !== undefined) throw refusal;
+        return false;
+      },
     );
   }
 
@@ -194,5 +226,6 @@ function refusalOf({ code, details }: CallError, address: string): string {
 }
 
 function reasonOf({ code, details }: CallError): string {
+  if (isWrongStore({ code })) return details;
   return code === status.DEADLINE_EXCEEDED ? 'no answer in time' : `${status[code]}: ${details}`;
 }

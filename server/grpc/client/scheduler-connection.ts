@@ -8,6 +8,8 @@ import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
 import type { StoreAddress } from '#server/grpc/store-address';
+import type { ClusterIdentity } from '#cluster/cluster-identity';
+import { WRONG_CLUSTER } from '#server/grpc/check-identity';
 
 export interface SchedulerConnectionOptions extends Omit<SchedulerSearchOptions, 'answered'> {
   /**
@@ -17,6 +19,8 @@ export interface SchedulerConnectionOptions extends Omit<SchedulerSearchOptions,
   readonly stores?: () => Promise<readonly Store[]>;
   /** The cluster's credentials, if it uses TLS. */
   readonly security?: Security;
+  /** The cluster whose stores must answer. Default: nothing is checked. */
+  readonly cluster?: ClusterIdentity;
 }
 
 /** How often the list of stores is refreshed, in milliseconds. */
@@ -38,16 +42,18 @@ export class SchedulerConnection {
   private askForStoresAt = 0;
   private readonly stores: SchedulerConnectionOptions['stores'];
   private readonly security: Security | undefined;
+  private readonly cluster: ClusterIdentity | undefined;
   private readonly timer: NodeJS.Timeout | undefined;
 
   /** @param addresses the address of each store, by its id: `host:port`. There must be at least one */
   constructor(
     addresses: ReadonlyMap<number, string>,
-    { stores, security, ...options }: SchedulerConnectionOptions = {},
+    { stores, security, cluster, ...options }: SchedulerConnectionOptions = {},
   ) {
     this.security = security;
+    this.cluster = cluster;
     this.stores = stores;
-    const members = [...addresses].map(([storeId, address]) => new Member(storeId, address, security));
+    const members = [...addresses].map(([storeId, address]) => new Member(storeId, address, security, cluster));
     this.search = new SchedulerSearch(members, CLOCK, { ...options, answered: () => this.maybeAskForStores() });
     this.calls = this.search.calls;
     // Refresh the list even while the client is idle. Otherwise all known stores could be replaced before its next
@@ -61,7 +67,7 @@ export class SchedulerConnection {
   hear({ storeId, address }: StoreAddress): void {
     const { search } = this;
     if (search.isClosed || search.stores.some((member) => member.storeId === storeId)) return;
-    search.stores = [...search.stores, new Member(storeId, address, this.security)];
+    search.stores = [...search.stores, new Member(storeId, address, this.security, this.cluster)];
   }
 
   /** Closes the connections. Later calls are `Unavailable`. */
@@ -90,7 +96,7 @@ export class SchedulerConnection {
     const gone = stores.filter(({ state }) => state === StoreState.Tombstone).map(({ id }) => id);
     const known = search.stores.map(({ storeId }) => storeId);
     const unknown = stores.filter(({ id }) => !gone.includes(id) && !known.includes(id));
-    const added = unknown.map(({ id, address }) => new Member(id, address, this.security));
+    const added = unknown.map(({ id, address }) => new Member(id, address, this.security, this.cluster));
     const isLeft = (member: Member): boolean => gone.includes(member.storeId) && member !== search.current;
     for (const member of search.stores.filter(isLeft)) member.close();
     search.stores = [...search.stores.filter((member) => !isLeft(member)), ...added];
@@ -106,8 +112,9 @@ class Member {
     readonly storeId: number,
     private readonly address: string,
     security: Security | undefined,
+    cluster: ClusterIdentity | undefined,
   ) {
-    this.client = openChannel(address, security);
+    this.client = openChannel(address, security, cluster && { cluster, storeId });
   }
 
   async call(method: string, request: object, timeoutMs: number): Promise<object> {
@@ -205,6 +212,7 @@ class RequestStream {
  * UNIMPLEMENTED, from a store of an earlier release.
  */
 function errorOf({ code, details }: ServiceError, address: string): Error {
+  if (code === WRONG_CLUSTER) return new RequestRefused(details);
   if (code === status.UNAUTHENTICATED) return new RequestRefused(`the store at ${address} says that ${details}`);
   return code === status.INVALID_ARGUMENT ? new Error(`scheduler: ${details}`) : new Unavailable(details);
 }

@@ -9,11 +9,14 @@ import { openChannel } from '#server/grpc/open-channel';
 import { RaftStream } from './raft-stream';
 import type { Security } from '#server/grpc/security';
 import type { StoreAddress } from '#server/grpc/store-address';
+import type { ClusterIdentity } from '#cluster/cluster-identity';
 import { sendSnapshot } from './send-snapshot';
 
 export interface TransportOptions {
   /** The cluster's credentials, if it uses TLS. */
   readonly security?: Security | undefined;
+  /** The cluster whose stores must answer. Default: nothing is checked. */
+  readonly cluster?: ClusterIdentity;
   /** This store's id and address, announced to stores that may not know it yet. */
   readonly sender?: StoreAddress;
   /**
@@ -85,7 +88,7 @@ export class GrpcTransport implements Transport {
   private connect(storeId: number): Link | undefined {
     const address = this.addresses.get(storeId);
     if (address === undefined) return undefined;
-    const link = new Link(address, this.options, () => this.options.disconnected?.(storeId));
+    const link = new Link({ storeId, address }, this.options, () => this.options.disconnected?.(storeId));
     this.links.set(storeId, link);
     return link;
   }
@@ -115,12 +118,13 @@ class Link {
   private readonly others: RaftStream;
 
   constructor(
-    address: string,
-    { security, sender, lost = () => undefined }: TransportOptions,
+    { storeId, address }: StoreAddress,
+    { security, cluster, sender, lost = () => undefined }: TransportOptions,
     disconnected: () => void,
   ) {
-    this.client = openChannel(address, security);
-    this.livenessClient = openChannel(address, security);
+    const wanted = cluster && { cluster, storeId };
+    this.client = openChannel(address, security, wanted);
+    this.livenessClient = openChannel(address, security, wanted);
     this.liveness = new RaftStream(this.livenessClient, sender, (reason) => {
       lost(address, reason);
       disconnected();

@@ -7,6 +7,7 @@ import { addRawService } from '#server/grpc/client-methods';
 import { addReflection } from './reflection-service';
 import { type RunningServer, runServer, shutDown } from './run-server';
 import { requireToken, type Security, serverCredentials } from '#server/grpc/security';
+import { requireIdentity, type StoreOfCluster } from '#server/grpc/check-identity';
 import { type StoreHandlers, StoreService } from './store-service';
 
 export interface ServerOptions<Handlers> {
@@ -20,9 +21,11 @@ export interface StoreServerOptions extends ServerOptions<StoreHandlers> {
    * The cluster's credentials. Without them, connections are not encrypted, and anyone who reaches the port may call.
    */
   readonly security?: Security;
+  /** This store and its cluster. Calls that are meant for another one are rejected. Default: no call is checked. */
+  readonly identity?: StoreOfCluster;
   /** Returns the state of the store, for `INSPECT`. */
   readonly inspect?: () => Promise<object>;
-  /** Called for each call that fails authentication: see `requireToken`. */
+  /** Called for each call that is rejected: see `requireToken` and `requireIdentity`. */
   readonly refused?: (reason: string, caller: string) => void;
 }
 
@@ -62,10 +65,16 @@ export async function startStoreServer({
   listen,
   handlers,
   security,
+  identity,
   inspect,
   refused = () => undefined,
 }: StoreServerOptions): Promise<RunningServer> {
-  const server = new Server({ ...STORE_OPTIONS, ...(security && { interceptors: [requireToken(security, refused)] }) });
+  // The token comes first, so that a stranger does not learn the identity.
+  const interceptors = [
+    ...(security ? [requireToken(security, refused)] : []),
+    ...(identity ? [requireIdentity(identity, refused)] : []),
+  ];
+  const server = new Server({ ...STORE_OPTIONS, interceptors });
   const service = new StoreService(handlers);
   service.addTo(server);
   if (inspect !== undefined) addInspection(server, inspect);

@@ -16,6 +16,8 @@ import { ClusterError } from '#server/directory/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { CLUSTER_ID } from '#server/connect/scheduler-access';
+import { UPGRADED } from '#cluster/cluster-identity';
+import { checkFolder, identityOfDirectory, markFolder, newIdentity } from '#server/directory/folder-identity';
 import { chooseCopies, type Piece } from './choose-copies';
 import { copiesOf, type RegionCopy } from './region-copies';
 
@@ -38,7 +40,8 @@ const SKIPPED_TIMESTAMPS_MS = 10_000;
 
 /**
  * Rebuilds a stopped cluster that has lost the majority of its stores. It copies the data from the surviving disks into
- * one new store, which forms the new cluster. The old folders are kept.
+ * one new store, which forms the new cluster. The old folders are kept. The new cluster has a new identity, so that it
+ * refuses the old stores and clients: they know writes and regions that it does not have.
  * @throws ClusterError if there is no such cluster, or if it has a majority and needs no recovery
  */
 export async function recoverCluster(directory: string): Promise<Recovery> {
@@ -61,7 +64,10 @@ export async function recoverCluster(directory: string): Promise<Recovery> {
     const entries = await writeStore(directory, storeId, pieces, disks.engines);
     await writeScheduler(directory, storeId, disks.copies, await latestTimestampMs(members.engines));
     copyFileSync(join(directory, 'cluster.json'), join(directory, 'cluster-before-recovery.json'));
-    writeClusterFile(directory, recoveredFile(known, storeId));
+    const identity = newIdentity();
+    for (const kind of ['store', 'scheduler'])
+      markFolder(join(directory, `${kind}-${storeId}`), { cluster: identity, storeId });
+    writeClusterFile(directory, { ...recoveredFile(known, storeId), identity });
     const incomplete = pieces.filter(({ isWhole }) => !isWhole).map(({ range }) => range);
     return { storeId, entries, unreadable: disks.unreadable, lost, incomplete };
   } finally {
@@ -76,7 +82,9 @@ interface Disks {
   readonly unreadable: ReadonlyMap<number, string>;
 }
 
-async function openDisks(directory: string, kind: 'store' | 'scheduler', { addresses }: ClusterFile): Promise<Disks> {
+async function openDisks(directory: string, kind: 'store' | 'scheduler', known: ClusterFile): Promise<Disks> {
+  const { addresses } = known;
+  const cluster = identityOfDirectory(directory, known) ?? UPGRADED;
   const engines = new Map<number, Engine>();
   const copies: RegionCopy[] = [];
   const unreadable = new Map<number, string>();
@@ -85,6 +93,7 @@ async function openDisks(directory: string, kind: 'store' | 'scheduler', { addre
     const engine = new LevelEngine({ directory: folder });
     try {
       if (!existsSync(join(folder, 'CURRENT'))) throw new Error(`${folder} has no data`);
+      checkFolder(folder, { cluster, storeId });
       await engine.open();
       // Skip a database without a store identity, because it is empty. An attempt to start a store whose disk was lost
       // leaves such a database behind.
