@@ -13,6 +13,7 @@ import type { StoreConnection } from './client/store-connection';
 import type * as GarbageCollectorFile from './client/transactions/garbage-collector';
 import type { RaftFeatures } from './profiles';
 import type * as SchedulerFile from './scheduler/scheduler';
+import type * as TimesFile from './scheduler/times-in-data';
 import { GROUP_REGION_ID, groupSize } from './scheduler-group/group-region';
 import type * as GroupFile from './scheduler-group/scheduler-group';
 import type { StoreCalls } from './services/store-methods';
@@ -23,6 +24,7 @@ import type { StoreObserver } from './store/store-observer';
 import type { Coprocessor } from './transactions/coprocessor';
 import { RAW_KEYS_END, TRANSACTION_PREFIX } from './keys/key-ranges';
 import type * as KnownVersionsFile from './production/known-versions';
+import type * as GuardFile from './transactions/safe-point-guard';
 import type * as TransactionService from './transactions/transaction-service';
 import type * as VersionCacheFile from './production/version-cache';
 
@@ -77,6 +79,7 @@ export class AssembledStore {
   readonly store: StoreFile.Store;
   /** `undefined` unless the stores replicate the scheduler. */
   readonly group: GroupFile.SchedulerGroup | undefined;
+  private storeStarted: Promise<void> | undefined;
 
   constructor(
     private readonly code: StoreCode,
@@ -99,7 +102,8 @@ export class AssembledStore {
    * @throws any error of `Store.start`
    */
   async start(): Promise<Partial<StoreCalls>> {
-    await (this.group === undefined ? this.store.start() : Promise.all([this.store.start(), this.group.start()]));
+    this.storeStarted = this.store.start();
+    await (this.group === undefined ? this.storeStarted : Promise.all([this.storeStarted, this.group.start()]));
     return { ...this.rawCalls(), ...this.transactionCalls() };
   }
 
@@ -158,7 +162,14 @@ export class AssembledStore {
       rawEnd,
       coprocessor,
       readsLocally,
+      safePoint: this.safePointGuard(),
     });
+  }
+
+  private safePointGuard(): GuardFile.SafePointGuard | undefined {
+    const { scheduler } = this.environment;
+    if (!this.isProduction || scheduler === undefined) return undefined;
+    return new (this.code.load<typeof GuardFile>('#cluster/transactions/safe-point-guard').SafePointGuard)(scheduler);
   }
 
   /**
@@ -174,6 +185,10 @@ export class AssembledStore {
       const ends = [member.elected?.(), this.collectGarbage(member, client!)];
       return () => ends.forEach((end) => end?.());
     };
+    const timesInData = async (): Promise<TimesFile.ClusterTimes> => {
+      await this.storeStarted;
+      return this.code.load<typeof TimesFile>('#cluster/scheduler/times-in-data').timesInData(this.environment.engine);
+    };
     return new SchedulerGroup(
       {
         storeId: this.options.config.storeId,
@@ -183,7 +198,7 @@ export class AssembledStore {
         raft,
       },
       { Store, Scheduler },
-      { engine, runtime, transport, failed, wallClock, observer, elected, identity: member.identity },
+      { engine, runtime, transport, failed, wallClock, observer, elected, identity: member.identity, timesInData },
     );
   }
 

@@ -137,10 +137,16 @@ interface FeedOptions {
 
 async function feedOf(source: ClusterClient, { range, from, flags }: FeedOptions): Promise<Feed> {
   const { folders } = findParts(flags.solution, ['lab6c'], 'A change feed');
+  const present = await now(source);
+  if (from > present)
+    throw new UsageError(
+      `The position ${from} is ahead of this cluster, whose timestamp is ${present}, so the feed would skip changes. ` +
+        'It may belong to another cluster. Begin without the saved position, or with an earlier --from.',
+    );
   const { load } = loadModules(folders, ['cluster'], printError);
   const { ChangeReader: Reader } = load<{ ChangeReader: typeof ChangeReader }>('#cluster/changes/change-reader');
   const reader = new Reader(source.changes({ range, from, skipsCopies: flags.skipCopies === true }));
-  return { next: () => reader.next(), from, until: flags.once === true ? await now(source) : undefined };
+  return { next: () => reader.next(), from, until: flags.once === true ? present : undefined };
 }
 
 function now({ scheduler }: ClusterClient): Promise<bigint> {

@@ -19,8 +19,10 @@ import { crc32 } from 'node:zlib';
 
 import { UsageError } from '#grader/usage-error';
 import { RESERVED_KEYS_START } from '#cluster/keys/key-ranges';
+import { TIMESTAMP_MS_MAX } from '#cluster/scheduler/timestamp-oracle';
 import { bytesOf, compareBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
+import { composeTimestamp } from '#kit/timestamp';
 
 export const DUMP_VERSION = 2;
 
@@ -104,7 +106,8 @@ function headerIn({ typekv, timestamp, ...others }: Partial<Record<string, unkno
       `it has version ${JSON.stringify(typekv)} of the format, and this version of TypeKV reads 1 and ${DUMP_VERSION}`,
     );
   checkNone(others);
-  if (timestamp !== undefined && !isDigits(timestamp)) throw new UsageError('its timestamp is not a text of digits');
+  if (timestamp !== undefined && !isTimestamp(timestamp))
+    throw new UsageError('its timestamp is not a text of digits for a time before the year 3000');
   return { kind: 'header', typekv, timestamp };
 }
 
@@ -142,8 +145,9 @@ function objectIn(text: string): Partial<Record<string, unknown>> {
   throw new UsageError('it is not a JSON object');
 }
 
-function isDigits(value: unknown): value is string {
-  return typeof value === 'string' && /^\d{1,20}$/.test(value);
+function isTimestamp(value: unknown): value is string {
+  const end = composeTimestamp({ physicalMs: TIMESTAMP_MS_MAX, logical: 0 });
+  return typeof value === 'string' && /^\d{1,20}$/.test(value) && BigInt(value) < end;
 }
 
 function bytesIn(value: unknown, name: string): Uint8Array {

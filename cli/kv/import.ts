@@ -62,7 +62,7 @@ export async function importData(
       else if (line > skip) await writer.add(entry, line);
     }
     checkSkip(reader, skip);
-    await writer.finish();
+    await writer.finish(reader.header!);
     return { lines: reader.lines, entries: writer.entries, hasWritten: true };
   } catch (error) {
     const lines = Math.max(skip, await writer.stop());
@@ -119,10 +119,13 @@ class BatchWriter {
     this.lastLine = line;
   }
 
-  async finish(): Promise<void> {
+  async finish({ timestamp }: DumpHeader): Promise<void> {
     await this.flush();
     while (this.running.length > 0) await this.first();
     await this.repeat(async () => this.tables?.publish());
+    // Positions of change feeds, and raw data of transactions without a key prefix, have timestamps of the old cluster.
+    if (timestamp !== undefined)
+      await this.repeat(async () => this.cluster.scheduler?.client.advanceTimestamps(BigInt(timestamp)));
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { StoreCalls } from '#cluster/services/store-methods';
 import { ReadBarrier } from '#cluster/transactions/read-barrier';
+import type { SafePointGuard } from '#cluster/transactions/safe-point-guard';
 import {
   type TransactionServiceOptions,
   type TransactionCalls,
@@ -35,7 +36,7 @@ export function callsWithChanges(
   const regions = new RegionAccess(store);
   return {
     ...transactionCalls(store, scheduler, { ...storage, barrier }),
-    kvChanges: (request) => changes({ feeds, regions, rawEnd: storage.rawEnd }, request),
+    kvChanges: (request) => changes({ feeds, regions, rawEnd: storage.rawEnd, safePoint: storage.safePoint }, request),
   };
 }
 
@@ -49,9 +50,13 @@ interface Environment {
   readonly regions: RegionAccess;
   /** The end of the key range of the raw API. Feeds skip the keys before it. */
   readonly rawEnd: Uint8Array | undefined;
+  readonly safePoint: SafePointGuard | undefined;
 }
 
-async function changes({ feeds, regions, rawEnd }: Environment, request: ChangesRequest): Promise<ChangesResponse> {
+async function changes(
+  { feeds, regions, rawEnd, safePoint }: Environment,
+  request: ChangesRequest,
+): Promise<ChangesResponse> {
   const { context, feedId, fromVersion, fromKey, skipCopies: skipsCopies } = request;
   const header = regions.headerOf(context, lockKey(request.startKey));
   const name = `${feedId} ${header.regionId} ${versionOf(header)}`;
@@ -59,6 +64,13 @@ async function changes({ feeds, regions, rawEnd }: Environment, request: Changes
   try {
     const range = intersection(rangeOf(request), { start: rawEnd ?? EMPTY_BYTES });
     const page = await feeds.session(name, { header, range, from, skipsCopies }).next(from);
+    if (safePoint !== undefined) {
+      const local = regions.leaderSnapshot(header);
+      local?.reader.close();
+      // The collector can delete a change at the safe point itself.
+      const position = fromVersion > 0n ? fromVersion - 1n : 0n;
+      await safePoint.check(position, local && { regionId: header.regionId, term: local.term });
+    }
     return ChangesResponse.create({
       changes: page.changes.map(encodeChange),
       hasMore: page.hasMore,

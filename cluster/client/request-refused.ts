@@ -1,3 +1,5 @@
+import { Unavailable } from '#kit/unavailable';
+
 /** The request is invalid in every state of the cluster. The message starts with the error's code: `KeyTooLarge: …`. */
 export class RequestRefused extends Error {
   override readonly name = 'RequestRefused';
@@ -8,3 +10,13 @@ export class ResponseTooLarge extends RequestRefused {}
 
 /** The store does not support the method, or the computation that the request asks for. */
 export class NotOffered extends RequestRefused {}
+
+/** The words by which clients of all later releases recognize the refusal of `SafePointGuard`. Never change them. */
+export const BELOW_SAFE_POINT = 'is below the safe point of garbage collection';
+
+export function isBelowSafePoint(error: unknown): error is Error {
+  return error instanceof Error && error.message.includes(BELOW_SAFE_POINT);
+}
+
+/** A store has refused a timestamp below the safe point. The same work can succeed with a new timestamp. */
+export class SnapshotTooOld extends Unavailable {}

@@ -1,5 +1,6 @@
 import type { Scheduler } from '#cluster/scheduler/scheduler';
 import type { SchedulerConfig } from '#cluster/scheduler/scheduler-config';
+import type { ClusterTimes } from '#cluster/scheduler/times-in-data';
 import { methodNames } from '#cluster/services/method-table';
 import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { type RaftFeatures, productionConfig } from '#cluster/profiles';
@@ -44,6 +45,8 @@ export interface SchedulerGroupEnvironment extends Pick<
 > {
   /** The time in milliseconds since 1970, for timestamps. */
   readonly wallClock: () => number;
+  /** See `Scheduler.start`. */
+  readonly timesInData?: () => Promise<ClusterTimes>;
   /** Called when this member becomes the scheduler. It returns a function that is called when the member steps down. */
   readonly elected?: () => () => void;
   /** Default: the cluster has no identity. */
@@ -233,7 +236,7 @@ export class SchedulerGroup {
    * @throws Unavailable if this member loses the leadership first
    */
   private async startScheduler(engine: GroupEngine, term: number): Promise<Scheduler> {
-    const { runtime, wallClock, identity } = this.environment;
+    const { runtime, wallClock, identity, timesInData } = this.environment;
     const config = { ...this.options.scheduler, firstId: FIRST_ALLOCATED_ID };
     for (;;) {
       // Yield even before the first attempt. The caller is an observer callback of the store, and must not re-enter the
@@ -242,7 +245,7 @@ export class SchedulerGroup {
       if (this.leadership?.term !== term) throw new Unavailable('this store is the scheduler no more');
       try {
         if (identity !== undefined) identity.agreed(await agreeOnIdentity(engine, identity.proposal()));
-        return await this.code.Scheduler.start(config, { engine, runtime: { now: wallClock } });
+        return await this.code.Scheduler.start(config, { engine, runtime: { now: wallClock }, timesInData });
       } catch (error) {
         if (!isLeadershipError(error)) throw error;
         await runtime.sleep(RETRY_MS);
@@ -259,9 +262,9 @@ export class SchedulerGroup {
     if (leadership === undefined) throw new Unavailable('this store is not the scheduler');
     try {
       const scheduler = await leadership.scheduler;
-      // Only timestamps need the lease: each must be greater than all that any leader has returned before. The other
-      // methods write through Raft, or return regions with an epoch, by which stale answers are detected.
-      if (method === 'tso') await leadership.lease.hold();
+      // Only timestamps and the safe point need the lease: neither may be behind what any leader has returned before.
+      // The other methods write through Raft, or return regions with an epoch, by which stale answers are detected.
+      if (method === 'tso' || method === 'getGCSafePoint') await leadership.lease.hold();
       if (this.leadership !== leadership) throw new Unavailable('this store is the scheduler no more');
       return await (scheduler[method] as (request: never) => Promise<unknown>)(request);
     } catch (error) {

@@ -19,6 +19,8 @@ import type { Engine, EngineSnapshot, WriteBatch } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { Cluster, Store } from '#kit/wire/meta';
 
+import type { ClusterTimes } from './times-in-data';
+
 const CLUSTER_KEY = Uint8Array.of(0x01);
 const STORE = 0x02;
 const ID_BOUND_KEY = Uint8Array.of(0x03);
@@ -123,6 +125,18 @@ export class SchedulerDisk {
 
   putGcSafePoint(safePoint: bigint): Promise<void> {
     return this.put(GC_SAFE_POINT_KEY, encodeUint64(safePoint));
+  }
+
+  async times(): Promise<ClusterTimes> {
+    return { timestampBoundMs: await this.timestampBoundMs(), safePoint: await this.gcSafePoint() };
+  }
+
+  /** Raises the bound of timestamps and the safe point. Neither decreases. No scheduler may be running on the disk. */
+  async raiseTimes({ timestampBoundMs, safePoint }: ClusterTimes): Promise<void> {
+    const old = await this.times();
+    // The bound comes last, because it tells a scheduler that the times were restored.
+    if (safePoint > old.safePoint) await this.putGcSafePoint(safePoint);
+    if (timestampBoundMs > old.timestampBoundMs) await this.putTimestampBound(timestampBoundMs);
   }
 
   private put(key: Uint8Array, value: Uint8Array): Promise<void> {

@@ -3,7 +3,7 @@ import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import type { Runtime } from '#kit/runtime';
 import type { RegionInfo } from '#kit/scheduler/region-info';
-import { LOGICAL_LIMIT } from '#kit/timestamp';
+import { LOGICAL_LIMIT, decomposeTimestamp } from '#kit/timestamp';
 import { type Region, type Store, StoreState } from '#kit/wire/meta';
 import * as wire from '#kit/wire/scheduler';
 
@@ -17,7 +17,8 @@ import { type SchedulerConfig, schedulerConfigWithDefaults } from './scheduler-c
 import { SchedulerDisk, type SchedulerState } from './scheduler-disk';
 import { SchedulerRefusal, answerOf, invalidRequest } from './scheduler-refusal';
 import { StoreTable } from './store-table';
-import { TimestampOracle } from './timestamp-oracle';
+import type { ClusterTimes } from './times-in-data';
+import { TIMESTAMP_MS_MAX, TimestampOracle } from './timestamp-oracle';
 
 /**
  * The scheduler of a cluster (in TiKV: the Placement Driver, PD). It allocates ids and timestamps, tracks the stores
@@ -57,22 +58,32 @@ export class Scheduler implements SchedulerCalls {
    * Starts the scheduler with the state on the disk. An empty disk is initialized for this cluster.
    *
    * @param environment.engine must be open. The caller closes it after the last call
+   * @param environment.timesInData is asked if the scheduler has never allocated a timestamp: the data can be older
+   *   than its state
    * @throws TypeKVError `InvalidArgument` for an invalid configuration or the disk of another cluster; `DiskError`
    */
   static async start(
     config: SchedulerConfig,
-    environment: { engine: Engine; runtime: Pick<Runtime, 'now'> },
+    environment: { engine: Engine; runtime: Pick<Runtime, 'now'>; timesInData?: () => Promise<ClusterTimes> },
   ): Promise<Scheduler> {
     const complete = schedulerConfigWithDefaults(config);
     const disk = new SchedulerDisk(environment.engine);
     const state = await disk.load({ id: complete.clusterId, maxPeerCount: complete.maxReplicas });
-    return new Scheduler(complete, disk, state, environment.runtime);
+    const found = state.timestampBoundMs === 0 ? await environment.timesInData?.() : undefined;
+    if (found !== undefined && found.timestampBoundMs > 0) await disk.raiseTimes(found);
+    const { timestampBoundMs } = found ?? state;
+    return new Scheduler(complete, disk, { ...state, timestampBoundMs }, environment.runtime);
   }
 
-  async tso({ header, count }: wire.TsoRequest): Promise<wire.TsoResponse> {
+  async tso({ header, count, after }: wire.TsoRequest): Promise<wire.TsoResponse> {
     const fields = await this.answer(header, async () => {
       if (count < 1 || count > LOGICAL_LIMIT)
         throw invalidRequest(`a request is for 1 to ${LOGICAL_LIMIT} timestamps, not ${count}`);
+      if (after !== undefined) {
+        const afterMs = decomposeTimestamp(after).physicalMs;
+        if (afterMs >= TIMESTAMP_MS_MAX) throw invalidRequest(`the timestamp ${after} is not before the year 3000`);
+        this.timestamps.advancePast(afterMs);
+      }
       const { physicalMs, logical } = await this.timestamps.allocate(count);
       return { count, timestamp: { physical: physicalMs, logical } };
     });

@@ -4,6 +4,12 @@ import { LOGICAL_LIMIT, type TimestampParts } from '#kit/timestamp';
 import type { DurableBound } from './durable-bound';
 
 /**
+ * The start of the year 3000. The oracle follows no timestamp from then on: a client has made it up, and timestamps
+ * would run out.
+ */
+export const TIMESTAMP_MS_MAX = 32_503_680_000_000;
+
+/**
  * Allocates unique, ascending timestamps, also across restarts (the timestamp oracle of Percolator, section 2.3; TSO in
  * TiKV).
  *
@@ -47,6 +53,12 @@ export class TimestampOracle {
       if (next.physicalMs < this.bound.current) return (this.last = next);
       await this.bound.raiseTo(next.physicalMs + this.batchMs);
     }
+  }
+
+  /** Makes the next timestamps later than this millisecond. It is durable with the next allocation. */
+  advancePast(physicalMs: number): void {
+    const behindMs = physicalMs + 1 - this.currentMs();
+    if (behindMs > 0) this.aheadMs += behindMs;
   }
 
   private following(count: number): TimestampParts {

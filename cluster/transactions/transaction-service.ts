@@ -19,6 +19,8 @@ import { RegionRefusal } from '#kit/store/region-errors';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import type { ComputeRequest, ComputeResponse } from '#kit/wire/coprocessor';
 import type {
+  GCRequest,
+  GCResponse,
   GetRequest,
   GetResponse,
   PrewriteRequest,
@@ -39,6 +41,7 @@ import { keepMarks, markCopies } from './mark-copies';
 import { ReadAhead } from '#cluster/production/read-ahead';
 import { ReadBarrier } from './read-barrier';
 import { kvScanLock, kvTxnHeartBeat } from './lock-requests';
+import type { SafePointGuard } from './safe-point-guard';
 import { WithoutRawLocks } from './without-raw-locks';
 
 /** The dependencies that all requests on one store share. */
@@ -67,6 +70,8 @@ export interface TransactionServiceOptions {
   readonly coprocessor?: Coprocessor;
   /** Pass a barrier to share it with other readers of the store, such as change feeds. Default: a new one. */
   readonly barrier?: ReadBarrier;
+  /** Refuses requests below the safe point, except those that begin among the raw keys. Default: none is refused. */
+  readonly safePoint?: SafePointGuard | undefined;
 }
 
 /** The handler of one method, with functions that extract the keys from its requests. */
@@ -85,10 +90,15 @@ interface Handler<Method extends keyof StoreMethods> {
   readonly startOf?: (request: StoreMethods[Method]['request']) => Uint8Array;
   /** The end of the range that the request scans; `undefined` if it has none. */
   readonly endOf?: (request: StoreMethods[Method]['request']) => Uint8Array | undefined;
+  /**
+   * The timestamp that must not be below the safe point. Requests that end a transaction have none, because the
+   * collector sends them for old transactions.
+   */
+  readonly versionOf?: (request: StoreMethods[Method]['request']) => bigint;
 }
 
 const HANDLERS = {
-  kvGet: { handle: get, keysOf: ({ key }) => [key] } satisfies Handler<'kvGet'>,
+  kvGet: { handle: get, keysOf: ({ key }) => [key], versionOf: ({ version }) => version } satisfies Handler<'kvGet'>,
   kvPrewrite: {
     handle: prewrite,
     keysOf: ({ mutations, primaryLock, secondaries }) => [
@@ -96,12 +106,14 @@ const HANDLERS = {
       primaryLock,
       ...secondaries,
     ],
+    versionOf: ({ startVersion }) => startVersion,
   } satisfies Handler<'kvPrewrite'>,
   kvCommit: { handle: checkedCommit, keysOf: ({ keys }) => keys } satisfies Handler<'kvCommit'>,
   kvScan: {
     handle: scan,
     startOf: ({ startKey }) => startKey,
     endOf: ({ endKey }) => endKey,
+    versionOf: ({ version }) => version,
   } satisfies Handler<'kvScan'>,
   kvCheckTxnStatus: {
     handle: kvCheckTxnStatus,
@@ -118,11 +130,12 @@ const HANDLERS = {
     keysOf: ({ keys }) => keys,
   } satisfies Handler<'kvCheckSecondaryLocks'>,
   kvScanLock: { handle: kvScanLock, startOf: ({ startKey }) => startKey } satisfies Handler<'kvScanLock'>,
-  kvGC: { handle: kvGC } satisfies Handler<'kvGC'>,
+  kvGC: { handle: collect } satisfies Handler<'kvGC'>,
   coprocessor: {
     handle: runCoprocessor,
     startOf: ({ ranges }) => ranges[0]?.start ?? EMPTY_BYTES,
     endOf: ({ ranges }) => ranges.at(-1)?.end,
+    versionOf: ({ startTs }) => startTs,
   } satisfies Handler<'coprocessor'>,
 };
 
@@ -170,7 +183,7 @@ async function answer(
   regions: RegionAccess,
   environment: RequestEnvironment,
   method: Method,
-  { handle, keysOf = () => [], startOf, endOf }: Handler<Method>,
+  { handle, keysOf = () => [], startOf, endOf, versionOf }: Handler<Method>,
   request: StoreMethods[Method]['request'],
 ): Promise<StoreMethods[Method]['response']> {
   const keys = keysOf(request);
@@ -188,6 +201,10 @@ async function answer(
     const { readsLocally = isProduction } = storage;
     const readsAhead = isProduction && (startOf !== undefined || keys.length >= READ_AHEAD_KEYS);
     const ahead = readsAhead ? (startOf === undefined ? rangeAround(keys) : rangeOf(startOf(request))) : undefined;
+    const isCollected = (startOf === undefined ? keys : [startOf(request)]).some(
+      (key) => !isRaw(lockKey(key), storage),
+    );
+    const version = storage.safePoint && isCollected ? versionOf?.(request) : undefined;
     const openFor: OpenFor = (purpose) => {
       const isUpdate = purpose === 'update';
       const few = isUpdate && isProduction && !readsAhead ? keys : undefined;
@@ -195,6 +212,7 @@ async function answer(
         isUpdate,
         ahead,
         few,
+        version,
         isLocal: isUpdate ? readsLocally : isProduction,
       });
     };
@@ -204,6 +222,16 @@ async function answer(
       return STORE_METHODS[method].response.create({ regionError: error.regionError });
     throw error;
   }
+}
+
+/** Whether an encoded key is in the range of the raw API, in which the collector deletes nothing. */
+function isRaw(key: Uint8Array, { rawEnd }: TransactionServiceOptions): boolean {
+  return rawEnd !== undefined && compareBytes(key, rawEnd) < 0;
+}
+
+async function collect(store: MvccStore, request: GCRequest, { storage }: RequestEnvironment): Promise<GCResponse> {
+  await storage.safePoint?.allowCollection(request.safePoint);
+  return kvGC(store, request);
 }
 
 /** The smallest encoded range that contains the locks and all versions of the keys. */
@@ -275,6 +303,8 @@ interface ReadPlan {
   readonly ahead: KeyRange | undefined;
   /** The keys whose newest versions are prefetched in parallel, for a request with too few keys for read-ahead. */
   readonly few: readonly Uint8Array[] | undefined;
+  /** The timestamp to check against the safe point; `undefined` for none. */
+  readonly version: bigint | undefined;
   /** Whether to take the snapshot from the leader's applied state, without a round of Raft. */
   readonly isLocal: boolean;
 }
@@ -289,11 +319,17 @@ interface ReadPlan {
 async function open(
   regions: RegionAccess,
   header: RaftRequestHeader,
-  { rawEnd }: TransactionServiceOptions,
-  { isUpdate, ahead, few, isLocal }: ReadPlan,
+  { rawEnd, safePoint }: TransactionServiceOptions,
+  { isUpdate, ahead, few, version, isLocal }: ReadPlan,
 ): Promise<OpenRegion> {
   const local = isLocal ? regions.leaderSnapshot(header) : undefined;
   const { reader: plain, term } = local ?? (await regions.snapshot(header));
+  try {
+    if (version !== undefined) await safePoint?.check(version, local && { regionId: header.regionId, term });
+  } catch (error) {
+    plain.close();
+    throw error;
+  }
   if (local !== undefined)
     cover(isUpdate ? 'an update read the local data of the leader' : 'a read ran while the leadership was confirmed');
   if (ahead !== undefined) cover('a request read ahead');

@@ -3,7 +3,6 @@ import type { AddressSource } from '#server/grpc/address-book';
 import { SchedulerConnection, type SchedulerConnectionOptions } from '#server/grpc/client/scheduler-connection';
 import type { StoreAddress } from '#server/grpc/store-address';
 import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
-import type { SchedulerClient } from '#kit/scheduler-client';
 import { Unavailable } from '#kit/unavailable';
 
 /**
@@ -14,7 +13,7 @@ export const CLUSTER_ID = 1;
 
 /** A client of the cluster's scheduler, with lookups of regions and store addresses. */
 export class SchedulerAccess {
-  readonly client: SchedulerClient;
+  readonly client: SchedulerCallClient;
   readonly regions: RegionSource;
   private readonly connection: SchedulerConnection;
 

@@ -18,6 +18,7 @@ import { lockKey } from '#kit/mvcc/keys';
 import { Unavailable } from '#kit/unavailable';
 
 import { LARGE_VALUE_BYTES, clientOptions } from './key-workloads';
+import { SuspendedClient, retried } from './old-timestamps';
 import { type ProductionCluster, startProduction } from './production-cluster';
 
 const CLOCKS = purpose('production: clocks');
@@ -61,13 +62,22 @@ export async function runFailover(context: ScenarioContext): Promise<void> {
   const { group } = cluster;
   context.describe = () => group.describe();
   const steps = new Steps(context, cluster);
+  const suspended = new SuspendedClient(context, cluster);
+  const checkRefused = (): Promise<void> =>
+    context.within(STEP_MS_MAX, 'Requests below the safe point end', suspended.checkRefused());
+  await context.within(2 * STEP_MS_MAX, 'Old versions are collected', suspended.fallBehind());
+  await checkRefused();
+  await context.within(STEP_MS_MAX, 'The timestamps are advanced', suspended.leapAhead());
   for (const role of ['region', 'scheduler'] as const)
     await context.within(STEP_MS_MAX, 'A majority replaces a leader that is cut off', steps.deposeLeader(role));
   await context.within(STEP_MS_MAX, 'A transaction reads after its leader has crashed', steps.crashLeader());
+  await checkRefused();
   await context.within(STEP_MS_MAX, 'The cluster recovers from a power failure', steps.crashAll());
+  await checkRefused();
   await context.within(STEP_MS_MAX, 'A long scan is answered', steps.scanManyKeys());
   await context.within(STEP_MS_MAX, 'Reads during a commit are answered', steps.readDuringCommits());
   await context.within(STEP_MS_MAX, 'Each large write is answered', steps.writeLargeValues());
+  await checkRefused();
 }
 
 /** The Raft group whose leader is deposed. */
@@ -236,17 +246,6 @@ class Steps {
   private async checkScan(keys: readonly Uint8Array[], value: Uint8Array): Promise<void> {
     const entries = await this.read((transaction) => transaction.scan({ limit: keys.length }));
     for (const key of keys) checkValue(key, value, entries.find((entry) => equalBytes(entry.key, key))?.value);
-  }
-}
-
-/** Repeats a request until the cluster is available. */
-async function retried<Result>(request: () => Promise<Result>): Promise<Result> {
-  for (;;) {
-    try {
-      return await request();
-    } catch (error) {
-      if (!(error instanceof Unavailable)) throw error;
-    }
   }
 }
 

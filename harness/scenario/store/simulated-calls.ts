@@ -1,3 +1,4 @@
+import { isBelowSafePoint } from '#cluster/client/request-refused';
 import { methodNames } from '#cluster/services/method-table';
 import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
@@ -14,12 +15,15 @@ export type SimulatedCalls = {
 };
 
 /**
- * Wraps a store's methods so that they return `unknown` instead of rejecting with `Unavailable`.
+ * Wraps a store's methods so that they return `unknown` instead of rejecting with `Unavailable`. The refusal of a
+ * timestamp below the safe point, a status in gRPC, becomes `{ refusal }`.
  * @param calls the methods that the store implements. Calling any other method fails the run
  */
 export function simulatedCalls(calls: Partial<StoreCalls>): SimulatedCalls {
   const call = (method: keyof StoreMethods) => (request: never) =>
-    (calls[method]!(request) as Promise<unknown>).catch(ifUnknown('unknown'));
+    (calls[method]!(request) as Promise<unknown>).catch((error: unknown) =>
+      isBelowSafePoint(error) ? { refusal: error.message } : ifUnknown('unknown')(error),
+    );
   return Object.fromEntries(
     methodNames(STORE_METHODS).map((method) => [method, call(method)]),
   ) as unknown as SimulatedCalls;

@@ -1,3 +1,4 @@
+import { RequestRefused } from '#cluster/client/request-refused';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
@@ -21,6 +22,8 @@ export class SimulatedConnection implements StoreConnection {
     type Response = StoreMethods[Method]['response'];
     const outcome = await this.client.ask(this.group.stores[storeId - 1]!, method, method, request as never, timeoutMs);
     if (outcome.kind !== 'answered') return outcome;
+    const { refusal } = (outcome.response ?? {}) as { refusal?: string };
+    if (refusal !== undefined) throw new RequestRefused(refusal);
     return outcome.response === 'unknown'
       ? { kind: 'unknown' }
       : { kind: 'answered', response: outcome.response as Response };

@@ -48,6 +48,8 @@ export interface Error {
 export interface TsoRequest {
   header?: RequestHeader | undefined;
   count: number;
+  /** A timestamp of another cluster. These and all later timestamps are greater. */
+  after?: bigint | undefined;
 }
 
 /** The last of the timestamps asked for. As one number: `physical << 18 | logical`. */
@@ -554,7 +556,7 @@ export const Error: MessageFns<Error> = {
 };
 
 function createBaseTsoRequest(): TsoRequest {
-  return { header: undefined, count: 0 };
+  return { header: undefined, count: 0, after: undefined };
 }
 
 export const TsoRequest: MessageFns<TsoRequest> = {
@@ -564,6 +566,12 @@ export const TsoRequest: MessageFns<TsoRequest> = {
     }
     if (message.count !== 0) {
       writer.uint32(16).uint32(message.count);
+    }
+    if (message.after !== undefined) {
+      if (BigInt.asUintN(64, message.after) !== message.after) {
+        throw new globalThis.Error("value provided for field message.after of type uint64 too large");
+      }
+      writer.uint32(800).uint64(message.after);
     }
     return writer;
   },
@@ -597,6 +605,14 @@ export const TsoRequest: MessageFns<TsoRequest> = {
             message.count = reader.uint32();
             continue;
           }
+          case 100: {
+            if (tag !== 800) {
+              break;
+            }
+
+            message.after = reader.uint64() as bigint;
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -618,6 +634,7 @@ export const TsoRequest: MessageFns<TsoRequest> = {
       ? RequestHeader.fromPartial(object.header)
       : undefined;
     message.count = object.count ?? 0;
+    message.after = (object.after !== undefined && object.after !== null) ? BigInt(object.after) : undefined;
     return message;
   },
 };

@@ -6,8 +6,13 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
+import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
 import { LevelEngine } from '#kit/engines/level-engine';
-import { readClusterFile } from '#server/directory/cluster-file';
+import { versionKey } from '#kit/mvcc/keys';
+import { WriteKind, encodeWrite } from '#kit/mvcc/write';
+import { composeTimestamp } from '#kit/timestamp';
+import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import { recoverCluster } from './recover-cluster';
 
 let directory: string;
@@ -49,6 +54,28 @@ test.each([1, 2, 3])(
     expect([[...addresses.keys()], [...removed!]]).toEqual([[4], [1, 2, 3]]);
   },
 );
+
+async function withDisk<Result>(name: string, use: (engine: LevelEngine) => Promise<Result>): Promise<Result> {
+  const engine = new LevelEngine({ directory: join(directory, name) });
+  await engine.open();
+  return use(engine).finally(() => engine.close());
+}
+
+test('without any disk of the scheduler, its times begin after the data, also if the clock is behind', async () => {
+  const known = readClusterFile(directory)!;
+  const scheduler = { founders: [1, 2, 3], initialized: new Set([1, 2, 3]), replicas: 3 };
+  writeClusterFile(directory, { ...known, scheduler });
+  for (const storeId of [2, 3]) lose(storeId);
+  const physicalMs = Date.now() + 1e10;
+  const committedAt = composeTimestamp({ physicalMs, logical: 5 });
+  const key = versionKey(TRANSACTION_PREFIX, committedAt);
+  const value = encodeWrite({ kind: WriteKind.Delete, startTimestamp: 1n });
+  await withDisk('store-1', (engine) => engine.write([{ type: 'put', cf: 'write', key, value }], { sync: true }));
+  await recoverCluster(directory);
+  const { timestampBoundMs, safePoint } = await withDisk('scheduler-4', (engine) => new SchedulerDisk(engine).times());
+  expect(timestampBoundMs).toBeGreaterThan(physicalMs);
+  expect(safePoint).toBe(composeTimestamp({ physicalMs: timestampBoundMs, logical: 0 }));
+});
 
 test('a store without data is lost, also if a start of the cluster has created its files again', async () => {
   for (const storeId of [2, 3]) {

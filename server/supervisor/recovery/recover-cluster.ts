@@ -3,14 +3,17 @@ import { join } from 'node:path';
 import { bootstrap } from '#cluster/store/disk/bootstrap';
 import { loadPeers } from '#cluster/store/disk/load-peers';
 import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
+import { type ClusterTimes, timesInData } from '#cluster/scheduler/times-in-data';
 import { GROUP_REGION_ID, groupRegion } from '#cluster/scheduler-group/group-region';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, KeyRange, WriteOperation } from '#kit/engine';
 import { LevelEngine } from '#kit/engines/level-engine';
+import { MemEngine } from '#kit/engines/mem-engine';
 import { contains } from '#kit/store/key-range';
 import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
 import { versionOf } from '#kit/store/region';
+import { composeTimestamp } from '#kit/timestamp';
 import type { Region } from '#kit/wire/meta';
 import { ClusterError } from '#server/directory/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
@@ -61,8 +64,13 @@ export async function recoverCluster(directory: string): Promise<Recovery> {
           'Start it, and replace the lost stores: npx typekv cluster replace-store',
       );
     const storeId = Math.max(...known.addresses.keys(), ...(known.removed ?? [])) + 1;
-    const entries = await writeStore(directory, storeId, pieces, disks.engines);
-    await writeScheduler(directory, storeId, disks.copies, await latestTimestampMs(members.engines));
+    const { entries, inData } = await writeStore(directory, storeId, pieces, disks.engines);
+    await writeScheduler(
+      directory,
+      storeId,
+      disks.copies,
+      await recoveredTimes(members, inData, known.scheduler !== undefined),
+    );
     copyFileSync(join(directory, 'cluster.json'), join(directory, 'cluster-before-recovery.json'));
     const identity = newIdentity();
     for (const kind of ['store', 'scheduler'])
@@ -124,9 +132,31 @@ function hasScheduler(copies: readonly RegionCopy[]): boolean {
   return chooseCopies(copies).pieces.some(({ copy, isWhole }) => copy.region.id === GROUP_REGION_ID && isWhole);
 }
 
-async function latestTimestampMs(members: ReadonlyMap<number, Engine>): Promise<number> {
-  const bounds = [...members.values()].map((engine) => new SchedulerDisk(engine).timestampBoundMs());
-  return Math.max(Date.now(), ...(await Promise.all(bounds)));
+/** The times on the surviving disks of the scheduler, and in the entries of their logs that are not applied yet. */
+async function timesOfMembers({ engines, copies }: Disks): Promise<ClusterTimes[]> {
+  const times = [...engines.values()].map((engine) => new SchedulerDisk(engine).times());
+  const ofLogs = copies.map(async ({ writes }) => {
+    const engine = new MemEngine();
+    await engine.open();
+    await engine.write([...writes], { sync: false });
+    return new SchedulerDisk(engine).times();
+  });
+  return Promise.all([...times, ...ofLogs]);
+}
+
+/**
+ * The times with which the new scheduler begins. The clock can be behind, so the data and the old scheduler count too.
+ * @param hadScheduler if so, and most of its members are lost, nobody knows the safe point. Then no old timestamp can
+ *   be read any more
+ */
+async function recoveredTimes(members: Disks, inData: ClusterTimes, hadScheduler: boolean): Promise<ClusterTimes> {
+  const known = await timesOfMembers(members);
+  const latestMs = Math.max(Date.now(), ...[inData, ...known].map((times) => times.timestampBoundMs));
+  const timestampBoundMs = latestMs + SKIPPED_TIMESTAMPS_MS;
+  if (!hadScheduler) return { timestampBoundMs, safePoint: inData.safePoint };
+  if (!hasScheduler(members.copies))
+    return { timestampBoundMs, safePoint: composeTimestamp({ physicalMs: timestampBoundMs, logical: 0 }) };
+  return { timestampBoundMs, safePoint: known.reduce((max, { safePoint }) => (safePoint > max ? safePoint : max), 0n) };
 }
 
 async function newDisk(directory: string, storeId: number, region: Region): Promise<Engine> {
@@ -140,14 +170,14 @@ async function newDisk(directory: string, storeId: number, region: Region): Prom
 
 /**
  * Writes the disk of the new store from the chosen copies.
- * @returns the number of entries
+ * @returns the number of entries, and how far time has come in them
  */
 async function writeStore(
   directory: string,
   storeId: number,
   pieces: readonly Piece[],
   sources: ReadonlyMap<number, Engine>,
-): Promise<number> {
+): Promise<{ readonly entries: number; readonly inData: ClusterTimes }> {
   const version = Math.max(...pieces.map(({ copy }) => versionOf(copy.region))) + 1;
   const peers = [{ id: storeId, storeId }];
   const region = {
@@ -164,7 +194,7 @@ async function writeStore(
       const writes = copy.writes.filter(({ key }) => contains(range, key));
       if (writes.length > 0) await target.write(writes, { sync: true });
     }
-    return await countEntries(target);
+    return { entries: await countEntries(target), inData: await timesInData(target) };
   } finally {
     await target.close();
   }
@@ -212,7 +242,7 @@ async function writeScheduler(
   directory: string,
   storeId: number,
   copies: readonly RegionCopy[],
-  latestMs: number,
+  times: ClusterTimes,
 ): Promise<void> {
   const engine = await newDisk(join(directory, `scheduler-${storeId}`), storeId, groupRegion([storeId]));
   try {
@@ -220,7 +250,7 @@ async function writeScheduler(
     await disk.load({ id: CLUSTER_ID, maxPeerCount: 0 });
     const ids = copies.flatMap(({ region }) => [region.id, ...region.peers.map(({ id }) => id)]);
     await disk.putIdBound(ids.reduce((max, id) => Math.max(max, id), 0) + SKIPPED_IDS);
-    await disk.putTimestampBound(latestMs + SKIPPED_TIMESTAMPS_MS);
+    await disk.raiseTimes(times);
   } finally {
     await engine.close();
   }
