@@ -98,3 +98,15 @@ test('a packet that is no command gets an error, and the connection continues', 
     await expect(client.command(Buffer.from(bytes))).rejects.toHaveProperty('code');
   expect((await client.query('SELECT 1')).rows).toEqual([['1']]);
 });
+
+test('idle sockets lock no client out; a login above the limit gets the error of MySQL', async () => {
+  const port = await startServer({ connectionsMax: () => 4 });
+  const first = await login(port);
+  const idle = Array.from({ length: 10 }, () => connect(port, '127.0.0.1').on('error', () => undefined));
+  const closed = idle.map((socket) => new Promise((resolve) => socket.resume().on('close', resolve)));
+  await Promise.all(closed.slice(0, 7));
+  await login(port);
+  await login(port);
+  await expect(login(port)).rejects.toMatchObject({ code: 1040, sqlState: '08004' });
+  expect((await first.query('SELECT 1')).rows).toEqual([['1']]);
+});

@@ -1,21 +1,34 @@
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
 import { TLSSocket, createSecureContext } from 'node:tls';
 
+import { SqlError } from '#kit/sql/errors';
+
 import { Connection } from './protocol/connection';
 import { SqlNode, type SqlNodeOptions } from './sql-node';
+import { IDLE_SECONDS_MAX } from './session/variables';
 
 export interface SqlServerOptions extends SqlNodeOptions {
   /** The password, shared by all users. If missing, no password is required. */
   readonly password?: string;
   /** The certificate of the server and its key. Missing: connections are not encrypted. */
   readonly identity?: { readonly certificate: Buffer; readonly key: Buffer };
+  /**
+   * The maximum number of connections. Three quarters of them may be logged in. It is called for each new connection.
+   * Default: no limit.
+   */
+  readonly connectionsMax?: () => number;
 }
+
+/** How long a client may take to log in, or to close after its session, in milliseconds: MySQL's `connect_timeout`. */
+const CONNECT_MS = 10_000;
 
 /** Serves the MySQL protocol on top of a cluster. Several servers can serve the same cluster. */
 export class SqlServer {
   private readonly node: SqlNode;
   private readonly server: Server;
-  private readonly sockets = new Set<Socket>();
+  private readonly loggedIn = new Set<Socket>();
+  /** The connections without a session, with their deadlines. The oldest is first. */
+  private readonly waiting = new Map<Socket, NodeJS.Timeout>();
   private connections = 0;
 
   constructor(private readonly options: SqlServerOptions) {
@@ -33,25 +46,58 @@ export class SqlServer {
   /** Closes all connections, and rolls back their open transactions. */
   async stop(): Promise<void> {
     this.server.close();
-    for (const socket of this.sockets) socket.destroy();
+    for (const socket of [...this.loggedIn, ...this.waiting.keys()]) this.close(socket);
     await this.node.stop();
   }
 
   private accept(socket: Socket): void {
-    this.sockets.add(socket);
-    socket.setNoDelay(true);
-    socket.on('error', () => socket.destroy()).on('close', () => this.sockets.delete(socket));
+    this.addWaiting(socket);
+    socket.setNoDelay(true).setTimeout(IDLE_SECONDS_MAX * 1_000, () => socket.destroy());
+    socket.on('error', () => socket.destroy()).on('close', () => this.forget(socket));
     const { identity, password } = this.options;
     const secureContext = identity && createSecureContext({ cert: identity.certificate, key: identity.key });
     const connection = new Connection(socket, {
       connectionId: ++this.connections,
       parse: (sql) => this.node.parse(sql),
-      startSession: ({ user, database }) => this.node.session(user, database),
+      startSession: ({ user, database }) => {
+        this.admit(socket);
+        return this.node.session(user, database);
+      },
       ...(password !== undefined && { password }),
       ...(secureContext && {
         encrypt: () => new TLSSocket(socket, { isServer: true, secureContext }).on('error', () => socket.destroy()),
       }),
     });
-    void connection.serve();
+    void connection.serve().then(() => this.loggedIn.has(socket) && this.addWaiting(socket));
+  }
+
+  /** At the limit, the oldest connection without a session is closed. So idle sockets cannot lock clients out. */
+  private addWaiting(socket: Socket): void {
+    this.forget(socket);
+    const max = this.options.connectionsMax?.() ?? Infinity;
+    for (const oldest of this.waiting.keys()) {
+      if (this.waiting.size + this.loggedIn.size < max) break;
+      this.close(oldest);
+    }
+    this.waiting.set(socket, setTimeout(() => this.close(socket), CONNECT_MS).unref());
+  }
+
+  /** @throws SqlError if too many clients are logged in. A session is never closed in favour of another one */
+  private admit(socket: Socket): void {
+    if (this.loggedIn.size >= Math.floor((this.options.connectionsMax?.() ?? Infinity) * 0.75))
+      throw new SqlError(1040, '08004', 'Too many connections');
+    this.forget(socket);
+    if (!socket.destroyed) this.loggedIn.add(socket);
+  }
+
+  private close(socket: Socket): void {
+    this.forget(socket);
+    socket.destroy();
+  }
+
+  private forget(socket: Socket): void {
+    clearTimeout(this.waiting.get(socket));
+    this.waiting.delete(socket);
+    this.loggedIn.delete(socket);
   }
 }

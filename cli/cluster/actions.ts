@@ -8,10 +8,11 @@ import { ClusterError } from '#server/directory/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { recoverCluster } from '#server/supervisor/recovery/recover-cluster';
+import { waitFor, workDone } from '#server/system/waiting';
 import { type ActionFlags, askCluster } from './ask-cluster';
 import { describeStatus } from './describe-status';
 import { pageAddress } from './status-page/status-page';
-import { addStore, removeStore, replaceStore } from './store-actions';
+import { addStore, removeStore, replaceStore, restartStore } from './store-actions';
 
 /** A subcommand of `typekv cluster` that works on an existing cluster. */
 interface ClusterAction {
@@ -27,6 +28,7 @@ export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
   'add-store': { run: addStore },
   'remove-store': { takesStore: true, run: removeStore },
   'replace-store': { takesStore: true, run: replaceStore },
+  'restart-store': { takesStore: true, run: restartStore },
   stop: { run: stop },
   recover: { run: recover },
 };
@@ -50,7 +52,7 @@ async function status(flags: ActionFlags): Promise<ExitCode> {
 }
 
 async function stop(flags: ActionFlags): Promise<ExitCode> {
-  await askCluster(flags, 'POST', '/stop');
+  await askCluster(flags, 'POST', '/stop', 'the stores to stop');
   print(`Stopped. The data stay in ${flags.directory}.`);
   return EXIT.pass;
 }
@@ -66,7 +68,9 @@ async function openPage(flags: ActionFlags): Promise<ExitCode> {
 
 /** Builds a new cluster from the surviving stores of a stopped cluster that has lost its majority. */
 async function recover({ directory }: ActionFlags): Promise<ExitCode> {
-  const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
+  const look = () => ({ what: `the disks in ${directory} to be checked and copied`, progress: workDone() });
+  const options = { say: printError, advice: 'Check the disk, and run the command again. The old folders are kept.' };
+  const { storeId, entries, unreadable, lost, incomplete } = await waitFor(recoverCluster(directory), look, options);
   for (const [id, reason] of unreadable) print(`store ${id} is lost: ${reason}`);
   for (const range of lost) print(`Lost, because no store has a copy: ${describe(range)}`);
   for (const range of incomplete)

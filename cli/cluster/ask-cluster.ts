@@ -1,4 +1,5 @@
 import { callCluster } from '#server/supervisor/control-client';
+import { printError } from '#cli/print';
 import { UsageError } from '#grader/usage-error';
 
 export interface ActionFlags {
@@ -8,14 +9,16 @@ export interface ActionFlags {
 
 /**
  * Calls the API of the cluster that runs in the directory.
+ * @param what what the user waits for, if the request can take long
  * @throws UsageError if no cluster runs there; ClusterError if the cluster refuses the request
  */
 export async function askCluster<Result>(
   { directory }: ActionFlags,
   method: 'GET' | 'POST',
   path: string,
+  what?: string,
 ): Promise<Result> {
-  const result = await callCluster<Result>(directory, method, path);
+  const result = await callCluster<Result>(directory, method, path, { what, say: printError });
   if (result !== undefined) return result;
   throw new UsageError(
     `No cluster runs in ${directory}. Start one with npx typekv cluster, or name its directory with --directory.`,

@@ -3,6 +3,7 @@ import { quantity } from '#kit/quantity';
 import { tryToListen } from '#server/grpc/listen-address';
 import { ClusterError } from '#server/directory/cluster-error';
 import { StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { type ControlServer, startControlServer } from '#server/supervisor/control-server';
 import { LocalCluster } from '#server/supervisor/local-cluster';
 
@@ -10,15 +11,16 @@ import type { LogFormat, LogLevel } from '#server/store-process/log/store-log';
 import { StoreChanges } from '#server/supervisor/store-changes';
 import type { PeerInspection } from '#server/store-process/store-inspection';
 import type { StoreEnd } from '#server/supervisor/supervised-store';
+import { type Pending, waitUntil } from '#server/system/waiting';
 import type { RaftKind } from '#cluster/profiles';
 import { storeProgram } from '#cli/store-program';
 import { UsageError } from '#grader/usage-error';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
 
+import { pendingStart } from './cluster-waits';
 import { EndedStores } from './ended-stores';
 import { RegionNews } from './region-news';
-import { problemsOfOthers, waitForOthers } from './wait-for-others';
 import { ActivityLog } from './status-page/activity-log';
 import { pageAddress, pageRoutes, publicFiles } from './status-page/status-page';
 import { type Fault, StoreFaults } from './status-page/store-faults';
@@ -56,8 +58,6 @@ const DEFAULT_DIRECTORY = '.cluster';
 const FIRST_REGION_ID = 1;
 /** The minimum interval between two printed summaries of the regions. */
 const NEWS_MS = 5_000;
-/** How long to wait for a first leader. An election normally takes about a second. */
-const NO_LEADER_MS = 10_000;
 
 /** Runs stores as processes until it is told to stop, or cannot continue. */
 export class ClusterSession {
@@ -79,6 +79,7 @@ export class ClusterSession {
     const events = {
       leads: (storeId: number, term: number, region: PeerInspection) => this.leads(storeId, term, region),
       output: (storeId: number, line: string) => print(`store ${storeId} | ${line}`),
+      waits: print,
       notStarted: (error: StoreUnusable | StartFailed) => this.ended.notStarted(error),
       ended: (storeId: number, how: StoreEnd) => this.storeEnded(storeId, how),
     };
@@ -150,16 +151,7 @@ export class ClusterSession {
     if (this.cluster.others.addresses.size > 0) return this.meetOthers();
     this.state = 'electing';
     if (this.leader !== undefined) this.announce(this.leader);
-    else
-      this.later(
-        NO_LEADER_MS,
-        () =>
-          this.leader === undefined &&
-          print(
-            `No store has become leader in ${NO_LEADER_MS / 1000} s. Still waiting; ` +
-              'until then, no request is answered.',
-          ),
-      );
+    else await this.untilServing();
     return undefined;
   }
 
@@ -167,19 +159,25 @@ export class ClusterSession {
   private async meetOthers(): Promise<undefined> {
     this.state = 'up';
     this.later(NEWS_MS, () => this.printNews());
-    const status = await waitForOthers(this.cluster, NO_LEADER_MS);
-    if (status === undefined) {
-      print(
-        'The stores of this machine run, but the cluster does not answer yet. ' +
-          'Still waiting for the stores of other machines:',
-      );
-      for (const line of await problemsOfOthers(this.cluster)) print(line);
-      return undefined;
-    }
+    const status = await this.untilServing();
+    if (status === undefined) return undefined;
     const machines = status.stores.filter(({ state }) => state === 'up');
     print(`Up: ${quantity(machines.length, 'store')} on several machines. Press Ctrl-C to stop those of this one.\n`);
     print(`Watch it: ${pageAddress(this.control!)}\n`);
     return undefined;
+  }
+
+  /**
+   * Says what is missing until every key is served. It never gives up, because the missing stores may start at any time.
+   * @returns `undefined` if the cluster stops first
+   */
+  private untilServing(): Promise<ClusterStatus | undefined> {
+    const look = async (): Promise<Pending | { result: ClusterStatus | undefined }> => {
+      const status = await this.cluster.status();
+      if (this.state === 'stopping') return { result: undefined };
+      return (await pendingStart(status)) ?? { result: status };
+    };
+    return waitUntil(look, { say: print, patienceMs: Infinity });
   }
 
   /** @throws UsageError if the port of the status page cannot be used. Called before any store starts. */
@@ -212,12 +210,12 @@ export class ClusterSession {
     });
   }
 
-  /** Called when the user injects a fault with a button of the status page. */
+  /** Called when the user injects a fault with a button of the status page, or runs `restart-store`. */
   private disturbed(fault: Fault, storeId: number): void {
     if (fault === 'killed') this.news.ended(storeId, performance.now());
     if (fault === 'started') this.ended.delete(storeId);
     this.log.store(fault, storeId);
-    print(`store ${storeId} was ${fault === 'started' ? 'restarted' : fault} on the status page.`);
+    print(`store ${storeId} was ${fault === 'started' ? 'restarted' : `${fault} on the status page`}.`);
   }
 
   private async stop(code: ExitCode): Promise<ExitCode> {

@@ -1,6 +1,8 @@
 import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-status';
 import { quantity } from '#kit/quantity';
 
+import { restartCommand } from './cluster-waits';
+
 const HEADER = ['store', 'address', 'process', 'state', 'regions', 'leaders'];
 /** The index of the first numeric column. Numeric columns are right-aligned. */
 const FIRST_NUMBER = 4;
@@ -14,12 +16,17 @@ export function describeStatus(status: ClusterStatus): string[] {
       .map((cell, column) => (column < FIRST_NUMBER ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!)))
       .join('  '),
   );
-  return [...lines, '', ...summary(status)];
+  return [...lines, '', ...summary(status), ...status.stores.flatMap(problemOf)];
 }
 
 function rowOf({ id, address, process, state, regions, leaders }: StoreStatus, scheduler: number | null): string[] {
   const shownState = id === scheduler ? `${state}, scheduler` : state;
   return [String(id), address ?? '-', String(process ?? '-'), shownState, String(regions), String(leaders)];
+}
+
+function problemOf({ id, state, process, answers }: StoreStatus): string[] {
+  if (state === 'down') return [`store ${id} is down. To start it, run this on its machine: ${restartCommand(id)}`];
+  return process !== null && answers === false ? [`store ${id} does not answer: it is paused or overloaded.`] : [];
 }
 
 function summary({ regions, replicas }: ClusterStatus): string[] {

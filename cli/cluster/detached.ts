@@ -5,12 +5,14 @@ import { join } from 'node:path';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { NO_WINDOW } from '#server/system/system';
+import { GaveUp, type Pending, waitUntil } from '#server/system/waiting';
 import { makeFolder } from '#kit/engines/make-folder';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print } from '#cli/print';
+import { print, printError } from '#cli/print';
 import { PROJECT_ROOT } from '#grader/root';
 
 import type { ClusterFlags } from './cluster-session';
+import { pendingStart } from './cluster-waits';
 
 /** The file in the cluster's directory that gets the output of a cluster in the background. */
 const OUTPUT = 'output.txt';
@@ -21,7 +23,7 @@ const POLL_MS = 100;
 
 /**
  * Starts a cluster in the background. Completes when the cluster answers requests. If it exits instead, its output is
- * printed here.
+ * printed here. If it makes no progress, it is left running: other machines may need its stores for a majority.
  *
  * @param action the words before the options, for example `join ADDRESS`
  */
@@ -37,7 +39,11 @@ export async function startDetached(flags: ClusterFlags, action: readonly string
   });
   closeSync(output);
   const ended = new Promise<number>((resolve) => cluster.on('close', (code) => resolve(code ?? EXIT.internalError)));
-  const status = await Promise.race([ended, untilUp(flags.directory, cluster)]);
+  const status = await Promise.race([ended, untilUp(flags.directory, cluster)]).catch((error: unknown) => {
+    if (!(error instanceof GaveUp)) throw error;
+    printError(error.message);
+  });
+  if (status === undefined) return EXIT.failed;
   if (typeof status === 'number') {
     process.stderr.write(readFileSync(file).subarray(begin));
     return status as ExitCode;
@@ -104,17 +110,19 @@ function wordsOf({
   return Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
 }
 
-/** Completes when every region has a leader. */
-async function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatus> {
-  for (;;) {
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    // The status includes a process id. Check it below, because the answer may come from another cluster that already
-    // runs in this directory. In that case, the process that we started will exit.
-    const status = await callCluster<ClusterStatus & { readonly process: number }>(directory, 'GET', '/status').catch(
-      () => undefined,
-    );
-    const isUp =
-      status !== undefined && status.regions.length > 0 && status.regions.every(({ leader }) => leader !== null);
-    if (isUp && status.process === cluster.pid) return status;
-  }
+/** Completes when every key is served. @throws GaveUp */
+function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatus> {
+  const file = join(directory, OUTPUT);
+  const look = async (): Promise<Pending | { result: ClusterStatus }> => {
+    const status = await callCluster<ClusterStatus>(directory, 'GET', '/status').catch(() => undefined);
+    // The answer may come from another cluster that already runs in this directory. Then our process will exit.
+    if (status !== undefined && status.process === cluster.pid)
+      return (await pendingStart(status)) ?? { result: status };
+    // The supervisor watches the start of its stores itself, and prints a line at least twice per minute meanwhile.
+    return { what: `the stores to start (see ${file})`, progress: statSync(file).size };
+  };
+  const advice =
+    `The cluster continues to wait in the background, as process ${cluster.pid}. Its output is in ${file}. ` +
+    `To stop it: npx typekv cluster stop --directory ${directory}`;
+  return waitUntil(look, { say: printError, advice, intervalMs: POLL_MS });
 }

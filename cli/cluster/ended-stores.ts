@@ -6,6 +6,8 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { hasReferenceOf } from '#grader/edition';
 
+import { restartCommand } from './cluster-waits';
+
 /**
  * A store that was killed from outside restarts after this time, so that the user can watch the others continue without
  * it.
@@ -35,7 +37,7 @@ export class EndedStores {
     return this.down.has(storeId);
   }
 
-  /** Forgets the exit of a store, after the user has restarted it on the status page. */
+  /** Forgets the exit of a store, after the user has restarted it. */
   delete(storeId: number): void {
     this.down.delete(storeId);
   }
@@ -44,6 +46,7 @@ export class EndedStores {
     this.down.add(error.storeId);
     if (error instanceof StartFailed) this.complain(error.storeId, error.failure, error.message);
     else printError(error.message);
+    printRestart(error.storeId);
   }
 
   /**
@@ -65,6 +68,7 @@ export class EndedStores {
     const isLast = this.down.size === this.environment.cluster.addresses.size;
     if (isLast) printError('All stores have stopped.');
     if (isLast || failure?.name === 'NotImplemented') return result;
+    printRestart(storeId);
     this.reportMajority();
     return undefined;
   }
@@ -81,14 +85,16 @@ export class EndedStores {
 
   private async restart(storeId: number): Promise<void> {
     const { cluster, isStopping, restarted } = this.environment;
-    // In the meantime, the store may have been replaced, or restarted on the status page.
+    // In the meantime, the store may have been replaced, or restarted by the user.
     if (!cluster.addresses.has(storeId) || cluster.hasProcess(storeId)) return;
     try {
       await cluster.startStore(storeId);
       restarted(storeId);
       print(`store ${storeId} restarted, process ${cluster.pid(storeId)}.`);
     } catch (error) {
-      if (!isStopping()) print((error as Error).message);
+      if (isStopping()) return;
+      print((error as Error).message);
+      printRestart(storeId);
     }
   }
 
@@ -107,4 +113,8 @@ export class EndedStores {
     printError(isClear ? message : message.replace(failure.message, failure.stack ?? failure.message));
     return EXIT.failed;
   }
+}
+
+function printRestart(storeId: number): void {
+  printError(`When the cause is corrected, start it again: ${restartCommand(storeId)}`);
 }

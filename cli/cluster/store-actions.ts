@@ -1,35 +1,50 @@
 /** The actions that change the stores of a running cluster. */
 import { ClusterError } from '#server/directory/cluster-error';
-import { type ClusterStatus, isComplete, type RegionStatus } from '#server/supervisor/cluster-status';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
+import { type Pending, waitUntil } from '#server/system/waiting';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print } from '#cli/print';
+import { print, printError } from '#cli/print';
 import { quantity } from '#kit/quantity';
 
 import { type ActionFlags, askCluster } from './ask-cluster';
+import { pendingRemoval, pendingRestart, regionsToMove } from './cluster-waits';
 
 interface Added {
   readonly store: number;
 }
 
 export async function addStore(flags: ActionFlags): Promise<ExitCode> {
-  const { store } = await askCluster<Added>(flags, 'POST', '/stores');
+  const { store } = await askCluster<Added>(flags, 'POST', '/stores', 'the new store to start');
   await printJoined(flags, store);
   return EXIT.pass;
 }
 
 export async function removeStore(flags: ActionFlags, storeId: number): Promise<ExitCode> {
-  await askCluster(flags, 'POST', `/stores/${storeId}/remove`);
+  await askCluster(flags, 'POST', `/stores/${storeId}/remove`, 'the scheduler to accept the removal');
   await untilGone(flags, storeId);
   print(`store ${storeId} was removed.`);
   return EXIT.pass;
 }
 
 export async function replaceStore(flags: ActionFlags, storeId: number): Promise<ExitCode> {
-  const { store } = await askCluster<Added>(flags, 'POST', `/stores/${storeId}/replace`);
+  const what = 'the new store to start, and the scheduler to accept the removal';
+  const { store } = await askCluster<Added>(flags, 'POST', `/stores/${storeId}/replace`, what);
   await printJoined(flags, store);
   await untilGone(flags, storeId);
   print(`store ${storeId} was replaced by store ${store}.`);
+  return EXIT.pass;
+}
+
+/** Stops the store if it runs, and starts it. Completes when it has caught up. */
+export async function restartStore(flags: ActionFlags, storeId: number): Promise<ExitCode> {
+  await askCluster(flags, 'POST', `/stores/${storeId}/restart`, `store ${storeId} to stop and to start`);
+  await printJoined(flags, storeId);
+  await untilStatus(flags, (status) => pendingRestart(status, storeId), {
+    stalled: 'Do not restart another store yet.',
+    stopped: 'The cluster has stopped.',
+  });
+  print(`store ${storeId} was restarted.`);
   return EXIT.pass;
 }
 
@@ -39,31 +54,39 @@ async function printJoined(flags: ActionFlags, storeId: number): Promise<void> {
   print(`store ${storeId}  ${address}  process ${pid}`);
 }
 
-const POLL_MS = 500;
-
-/**
- * Completes when the store is a tombstone, and every region has all its replicas on other stores. Prints how many
- * regions are left.
- */
-async function untilGone(flags: ActionFlags, storeId: number): Promise<void> {
-  for (let last: number | undefined; ;) {
-    const status = await callCluster<ClusterStatus>(flags.directory, 'GET', '/status');
-    if (status === undefined)
-      throw new ClusterError(`The cluster has stopped. Its next start continues to remove store ${storeId}.`);
-    const left = regionsToMove(status, storeId);
-    const isGone = status.stores.some(
-      ({ id, process: pid, state }) => id === storeId && pid === null && state === 'tombstone',
-    );
-    if (left === 0 && isGone && isComplete(status.regions)) return;
+/** Completes when the store has left. Prints how many regions are left. */
+function untilGone(flags: ActionFlags, storeId: number): Promise<void> {
+  let last: number | undefined;
+  const pending = (status: ClusterStatus): Promise<Pending | undefined> => {
+    const left = regionsToMove(status, storeId).length;
     if (left !== last && left > 0)
       print(`${quantity(left, 'region needs', 'regions need')} a replica on another store.`);
     last = left;
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
+    return pendingRemoval(status, storeId);
+  };
+  return untilStatus(flags, pending, {
+    stalled: `The cluster continues to remove store ${storeId}. Watch it: npx typekv cluster status`,
+    stopped: `The cluster has stopped. Its next start continues to remove store ${storeId}.`,
+  });
 }
 
-function regionsToMove({ regions, replicas }: ClusterStatus, storeId: number): number {
-  const isMoving = ({ stores, pending, learners }: RegionStatus): boolean =>
-    stores.includes(storeId) || stores.length < replicas || pending.length > 0 || learners.length > 0;
-  return regions.filter(isMoving).length;
+const POLL_MS = 500;
+
+/**
+ * Polls the status until nothing is pending.
+ * @param advice what the user reads if there is no progress, or if the cluster stops
+ * @throws ClusterError
+ */
+function untilStatus(
+  { directory }: ActionFlags,
+  pending: (status: ClusterStatus) => Promise<Pending | undefined>,
+  advice: { readonly stalled: string; readonly stopped: string },
+): Promise<void> {
+  const look = async (): Promise<Pending | { result: undefined }> => {
+    const status = await callCluster<ClusterStatus>(directory, 'GET', '/status', { say: printError });
+    if (status === undefined) throw new ClusterError(advice.stopped);
+    // The supervisor names the directory relative to its own working directory.
+    return (await pending({ ...status, directory })) ?? { result: undefined };
+  };
+  return waitUntil(look, { say: printError, advice: advice.stalled, intervalMs: POLL_MS });
 }

@@ -2,6 +2,8 @@ import { type Command, Option } from 'commander';
 
 import { formatListenAddress, tryToListen } from '#server/grpc/listen-address';
 import { ProcessRuntime } from '#server/system/process-runtime';
+import { THIS_SYSTEM } from '#server/system/system';
+import { GaveUp, waitFor } from '#server/system/waiting';
 import { UsageError } from '#grader/usage-error';
 import { SqlError } from '#kit/sql/errors';
 import type { Action } from '#cli/commands';
@@ -39,6 +41,10 @@ export function define(command: Command): Action {
   return (flags: SqlFlags) => serve(flags, isGiven('directory') || isGiven('address'));
 }
 
+const SEE_STATUS = 'Check whether a majority of the stores runs: npx typekv cluster status';
+/** How long a stop waits for the cluster, in milliseconds. */
+const STOP_MS = 10_000;
+
 /**
  * Serves MySQL clients until the process is told to stop.
  * @param isNamed whether the user has named a cluster; if so, that cluster must be running
@@ -58,10 +64,13 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
     runtime,
     now: Date.now,
     log: printError,
+    connectionsMax: () => THIS_SYSTEM.connectionsMax(),
     ...(password && { password }),
     ...(identity && { identity }),
   });
-  await server.start(listen).catch((error: Error) => {
+  const starting = { what: 'the cluster to send the schema' };
+  await waitFor(server.start(listen), () => starting, { say: printError, advice: SEE_STATUS }).catch((error: Error) => {
+    if (error instanceof GaveUp) throw new UsageError(error.message);
     throw error instanceof SqlError ? new UsageError(`${error.message}.`) : error;
   });
   print(`TypeKV serves SQL on ${address}: ${data.description}.`);
@@ -71,7 +80,9 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   const login = password === undefined ? '' : identity === undefined ? ' -p' : ' -p --ssl';
   print(`Connect with: mariadb -h ${flags.listen} -P ${flags.port} -u root${login}. Press Ctrl-C to stop.`);
   await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
-  await server.stop();
+  const stopping = { what: "the cluster to take back this server's lease of the schema" };
+  const options = { say: printError, patienceMs: STOP_MS, advice: 'The lease expires by itself.' };
+  await waitFor(server.stop(), () => stopping, options).catch((error: Error) => printError(error.message));
   data.close();
   print('Stopped.');
   return EXIT.pass;

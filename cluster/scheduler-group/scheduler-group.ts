@@ -162,6 +162,11 @@ export class SchedulerGroup {
     return Promise.race([asked, this.environment.runtime.sleep(INSPECT_TIMEOUT_MS).then(() => undefined)]);
   }
 
+  /** The latest term of the group that this store knows; `undefined` if it is not a member. */
+  raftTerm(): number | undefined {
+    return this.store.peer(GROUP_REGION_ID)?.inspect().term;
+  }
+
   /** This member's view of the group's peers and leader; `undefined` if this store is not a member. */
   members(): { readonly peers: readonly PeerId[]; readonly leader: number } | undefined {
     const peer = this.store.peer(GROUP_REGION_ID);

@@ -12,7 +12,7 @@ import { Scheduler } from '#cluster/scheduler/scheduler';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { Unavailable } from '#kit/unavailable';
 import type { TsoRequest, TsoResponse } from '#kit/wire/scheduler';
-import { runServer, shutDown, type RunningServer } from './serve/run-server';
+import { runServer, type RunningServer } from './serve/run-server';
 import { addSchedulerService, SCHEDULER_SERVICE } from './scheduler-service';
 
 const header = { clusterId: 1 };
@@ -23,7 +23,7 @@ let client: SchedulerClient;
 async function serve(calls: SchedulerCalls): Promise<void> {
   const grpc = new Server();
   addSchedulerService(grpc, calls);
-  server = await runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));
+  server = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
   client = new SchedulerClient(server.address, credentials.createInsecure());
 }
 

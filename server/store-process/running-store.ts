@@ -146,12 +146,15 @@ export async function runStore(
   // Start the server only after the supervisor has recorded that this store's disk is initialized. Until then the store
   // receives nothing, so it cannot vote, accept a log entry, or win an election.
   await events.initialized();
+  let snapshotBytes = 0;
   const inspect = async (): Promise<StoreInspection> => {
     const inspected = await group?.inspect();
     const peers = store.allPeers();
     return {
       peers: peers.map(inspectPeer),
       ...(inspected && { scheduler: inspected }),
+      schedulerTerm: group?.raftTerm(),
+      snapshotBytes,
       metrics: metrics.collect(watch.termChanges, peers),
     };
   };
@@ -164,6 +167,7 @@ export async function runStore(
     handlers: {
       calls: metrics.counted(calls as StoreCalls),
       receive,
+      receivesSnapshot: (bytes) => (snapshotBytes += bytes),
       hear(sender) {
         transport.hear(sender);
         scheduler?.hear(sender);

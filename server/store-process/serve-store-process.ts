@@ -2,6 +2,10 @@ import { guardOutput, outputWritten } from './process-output';
 import { failureOf, type FromStore, type StoreProcessOptions, type ToStore } from './store-messages';
 import { type Log, StoreLog } from './log/store-log';
 import { type RunningStore, runStore, type ProcessCode } from './running-store';
+import { workDone } from '#server/system/waiting';
+
+/** How often a store reports its progress while it starts, in milliseconds. */
+const PROGRESS_MS = 1_000;
 
 /**
  * The main function of a store's process, which `StoreProcess` starts. The process runs until it is told to stop, the
@@ -10,6 +14,9 @@ import { type RunningStore, runStore, type ProcessCode } from './running-store';
  * @param load loads the store's code. If it throws, the store could not start
  */
 export async function serveStoreProcess(options: StoreProcessOptions, load: () => ProcessCode): Promise<void> {
+  // The supervisor may have ended before this code ran. Then no event follows.
+  if (!process.connected) process.exit(0);
+  process.once('disconnect', endAtOnce);
   guardOutput();
   if (options.log !== undefined) log = new StoreLog(options.log, { store: options.storeId });
   process.title = `typekv store ${options.storeId}`;
@@ -17,6 +24,7 @@ export async function serveStoreProcess(options: StoreProcessOptions, load: () =
   process.on('SIGINT', () => undefined);
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
+  const reports = setInterval(() => tell({ kind: 'starting', work: workDone() }), PROGRESS_MS);
   try {
     const store = await runStore(
       options,
@@ -33,22 +41,20 @@ export async function serveStoreProcess(options: StoreProcessOptions, load: () =
     tell({ kind: 'started' });
   } catch (error) {
     fail(error);
+  } finally {
+    clearInterval(reports);
   }
 }
 
-/**
- * Tells the supervisor that the disk is initialized, and waits until it has recorded that. Exits if the supervisor is
- * gone.
- */
+/** Ends a store whose supervisor is gone. It needs no orderly stop, because every acknowledged write is on disk. */
+function endAtOnce(): void {
+  process.exit(0);
+}
+
+/** Tells the supervisor that the disk is initialized, and waits until it has recorded that. */
 function initialized(): Promise<void> {
-  const end = (): void => exit(0);
-  process.once('disconnect', end);
   return new Promise((resolve) => {
-    process.once('message', ({ kind }: ToStore) => {
-      if (kind === 'stop') return end();
-      process.off('disconnect', end);
-      resolve();
-    });
+    process.once('message', ({ kind }: ToStore) => (kind === 'stop' ? exit(0) : resolve()));
     tell({ kind: 'initialized' });
   });
 }
@@ -64,7 +70,6 @@ function stopWhenTold(store: RunningStore): void {
     if (kind === 'stop') stop();
     else if (kind === 'inspect') void store.inspect().then((inspection) => tell({ kind: 'inspection', inspection }));
   });
-  process.on('disconnect', stop);
   process.on('SIGTERM', stop);
 }
 
@@ -87,6 +92,6 @@ function exit(code: number): void {
 }
 
 function tell(message: FromStore): void {
-  // Ignore send errors. If the supervisor is gone, the `disconnect` handler stops the store.
+  // Ignore send errors. If the supervisor is gone, the `disconnect` handler ends the process.
   if (process.connected) process.send!(message, () => undefined);
 }

@@ -10,6 +10,10 @@ export interface StoreInspection {
   readonly peers: readonly PeerInspection[];
   /** Present only if this store is currently the cluster's scheduler. */
   readonly scheduler?: SchedulerInspection;
+  /** The latest term of the scheduler's group that the store knows. Missing if it is no member. */
+  readonly schedulerTerm?: number | undefined;
+  /** The bytes of snapshots that the process has received. They show that a large region still moves. */
+  readonly snapshotBytes?: number;
   readonly metrics: StoreMetrics;
 }
 

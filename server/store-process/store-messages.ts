@@ -56,6 +56,8 @@ export type FromStore =
   | { readonly kind: 'initialized' }
   /** The store has learned the identity of its cluster, which an earlier release has created. */
   | { readonly kind: 'identified'; readonly identity: string }
+  /** The store still starts. A new value of `work` shows that it makes progress. */
+  | { readonly kind: 'starting'; readonly work: number }
   /** The store accepts requests. */
   | { readonly kind: 'started' }
   /** The store has become the leader of a region, or the region that it leads has changed. */

@@ -79,3 +79,24 @@ test('the scheduler knows which stores are leaving; the process that started the
     ['tombstone', 0, 0],
   ]);
 });
+
+test.each([
+  ['is paused', { answers: false }],
+  ['was killed after its answer', { process: undefined }],
+])('a store that %s is neither a leader nor the scheduler', (_, changes) => {
+  const gone = { ...store(1, [peer({ leads: true })], { members: [1, 2, 3], stores: [] }), ...changes };
+  expect(clusterStatus('d', 3, [gone, store(2, [peer({})])])).toMatchObject({
+    scheduler: null,
+    regions: [{ leader: null }],
+    stores: [{ leaders: 0, answers: false }, { answers: true }],
+  });
+});
+
+test('a scheduler of an older term is not shown', () => {
+  const member = (id: number, schedulerTerm: number, claims: boolean): KnownStore => {
+    const known = store(id, [], claims ? { members: [1, 2, 3], stores: [] } : undefined);
+    return { ...known, inspection: { ...known.inspection!, schedulerTerm } };
+  };
+  expect(clusterStatus('d', 3, [member(1, 6, true), member(2, 7, true)]).scheduler).toBe(2);
+  expect(clusterStatus('d', 3, [member(1, 6, true), member(2, 7, false)]).scheduler).toBeNull();
+});

@@ -25,6 +25,10 @@ export interface StoreStatus {
   readonly process: number | null;
   /** `down`: its process does not run. `leaving`: its regions move to other stores. `tombstone`: it was removed. */
   readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
+  /** Whether the store has answered. A paused store is `up`, and does not. Missing in earlier releases. */
+  readonly answers?: boolean;
+  /** The bytes of snapshots that its process has received. Missing in earlier releases. */
+  readonly snapshotBytes?: number;
   /** The number of regions that have a replica on the store. */
   readonly regions: number;
   /** The number of regions that the store leads. */
@@ -72,19 +76,23 @@ export interface KnownStore {
   readonly process: number | undefined;
   /** The state that the store reported; `undefined` if it does not run or does not answer. */
   readonly inspection: StoreInspection | undefined;
+  /** False if `inspection` is an old answer. */
+  readonly answers?: boolean;
 }
 
 /** Combines the states that the stores report into the status of the cluster. */
 export function clusterStatus(directory: string, replicas: number, known: readonly KnownStore[]): ClusterStatus {
   const regions = regionsOf(known);
-  // Take the first store that claims to be the scheduler. A deposed scheduler may still claim it, but only briefly.
-  const scheduler = known.find(({ inspection }) => inspection?.scheduler !== undefined);
+  const scheduler = schedulerOf(known);
   const records = new Map(scheduler?.inspection!.scheduler!.stores.map((store) => [store.id, store]));
+  const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
   const stores = known.map(({ id, address, process: pid }) => ({
     id,
     address,
     process: pid ?? null,
     state: stateOf(address, pid, records.get(id)?.state),
+    answers: answering.has(id),
+    snapshotBytes: known.find((store) => store.id === id)!.inspection?.snapshotBytes ?? 0,
     regions: regions.filter((region) => region.stores.includes(id)).length,
     leaders: regions.filter(({ leader }) => leader === id).length,
   }));
@@ -98,6 +106,19 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     stores,
     regions,
   };
+}
+
+function isAnswering({ process, inspection, answers = true }: KnownStore): boolean {
+  return answers && process !== undefined && inspection !== undefined;
+}
+
+/** The store that claims to be the scheduler, unless it is silent, or another member knows a later term. */
+function schedulerOf(known: readonly KnownStore[]): KnownStore | undefined {
+  const term = Math.max(...known.map(({ inspection }) => inspection?.schedulerTerm ?? 0));
+  // A store of an earlier release does not report its term.
+  return known
+    .filter(isAnswering)
+    .find(({ inspection }) => inspection!.scheduler !== undefined && (inspection!.schedulerTerm ?? term) === term);
 }
 
 function stateOf(
@@ -138,6 +159,7 @@ function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
       if (peer.stores.length > 0 && (other === undefined || isNewer(peer, other)))
         newest.set(peer.regionId, { storeId, peer });
     }
+  const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
   const regions = [...newest.values()].map(({ storeId, peer }) => ({
     id: peer.regionId,
     startKey: peer.startKey,
@@ -146,7 +168,7 @@ function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
     pending: peer.pending,
     learners: peer.learners ?? [],
     joint: peer.joint ?? null,
-    leader: peer.leads ? storeId : null,
+    leader: peer.leads && answering.has(storeId) ? storeId : null,
     term: peer.term,
     lag: peer.lag,
     bytes: peer.bytes ?? null,

@@ -1,12 +1,14 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { ClusterError } from '#server/directory/cluster-error';
 import { callCluster } from './control-client';
 import { readControlFile, writeControlFile } from '#server/directory/control-file';
+import { THIS_SYSTEM } from '#server/system/system';
 import { type ControlServer, startControlServer } from './control-server';
 
 let directory: string;
@@ -99,4 +101,27 @@ test('if another program has the port of a cluster that was killed, no cluster i
   writeControlFile(directory, { port: (other.address() as AddressInfo).port, token: 'old' });
   expect(await callCluster(directory, 'GET', '/status')).toBeUndefined();
   await new Promise((resolve) => other.close(resolve));
+});
+
+test('a call gives up if the supervisor accepts connections and never answers, as a paused one does', async () => {
+  const paused = createServer(() => undefined);
+  await once(paused.listen(0, '127.0.0.1'), 'listening');
+  writeControlFile(directory, { port: (paused.address() as AddressInfo).port, token: 'token' });
+  await expect(callCluster(directory, 'POST', '/stop', { what: 'the stop', patienceMs: 100 })).rejects.toThrow(
+    /waiting for the stop: the supervisor on port \d+ does not answer/,
+  );
+  await new Promise((resolve) => paused.close(resolve));
+});
+
+test('half-sent requests are closed at the limit, and a whole one is answered', async () => {
+  jest.spyOn(THIS_SYSTEM, 'connectionsMax').mockReturnValue(4);
+  let open = 10;
+  const closed = Array.from({ length: open }, () => {
+    const socket = connect(server.port, '127.0.0.1').on('error', () => undefined);
+    socket.resume().write('GET /status HTTP/1.1\r\n');
+    return new Promise((resolve) => socket.on('close', () => resolve(open--)));
+  });
+  await Promise.all(closed.slice(0, 6));
+  expect(open).toBe(4);
+  expect(await callCluster(directory, 'GET', '/status')).toEqual({ up: true });
 });

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { isSameSecret } from '#server/grpc/is-same-secret';
 import { ClusterError } from '#server/directory/cluster-error';
 import { removeControlFile, writeControlFile } from '#server/directory/control-file';
+import { ConnectionLimit } from '#server/system/connection-limit';
 
 /**
  * The handlers of the API, by method and path: `POST /stores/2/remove` has the key `POST /stores/:id/remove`. The
@@ -38,6 +39,9 @@ export interface ControlServer {
 /** How long a client may take to receive its answer when the cluster stops, in milliseconds. */
 const CLOSE_GRACE_MS = 1_000;
 
+/** How long a client may take to send its request, and how long it may pause while it receives the answer. */
+const CLIENT_MS = 10_000;
+
 /**
  * Serves the control API of a running cluster on 127.0.0.1, and writes `control.json`, with which other programs of
  * this user find it.
@@ -50,10 +54,12 @@ export async function startControlServer(
   { routes, files = {}, port: wantedPort = 0 }: ControlServerOptions,
 ): Promise<ControlServer> {
   const token = randomBytes(32).toString('hex');
+  const connections = new ConnectionLimit({ firstRequestMs: CLIENT_MS });
   const server = createServer((request, response) => {
-    const { port } = server.address() as AddressInfo;
+    connections.used(request.socket);
     void answer(request, { port, token }, routes, files).then((answered) => send(response, answered));
   });
+  server.on('connection', (socket) => connections.add(socket));
   await new Promise<void>((resolve, reject) => server.once('error', reject).listen(wantedPort, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   writeControlFile(directory, { port, token });
@@ -62,7 +68,8 @@ export async function startControlServer(
     token,
     close() {
       removeControlFile(directory);
-      setTimeout(() => server.closeAllConnections(), CLOSE_GRACE_MS).unref();
+      connections.closeUnused();
+      setTimeout(() => connections.closeAll(), CLOSE_GRACE_MS).unref();
       return new Promise((resolve) => void server.close(() => resolve()));
     },
   };
@@ -125,5 +132,6 @@ const HEADERS = {
 };
 
 function send(response: ServerResponse, { status, type, content }: Answer): void {
+  response.setTimeout(CLIENT_MS);
   response.writeHead(status, { ...HEADERS, 'content-type': type }).end(content);
 }

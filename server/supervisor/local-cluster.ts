@@ -43,6 +43,8 @@ export interface ClusterEvents {
   readonly leads: (storeId: number, term: number, region: PeerInspection) => void;
   /** A line that the process of a store has printed. */
   readonly output: (storeId: number, line: string) => void;
+  /** A line that says for which store the cluster waits. */
+  readonly waits: (line: string) => void;
   /** Called for a store that failed to start, if the other stores are a majority and the cluster starts anyway. */
   readonly notStarted: (error: StoreUnusable | StartFailed) => void;
   /** The process of a store has ended, without `stop` or `kill`. */
@@ -144,6 +146,7 @@ export class LocalCluster {
       identified: (learned) => this.recorded.identified(learned),
       leads: (region) => events.leads?.(storeId, region.term, region),
       output: (line) => events.output?.(storeId, line),
+      waits: (line) => events.waits?.(line),
     });
     this.processes.set(storeId, store);
     const end = await store.untilStarted();

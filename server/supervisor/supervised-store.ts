@@ -10,6 +10,7 @@ import {
   type ToStore,
 } from '#server/store-process/store-messages';
 import { type Exit, NO_WINDOW, type System, THIS_SYSTEM } from '#server/system/system';
+import { GaveUp, waitFor } from '#server/system/waiting';
 
 /** The program of a store's process. */
 export interface StoreProgram {
@@ -46,10 +47,18 @@ export interface StoreProcessEvents {
   /** Called when the store becomes the leader of a region, or when a region that it leads changes. */
   readonly leads: (region: PeerInspection) => void;
   readonly output: (line: string) => void;
+  /** Called with a line for the user if the start or the stop takes long. */
+  readonly waits?: (line: string) => void;
 }
 
 /** The timeout of `inspect`, in milliseconds. It is needed because a paused process never answers. */
 const INSPECT_TIMEOUT_MS = 2_000;
+
+/**
+ * A store that has not stopped after this time is killed, in milliseconds. That loses nothing, because every
+ * acknowledged write is on disk.
+ */
+const STOP_MS = 5_000;
 
 /** The process of one store, as seen by the process that started it. */
 export class StoreProcess {
@@ -58,14 +67,16 @@ export class StoreProcess {
   private readonly child: ChildProcess;
   private readonly started: Promise<void>;
   private hasStarted = false;
+  /** The progress that the store has last reported during its start. */
+  private work: number | undefined;
   private failure: StoreFailure | undefined;
   /** The pending calls of `inspect`. The responses arrive in the same order. */
   private readonly inspecting: ((inspection: StoreInspection) => void)[] = [];
 
   constructor(
-    options: StoreProcessOptions,
+    private readonly options: StoreProcessOptions,
     { script, words, execArgv, env }: StoreProgram,
-    events: StoreProcessEvents,
+    private readonly events: StoreProcessEvents,
     private readonly system: System = THIS_SYSTEM,
   ) {
     this.child = fork(script, [JSON.stringify(options), ...words], {
@@ -74,6 +85,7 @@ export class StoreProcess {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       ...NO_WINDOW,
     });
+    system.endWithThisProcess(this.child);
     this.started = new Promise((resolve) =>
       this.child.on('message', (message: FromStore) => this.hear(message, resolve, events)),
     );
@@ -92,10 +104,20 @@ export class StoreProcess {
 
   /**
    * Waits for the store to start. Resolves to `undefined` once it accepts requests, or to its exit status if the
-   * process ends first.
+   * process ends first. A store whose start makes no progress is killed.
    */
-  untilStarted(): Promise<StoreEnd | undefined> {
-    return Promise.race([this.started.then(() => undefined), this.ended]);
+  async untilStarted(): Promise<StoreEnd | undefined> {
+    const what = `store ${this.options.storeId} to load its code and open its data`;
+    const advice = `Its process ${this.pid} was paused or stuck, and is now killed.`;
+    try {
+      const outcome = Promise.race([this.started.then(() => undefined), this.ended]);
+      return await waitFor(outcome, () => ({ what, progress: this.work }), { say: this.events.waits, advice });
+    } catch (error) {
+      if (!(error instanceof GaveUp)) throw error;
+      this.failure = { name: 'GaveUp', code: undefined, message: error.message, stack: undefined };
+      await this.kill();
+      return this.ended;
+    }
   }
 
   /** The state of the store; `undefined` if its process has ended, or does not answer in time. */
@@ -114,12 +136,17 @@ export class StoreProcess {
     return this.child.exitCode !== null || this.child.signalCode !== null;
   }
 
-  /** Stops the store. Completes when it has closed its disk and its process has ended. */
+  /** Stops the store, or kills it if it does not react. Completes when its process has ended. */
   async stop(): Promise<void> {
     // Resume first, because a paused process would never read the message.
     this.resume();
     if (this.child.connected) this.child.send({ kind: 'stop' } satisfies ToStore, () => undefined);
-    await this.ended;
+    const what = `store ${this.options.storeId} to stop`;
+    const advice = 'Its process is killed. Every acknowledged write is on disk.';
+    await waitFor(this.ended, () => ({ what }), { patienceMs: STOP_MS, advice }).catch(({ message }: Error) => {
+      this.events.waits?.(message);
+      return this.kill();
+    });
   }
 
   /** Kills the process immediately, as `kill -9` does. */
@@ -158,6 +185,7 @@ export class StoreProcess {
     this.hasStarted ||= message.kind === 'started';
     if (message.kind === 'initialized') this.record(events);
     else if (message.kind === 'identified') events.identified?.(message.identity);
+    else if (message.kind === 'starting') this.work = message.work;
     else if (message.kind === 'started') started();
     else if (message.kind === 'leads') events.leads(message.region);
     else if (message.kind === 'inspection') this.inspecting.shift()?.(message.inspection);

@@ -5,7 +5,7 @@
  * Windows has no signals and no process groups. There, Node terminates a process for every signal that it knows, and
  * throws for the others.
  */
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 
 import { peakBytesInProc, type ProcessEntry, processesInProc, processesOfPs } from './process-table';
 import { SYSTEM_CALLS, type SystemCalls } from './system-calls';
@@ -35,12 +35,16 @@ const WINDOWS_KILLS = new Map<number | null, NodeJS.Signals>([
   [0xc000013a, 'SIGINT'],
 ]);
 
+/** The most connections that a server accepts, however many descriptors it may have: each one costs memory. */
+const CONNECTIONS_MAX = 4_096;
+
 const NAMES: Partial<Record<NodeJS.Platform, string>> = { linux: 'Linux', darwin: 'macOS', win32: 'Windows' };
 
 /** An operating system. Tests make one for another platform, with fake calls. */
 export class System {
   readonly name: string;
   readonly isWindows: boolean;
+  private inheritedDescriptorsMax: string | undefined;
 
   constructor(
     private readonly platform: NodeJS.Platform,
@@ -97,6 +101,39 @@ export class System {
   killTree(child: ChildProcess): void {
     if (this.isWindows) child.kill('SIGKILL');
     else if (child.pid !== undefined) this.calls.kill(-child.pid);
+  }
+
+  /**
+   * Makes sure that a child ends when this process ends, in whatever way. The child cannot do this itself if it is
+   * paused or busy. So a shell waits on a pipe from this process, and kills the child when the pipe closes. On Windows,
+   * the job object of Node has this effect.
+   */
+  endWithThisProcess(child: ChildProcess): void {
+    if (this.isWindows || child.pid === undefined) return;
+    // The shell is detached, so that the signals of the terminal do not reach it.
+    const guard = spawn('/bin/sh', ['-c', 'read line; kill -9 "$1"', 'typekv-guard', String(child.pid)], {
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+      env: {},
+    });
+    guard.on('error', () => undefined);
+    child.once('exit', () => guard.kill('SIGKILL'));
+  }
+
+  /**
+   * How many connections a server of this process may accept: half of the limit of file descriptors. The rest is for
+   * outgoing connections and for the disk; LevelDB keeps at most a fifth of the limit open.
+   */
+  connectionsMax(): number {
+    const descriptors = Number.parseInt(this.descriptorsMax() ?? '', 10);
+    return Number.isNaN(descriptors) ? CONNECTIONS_MAX : Math.min(CONNECTIONS_MAX, Math.floor(descriptors / 2));
+  }
+
+  private descriptorsMax(): string | undefined {
+    if (this.isWindows) return undefined;
+    // Read the limit each time on Linux, where `prlimit` can change it while the process runs.
+    const current = /^Max open files +(\S+)/m.exec(this.calls.read('/proc/self/limits') ?? '')?.[1];
+    return current ?? (this.inheritedDescriptorsMax ??= this.calls.run('/bin/sh', ['-c', 'ulimit -n']) ?? '');
   }
 
   /**

@@ -7,6 +7,9 @@ import type { Value } from '#kit/sql/value';
 /** The maximum size of a statement or a row, in bytes. */
 export const PACKET_BYTES_MAX = 64 * 1024 * 1024;
 
+/** A connection on which nothing is sent for this time is closed. */
+export const IDLE_SECONDS_MAX = 28_800;
+
 /** The read-only system variables that clients query. */
 const FIXED: Readonly<Record<string, Value>> = {
   version: SERVER_VERSION,
@@ -26,8 +29,8 @@ const FIXED: Readonly<Record<string, Value>> = {
   system_time_zone: 'UTC',
   license: 'Apache-2.0',
   auto_increment_increment: 1n,
-  interactive_timeout: 28_800n,
-  wait_timeout: 28_800n,
+  interactive_timeout: BigInt(IDLE_SECONDS_MAX),
+  wait_timeout: BigInt(IDLE_SECONDS_MAX),
   net_buffer_length: 16_384n,
   net_write_timeout: 60n,
   query_cache_size: 0n,

@@ -40,6 +40,9 @@ export class StoreFaults {
    * @throws ClusterError if there is no such store, or if it cannot start
    */
   async restart(storeId: number): Promise<void> {
+    const elsewhere = this.cluster.others.addresses.get(storeId);
+    if (elsewhere !== undefined)
+      throw new ClusterError(`store ${storeId} belongs to another machine (${elsewhere}). Restart it there.`);
     if (!this.cluster.addresses.has(storeId)) throw new ClusterError(`there is no store ${storeId}`);
     if (this.cluster.hasProcess(storeId)) await this.cluster.stopStore(storeId);
     await this.cluster.startStore(storeId).catch((error: Error) => {

@@ -8,7 +8,7 @@ import { Unavailable } from '#kit/unavailable';
 import { RawGetRequest, RawGetResponse, RawPutResponse } from '#kit/wire/kvrpc';
 import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
 import { GrpcConnection } from './grpc-connection';
-import { type RunningServer, runServer, shutDown } from '#server/grpc/serve/run-server';
+import { type RunningServer, runServer } from '#server/grpc/serve/run-server';
 import { startStoreServer } from '#server/grpc/serve/serve';
 import { withoutWaiting } from '#server/grpc/testing/without-waiting';
 
@@ -83,7 +83,7 @@ test('a store of an earlier release, which has no such stream, gets each request
   });
   const { commands: __, ...service } = STORE_SERVICE;
   grpc.addService(service, methods as never);
-  server = await runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));
+  server = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
   await connect();
   const answers = await Promise.all(['a', 'b'].map(get));
   expect(answers).toMatchObject([{ response: { notFound: true } }, { response: { notFound: true } }]);

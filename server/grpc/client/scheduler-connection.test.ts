@@ -7,7 +7,7 @@ import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { Unavailable } from '#kit/unavailable';
 import { StoreState } from '#kit/wire/meta';
 import { AllocIDResponse } from '#kit/wire/scheduler';
-import { type RunningServer, runServer, shutDown } from '#server/grpc/serve/run-server';
+import { type RunningServer, runServer } from '#server/grpc/serve/run-server';
 import { SchedulerConnection } from './scheduler-connection';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
 
@@ -15,7 +15,7 @@ function serve(allocID: () => Promise<number>): Promise<RunningServer> {
   const grpc = new Server();
   const calls = { allocID: async () => AllocIDResponse.create({ id: await allocID() }) };
   addSchedulerService(grpc, calls as Partial<SchedulerCalls> as SchedulerCalls);
-  return runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));
+  return runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
 }
 
 test('a store that joined later is asked when all the others are gone; a tombstone is not asked', async () => {
@@ -50,7 +50,7 @@ test('a store that joined later is asked when all the others are gone; a tombsto
 
 test('a store of an earlier release, which cannot be the scheduler, is passed over', async () => {
   const grpc = new Server();
-  const old = await runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));
+  const old = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
   const scheduler = await serve(async () => 7);
   const connection = new SchedulerConnection(new Map([old, scheduler].map(({ address }, i) => [i + 1, address])));
   try {

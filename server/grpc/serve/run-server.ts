@@ -1,11 +1,8 @@
+import { lookup } from 'node:dns/promises';
+import { type AddressInfo, createServer, type Server as Listener, type Socket } from 'node:net';
 import { ServerCredentials, type Server } from '@grpc/grpc-js';
-import {
-  formatListenAddress,
-  type ListenAddress,
-  ListenError,
-  parseListenAddress,
-  tryToListen,
-} from '#server/grpc/listen-address';
+import { formatListenAddress, type ListenAddress, ListenError, parseListenAddress } from '#server/grpc/listen-address';
+import { ServerConnections } from './server-connections';
 
 export interface RunningServer {
   /** The address on which the server listens, as `host:port`, with the actual port. */
@@ -18,51 +15,86 @@ export interface RunningServer {
   stop(): Promise<void>;
 }
 
+export interface RunOptions {
+  /** How long `stop` waits for the calls in flight, in milliseconds. Then it closes all connections. */
+  readonly graceMs: number;
+  /** Called when the server begins to stop, to end the calls that would last for ever. */
+  readonly endCalls?: () => void;
+  /** Default: connections are not encrypted. */
+  readonly credentials?: ServerCredentials | undefined;
+  /** The one whose `options` the server has. */
+  readonly connections?: ServerConnections;
+}
+
+/** The time after the grace period in which the ends of streams are still sent, in milliseconds. */
+const FLUSH_MS = 100;
+
+/** TCP keepalive closes the connections of a machine that has disappeared. */
+const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 };
+
 /**
  * Starts a server. Completes when clients can connect.
+ *
+ * We accept the connections and hand them to grpc-js, because it can neither limit them, nor close one whose client
+ * does not answer.
  * @param listen `host:port`; port 0 takes any free one; `[::1]:port` for IPv6
- * @param stop stops the server; called once
- * @param credentials default: connections are not encrypted
  * @throws TypeKVError `InvalidArgument` if `listen` is not an address
  * @throws ListenError if the port is taken, or this user may not use it
  */
 export async function runServer(
   server: Server,
   listen: string,
-  stop: () => Promise<void>,
-  credentials = ServerCredentials.createInsecure(),
+  {
+    graceMs,
+    endCalls,
+    credentials = ServerCredentials.createInsecure(),
+    connections = new ServerConnections(),
+  }: RunOptions,
 ): Promise<RunningServer> {
   const requested = parseListenAddress(listen);
-  const port = await bind(server, requested, credentials);
+  const injector = server.createConnectionInjector(credentials);
+  const listeners = await listenOnAll(requested, (socket) => {
+    connections.add(socket.on('error', () => undefined));
+    injector.injectConnection(socket);
+  });
+  const stopNow = async (): Promise<void> => {
+    // A listener has closed when its last connection has.
+    const closed = listeners.map((listener) => new Promise((resolve) => listener.close(resolve)));
+    endCalls?.();
+    server.tryShutdown(() => undefined);
+    let timer = setTimeout(() => (timer = setTimeout(() => connections.closeAll(), FLUSH_MS)), graceMs);
+    await Promise.all(closed);
+    clearTimeout(timer);
+  };
   let stopped: Promise<void> | undefined;
-  return { address: formatListenAddress({ ...requested, port }), stop: () => (stopped ??= stop()) };
+  return {
+    address: formatListenAddress({ ...requested, port: portOf(listeners[0]!) }),
+    stop: () => (stopped ??= stopNow()),
+  };
 }
 
 /**
- * Makes `server` listen.
- * @returns the actual port
+ * Listens on each IP address of the host: `localhost` often has two. Only the first one must work.
  * @throws ListenError
  */
-async function bind(server: Server, address: ListenAddress, credentials: ServerCredentials): Promise<number> {
-  // Try a plain socket first. If grpc-js cannot listen, it prints to stderr and reports no error code.
-  await tryToListen(address);
-  return new Promise((resolve, reject) => {
-    server.bindAsync(formatListenAddress(address), credentials, (error, port) => {
-      if (error === null) resolve(port);
-      else reject(new ListenError(address, error.message));
+async function listenOnAll(requested: ListenAddress, accept: (socket: Socket) => void): Promise<Listener[]> {
+  const listenOn = (host: string, port: number): Promise<Listener> =>
+    new Promise((resolve, reject) => {
+      const listener = createServer(SOCKET_OPTIONS, accept);
+      // The handler stays, so that an error of one `accept` does not end the process.
+      listener.on('error', reject).listen(port, host, () => resolve(listener));
     });
-  });
+  try {
+    const [first, ...others] = await lookup(requested.host, { all: true });
+    const listener = await listenOn(first!.address, requested.port);
+    const more = await Promise.allSettled(others.map(({ address }) => listenOn(address, portOf(listener))));
+    return [listener, ...more.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))];
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new ListenError(requested, code ?? message);
+  }
 }
 
-/**
- * Accepts no more calls, waits up to `graceMs` milliseconds for those in flight, cancels the rest, and frees the port.
- */
-export function shutDown(server: Server, graceMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    const grace = setTimeout(() => server.forceShutdown(), graceMs);
-    server.tryShutdown(() => {
-      clearTimeout(grace);
-      resolve();
-    });
-  });
+function portOf(listener: Listener): number {
+  return (listener.address() as AddressInfo).port;
 }

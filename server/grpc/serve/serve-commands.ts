@@ -46,8 +46,7 @@ export function serveCommands(
   call.on('error', () => undefined);
   return (graceMs) => {
     end();
-    // End the stream explicitly. If the server only destroyed the connection, the client would not notice until its
-    // next keepalive ping, and the shutdown would wait for that.
+    // End the stream explicitly, so that the client can tell a stop from a broken connection.
     setTimeout(() => call.end(), graceMs).unref();
   };
 }

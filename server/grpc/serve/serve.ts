@@ -5,9 +5,10 @@ import { addInspection } from './inspection-service';
 import { MESSAGE_LIMITS, STORE_MESSAGE_LIMITS } from '#server/grpc/limits';
 import { addRawService } from '#server/grpc/client-methods';
 import { addReflection } from './reflection-service';
-import { type RunningServer, runServer, shutDown } from './run-server';
+import { type RunningServer, runServer } from './run-server';
 import { requireToken, type Security, serverCredentials } from '#server/grpc/security';
 import { requireIdentity, type StoreOfCluster } from '#server/grpc/check-identity';
+import { ServerConnections } from './server-connections';
 import { type StoreHandlers, StoreService } from './store-service';
 
 export interface ServerOptions<Handlers> {
@@ -47,13 +48,11 @@ const STORE_OPTIONS = { ...STORE_MESSAGE_LIMITS, 'grpc.enable_channelz': 0 };
  * @throws ListenError if the port is taken, or this user may not use it
  */
 export async function startServer({ listen, handlers }: ServerOptions<RawCalls>): Promise<RunningServer> {
-  const server = new Server(MESSAGE_LIMITS);
+  const connections = new ServerConnections();
+  const server = new Server(connections.options(MESSAGE_LIMITS));
   addRawService(server, handlers);
   const health = describe(server, [STORE_SERVICE_NAME]);
-  return runServer(server, listen, () => {
-    health.stop();
-    return shutDown(server, STOP_GRACE_MS);
-  });
+  return runServer(server, listen, { graceMs: STOP_GRACE_MS, endCalls: () => health.stop(), connections });
 }
 
 /**
@@ -74,7 +73,8 @@ export async function startStoreServer({
     ...(security ? [requireToken(security, refused)] : []),
     ...(identity ? [requireIdentity(identity, refused)] : []),
   ];
-  const server = new Server({ ...STORE_OPTIONS, interceptors });
+  const connections = new ServerConnections();
+  const server = new Server(connections.options({ ...STORE_OPTIONS, interceptors }));
   const service = new StoreService(handlers);
   service.addTo(server);
   if (inspect !== undefined) addInspection(server, inspect);
@@ -82,12 +82,12 @@ export async function startStoreServer({
     STORE_SERVICE_NAME,
     ...(handlers.scheduler === undefined ? [] : [SCHEDULER_SERVICE_NAME]),
   ]);
-  const stop = (): Promise<void> => {
+  const endCalls = (): void => {
     health.stop();
     service.stop(STORE_STOP_GRACE_MS);
-    return shutDown(server, STORE_STOP_GRACE_MS);
   };
-  return runServer(server, listen, stop, security && serverCredentials(security));
+  const credentials = security && serverCredentials(security);
+  return runServer(server, listen, { graceMs: STORE_STOP_GRACE_MS, endCalls, credentials, connections });
 }
 
 const STORE_SERVICE_NAME = 'tinykvpb.TinyKv';

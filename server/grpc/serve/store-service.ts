@@ -27,6 +27,8 @@ export interface StoreHandlers {
    * Receives a batch of Raft messages from another store. A snapshot arrives alone, with all its data. Must not throw.
    */
   readonly receive: (messages: readonly RaftMessage[]) => void;
+  /** Called for each chunk of a snapshot, with its size. */
+  readonly receivesSnapshot?: (bytes: number) => void;
   /** Called when another store opens a stream of Raft messages and announces its address. */
   readonly hear?: (sender: StoreAddress) => void;
   /** Answers requests for the scheduler, if the store may be the scheduler. */
@@ -102,6 +104,7 @@ export class StoreService {
 
   private takeSnapshot(call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>): void {
     const snapshot = new IncomingSnapshot();
+    call.on('data', ({ data }: SnapshotChunk) => this.handlers.receivesSnapshot?.(data.length));
     call.on('data', (chunk: SnapshotChunk) => snapshot.take(chunk));
     onceEnded(call, (answer) => {
       if (!answer) return snapshot.discard();

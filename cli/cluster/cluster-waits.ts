@@ -1,0 +1,94 @@
+/** The states of a cluster for which commands wait, and the reasons why they do not come. */
+import { quantity } from '#kit/quantity';
+import { securityOf } from '#server/directory/network-record';
+import { readClusterFile } from '#server/directory/cluster-file';
+import { connectionProblem } from '#server/grpc/connection-problem';
+import { type ClusterStatus, hasMajority, isComplete, type RegionStatus } from '#server/supervisor/cluster-status';
+import type { Pending } from '#server/system/waiting';
+
+/** What is missing until every key is served; `undefined` if nothing is. */
+export async function pendingStart(status: ClusterStatus): Promise<Pending | undefined> {
+  const { regions } = status;
+  const led = regions.filter(({ leader }) => leader !== null).length;
+  const hasScheduler = status.scheduler !== null || readClusterFile(status.directory)?.scheduler === undefined;
+  if (isComplete(regions) && hasScheduler) return undefined;
+  const leaders = led < regions.length ? `a leader of ${quantity(regions.length - led, 'region')}` : 'all regions';
+  const what = isComplete(regions) ? 'the election of the scheduler' : leaders;
+  const reason = (await silentStores(status)) ?? 'all stores answer, but no election has succeeded';
+  return { what, reason, progress: `${led} ${status.stores.filter(({ answers }) => answers).length}` };
+}
+
+/** What is missing until the store is a tombstone, and every region has all its replicas on other stores. */
+export async function pendingRemoval(status: ClusterStatus, storeId: number): Promise<Pending | undefined> {
+  const moving = regionsToMove(status, storeId);
+  const isGone = status.stores.some(
+    ({ id, process, state }) => id === storeId && process === null && state === 'tombstone',
+  );
+  if (moving.length === 0 && isGone && isComplete(status.regions)) return undefined;
+  const leaving = status.schedulerMembers.includes(storeId) ? "the scheduler's replica to leave" : 'the end of';
+  const what = moving.length > 0 ? `${quantity(moving.length, 'region')} to move` : `${leaving} store ${storeId}`;
+  return {
+    what: moving.length === 0 && isGone ? 'a leader of every region' : what,
+    reason: (await silentStores(status, storeId)) ?? (status.scheduler === null ? 'there is no scheduler' : undefined),
+    progress: progressOf(status, moving),
+  };
+}
+
+export function regionsToMove({ regions, replicas }: ClusterStatus, storeId: number): RegionStatus[] {
+  return regions.filter(
+    ({ stores, pending, learners }) =>
+      stores.includes(storeId) || stores.length < replicas || pending.length > 0 || learners.length > 0,
+  );
+}
+
+/**
+ * What is missing until a restarted store has caught up, so that the next one can be restarted. A region without a
+ * majority does not count: it needs the restart of another store.
+ */
+export async function pendingRestart(status: ClusterStatus, storeId: number): Promise<Pending | undefined> {
+  const running = status.stores.filter(({ process }) => process !== null).map(({ id }) => id);
+  const behind = status.regions.filter(
+    (region) =>
+      region.stores.includes(storeId) &&
+      hasMajority(region, running) &&
+      (region.leader === null || region.pending.includes(storeId)),
+  );
+  if (behind.length === 0 && running.includes(storeId)) return undefined;
+  const what = `store ${storeId} to catch up in ${quantity(behind.length, 'region')}`;
+  return { what, reason: await silentStores(status), progress: progressOf(status, behind) };
+}
+
+/** A value that changes when a replica of these regions changes, or when a store receives a part of a snapshot. */
+function progressOf({ stores, schedulerMembers }: ClusterStatus, regions: readonly RegionStatus[]): string {
+  const sum = (count: (region: RegionStatus) => number): number => regions.reduce((all, one) => all + count(one), 0);
+  return JSON.stringify([
+    [
+      sum(({ stores: all }) => all.length),
+      sum(({ learners }) => learners.length),
+      sum(({ pending }) => pending.length),
+    ],
+    regions.length,
+    schedulerMembers,
+    stores.map(({ state, snapshotBytes }) => [state, snapshotBytes]),
+  ]);
+}
+
+/** Names the stores that do not answer, with the causes; `undefined` if all answer. */
+async function silentStores({ directory, stores }: ClusterStatus, except?: number): Promise<string | undefined> {
+  // The supervisor of an earlier release does not report `answers`.
+  const silent = stores.filter(
+    ({ id, state, process, answers = process !== null }) => !answers && state !== 'tombstone' && id !== except,
+  );
+  if (silent.length === 0) return undefined;
+  const record = readClusterFile(directory);
+  const causes = silent.map(async ({ id, address, process }) => {
+    if (process !== null) return `store ${id} does not answer (process ${process})`;
+    if (record === undefined || record.addresses.has(id)) return `store ${id} does not run (${restartCommand(id)})`;
+    return `store ${id} at ${address}: ${(await connectionProblem(address!, securityOf(record))) ?? 'no answer'}`;
+  });
+  return (await Promise.all(causes)).join('; ');
+}
+
+export function restartCommand(storeId: number): string {
+  return `npx typekv cluster restart-store ${storeId}`;
+}

@@ -1,0 +1,54 @@
+/** Goal: no client can exhaust or hold up a store's server. Method: real sockets that misbehave. */
+import { once } from 'node:events';
+import { connect as connectHttp2 } from 'node:http2';
+import { connect, type Socket } from 'node:net';
+
+import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
+import { GrpcConnection } from '#server/grpc/client/grpc-connection';
+import { parseListenAddress } from '#server/grpc/listen-address';
+import { THIS_SYSTEM } from '#server/system/system';
+import { startStoreServer } from './serve';
+
+const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
+const put = async (client: GrpcConnection) => (await client.call(1, 'rawPut', RawPutRequest.create(), 30_000)).kind;
+
+async function silentSocket(address: string): Promise<Socket> {
+  const socket = connect({ ...parseListenAddress(address), allowHalfOpen: true }).on('error', () => undefined);
+  await once(socket, 'connect');
+  return socket;
+}
+
+test('idle connections replace each other at the limit; old and new clients are served', async () => {
+  jest.spyOn(THIS_SYSTEM, 'connectionsMax').mockReturnValue(8);
+  const server = await startStoreServer({ listen: '127.0.0.1:0', handlers });
+  const [old, late] = [1, 2].map(() => new GrpcConnection(new Map([[1, server.address]])));
+  expect(await old!.reachesAny(30_000)).toBe(true);
+  expect(await put(old!)).toBe('answered');
+  const idle: Socket[] = [];
+  const ended: Promise<unknown>[] = [];
+  for (let i = 0; i < 30; i++) {
+    const socket = await silentSocket(server.address);
+    idle.push(socket);
+    ended.push(new Promise((resolve) => socket.resume().on('end', resolve).on('close', resolve)));
+  }
+  await Promise.all(ended.slice(0, 23));
+  expect(idle.filter((socket) => socket.readable)).toHaveLength(7);
+  expect(await late!.reachesAny(30_000)).toBe(true);
+  expect([await put(old!), await put(late!)]).toEqual(['answered', 'answered']);
+  for (const client of [old!, late!]) client.close();
+  for (const socket of idle) socket.destroy();
+  await server.stop();
+});
+
+test('a server stops although one client is silent, and another is stuck in the middle of a call', async () => {
+  const server = await startStoreServer({ listen: '127.0.0.1:0', handlers });
+  const silent = await silentSocket(server.address);
+  const session = connectHttp2(`http://${server.address}`).on('error', () => undefined);
+  const headers = { ':method': 'POST', ':path': '/tinykvpb.TinyKv/RawPut', 'content-type': 'application/grpc' };
+  const call = session.request(headers).on('error', () => undefined);
+  await new Promise((resolve) => call.write(Buffer.from([0, 0, 0]), resolve));
+  await new Promise((resolve) => session.ping(resolve));
+  await expect(server.stop()).resolves.toBeUndefined();
+  silent.destroy();
+  session.destroy();
+});

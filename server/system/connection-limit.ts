@@ -1,0 +1,77 @@
+import type { Socket } from 'node:net';
+import { THIS_SYSTEM } from './system';
+
+export interface ConnectionLimitOptions {
+  /** A connection is closed if it has sent no request after this time, in milliseconds. */
+  readonly firstRequestMs: number;
+  /** The maximum number of connections. It is called for each new one. Default: see `System.connectionsMax`. */
+  readonly max?: () => number;
+}
+
+/**
+ * Limits the connections of a server, so that they cannot use up the file descriptors of the process.
+ *
+ * At the limit, a new connection replaces an old one. If the new one were refused, a program that leaks connections
+ * would lock out everybody else.
+ */
+export class ConnectionLimit {
+  /** The connections that have sent no request yet, with their deadlines. The oldest is first. */
+  private readonly unused = new Map<Socket, NodeJS.Timeout>();
+  /** The connections that have sent requests. The least recently used is first, here and in `preferred`. */
+  private readonly ordinary = new Set<Socket>();
+  private readonly preferred = new Set<Socket>();
+
+  constructor(private readonly options: ConnectionLimitOptions) {}
+
+  /** Registers a connection that the server has just accepted. */
+  add(socket: Socket): void {
+    const { firstRequestMs, max = () => THIS_SYSTEM.connectionsMax() } = this.options;
+    const limit = Math.max(1, max());
+    while (this.unused.size + this.ordinary.size + this.preferred.size >= limit) this.close(this.victim(limit));
+    this.unused.set(socket, setTimeout(() => this.close(socket), firstRequestMs).unref());
+    socket.once('close', () => this.forget(socket));
+  }
+
+  /**
+   * Records a request.
+   * @param isPreferred whether the connection is from now on among the last that are replaced
+   */
+  used(socket: Socket, isPreferred = false): void {
+    if (socket.destroyed) return;
+    const group = isPreferred || this.preferred.has(socket) ? this.preferred : this.ordinary;
+    this.forget(socket);
+    group.add(socket);
+  }
+
+  closeUnused(): void {
+    for (const socket of this.unused.keys()) this.close(socket);
+  }
+
+  closeAll(): void {
+    this.closeUnused();
+    for (const socket of [...this.ordinary, ...this.preferred]) this.close(socket);
+  }
+
+  /**
+   * Chooses the connection to replace. Unused ones go first, but they may take a quarter of the limit: otherwise, new
+   * clients of a full server would replace each other before they finish their handshakes.
+   */
+  private victim(limit: number): Socket {
+    const [unused] = this.unused.keys();
+    const [ordinary] = this.ordinary;
+    const [preferred] = this.preferred;
+    return this.unused.size * 4 > limit ? unused! : (ordinary ?? unused ?? preferred!);
+  }
+
+  private close(socket: Socket): void {
+    this.forget(socket);
+    socket.destroy();
+  }
+
+  private forget(socket: Socket): void {
+    clearTimeout(this.unused.get(socket));
+    this.unused.delete(socket);
+    this.ordinary.delete(socket);
+    this.preferred.delete(socket);
+  }
+}
