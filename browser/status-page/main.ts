@@ -54,7 +54,9 @@ class StatusPage {
     this.regions.show(state);
     if (this.rates !== undefined) this.chart.show(this.rates, state.activities);
     this.activities.show(state.activities.toReversed());
-    const { regions } = state.cluster;
+    const { regions, warnings } = state.cluster;
+    setText(byId('warnings'), warnings.join(' '));
+    byId('warnings').hidden = warnings.length === 0;
     const leaderless = regions.filter(({ leader }) => leader === null).length;
     if (leaderless === 0) showHealth(`${quantity(regions.length, 'region')}, each with a leader`, true);
     else

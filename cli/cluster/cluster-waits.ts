@@ -3,7 +3,8 @@ import { quantity } from '#kit/quantity';
 import { securityOf } from '#server/directory/network-record';
 import { readClusterFile } from '#server/directory/cluster-file';
 import { connectionProblem } from '#server/grpc/connection-problem';
-import { type ClusterStatus, hasMajority, isComplete, type RegionStatus } from '#server/supervisor/cluster-status';
+import { type ClusterStatus, isComplete, type RegionStatus } from '#server/supervisor/cluster-status';
+import { hasMajority } from '#server/supervisor/machine-warnings';
 import type { Pending } from '#server/system/waiting';
 
 /** What is missing until every key is served; `undefined` if nothing is. */
@@ -18,13 +19,16 @@ export async function pendingStart(status: ClusterStatus): Promise<Pending | und
   return { what, reason, progress: `${led} ${status.stores.filter(({ answers }) => answers).length}` };
 }
 
-/** What is missing until the store is a tombstone, and every region has all its replicas on other stores. */
+/**
+ * What is missing until the store is a tombstone, and every region has all its replicas on other stores, if there are
+ * enough stores for that.
+ */
 export async function pendingRemoval(status: ClusterStatus, storeId: number): Promise<Pending | undefined> {
   const moving = regionsToMove(status, storeId);
   const isGone = status.stores.some(
     ({ id, process, state }) => id === storeId && process === null && state === 'tombstone',
   );
-  if (moving.length === 0 && isGone && isComplete(status.regions)) return undefined;
+  if (isGone && (lacksStores(status) || (moving.length === 0 && isComplete(status.regions)))) return undefined;
   const leaving = status.schedulerMembers.includes(storeId) ? "the scheduler's replica to leave" : 'the end of';
   const what = moving.length > 0 ? `${quantity(moving.length, 'region')} to move` : `${leaving} store ${storeId}`;
   return {
@@ -32,6 +36,11 @@ export async function pendingRemoval(status: ClusterStatus, storeId: number): Pr
     reason: (await silentStores(status, storeId)) ?? (status.scheduler === null ? 'there is no scheduler' : undefined),
     progress: progressOf(status, moving),
   };
+}
+
+/** Whether the regions cannot get all their replicas until a store is added. */
+export function lacksStores({ stores, replicas }: ClusterStatus): boolean {
+  return stores.filter(({ state }) => state === 'up' || state === 'down').length < replicas;
 }
 
 export function regionsToMove({ regions, replicas }: ClusterStatus, storeId: number): RegionStatus[] {

@@ -16,7 +16,29 @@ export function describeStatus(status: ClusterStatus): string[] {
       .map((cell, column) => (column < FIRST_NUMBER ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!)))
       .join('  '),
   );
-  return [...lines, '', ...summary(status), ...status.stores.flatMap(problemOf)];
+  return [
+    ...lines,
+    '',
+    ...machines(status),
+    ...summary(status),
+    ...status.stores.flatMap(problemOf),
+    ...describeWarnings(status),
+  ];
+}
+
+/** The warnings about machines. The supervisor of an earlier release sends none. */
+export function describeWarnings({ warnings = [] }: Partial<ClusterStatus>): string[] {
+  return warnings.length === 0 ? [] : ['', 'Warning:', ...warnings.map((warning) => `  ${warning}`)];
+}
+
+/** One line per machine, if there are several. */
+function machines({ stores }: ClusterStatus): string[] {
+  const names = [...new Set(stores.flatMap(({ machine }) => machine ?? []))];
+  if (names.length < 2) return [];
+  return names.map((name) => {
+    const ids = stores.filter(({ machine }) => machine === name).map(({ id }) => id);
+    return `Machine ${name} has ${ids.length === 1 ? 'store' : 'stores'} ${ids.join(', ')}.`;
+  });
 }
 
 function rowOf({ id, address, process, state, regions, leaders }: StoreStatus, scheduler: number | null): string[] {

@@ -8,7 +8,8 @@ import { print, printError } from '#cli/print';
 import { quantity } from '#kit/quantity';
 
 import { type ActionFlags, askCluster } from './ask-cluster';
-import { pendingRemoval, pendingRestart, regionsToMove } from './cluster-waits';
+import { lacksStores, pendingRemoval, pendingRestart, regionsToMove } from './cluster-waits';
+import { describeWarnings } from './describe-status';
 
 interface Added {
   readonly store: number;
@@ -24,6 +25,7 @@ export async function removeStore(flags: ActionFlags, storeId: number): Promise<
   await askCluster(flags, 'POST', `/stores/${storeId}/remove`, 'the scheduler to accept the removal');
   await untilGone(flags, storeId);
   print(`store ${storeId} was removed.`);
+  await printWarnings(flags);
   return EXIT.pass;
 }
 
@@ -33,6 +35,7 @@ export async function replaceStore(flags: ActionFlags, storeId: number): Promise
   await printJoined(flags, store);
   await untilGone(flags, storeId);
   print(`store ${storeId} was replaced by store ${store}.`);
+  await printWarnings(flags);
   return EXIT.pass;
 }
 
@@ -48,6 +51,14 @@ export async function restartStore(flags: ActionFlags, storeId: number): Promise
   return EXIT.pass;
 }
 
+/** Prints what the cluster lacks after a store has gone. */
+async function printWarnings(flags: ActionFlags): Promise<void> {
+  const status = await askCluster<ClusterStatus>(flags, 'GET', '/status');
+  if (lacksStores(status))
+    print(`Too few stores remain for ${quantity(status.replicas, 'replica')}. Add one: npx typekv cluster join`);
+  for (const line of describeWarnings(status)) print(line);
+}
+
 async function printJoined(flags: ActionFlags, storeId: number): Promise<void> {
   const { stores } = await askCluster<ClusterStatus>(flags, 'GET', '/status');
   const { address, process: pid } = stores.find(({ id }) => id === storeId)!;
@@ -59,7 +70,7 @@ function untilGone(flags: ActionFlags, storeId: number): Promise<void> {
   let last: number | undefined;
   const pending = (status: ClusterStatus): Promise<Pending | undefined> => {
     const left = regionsToMove(status, storeId).length;
-    if (left !== last && left > 0)
+    if (left !== last && left > 0 && !lacksStores(status))
       print(`${quantity(left, 'region needs', 'regions need')} a replica on another store.`);
     last = left;
     return pendingRemoval(status, storeId);

@@ -13,8 +13,14 @@ import { memberOrder } from './member-order';
 
 const { Up, Offline, Tombstone } = StoreState;
 
-function tableOf(states: Readonly<Record<number, StoreState>>, jointConsensus = false): StoreTable {
-  const stores = Object.entries(states).map(([id, state]) => ({ id: Number(id), address: '', state, jointConsensus }));
+function tableOf(states: Readonly<Record<number, StoreState>>, jointConsensus = false, layout = ''): StoreTable {
+  const addressOf = (id: string) => `${layout[Number(id) - 1] ?? 'a'}:${id}`;
+  const stores = Object.entries(states).map(([id, state]) => ({
+    id: Number(id),
+    address: addressOf(id),
+    state,
+    jointConsensus,
+  }));
   return new StoreTable(stores, 1_000, () => 0);
 }
 
@@ -27,16 +33,18 @@ interface End {
 /**
  * Executes orders until there are no more.
  * @param founders the stores of the initial members. The first one is the leader
+ * @param layout one letter per store: its machine
  */
 async function follow(
   founders: readonly number[],
   states: Readonly<Record<number, StoreState>>,
   hasLearners = false,
+  layout = '',
 ): Promise<End> {
   const region = groupRegion(founders);
   let info: RegionInfo = { region, leader: region.peers[0]!, term: 1, pendingPeers: [], approximateSize: 1 };
   const sizes = [founders.length];
-  const stores = tableOf(states, hasLearners);
+  const stores = tableOf(states, hasLearners, layout);
   for (let nextId = 1_000; ; nextId++) {
     expect(nextId).toBeLessThan(1_020);
     const { changePeer, changePeerV2, transferLeader } = await memberOrder(info, stores, () => Promise.resolve(nextId));
@@ -101,6 +109,20 @@ test.each([
     expect(await follow(founders, states, true)).toEqual({ stores: expected, sizes });
   },
 );
+
+test.each([
+  ['aabc', [1, 2, 3], 'abc'],
+  ['aaabc', [1, 2, 3, 4, 5], 'abc'],
+  ['aaabbc', [1, 2, 3, 4, 5], 'aabbc'],
+  ['aabcde', [1, 2, 3], 'abcde'],
+  ['aaab', [1, 2, 3], 'aab'],
+])('with stores on the machines %s, the members %j move to the machines %s', async (layout, founders, expected) => {
+  const states = Object.fromEntries(layout.split('').map((_, i) => [i + 1, Up]));
+  for (const hasLearners of [false, true]) {
+    const { stores } = await follow(founders, states, hasLearners, layout);
+    expect(stores.map((id) => layout[id - 1]).join('')).toBe(expected);
+  }
+});
 
 test('a new member gets its data before anything else changes', async () => {
   const region = groupRegion([1, 2, 3, 4]);

@@ -1,4 +1,5 @@
 import { checkLearners } from '#cluster/scheduler/check-learners';
+import { canSurviveMachineLoss } from '#cluster/scheduler/machines';
 import { nextOrder, type RegionOrder } from '#cluster/scheduler/operator';
 import type { StoreView } from '#cluster/scheduler/plan';
 import { checkReplicas } from '#cluster/scheduler/replica-checker';
@@ -9,9 +10,11 @@ import { isJoint } from '#kit/store/roles';
 import { groupSize } from './group-region';
 
 /**
- * Chooses the next membership change of the scheduler's own Raft group, to keep its replicas on healthy stores. It uses
- * the same rules as for data regions (`checkReplicas`). The result depends only on the current state, so a new
- * scheduler continues a change that its predecessor has started.
+ * Chooses the next membership change of the scheduler's own Raft group, to keep its replicas on healthy stores of
+ * different machines.
+ *
+ * It uses the same rules as for data regions (`checkReplicas`). The result depends only on the current state, so a
+ * new scheduler continues a change that its predecessor has started.
  *
  * @param info the group's region
  * @param nextId allocates the id of a new member
@@ -30,7 +33,7 @@ export async function memberOrder(
     return {};
   if (isJoint(info.region)) return {};
   const view = viewOf(stores);
-  const size = groupSize(view.ids.filter((id) => stores.isUp(id)).length);
+  const size = groupSizeOn(view.ids.filter((id) => stores.isUp(id)).map(view.machineOf));
   const plan = checkLearners(info, view, size, () => false) ?? checkReplicas(info, view, size);
   if (plan === undefined) return {};
   const { regionId, purpose, addOn, added, remove } = plan;
@@ -38,6 +41,17 @@ export async function memberOrder(
   const usesLearners = add !== undefined && stores.haveLearners([...peers, add]);
   const operator = { regionId, purpose, epoch: info.region.regionEpoch!, add, remove, usesLearners };
   return nextOrder(operator, info, ({ storeId }) => stores.isUp(storeId));
+}
+
+/**
+ * The number of members for stores on these machines. The group is smaller than `groupSize` if only then no machine
+ * has a majority: of five stores, three may be on one machine.
+ * @param machines the machine of each store that is up
+ */
+function groupSizeOn(machines: readonly string[]): number {
+  const max = groupSize(machines.length);
+  for (let size = max; size >= 3; size -= 2) if (canSurviveMachineLoss(size, machines)) return size;
+  return max;
 }
 
 /**
@@ -49,6 +63,7 @@ function viewOf(stores: StoreTable): StoreView {
     isUp: (storeId) => stores.isUp(storeId),
     isDown: (storeId) => stores.isDown(storeId),
     isLeaving: (storeId) => stores.isLeaving(storeId),
+    machineOf: stores.machineOf,
     sizeOf: () => 0,
     leadersOn: () => 0,
   };

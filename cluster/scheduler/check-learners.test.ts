@@ -36,6 +36,7 @@ function planOf({
     isUp: (storeId: number) => !down.includes(storeId) && !leaving.includes(storeId),
     isDown: (storeId: number) => down.includes(storeId),
     isLeaving: (storeId: number) => leaving.includes(storeId),
+    machineOf: () => '',
     sizeOf: (storeId: number) => -storeId,
     leadersOn: () => 0,
   };

@@ -1,15 +1,16 @@
-import { balanceRegion } from '#labs/lab3c/balance-region';
 import { ClusterInfo, countersOf } from '#kit/scheduler/cluster-info';
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 import { areVoters, isJoint } from '#kit/store/roles';
 
 import { balanceLeader } from './balance-leader';
+import { balanceWithinPlacement } from './balance-machines';
 import { checkLearners } from './check-learners';
 import type { IdAllocator } from './id-allocator';
+import { sharingChange } from './machines';
 import { type Operator, type RegionOrder, nextOrder } from './operator';
 import { type OperatorRecord, OperatorTable } from './operator-table';
-import { type Plan, type StoreView, emptiestStore } from './plan';
+import { type Plan, type StoreView, bestStore, storeIdsOf } from './plan';
 import { checkReplicas, leastUseful } from './replica-checker';
 import type { SchedulerConfig } from './scheduler-config';
 import type { StoreTable } from './store-table';
@@ -98,7 +99,7 @@ export class Coordinator {
     const stores = this.storeView();
     const regions = this.cluster.regions.all().filter((info) => this.mayBalance(info));
     const balanceStores = stores.ids.map((id) => ({ id, isUp: stores.isUp(id), size: stores.sizeOf(id) }));
-    const move = balanceRegion({ stores: balanceStores, regions, maxReplicas });
+    const move = balanceWithinPlacement({ stores: balanceStores, regions, maxReplicas }, stores.machineOf);
     if (move === undefined) return balanceLeader(regions, stores);
     const remove = peerOnStore(this.cluster.regions.get(move.regionId)!.region, move.fromStore);
     return { regionId: move.regionId, purpose: 'balance region', addOn: move.toStore, remove };
@@ -129,6 +130,7 @@ export class Coordinator {
       isUp: (storeId) => stores.isUp(storeId),
       isDown: (storeId) => stores.isDown(storeId),
       isLeaving: (storeId) => stores.isLeaving(storeId),
+      machineOf: stores.machineOf,
       sizeOf: (storeId) =>
         countersOf(cluster, storeId).regionSize + operators.influenceOn(storeId, cluster.regions).size,
       leadersOn: (storeId) =>
@@ -160,13 +162,19 @@ function resumeMove(info: RegionInfo, stores: StoreView, maxReplicas: number): P
 
 /**
  * Plans a move for `ScatterRegion`, which clients call to spread new regions before a bulk load. One peer moves from
- * the region's fullest store to the emptiest other store. If no other store is emptier, at most the leadership moves.
+ * the region's fullest store to the best other store. If that store is not emptier, or more peers would share a
+ * machine, at most the leadership moves.
  */
 function scatterRegion(info: RegionInfo, stores: StoreView): Plan | undefined {
   const { id: regionId, peers } = info.region;
-  const target = emptiestStore(info, stores);
   const [remove] = [...peers].sort((left, right) => stores.sizeOf(right.storeId) - stores.sizeOf(left.storeId));
-  if (target === undefined || stores.sizeOf(target) >= stores.sizeOf(remove!.storeId))
+  const fromStore = remove!.storeId;
+  const target = bestStore(info, stores, remove);
+  if (
+    target === undefined ||
+    stores.sizeOf(target) >= stores.sizeOf(fromStore) ||
+    sharingChange(storeIdsOf(info), { fromStore, toStore: target }, stores.machineOf) > 0
+  )
     return balanceLeader([info], stores);
   return { regionId, purpose: 'scatter region', addOn: target, remove: remove! };
 }

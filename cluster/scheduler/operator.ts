@@ -11,6 +11,7 @@ export type OperatorPurpose =
   | 'remove replica'
   | 'replace down store'
   | 'leave store'
+  | 'spread replicas'
   | 'balance region'
   | 'balance leader'
   | 'scatter region';

@@ -1,7 +1,7 @@
 import type { RegionInfo } from '#kit/scheduler/region-info';
-import { peerOnStore } from '#kit/store/region';
 import type { Peer } from '#kit/wire/meta';
 
+import { type MachineOf, countOn } from './machines';
 import type { OperatorPurpose } from './operator';
 
 /**
@@ -27,16 +27,29 @@ export interface StoreView {
   isUp(storeId: number): boolean;
   isDown(storeId: number): boolean;
   isLeaving(storeId: number): boolean;
+  readonly machineOf: MachineOf;
   /** The size of the store's regions in bytes, as it will be when the operators in progress are done. */
   sizeOf(storeId: number): number;
   /** The number of leaders on the store, as it will be when the operators in progress are done. */
   leadersOn(storeId: number): number;
 }
 
-/** The emptiest store that is up and has no peer of the region. */
-export function emptiestStore(info: RegionInfo, stores: StoreView): number | undefined {
-  const possible = stores.ids.filter(
-    (storeId) => stores.isUp(storeId) && peerOnStore(info.region, storeId) === undefined,
-  );
-  return possible.sort((left, right) => stores.sizeOf(left) - stores.sizeOf(right))[0];
+/** The stores that have a peer of the region. */
+export function storeIdsOf({ region }: RegionInfo): number[] {
+  return region.peers.map(({ storeId }) => storeId);
+}
+
+/**
+ * The store for a new peer of the region. It is up and has no peer yet. Its machine has the fewest peers that will
+ * stay, and among such stores it is the emptiest.
+ * @param replaced the peer that will be removed in exchange
+ */
+export function bestStore(info: RegionInfo, stores: StoreView, replaced?: Peer): number | undefined {
+  const { machineOf } = stores;
+  const own = storeIdsOf(info);
+  const staying = own.filter((storeId) => storeId !== replaced?.storeId && stores.isUp(storeId));
+  const neighbours = (storeId: number) => countOn(machineOf(storeId), staying, machineOf);
+  return stores.ids
+    .filter((storeId) => stores.isUp(storeId) && !own.includes(storeId))
+    .sort((left, right) => neighbours(left) - neighbours(right) || stores.sizeOf(left) - stores.sizeOf(right))[0];
 }

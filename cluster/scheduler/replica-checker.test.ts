@@ -23,6 +23,7 @@ function storesWith({
     isUp: (storeId) => !down.includes(storeId) && !leaving.includes(storeId),
     isDown: (storeId) => down.includes(storeId),
     isLeaving: (storeId) => leaving.includes(storeId),
+    machineOf: () => '',
     sizeOf: (storeId) => sizes[storeId - 1]!,
     leadersOn: (storeId) => leaders[storeId - 1]!,
   };

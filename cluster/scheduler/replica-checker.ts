@@ -1,17 +1,19 @@
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import type { Peer } from '#kit/wire/meta';
 
-import { type Plan, type StoreView, emptiestStore } from './plan';
+import { countOn, sharingChange } from './machines';
+import { type Plan, type StoreView, bestStore, storeIdsOf } from './plan';
 
 /**
  * Repairs the set of replicas of one region, like the replica checker of TiKV's Placement Driver (PD). The first rule
  * that applies is used:
  *
- * 1. Too few peers: add one on the emptiest store.
+ * 1. Too few peers: add one. `bestStore` chooses its store.
  * 2. Too many peers: remove the least useful one.
  * 3. A peer is on a store that is down: remove it, and let rule 1 replace it. Adding first would enlarge the quorum, so
  *    that commits would depend on the new peer, which has no data yet.
- * 4. A peer is on a store that is leaving: add a peer on the emptiest store, then remove the old one.
+ * 4. A peer is on a store that is leaving: add a peer, then remove the old one.
+ * 5. Peers share a machine, and another machine has at least two peers fewer: move one of them there.
  *
  * @returns `undefined` if nothing needs repair, or if no store can take another peer
  */
@@ -19,7 +21,7 @@ export function checkReplicas(info: RegionInfo, stores: StoreView, maxReplicas: 
   const { id: regionId, peers } = info.region;
   if (peers.length > maxReplicas)
     return { regionId, purpose: 'remove replica', remove: leastUseful(info, peers, stores) };
-  const addOn = emptiestStore(info, stores);
+  const addOn = bestStore(info, stores);
   if (addOn === undefined) return undefined;
   if (peers.length < maxReplicas) return { regionId, purpose: 'add replica', addOn };
   const down = peers.find(({ storeId }) => stores.isDown(storeId));
@@ -28,18 +30,28 @@ export function checkReplicas(info: RegionInfo, stores: StoreView, maxReplicas: 
       ? { regionId, purpose: 'replace down store', remove: down }
       : undefined;
   const leaving = peers.find(({ storeId }) => stores.isLeaving(storeId));
-  return leaving && { regionId, purpose: 'leave store', addOn, remove: leaving };
+  if (leaving !== undefined) return { regionId, purpose: 'leave store', addOn, remove: leaving };
+  // The region works as it is, so this move can wait until all peers have caught up.
+  if (info.pendingPeers.length > 0) return undefined;
+  const remove = leastUseful(info, peers, stores);
+  const change = sharingChange(storeIdsOf(info), { fromStore: remove.storeId, toStore: addOn }, stores.machineOf);
+  return change < 0 ? { regionId, purpose: 'spread replicas', addOn, remove } : undefined;
 }
 
 /**
- * The peer to remove: one on a store that is down, else a pending one, else one on a store that is leaving, else the
- * one on the fullest store.
+ * The peer to remove: one on a store that is down, else a pending one, else one on a store that is leaving, else one
+ * on the machine with the most peers of the region. Among equals, it is the one on the fullest store.
  */
 export function leastUseful(info: RegionInfo, peers: readonly Peer[], stores: StoreView): Peer {
   const rank = ({ id, storeId }: Peer) =>
     stores.isDown(storeId) ? 0 : isPending(info, id) ? 1 : stores.isLeaving(storeId) ? 2 : 3;
+  const { machineOf } = stores;
+  const neighbours = ({ storeId }: Peer) => countOn(machineOf(storeId), storeIdsOf(info), machineOf);
   const ordered = [...peers].sort(
-    (left, right) => rank(left) - rank(right) || stores.sizeOf(right.storeId) - stores.sizeOf(left.storeId),
+    (left, right) =>
+      rank(left) - rank(right) ||
+      neighbours(right) - neighbours(left) ||
+      stores.sizeOf(right.storeId) - stores.sizeOf(left.storeId),
   );
   return ordered[0]!;
 }

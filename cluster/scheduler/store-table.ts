@@ -1,6 +1,8 @@
 import { type Peer, type Region, type Store, StoreState } from '#kit/wire/meta';
 import type { StoreStats } from '#kit/wire/scheduler';
 
+import { type MachineOf, machinesOf } from './machines';
+
 /** A store as the scheduler knows it. */
 export interface StoreInfo {
   readonly store: Store;
@@ -14,6 +16,8 @@ export interface StoreInfo {
 export class StoreTable {
   private readonly stores = new Map<number, StoreInfo>();
   private heardAtMs: number;
+  /** The machines of the stores that are known now. */
+  machineOf: MachineOf = machinesOf([]);
 
   /**
    * Every store starts as if it had just sent a heartbeat, because a restarted scheduler does not know how long it has
@@ -59,6 +63,7 @@ export class StoreTable {
   put(store: Store): void {
     const statistics = this.stores.get(store.id)?.statistics;
     this.stores.set(store.id, { store, statistics, heardAtMs: this.now() });
+    this.machineOf = machinesOf(this.all().map((info) => info.store));
   }
 
   /**

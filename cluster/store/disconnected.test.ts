@@ -4,7 +4,9 @@
  */
 import { productionConfig } from '#cluster/profiles';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
+import type { RaftMessage } from '#kit/wire/raft-server';
 import { without } from './testing/driven-cluster';
+import { sampleRegion } from './testing/sample-region';
 
 test('if the connections to the leader end, the others elect a new one before the election timeout', async () => {
   const cluster = await SteppedStores.started(3, productionConfig());
@@ -29,4 +31,18 @@ test('if only one store has lost its connection, or the process still works, the
   }
   expect(cluster.leader(7)!.status()).toMatchObject({ term, role: 'leader' });
   expect(cluster.leader(7)!.self.storeId).toBe(1);
+});
+
+test('a store that has the address of a lost store creates no peer for the messages to that store', async () => {
+  const regions = [sampleRegion({ peers: [{ id: 11, storeId: 1 }] })];
+  const cluster = await SteppedStores.started(2, { ...productionConfig(), regions });
+  await cluster.elect(1);
+  const sent: RaftMessage[] = [];
+  cluster.passes = (message) => sent.push(message) < 0;
+  await cluster.add(7, { id: 12, storeId: 2 });
+  await cluster.until(() => sent.length > 0);
+  cluster.passes = ({ toPeer }) => toPeer!.storeId === 3;
+  cluster.store(2).receive(sent.map((message) => ({ ...message, toPeer: { id: 12, storeId: 3 } })));
+  await cluster.settle();
+  expect(cluster.peer(2, 7)).toBeUndefined();
 });

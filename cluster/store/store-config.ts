@@ -14,6 +14,9 @@ export interface StoreConfig {
   /** Where clients reach the store, as the scheduler tells them. Default: empty. */
   readonly address?: string;
 
+  /** The name of the store's machine. The scheduler spreads replicas over machines. Default: empty, for unknown. */
+  readonly machine?: string;
+
   /** The regions of a new cluster. A store creates those with a peer on it. Ignored if the disk already has regions. */
   readonly regions: readonly Region[];
 
@@ -132,6 +135,7 @@ export interface StoreConfig {
 const DEFAULTS = {
   profile: 'course' as Profile,
   address: '',
+  machine: '',
   wasInitialized: false,
   tickMs: 50,
   electionTicks: 10,

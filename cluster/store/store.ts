@@ -240,6 +240,8 @@ export class Store {
   }
 
   private receiveOne(message: RaftMessage): void {
+    // This store may have the address of a lost one. It must not answer for that store's peers: it lacks their votes.
+    if (this.config.profile === 'production' && message.toPeer?.storeId !== this.config.storeId) return;
     this.hibernation?.hear(message);
     const peer = this.peers.peerFor(message);
     if (peer === undefined) return;

@@ -1,4 +1,5 @@
 import { createServer } from 'node:net';
+import { hostname } from 'node:os';
 import { TypeKVError } from '#kit/errors';
 
 export interface ListenAddress {
@@ -62,4 +63,15 @@ export function tryToListen(address: ListenAddress): Promise<void> {
     );
     socket.listen(address.port, address.host, () => socket.close(() => resolve()));
   });
+}
+
+/**
+ * Names the machine of a store that runs here, for example `10.0.0.2 (db-2)`. No part is enough alone: machines behind
+ * one router advertise the same host, and cloned machines have the same host name. So loopback addresses such as
+ * 127.0.0.2 count as machines, too.
+ * @param address where others reach the store
+ */
+export function machineName({ address, listen }: { address: string; listen: string }, name = hostname()): string {
+  const [advertised, own] = [address, listen].map((text) => parseListenAddress(text).host);
+  return [advertised, '0.0.0.0', '::'].includes(own) ? `${advertised} (${name})` : `${advertised} (${name}, ${own})`;
 }

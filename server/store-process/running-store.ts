@@ -1,5 +1,6 @@
 import { AssembledStore, type StoreCode } from '#cluster/assemble-store';
 import { AddressBook } from '#server/grpc/address-book';
+import { machineName } from '#server/grpc/listen-address';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
 import { startStoreServer } from '#server/grpc/serve/serve';
@@ -102,6 +103,7 @@ export async function runStore(
     clusterId: CLUSTER_ID,
     storeId,
     address,
+    machine: machineName({ address, listen }),
     regions: [wholeRegion(member ? Math.min(member.replicas, member.founders.length) : addresses.size)],
     wasInitialized,
     changesRegions: scheduler !== undefined,

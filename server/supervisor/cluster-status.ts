@@ -1,5 +1,8 @@
+import { machinesOf } from '#cluster/scheduler/machines';
 import { StoreState } from '#kit/wire/meta';
 import type { JointVoters, PeerInspection, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
+
+import { machineWarnings } from './machine-warnings';
 
 /** The state of a running cluster. `cluster status --json` prints it, and the API of a running cluster serves it. */
 export interface ClusterStatus {
@@ -15,12 +18,16 @@ export interface ClusterStatus {
   readonly stores: readonly StoreStatus[];
   /** The regions, in key order. */
   readonly regions: readonly RegionStatus[];
+  /** Sentences that say which machines the cluster cannot lose, and what to do. Empty if there are none. */
+  readonly warnings: readonly string[];
 }
 
 export interface StoreStatus {
   readonly id: number;
   /** The store's `host:port`; `null` if the store was removed. */
   readonly address: string | null;
+  /** The name of its machine; `null` if the store was removed. */
+  readonly machine: string | null;
   /** The id of its process; `null` if none runs. */
   readonly process: number | null;
   /** `down`: its process does not run. `leaving`: its regions move to other stores. `tombstone`: it was removed. */
@@ -86,9 +93,13 @@ export function clusterStatus(directory: string, replicas: number, known: readon
   const scheduler = schedulerOf(known);
   const records = new Map(scheduler?.inspection!.scheduler!.stores.map((store) => [store.id, store]));
   const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
+  const machineOf = machinesOf(
+    known.map(({ id, address }) => records.get(id) ?? { id, address: address ?? '', state: StoreState.Up }),
+  );
   const stores = known.map(({ id, address, process: pid }) => ({
     id,
     address,
+    machine: address === null ? null : machineOf(id),
     process: pid ?? null,
     state: stateOf(address, pid, records.get(id)?.state),
     answers: answering.has(id),
@@ -105,6 +116,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     schedulerMembers,
     stores,
     regions,
+    warnings: machineWarnings({ replicas, schedulerMembers, stores, regions }),
   };
 }
 
@@ -137,14 +149,6 @@ export function isComplete(regions: readonly RegionStatus[]): boolean {
     ({ startKey, leader }, i) => leader === null || startKey !== (regions[i - 1]?.endKey ?? ''),
   );
   return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
-}
-
-/**
- * Whether the running stores form a quorum of the region's voters. A joint configuration needs a quorum of both sets.
- */
-export function hasMajority({ stores, learners, joint }: RegionStatus, running: readonly number[]): boolean {
-  const groups = joint === null ? [stores.filter((id) => !learners.includes(id))] : [joint.old, joint.new];
-  return groups.every((voters) => 2 * voters.filter((id) => running.includes(id)).length > voters.length);
 }
 
 /**

@@ -36,9 +36,12 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   await checkAdvertised(address!, parseListenAddress(listen!));
   const cluster = new ClusterIdentity();
   const { storeId, others, replicas } = await register(at, security, cluster);
-  if ([...others.values()].includes(address!))
+  const [holder] = [...others].find(([, taken]) => taken === address) ?? [];
+  if (holder !== undefined)
     throw new ClusterError(
-      `another store of the cluster has the address ${address}. Choose another one with --listen or --advertise`,
+      `store ${holder} of the cluster has the address ${address}, and does not run. If its data are lost, run ` +
+        `npx typekv cluster remove-store ${holder} on another machine, then join again. Otherwise, start it with ` +
+        'its --directory, or choose another address with --listen or --advertise',
     );
   writeClusterFile(directory, {
     ...(isIdentity(cluster.current) && { identity: cluster.current }),

@@ -3,8 +3,9 @@ import { quantity } from '#kit/quantity';
 import { StoreState } from '#kit/wire/meta';
 import { ClusterError } from '#server/directory/cluster-error';
 import { StartFailed } from './start-failures';
-import { type ClusterStatus, hasMajority, isComplete, type StoreStatus } from './cluster-status';
+import { type ClusterStatus, isComplete, type StoreStatus } from './cluster-status';
 import type { LocalCluster } from './local-cluster';
+import { checkReplacement, hasMajority } from './machine-warnings';
 import { allAddresses, identityOf, securityOf } from '#server/directory/network-record';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 
@@ -51,9 +52,10 @@ export class StoreChanges {
   remove(storeId: number): Promise<void> {
     return this.inTurn(async () => {
       const status = await this.cluster.status();
-      presentStore(status, storeId);
+      // A lost store of another machine must go first, because its successor there needs its address.
+      const isLostElsewhere = presentStore(status, storeId).state === 'down' && !this.cluster.addresses.has(storeId);
       const others = status.stores.filter(({ id, state }) => id !== storeId && state === 'up').length;
-      if (others < status.replicas)
+      if (others < status.replicas && !isLostElsewhere)
         throw new ClusterError(
           `store ${storeId} cannot be removed: each region has ${quantity(status.replicas, 'replica')}, and only ` +
             `${quantity(others, 'other store')} would remain. Add a store first: npx typekv cluster add-store`,
@@ -69,8 +71,13 @@ export class StoreChanges {
    */
   replace(storeId: number): Promise<number> {
     return this.inTurn(async () => {
-      const { process } = presentStore(await this.cluster.status(), storeId);
-      if (process === null) checkMajorities(await this.settledStatus(), storeId);
+      presentStore(await this.cluster.status(), storeId);
+      const status = await this.settledStatus();
+      const old = presentStore(status, storeId);
+      if (old.process === null) checkMajorities(status, storeId);
+      const neighbour = status.stores.find(({ id }) => this.cluster.addresses.has(id));
+      if (neighbour !== undefined && !this.cluster.addresses.has(storeId))
+        checkReplacement(status, old, neighbour.machine!);
       const added = await this.addNow();
       await this.retire(storeId);
       return added;

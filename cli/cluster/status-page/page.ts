@@ -18,6 +18,7 @@ export const PAGE = `<!doctype html>
   <p id="health" role="status">Connecting …</p>
   <button type="button" id="theme" aria-label="Switch between light and dark"></button>
 </header>
+<p id="warnings" role="status" hidden></p>
 <p id="problem" role="alert" hidden></p>
 <main>
   <noscript>This page needs JavaScript. npx typekv cluster status prints the state.</noscript>
@@ -79,6 +80,7 @@ header.bad { border-top-color: var(--bad); }
 h1 { font-size: 21px; font-weight: 650; letter-spacing: -0.01em; }
 #health { flex: 1; color: var(--muted); }
 .bad #health { color: var(--bad); font-weight: 600; }
+#warnings { padding: 8px 20px; background: var(--candidate); color: var(--on-candidate); overflow-wrap: anywhere; }
 #problem { padding: 8px 20px; background: var(--bad-soft); color: var(--bad); overflow-wrap: anywhere; }
 main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 20px; max-width: 1500px; margin: 0 auto;
   padding: 16px 20px 28px; }
@@ -156,7 +158,7 @@ h2 { margin-bottom: 8px; font-size: 17px; font-weight: 650; }
 #activities .split, #activities .replica { border-left-color: var(--append); }
 
 @media (max-width: 760px) {
-  header, #problem { padding-left: 12px; padding-right: 12px; }
+  header, #warnings, #problem { padding-left: 12px; padding-right: 12px; }
   #health { order: 1; flex-basis: 100%; }
   #theme { margin-left: auto; }
   main { padding: 12px 12px 24px; }

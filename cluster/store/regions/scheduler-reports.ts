@@ -6,6 +6,7 @@ import { type Peer as PeerId, type Region, StoreState } from '#kit/wire/meta';
 import { AdminCmdType, type AdminRequest, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { type RegionHeartbeatResponse, StoreStats } from '#kit/wire/scheduler';
 
+import { MACHINE_LABEL } from '#cluster/scheduler/machines';
 import type { Peer } from '#cluster/store/peer';
 import type { StoreConfig } from '#cluster/store/store-config';
 
@@ -78,9 +79,15 @@ export class SchedulerReports {
 
   private async reportStore(): Promise<void> {
     const { scheduler, regionCount } = this.environment;
-    const { storeId: id, address, hasLearners } = this.config;
+    const { storeId: id, address, machine, hasLearners } = this.config;
     if (!this.isRegistered) {
-      const store = { id, address, state: StoreState.Up, ...(hasLearners && { jointConsensus: true }) };
+      const store = {
+        id,
+        address,
+        state: StoreState.Up,
+        ...(machine !== '' && { label: { key: MACHINE_LABEL, value: machine } }),
+        ...(hasLearners && { jointConsensus: true }),
+      };
       if (!(await scheduler.bootstrap(store))) await scheduler.putStore(store);
       this.isRegistered = true;
     }
@@ -90,6 +97,8 @@ export class SchedulerReports {
   /** Makes all reports due, because the scheduler has forgotten the regions. */
   repeatAll(): void {
     this.reported = new WeakMap();
+    // The previous scheduler may have been of an earlier release, which does not record the label.
+    if (this.config.machine !== '') this.isRegistered = false;
   }
 
   /** Reports the peer's region, if it leads and the report is due. */

@@ -15,7 +15,10 @@ import { TransactionLog } from '#harness/scenario/transactions/transaction-log';
 import { purpose } from '#harness/simulation/choices/choices';
 import type * as CoprocessorFile from '#sql/coprocessor/coprocessor';
 
+import { MACHINE_LAYOUTS } from './placement';
+
 const SETTING = purpose('production: setting');
+const MACHINES = purpose('production: machines');
 
 /** The stores with which the cluster is created. The others join it empty, and the scheduler moves regions to them. */
 const FOUNDERS = [1, 2, 3];
@@ -79,9 +82,11 @@ export async function startProduction(
     readsWithoutLog: context.hasPart('lab5b'),
     jointConsensus: context.hasPart('lab5c'),
   });
+  const layout = MACHINE_LAYOUTS[context.simulation.choices.choose(MACHINES, 0, 0, MACHINE_LAYOUTS.length)]!;
   const requests = new RequestLog(context.simulation);
   const group = makeRegions(context, {
     stores: context.storeCount(oneOf(3, 4, 4, 5), FOUNDERS.length),
+    machineOf: (storeId) => layout[(storeId - 1) % layout.length]!,
     regions: [wholeRegion(FOUNDERS.length)],
     config: {
       ...productionConfig(raft),

@@ -18,6 +18,7 @@ import { areVoters } from '#kit/store/roles';
 
 import { FeedWorkload } from './feed-workload';
 import { KeyWorkloads } from './key-workloads';
+import { checkPlacement } from './placement';
 import { type ProductionCluster, REPLICAS, STORE_DOWN_AFTER_MS, hasSql, startProduction } from './production-cluster';
 import { SqlWorkload } from './sql-workload';
 
@@ -66,6 +67,7 @@ export async function runProduction(context: ScenarioContext): Promise<void> {
   await Promise.all([clients.run(fromMs + BUSY_MS, untilMs - BUSY_MS, untilMs), operator.run(), healed]);
 
   await clients.finish();
+  await checkPlacement(context, group, { replicas: REPLICAS, withinMs: SETTLED_WITHIN_MS });
   await settle(context, group);
 }
 

@@ -62,6 +62,8 @@ export interface StoreGroupOptions {
    * has reached.
    */
   readonly invariants?: readonly RaftInvariant[];
+  /** The machine that a store reports to the scheduler. Default: none. */
+  readonly machineOf?: (storeId: number) => string;
   readonly onMessage?: MessageListener;
   /** The scheduler, which is needed only if regions can change. Default: none. */
   readonly scheduler?: SimulatedScheduler;
@@ -128,6 +130,11 @@ export class StoreGroup {
     return this.replicated ?? this.options.scheduler;
   }
 
+  /** The name of a store's machine; empty if the stores report none. */
+  machineOf(storeId: number): string {
+    return this.options.machineOf?.(storeId) ?? '';
+  }
+
   private get isProduction(): boolean {
     return this.options.config?.profile === 'production';
   }
@@ -168,7 +175,13 @@ export class StoreGroup {
   private assemblyOptions(storeId: number, code: ModuleScope): AssemblyOptions {
     const { config, transactions = false, changes = false, storage, coprocessor } = this.options;
     return {
-      config: { ...config, clusterId: 1, storeId, regions: structuredClone(this.regions) },
+      config: {
+        ...config,
+        clusterId: 1,
+        storeId,
+        machine: this.machineOf(storeId),
+        regions: structuredClone(this.regions),
+      },
       serves: transactions ? (changes ? 'changes' : 'transactions') : 'raw',
       coprocessor: coprocessor?.(code),
       ...storage,

@@ -33,12 +33,24 @@ export interface Cluster {
   maxPeerCount: number;
 }
 
-/** A process that keeps data. */
+/**
+ * A process that keeps data.
+ * A property of a store's location.
+ */
+export interface StoreLabel {
+  key: string;
+  value: string;
+}
+
 export interface Store {
   id: number;
   /** Where its gRPC server listens, as `host:port`. */
   address: string;
   state: StoreState;
+  /** Names its machine, with the key `host`. TiKV has a list `labels` here; a list of one has the same encoding. */
+  label?:
+    | StoreLabel
+    | undefined;
   /** Whether its peers can be learners, and can be replaced through a joint configuration. Absent: no. */
   jointConsensus?: boolean | undefined;
 }
@@ -140,8 +152,75 @@ export const Cluster: MessageFns<Cluster> = {
   },
 };
 
+function createBaseStoreLabel(): StoreLabel {
+  return { key: "", value: "" };
+}
+
+export const StoreLabel: MessageFns<StoreLabel> = {
+  encode(message: StoreLabel, writer: BinaryWriter = nextWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StoreLabel {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStoreLabel();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<StoreLabel>): StoreLabel {
+    return StoreLabel.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<StoreLabel>): StoreLabel {
+    const message = createBaseStoreLabel();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
+
 function createBaseStore(): Store {
-  return { id: 0, address: "", state: 0, jointConsensus: undefined };
+  return { id: 0, address: "", state: 0, label: undefined, jointConsensus: undefined };
 }
 
 export const Store: MessageFns<Store> = {
@@ -157,6 +236,9 @@ export const Store: MessageFns<Store> = {
     }
     if (message.state !== 0) {
       writer.uint32(24).int32(message.state);
+    }
+    if (message.label !== undefined) {
+      StoreLabel.encode(message.label, writer.uint32(34).fork()).join();
     }
     if (message.jointConsensus !== undefined) {
       writer.uint32(128).bool(message.jointConsensus);
@@ -201,6 +283,14 @@ export const Store: MessageFns<Store> = {
             message.state = reader.int32() as any;
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.label = StoreLabel.decode(reader, reader.uint32());
+            continue;
+          }
           case 16: {
             if (tag !== 128) {
               break;
@@ -229,6 +319,9 @@ export const Store: MessageFns<Store> = {
     message.id = object.id ?? 0;
     message.address = object.address ?? "";
     message.state = object.state ?? 0;
+    message.label = (object.label !== undefined && object.label !== null)
+      ? StoreLabel.fromPartial(object.label)
+      : undefined;
     message.jointConsensus = object.jointConsensus ?? undefined;
     return message;
   },

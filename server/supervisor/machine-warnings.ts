@@ -1,0 +1,80 @@
+/** Tells the operator when the cluster depends on a single machine. */
+import { canSurviveMachineLoss, minReplicasPerMachine } from '#cluster/scheduler/machines';
+import { quantity } from '#kit/quantity';
+import { ClusterError } from '#server/directory/cluster-error';
+
+import type { ClusterStatus, RegionStatus, StoreStatus } from './cluster-status';
+
+type Placement = Pick<ClusterStatus, 'replicas' | 'schedulerMembers' | 'stores' | 'regions'>;
+type Voters = Pick<RegionStatus, 'stores' | 'learners' | 'joint'>;
+
+const JOIN = 'npx typekv cluster join';
+
+/**
+ * Whether the running stores form a quorum of the region's voters. A joint configuration needs a quorum of both sets.
+ */
+export function hasMajority({ stores, learners, joint }: Voters, running: readonly number[]): boolean {
+  const groups = joint === null ? [stores.filter((id) => !learners.includes(id))] : [joint.old, joint.new];
+  return groups.every((voters) => 2 * voters.filter((id) => running.includes(id)).length > voters.length);
+}
+
+/**
+ * One sentence for each machine whose loss would stop a region or the scheduler, and then one that says what to do.
+ * Empty if there is no such machine, or if the whole cluster is on one machine.
+ */
+export function machineWarnings(status: Placement): string[] {
+  const present = status.stores.filter(({ state }) => state !== 'tombstone');
+  const machines = [...new Set(machinesOfStores(present))];
+  if (machines.length < 2) return [];
+  const running = present.filter(({ process }) => process !== null);
+  const scheduler = { stores: status.schedulerMembers, learners: [], joint: null };
+  const warnings = machines.flatMap((lost) => {
+    const remaining = running.filter(({ machine }) => machine !== lost);
+    const stops = (group: Voters) => hasMajority(group, idsOf(running)) && !hasMajority(group, idsOf(remaining));
+    const regions = status.regions.filter(stops).length;
+    const stopped = [
+      ...(regions > 0 ? [quantity(regions, 'region')] : []),
+      ...(stops(scheduler) ? ['the scheduler'] : []),
+    ];
+    return stopped.length === 0 ? [] : [`The loss of machine ${lost} would stop ${stopped.join(' and ')}.`];
+  });
+  return warnings.length === 0 ? [] : [...warnings, advice(status)];
+}
+
+function advice({ stores, replicas }: Placement): string {
+  const down = stores.find(({ state }) => state === 'down');
+  if (down !== undefined)
+    return (
+      `Start store ${down.id} again. If it is lost, run npx typekv cluster replace-store ${down.id} on its machine. ` +
+      `If the machine has lost its directory, run npx typekv cluster remove-store ${down.id} here, then ${JOIN} there.`
+    );
+  if (replicas < 3) return 'A region needs 3 replicas to survive the loss of one. Start the cluster with --replicas 3.';
+  return canSurviveMachineLoss(replicas, machinesOfStores(stores.filter(({ state }) => state === 'up')))
+    ? 'The scheduler moves replicas to other machines. Keep all machines running until this warning is gone.'
+    : `Add a store on another machine: run ${JOIN} there.`;
+}
+
+/**
+ * Checks that a new store on `machine` can take the place of `old` without more replicas on one machine than before.
+ * @throws ClusterError
+ */
+export function checkReplacement({ stores, replicas }: Placement, old: StoreStatus, machine: string): void {
+  const others = machinesOfStores(stores.filter(({ id, state }) => id !== old.id && ['up', 'down'].includes(state)));
+  const fullestWith = (last: string) => minReplicasPerMachine(replicas, [...others, last]);
+  if (fullestWith(machine) <= fullestWith(old.machine!)) return;
+  throw new ClusterError(
+    `store ${old.id} is on machine ${old.machine}. A new store here would put ${fullestWith(machine)} replicas ` +
+      'of a region on one machine, so nothing was changed.\n' +
+      `If that machine still has its directory, run npx typekv cluster replace-store ${old.id} there.\n` +
+      `Otherwise, run npx typekv cluster remove-store ${old.id} here, then ${JOIN} on that machine or a new one.\n` +
+      'To put the replicas on this machine anyway, run add-store and then remove-store.',
+  );
+}
+
+function machinesOfStores(stores: readonly StoreStatus[]): string[] {
+  return stores.flatMap(({ machine }) => machine ?? []);
+}
+
+function idsOf(stores: readonly StoreStatus[]): number[] {
+  return stores.map(({ id }) => id);
+}
