@@ -6,7 +6,7 @@ import { TestAuthority } from '#server/grpc/testing/certificates';
 
 import { SqlServer, type SqlServerOptions } from './server';
 import { memoryData } from './testing/memory-sql';
-import { type LoginOptions, SqlClient } from './testing/sql-client';
+import { type LoginOptions, SqlClient } from './protocol/sql-client';
 
 const servers: SqlServer[] = [];
 const clients: SqlClient[] = [];

@@ -5,12 +5,15 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { assumeOption, integer, positiveInteger, workingSolutionOption } from '#cli/options';
 import { print } from '#cli/print';
+import { findParts } from '#cli/solution-code';
+import { sqlParts } from '#cli/sql/sql-code';
 import { storeProgram } from '#cli/store-program';
 import { FAULT_KINDS, type FaultKind } from '#cli/torture/fault-plan';
 import { possibleFaults } from '#cli/torture/possible-faults';
 import { percentile } from '#cli/torture/recovery';
 import { Torture, type TortureResult } from '#cli/torture/torture';
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
+import { assumedParts } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 
 interface TortureFlags {
@@ -23,6 +26,8 @@ interface TortureFlags {
   readonly solution: string;
   readonly assume?: string;
 }
+
+const KINDS_PER_LINE = 8;
 
 export function define(command: Command): Action {
   command
@@ -55,12 +60,22 @@ async function torture({ faults, solution, assume, keep = false, ...flags }: Tor
     const advice = hasReferenceOf(CLUSTER_LABS) ? 'Add --solution reference.' : 'Write labs 1 to 4 first.';
     throw new UsageError(`The code of ${solution} has no lab3, or has stubs in it. ${advice}`);
   }
-  const { kinds, leftOut } = possibleFaults(faults);
+  const { kinds, leftOut: faultsLeftOut } = possibleFaults(faults);
+  const hasSql = isFound(() => sqlParts(solution) !== undefined);
+  // The SQL server can take its parts from the reference. A feed needs lab6c in the stores, which run the solution.
+  const hasFeed =
+    assumedParts(assume).has('lab6c') ||
+    isFound(() => findParts(solution, ['lab6c'], 'A feed').fromReference.length === 0);
+  const leftOut = [
+    ...faultsLeftOut,
+    ...(hasSql ? [] : ['SQL clients: the code has no lab6a and lab6b']),
+    ...(hasFeed ? [] : ['change feed: the code has no lab6c']),
+  ];
   for (const line of leftOut) print(`left out    ${line}`);
-  const run = new Torture({ ...flags, keep, kinds, program, print });
+  const run = new Torture({ ...flags, keep, kinds, solution, assume, hasSql, hasFeed, print });
   try {
     const result = await unlessInterrupted(run.run(), () => run.cleanUp());
-    summarize(keep || result.findings.length > 0, leftOut, result);
+    summarize(keep || result.findings.length > 0, leftOut, result, { kinds, stores: flags.stores });
     return result.findings.length === 0 ? EXIT.pass : EXIT.failed;
   } catch (error) {
     if (error instanceof Interrupted) return EXIT.interrupted;
@@ -68,19 +83,39 @@ async function torture({ faults, solution, assume, keep = false, ...flags }: Tor
   }
 }
 
+/** The result of a search for parts; false if the search finds none. */
+function isFound(search: () => boolean): boolean {
+  try {
+    return search();
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
+}
+
 function summarize(
   isKept: boolean,
   leftOut: readonly string[],
-  { findings, directory, counts, changes, operations, transactions, longestGapMs, recoveries, memory }: TortureResult,
+  result: TortureResult,
+  { kinds, stores }: { readonly kinds: readonly FaultKind[]; readonly stores: number },
 ): void {
+  const { findings, directory, counts, changes, operations, transactions, longestGapMs, recoveries, memory } = result;
   const { kills, pauses, cuts, slow, disks } = counts;
   print(`\nfaults      ${kills} kills, ${pauses} pauses, ${cuts} cuts, ${slow} slow links, ${disks} full disks`);
+  const injected = kinds.map((kind) => `${kind} ${result.injected.get(kind) ?? 0}`);
+  for (let i = 0; i < injected.length; i += KINDS_PER_LINE)
+    print(`${(i === 0 ? 'by kind' : '').padEnd(12)}${injected.slice(i, i + KINDS_PER_LINE).join(', ')}`);
   for (const line of leftOut) print(`left out    ${line}`);
+  print(`stores      ${result.firstStoresGone} of the first ${stores} have left`);
   print(`regions     ${changes.regions}: ${changes.splits} splits, ${changes.moves} moves`);
   print(`operations  ${operations}`);
   print(
     `committed   ${transactions} transactions; the longest time between two was ${(longestGapMs / 1000).toFixed(1)} s`,
   );
+  print(`sql         ${result.sqlTransfers} transfers committed`);
+  print(`feed        ${result.feedChanges} changes`);
+  print(`export      ${result.restored} keys and rows restored and compared`);
+  print(`paused      ${result.paused.requests} requests had to succeed; ${result.paused.splits} splits during pauses`);
   const times = recoveries.filter(({ hadMajority }) => hadMajority).map(({ tookMs }) => tookMs);
   const others = recoveries.filter(({ hadMajority }) => !hadMajority).map(({ tookMs }) => tookMs);
   print(`no answer   ${describe(times)} (${times.length} kills, a majority ran)`);

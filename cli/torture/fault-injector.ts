@@ -1,23 +1,25 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { LocalCluster } from '#server/supervisor/local-cluster';
-import type { StoreEnd } from '#server/supervisor/supervised-store';
+import { type ClusterStatus, hasMajority } from '#server/supervisor/cluster-status';
 import { THIS_SYSTEM } from '#server/system/system';
 
-import type { Fault } from './fault-plan';
-import type { Findings } from './findings';
-import type { Network } from './network';
+import type { Fault, FaultKind } from './fault-plan';
+import { StepFailed } from './machines/commands';
+import type { MachineStore } from './machines/machine';
+import type { Machines } from './machines/machines';
+import type { Network } from './machines/network';
+import type { PauseCheck } from './pause-check';
 import type { Absence } from './recovery';
 
 export interface FaultInjectorOptions {
-  readonly cluster: LocalCluster;
+  readonly machines: Machines;
   readonly network: Network;
-  /** The id of the store that is the scheduler; undefined if there is none at the moment. */
-  readonly scheduler: () => Promise<number | undefined>;
-  readonly findings: Findings;
+  readonly pauseCheck: PauseCheck;
+  /** The kinds of faults of this run. One fault includes another only if that kind is among them. */
+  readonly kinds: readonly FaultKind[];
+  /** Writes so much that regions split, until `action` has completed. */
+  readonly whileSplitting: (action: () => Promise<void>) => Promise<void>;
   readonly report: (line: string) => void;
-  /** Writes a line to the log file only. */
-  readonly log: (line: string) => void;
   /** The time in milliseconds since the beginning of the run. */
   readonly now: () => number;
 }
@@ -31,82 +33,103 @@ const SLOW_MS = 100;
 /** Executes the faults of a plan, and records what they did. */
 export class FaultInjector {
   readonly counts = { kills: 0, pauses: 0, cuts: 0, slow: 0, disks: 0 };
+  /** How often each kind of fault was injected. */
+  readonly injected = new Map<FaultKind, number>();
   /** The time of each kill. Killing several stores at once counts as one kill. */
   readonly killedAt: number[] = [];
   readonly absences: Absence[] = [];
-  /** The stores whose disks are full. */
-  private readonly full = new Set<number>();
-  private isStopped = false;
 
   constructor(private readonly options: FaultInjectorOptions) {}
 
-  /** Completes when the fault is over, and all stores run again. */
+  /** Completes when the fault is over, and all stores run again. @throws StepFailed */
   async inject(fault: Fault): Promise<void> {
-    const { kind, lastsMs } = fault;
-    const stores = kind === 'scheduler' ? [(await this.options.scheduler()) ?? fault.stores[0]!] : fault.stores;
-    const lasts = `${(lastsMs / 1000).toFixed(1)} s`;
-    const names = `${stores.length === 1 ? 'store' : 'stores'} ${stores.join(', ')}`;
-    if (kind === 'pause') return this.pause(stores, lastsMs, `pause ${names} for ${lasts}`);
-    if (kind === 'cut') return this.cut(fault, `cut ${names} off (${describe(fault)}) for ${lasts}`);
-    if (kind === 'slow') return this.slow(stores[0]!, lastsMs, `slow links of ${names} for ${lasts}`);
-    if (kind === 'disk') return this.fill(stores[0]!, lastsMs, `full disk of ${names} for ${lasts}`);
-    return this.kill(
-      stores,
-      lastsMs,
-      `kill ${kind === 'all' ? 'all stores' : names}${kind === 'scheduler' ? ', the scheduler' : ''} for ${lasts}`,
-    );
+    const { stores } = this.options.machines;
+    const chosen = fault.stores.map((position) => stores[position - 1]!);
+    if ((await this.execute(fault, chosen)) !== 'not injected')
+      this.injected.set(fault.kind, (this.injected.get(fault.kind) ?? 0) + 1);
   }
 
-  /** Handles a store process that exited on its own. */
-  ended(storeId: number, { failure, code, signal }: StoreEnd): void {
-    if (this.full.has(storeId))
-      return this.options.report(`store ${storeId} stopped: ${failure?.message ?? `exit code ${code}`}`);
-    this.options.findings.add(
-      `store ${storeId} stopped: ${failure?.stack ?? failure?.message ?? signal ?? `exit code ${code}`}`,
-    );
-    void this.restart([storeId]);
+  private async execute(fault: Fault, stores: readonly MachineStore[]): Promise<void | 'not injected'> {
+    const store = stores[0]!;
+    switch (fault.kind) {
+      case 'kill':
+      case 'two':
+        return this.kill(stores, fault);
+      case 'all':
+        return this.kill(stores, fault, 'all stores');
+      case 'scheduler':
+        return this.killScheduler(fault);
+      case 'pause':
+        return this.pause(store, fault, '');
+      case 'split':
+        return this.options.whileSplitting(() => this.pause(store, fault, ' while regions split'));
+      case 'cut':
+        return this.cut(stores, fault);
+      case 'slow':
+        return this.slow(store, fault);
+      case 'disk':
+        return this.fill(store, fault);
+      case 'supervisor':
+        return this.killSupervisor(store, fault);
+      case 'ahead':
+      case 'behind':
+        return this.jump(fault);
+      case 'join':
+        return this.join(1, fault);
+      case 'joins':
+        return this.join(2, fault);
+      case 'replace':
+        return this.replace(fault);
+    }
   }
 
-  private async kill(stores: readonly number[], lastsMs: number, what: string): Promise<void> {
-    const { cluster, report, now } = this.options;
-    report(what);
+  private async kill(stores: readonly MachineStore[], { lastsMs }: Fault, names = namesOf(stores)): Promise<void> {
+    this.options.report(`kill ${names} for ${seconds(lastsMs)}`);
     this.counts.kills += stores.length;
-    this.killedAt.push(now());
+    this.killedAt.push(this.options.now());
     await this.without(stores, async () => {
-      await Promise.all(stores.map((storeId) => cluster.kill(storeId)));
+      await Promise.all(stores.map((store) => store.machine.press('kill', store)));
       await sleep(lastsMs);
-      await this.restart(stores);
+      await Promise.all(stores.map((store) => store.machine.press('restart', store)));
     });
   }
 
-  private async restart(stores: readonly number[]): Promise<void> {
-    if (this.isStopped) return;
-    const { cluster, findings, log } = this.options;
-    const start = async (storeId: number): Promise<void> => {
-      try {
-        await cluster.startStore(storeId);
-        log(`store ${storeId} runs again`);
-      } catch (error) {
-        findings.add(`store ${storeId} did not restart: ${(error as Error).message}`);
-      }
-    };
-    await Promise.all(stores.map(start));
+  private async killScheduler(fault: Fault): Promise<void> {
+    const store = await this.scheduler();
+    await this.kill([store], fault, `store ${store.id}, the scheduler`);
   }
 
-  private async pause(stores: readonly number[], lastsMs: number, what: string): Promise<void> {
-    const { cluster, report } = this.options;
-    report(what);
-    this.counts.pauses += stores.length;
-    await this.without(stores, async () => {
-      for (const storeId of stores) cluster.pause(storeId);
-      await sleep(lastsMs);
-      this.resume();
+  private async scheduler(): Promise<MachineStore> {
+    const { machines } = this.options;
+    const { scheduler } = await machines.status();
+    const store = machines.stores.find(({ id }) => id === scheduler);
+    if (store === undefined) throw new StepFailed(`store ${scheduler} was removed, and is the scheduler`);
+    return store;
+  }
+
+  private async pause(store: MachineStore, { lastsMs }: Fault, remark: string): Promise<void> {
+    const { machines, pauseCheck, report } = this.options;
+    const isTolerated = this.tolerates(await machines.status(), store);
+    report(`pause store ${store.id} for ${seconds(lastsMs)}${remark}`);
+    this.counts.pauses++;
+    await this.without([store], async () => {
+      await store.machine.press('pause', store);
+      await (isTolerated ? pauseCheck.during(store.id, lastsMs) : sleep(lastsMs));
+      await store.machine.press('resume', store);
     });
   }
 
-  private async cut({ stores, direction, lastsMs }: Fault, what: string): Promise<void> {
+  /** Whether all regions and the scheduler have a majority without the store. With fewer than 3 replicas they do not. */
+  private tolerates({ regions, schedulerMembers }: ClusterStatus, store: MachineStore): boolean {
+    const others = this.options.machines.stores.filter((other) => other !== store).map(({ id }) => id);
+    const members = schedulerMembers.filter((id) => others.includes(id));
+    return 2 * members.length > schedulerMembers.length && regions.every((region) => hasMajority(region, others));
+  }
+
+  private async cut(stores: readonly MachineStore[], { direction, lastsMs }: Fault): Promise<void> {
     const { network, report } = this.options;
-    report(what);
+    const how = { both: 'both ways', from: 'it only hears', to: 'it only speaks' }[direction];
+    report(`cut ${namesOf(stores)} off (${how}) for ${seconds(lastsMs)}`);
     this.counts.cuts++;
     await this.without(stores, async () => {
       network.cut(stores, direction);
@@ -115,51 +138,97 @@ export class FaultInjector {
     });
   }
 
-  private async slow(storeId: number, lastsMs: number, what: string): Promise<void> {
+  private async slow(store: MachineStore, { lastsMs }: Fault): Promise<void> {
     const { network, report } = this.options;
-    report(what);
+    report(`slow links of store ${store.id} for ${seconds(lastsMs)}`);
     this.counts.slow++;
-    await this.without([storeId], async () => {
-      network.slowDown(storeId, SLOW_MS);
+    await this.without([store], async () => {
+      network.slowDown(store, SLOW_MS);
       await sleep(lastsMs);
       network.mend();
     });
   }
 
-  private async fill(storeId: number, lastsMs: number, what: string): Promise<void> {
-    const { cluster, report } = this.options;
-    if (!THIS_SYSTEM.fillDisk(cluster.pid(storeId))) return report(`no full disk: prlimit failed for store ${storeId}`);
-    report(what);
+  private async fill(store: MachineStore, { lastsMs }: Fault): Promise<void | 'not injected'> {
+    const { machine, id, pid } = store;
+    if (pid === undefined || !THIS_SYSTEM.fillDisk(pid)) {
+      this.options.report(`no full disk: prlimit failed for store ${id}`);
+      return 'not injected';
+    }
+    this.options.report(`full disk of store ${id} for ${seconds(lastsMs)}`);
     this.counts.disks++;
-    this.full.add(storeId);
-    await this.without([storeId], async () => {
+    store.pid = undefined;
+    // A supervisor ends when its last store has failed.
+    const supervisor = machine.stores.length === 1 ? machine.release() : undefined;
+    await this.without([store], async () => {
       await sleep(lastsMs);
-      // A store stops only if it tries to write to its full disk, so it may still be running. Kill it, because the
-      // limit that simulates the full disk lasts as long as the process.
-      await cluster.kill(storeId);
-      this.full.delete(storeId);
-      await this.restart([storeId]);
+      // A store fails only if it tries to write, so it may still run. The limit that simulates the full disk lasts as
+      // long as the process, so it needs a restart in both cases.
+      await supervisor?.stop();
+      await (supervisor === undefined ? machine.press('restart', store) : machine.start());
     });
   }
 
-  /** Resumes paused stores, and starts no more stores. */
-  stop(): void {
-    this.isStopped = true;
-    this.resume();
+  /** Kills a supervisor, first while its stores run, and then again while they start. */
+  private async killSupervisor({ machine }: MachineStore, { lastsMs }: Fault): Promise<void> {
+    this.options.report(`kill the supervisor of ${machine.name} (${namesOf(machine.stores)}), twice`);
+    await this.without(machine.stores, async () => {
+      await machine.killSupervisor();
+      await machine.killSupervisorAtStart(lastsMs);
+      await machine.start();
+    });
   }
 
-  private resume(): void {
-    for (const storeId of this.options.cluster.addresses.keys()) this.options.cluster.resume(storeId);
+  /**
+   * Moves the clock of the scheduler's machine, and later corrects it. In between, the scheduler may be killed, so that
+   * a store with another clock continues its timestamps.
+   */
+  private async jump(fault: Fault): Promise<void> {
+    const { kind, jumpMs, lastsMs, hasKill } = fault;
+    const { machine } = await this.scheduler();
+    this.options.report(`set the clock of ${machine.name} ${jumpMs / 1000} s ${kind} for ${seconds(lastsMs)}`);
+    machine.setClock(kind === 'ahead' ? jumpMs : -jumpMs);
+    await sleep(lastsMs);
+    if (hasKill && this.options.kinds.includes('scheduler')) await this.killScheduler({ ...fault, lastsMs: 0 });
+    machine.setClock(0);
   }
 
-  private async without(stores: readonly number[], action: () => Promise<void>): Promise<void> {
-    const absences = stores.map((storeId): Absence => ({ storeId, from: this.options.now(), until: Infinity }));
+  /** New machines join, and as many of the oldest stores leave. Another store may be killed while they leave. */
+  private async join(count: number, fault: Fault): Promise<void> {
+    const { machines, kinds, report } = this.options;
+    report(count === 1 ? 'a machine joins' : `${count} machines join at the same time`);
+    await machines.join(count);
+    for (let i = 0; i < count; i++) {
+      const oldest = machines.stores[0]!;
+      report(`remove store ${oldest.id} of ${oldest.machine.name}`);
+      await machines.remove(oldest, async () => {
+        if (fault.hasKill && kinds.includes('kill')) await this.kill([machines.stores[fault.stores[0]! - 1]!], fault);
+      });
+    }
+  }
+
+  /** Replaces the oldest store. It may be killed first and never return, if the cluster can tolerate that. */
+  private async replace({ hasKill }: Fault): Promise<void> {
+    const { machines, report } = this.options;
+    const store = machines.stores[0]!;
+    const isLost = hasKill && this.tolerates(await machines.status(), store);
+    report(`replace store ${store.id}${isLost ? ', which is lost' : ''}`);
+    if (isLost) await store.machine.press('kill', store);
+    await machines.replace(store);
+  }
+
+  private async without(stores: readonly MachineStore[], action: () => Promise<void>): Promise<void> {
+    const absences = stores.map(({ id }): Absence => ({ storeId: id, from: this.options.now(), until: Infinity }));
     this.absences.push(...absences);
     await action();
     for (const absence of absences) absence.until = this.options.now();
   }
 }
 
-function describe({ direction }: Fault): string {
-  return { both: 'both ways', from: 'it only hears', to: 'it only speaks' }[direction];
+function namesOf(stores: readonly MachineStore[]): string {
+  return `${stores.length === 1 ? 'store' : 'stores'} ${stores.map(({ id }) => id).join(', ')}`;
+}
+
+function seconds(durationMs: number): string {
+  return `${(durationMs / 1000).toFixed(1)} s`;
 }

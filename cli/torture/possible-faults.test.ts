@@ -9,7 +9,15 @@ test.each<[string, System, string[]]>([
   ['Linux', new System('linux', { ...NO_CALLS, run: () => '' }), []],
   ['Linux without prlimit', new System('linux', NO_CALLS), ['disk: prlimit is not installed']],
   ['macOS', macos(() => ''), ['disk: macOS has no prlimit']],
-  ['Windows', WINDOWS, ['pause: Windows has no signal that pauses a process', 'disk: Windows has no prlimit']],
+  [
+    'Windows',
+    WINDOWS,
+    [
+      'pause: Windows has no signal that pauses a process',
+      'disk: Windows has no prlimit',
+      'split: Windows has no signal that pauses a process',
+    ],
+  ],
 ])('on %s, each kind of fault is injected, or left out by name', (_, system, leftOut) => {
   const kinds = FAULT_KINDS.filter((kind) => !leftOut.some((line) => line.startsWith(`${kind}:`)));
   expect(possibleFaults(FAULT_KINDS, system)).toEqual({ kinds, leftOut });

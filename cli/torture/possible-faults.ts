@@ -3,7 +3,7 @@ import { UsageError } from '#grader/usage-error';
 
 import type { FaultKind } from './fault-plan';
 
-const NEEDS: Partial<Record<FaultKind, Feature>> = { pause: 'pause', disk: 'full disk' };
+const NEEDS: Partial<Record<FaultKind, Feature>> = { pause: 'pause', split: 'pause', disk: 'full disk' };
 
 export interface PossibleFaults {
   readonly kinds: readonly FaultKind[];

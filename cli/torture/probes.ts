@@ -7,7 +7,7 @@ import { rawKey } from './key-space';
 import type { Answer } from './recovery';
 
 const PROBES = 8;
-const PAUSE_MS = 150;
+const PAUSE_MS = 200;
 
 /** Continuously reads keys across the whole key space, to detect when some of them are unavailable. */
 export class Probes {

@@ -19,7 +19,7 @@ export class Registers {
   private puts = 0;
 
   constructor(
-    private readonly kv: KvClient,
+    private readonly kv: Pick<KvClient, 'get' | 'put' | 'delete'>,
     private readonly random: () => number,
   ) {}
 

@@ -8,11 +8,12 @@ import { Unavailable } from '#kit/unavailable';
 
 import type { Findings } from './findings';
 import { transactionKey } from './key-space';
+import type { Observe } from './pause-check';
 
 const ACCOUNTS = 16;
 const FIRST_BALANCE = 100;
 /** Each transfer writes this padding into a new record, so that regions grow and split. */
-const PADDING = '.'.repeat(300);
+const PADDING = '.'.repeat(50);
 const STEPS = 20_000_000;
 
 /**
@@ -31,6 +32,7 @@ export class Transfers {
     private readonly client: TransactionClient,
     private readonly random: () => number,
     private readonly findings: Findings,
+    private readonly observe: Observe,
   ) {}
 
   /** Opens the accounts. @returns whether they are open */
@@ -60,10 +62,9 @@ export class Transfers {
   /** Reads all accounts, and a few records. */
   audit(client: number): Promise<CommitOutcome['kind']> {
     return this.run(client, async (transaction) => {
-      const balances = await Promise.all(accounts().map(async (account) => balanceOf(await transaction.get(account))));
-      const sum = balances.reduce((left, right) => left + right);
-      if (sum !== ACCOUNTS * FIRST_BALANCE)
-        this.findings.add(`a transaction read accounts with the sum ${sum}, not ${ACCOUNTS * FIRST_BALANCE}`);
+      const read = accounts().map(async (account) => [account, await transaction.get(account)] as const);
+      const problem = sumProblem(new Map(await Promise.all(read)));
+      if (problem !== undefined) this.findings.add(`a transaction read ${problem}`);
       await transaction.scan({ start: transactionKey(this.random(), ''), limit: 20 });
     });
   }
@@ -82,14 +83,17 @@ export class Transfers {
     body: (transaction: RecordedTransaction) => Promise<void>,
   ): Promise<CommitOutcome['kind']> {
     const beganAt = ++this.positions;
-    let transaction: ClientTransaction | undefined;
-    let recorded: RecordedTransaction | undefined;
+    let transaction = undefined as ClientTransaction | undefined;
+    let recorded = undefined as RecordedTransaction | undefined;
     let outcome: CommitOutcome;
     try {
-      transaction = await this.client.begin();
-      recorded = new RecordedTransaction(transaction, () => undefined);
-      await body(recorded);
-      outcome = await transaction.commit();
+      const attempt = async (): Promise<CommitOutcome> => {
+        transaction = await this.client.begin();
+        recorded = new RecordedTransaction(transaction, () => undefined);
+        await body(recorded);
+        return transaction.commit();
+      };
+      outcome = await this.observe(attempt, ({ kind }) => (kind === 'unknown' ? 'commit: unknown' : undefined));
     } catch (error) {
       if (!(error instanceof Unavailable)) throw error;
       transaction?.rollback();
@@ -115,6 +119,12 @@ export class Transfers {
     this.longestGapMs = Math.max(this.longestGapMs, now - (this.lastCommit ?? now));
     this.lastCommit = now;
   }
+}
+
+/** Describes the accounts among the entries if their sum is wrong. */
+export function sumProblem(entries: ReadonlyMap<string, string | null>): string | undefined {
+  const sum = accounts().reduce((total, account) => total + balanceOf(entries.get(account) ?? null), 0);
+  return sum === ACCOUNTS * FIRST_BALANCE ? undefined : `accounts with the sum ${sum}, not ${ACCOUNTS * FIRST_BALANCE}`;
 }
 
 function accountKey(number: number): string {

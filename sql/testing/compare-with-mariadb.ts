@@ -11,7 +11,7 @@
 import { randomQuery } from './random/random-query';
 import { randomTables } from './random/recorded-queries';
 import { haveSameRows } from './random/same-rows';
-import { type Answer, AnswerError, SqlClient } from './sql-client';
+import { type Answer, AnswerError, SqlClient } from '#sql/protocol/sql-client';
 
 const QUERIES_PER_SEED = 100;
 

@@ -1,4 +1,4 @@
-import type { Answer } from './sql-client';
+import type { Answer } from '#sql/protocol/sql-client';
 
 /**
  * Formats a result as the command-line client `mariadb` prints it. Returns an empty text if the statement has no result

@@ -9,7 +9,7 @@ import { freePorts } from '#server/supervisor/free-ports';
 import { PROJECT_ROOT } from '#grader/root';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { printTable } from '#sql/testing/print-table';
-import { AnswerError, SqlClient } from '#sql/testing/sql-client';
+import { AnswerError, SqlClient } from '#sql/protocol/sql-client';
 
 import { ended, runTypekv, startTypekv } from './testing/run-typekv';
 

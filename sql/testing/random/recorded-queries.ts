@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
-import { AnswerError, SqlClient } from '#sql/testing/sql-client';
+import { AnswerError, SqlClient } from '#sql/protocol/sql-client';
 
 import { Random } from './random';
 import { randomQuery } from './random-query';

@@ -2,12 +2,12 @@ import { type Socket, connect } from 'node:net';
 import { once } from 'node:events';
 import { connect as connectEncrypted } from 'node:tls';
 
-import { CAPABILITY } from '#sql/protocol/capabilities';
-import { COMMAND } from '#sql/protocol/connection';
-import { PASSWORD_PLUGIN, UTF8, proofOf } from '#sql/protocol/handshake';
-import { Packets } from '#sql/protocol/packets';
-import { Payload, PayloadReader } from '#sql/protocol/payload';
-import { WIRE_TYPE } from '#sql/protocol/result-columns';
+import { CAPABILITY } from './capabilities';
+import { COMMAND } from './connection';
+import { PASSWORD_PLUGIN, UTF8, proofOf } from './handshake';
+import { Packets } from './packets';
+import { Payload, PayloadReader } from './payload';
+import { WIRE_TYPE } from './result-columns';
 
 /** The answer to a statement. Values are text, as the server sends them. */
 export interface Answer {
@@ -39,7 +39,7 @@ const ANSWER_BYTES_MAX = 1024 ** 3;
 const CAPABILITIES =
   CAPABILITY.protocol41 | CAPABILITY.secureConnection | CAPABILITY.authenticationPlugin | CAPABILITY.longPassword;
 
-/** A small client of MySQL's protocol, for tests. */
+/** A small client of MySQL's protocol, for `torture` and for tests. */
 export class SqlClient {
   private readonly packets: Packets;
 
