@@ -106,7 +106,7 @@ export class SqlTransfers {
    * @param expected the transfers that the tables must have
    * @returns whether they could be read
    */
-  async checkAll(name = 'SQL', port = this.port, expected = this.acknowledged()): Promise<boolean> {
+  async checkAll(name = 'SQL', port = this.port, expected: readonly number[] = this.acknowledged()): Promise<boolean> {
     const connection = await connectTo(port);
     const outcome = await attempt(connection, async (sql) => this.compare(name, await readTables(sql, true), expected));
     connection.close();
