@@ -24,3 +24,13 @@ test('a fault concerns distinct stores of the cluster: all for "all", and as man
       if (fault.kind === 'two') expect(fault.stores).toHaveLength(Math.min(2, stores));
     }
 });
+
+test('with every seed, the first round has every kind, and exchanges five stores', () => {
+  const exchanged: Partial<Record<FaultKind, number>> = { join: 1, joins: 2, replace: 1 };
+  for (let seed = 1; seed <= 20; seed++) {
+    const plan = new FaultPlan({ seed, stores: 5, kinds: FAULT_KINDS });
+    const kinds = plan.round.map((_, number) => plan.fault(number).kind);
+    expect(new Set(kinds)).toEqual(new Set(FAULT_KINDS));
+    expect(kinds.reduce((sum, kind) => sum + (exchanged[kind] ?? 0), 0)).toBe(5);
+  }
+});

@@ -11,11 +11,13 @@ import { EXIT } from '#cli/exit-codes';
 
 import { ended, runTypekv, startTypekv } from './testing/run-typekv';
 
-test('a cluster whose processes are all killed under load has lost nothing', async () => {
-  const { status, stdout, stderr } = await runTypekv('torture', '--stores', '3', '--seconds', '1', '--faults', 'all');
+test('a cluster whose processes are all killed under load has lost nothing, nor have its feed and its export', async () => {
+  const { status, stdout, stderr } = await runTypekv('torture', '--stores', '2', '--seconds', '1', '--faults', 'all');
   expect(stderr).toBe('');
   expect(stdout).toContain('kill all stores');
-  expect(stdout).toContain('faults      3 kills');
+  expect(stdout).toContain('faults      2 kills');
+  expect(stdout).toContain('2 stores run on 2 machines');
+  for (const line of ['sql', 'feed', 'export']) expect(stdout).toMatch(new RegExp(`^${line} +[1-9]`, 'm'));
   expect(stdout).toContain('PASSED');
   expect(status).toBe(EXIT.pass);
 });
@@ -24,7 +26,7 @@ test('Ctrl-C leaves no process and no folder behind, however often it is pressed
   const folder = mkdtempSync(join(tmpdir(), 'typekv-interrupted-'));
   const before = process.env['TMPDIR'];
   process.env['TMPDIR'] = folder;
-  const run = startTypekv('torture', '--stores', '3', '--seconds', '60', '--faults', 'kill');
+  const run = startTypekv('torture', '--stores', '1', '--seconds', '60', '--faults', 'kill');
   if (before === undefined) delete process.env['TMPDIR'];
   else process.env['TMPDIR'] = before;
   let presses: NodeJS.Timeout | undefined;
