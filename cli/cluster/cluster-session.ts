@@ -254,8 +254,8 @@ export class ClusterSession {
 
   private printNews(): void {
     // Resume any pending removal of stores: since the last check, another machine may have joined the cluster, or may
-    // have removed one of this machine's stores.
-    if (this.cluster.record.network !== undefined) this.changes.resume();
+    // have removed one of this machine's stores. Without TLS, this check is also how a first machine learns of a join.
+    this.changes.resume();
     // Print no summary if the cluster spans several machines: this process does not know the remote leaders.
     const summary = this.cluster.others.addresses.size > 0 ? undefined : this.news.summary();
     if (summary !== undefined) print(summary);

@@ -27,11 +27,6 @@ export interface LocalClusterOptions extends PlaceOptions {
   readonly regionMaxBytes?: number;
   /** Which Raft features to use. Default: `production`, limited to the features that the solution implements. */
   readonly raft?: RaftKind;
-  /**
-   * Overrides the addresses at which a store reaches the others, so that a test can put a proxy between them. Default:
-   * their real addresses.
-   */
-  readonly addressesFrom?: (storeId: number) => StoreAddresses;
   /** The log of each store, `store-1.log` in the directory. Default: none. */
   readonly log?: Omit<LogOptions, 'file'>;
   readonly program: StoreProgram;
@@ -125,13 +120,13 @@ export class LocalCluster {
   /** Starts one store that is not running. @throws ClusterError, StartFailed */
   async startStore(storeId: number): Promise<void> {
     if (this.hasProcess(storeId)) throw new ClusterError(`store ${storeId} runs already`);
-    const { directory, program, addressesFrom = () => this.addresses, log, events = {} } = this.options;
+    const { directory, program, log, events = {} } = this.options;
     const { network } = this.recorded.places();
     const { identity, initialized, scheduler } = this.record;
     const options = {
       storeId,
       ...(identity !== undefined && { identity }),
-      addresses: [...allAddresses({ addresses: addressesFrom(storeId), network })],
+      addresses: [...allAddresses({ addresses: this.addresses, network })],
       ...(network && { listen: network.listen.get(storeId)! }),
       ...(network?.security && { security: network.security }),
       directory: join(directory, `store-${storeId}`),

@@ -53,7 +53,8 @@ export class RunningCommand {
   /** The last lines that went to the log. */
   readonly lines: string[] = [];
   private readonly child: ChildProcess;
-  private printedAt = performance.now();
+  /** When the command last printed a line that it had not printed before. */
+  private progressedAt = performance.now();
 
   constructor(
     readonly name: string,
@@ -66,9 +67,11 @@ export class RunningCommand {
       stdio: ['ignore', 'pipe', 'pipe'],
       ...THIS_SYSTEM.treeOptions,
     });
+    const printed = new Set<string>();
     const record = (line: string): void => {
-      this.printedAt = performance.now();
       if (line === '') return;
+      if (!printed.has(line)) this.progressedAt = performance.now();
+      printed.add(line);
       if (this.lines.push(line) > LAST_LINES) this.lines.shift();
       log(`${name} | ${line}`);
     };
@@ -100,7 +103,7 @@ export class RunningCommand {
   /** @throws StepFailed unless the command ends with exit code 0. It may take any time while it prints progress. */
   async succeeds(): Promise<void> {
     while (this.end === undefined) {
-      if (performance.now() - this.printedAt > PATIENCE_MS)
+      if (performance.now() - this.progressedAt > PATIENCE_MS)
         throw this.failure(`has made no progress for ${PATIENCE_MS / 1000} s`);
       await sleep(POLL_MS);
     }
