@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { type ClusterStatus, hasMajority } from '#server/supervisor/cluster-status';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { hasMajority } from '#server/supervisor/machine-warnings';
 import { THIS_SYSTEM } from '#server/system/system';
 
 import type { Fault, FaultKind } from './fault-plan';
@@ -86,9 +87,9 @@ export class FaultInjector {
   private async kill(stores: readonly MachineStore[], { lastsMs }: Fault, names = namesOf(stores)): Promise<void> {
     this.options.report(`kill ${names} for ${seconds(lastsMs)}`);
     this.counts.kills += stores.length;
-    this.killedAt.push(this.options.now());
     await this.without(stores, async () => {
       await Promise.all(stores.map((store) => store.machine.press('kill', store)));
+      this.killedAt.push(this.options.now());
       await sleep(lastsMs);
       await Promise.all(stores.map((store) => store.machine.press('restart', store)));
     });
