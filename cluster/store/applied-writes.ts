@@ -1,17 +1,36 @@
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
-/** A subscription is dropped if it is not polled for this many ticks, or if it buffers more than this many bytes. */
+/** A subscription is dropped if it is not polled for this many ticks. */
 const FOLLOWER_TICKS_MAX = 1_200;
-const FOLLOWER_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Limits the bytes that all subscriptions of a store buffer together. Above it, the largest one is dropped. */
+export class SubscriptionBudget {
+  private readonly buffered = new Map<WriteFollower, number>();
+  private bytes = 0;
+
+  constructor(private readonly maxBytes = 64 * 1024 * 1024) {}
+
+  add(follower: WriteFollower, bytes: number): void {
+    this.buffered.set(follower, (this.buffered.get(follower) ?? 0) + bytes);
+    this.bytes += bytes;
+    while (this.bytes > this.maxBytes) [...this.buffered].reduce((max, next) => (next[1] > max[1] ? next : max))[0].lose();
+  }
+
+  release(follower: WriteFollower): void {
+    this.bytes -= this.buffered.get(follower) ?? 0;
+    this.buffered.delete(follower);
+  }
+}
 
 /**
  * A subscription to the write batches that a peer applies, in their order. It is not a follower in the sense of Raft.
  */
 export class WriteFollower {
   private batches: WriteBatch[] | undefined = [];
-  private bytes = 0;
   private ticks = 0;
+
+  constructor(private readonly budget = new SubscriptionBudget()) {}
 
   /**
    * Takes the batches since the last call. `undefined` if the subscription was dropped: the caller must subscribe
@@ -20,7 +39,8 @@ export class WriteFollower {
   take(): readonly WriteBatch[] | undefined {
     const { batches } = this;
     if (batches !== undefined) this.batches = [];
-    this.bytes = this.ticks = 0;
+    this.ticks = 0;
+    this.budget.release(this);
     return batches;
   }
 
@@ -29,10 +49,11 @@ export class WriteFollower {
   }
 
   add(batch: WriteBatch): void {
-    this.batches?.push(batch);
-    for (const operation of batch)
-      this.bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
-    if (this.bytes > FOLLOWER_BYTES_MAX) this.lose();
+    if (this.batches === undefined) return;
+    this.batches.push(batch);
+    let bytes = 0;
+    for (const operation of batch) bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
+    this.budget.add(this, bytes);
   }
 
   tick(): void {
@@ -42,6 +63,7 @@ export class WriteFollower {
   /** Drops the subscription. A subscriber calls it to unsubscribe. */
   lose(): void {
     this.batches = undefined;
+    this.budget.release(this);
   }
 }
 
@@ -54,8 +76,8 @@ export class AppliedWrites {
    */
   private accepted: WriteBatch[] = [];
 
-  follow(): WriteFollower {
-    const follower = new WriteFollower();
+  follow(budget?: SubscriptionBudget): WriteFollower {
+    const follower = new WriteFollower(budget);
     this.followers.push(follower);
     return follower;
   }
@@ -90,6 +112,11 @@ export class AppliedWrites {
     this.followers = [];
     this.accepted = [];
   }
+}
+
+/** The number of keys that a command deletes. Locks do not count: every transaction deletes the locks that it wrote. */
+export function deletesOf({ requests }: RaftCmdRequest): number {
+  return requests.reduce((count, { delete: remove }) => count + Number(remove !== undefined && remove.cf !== 'lock'), 0);
 }
 
 /** The bytes of the keys and values that a command writes. */

@@ -20,7 +20,7 @@ import { type Entry, type HardState, type Message, MessageType, type Snapshot } 
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import type { CommittedEntry, RaftMessage } from '#kit/wire/raft-server';
 
-import { AppliedWrites, sizeOf, type WriteFollower } from './applied-writes';
+import { AppliedWrites, deletesOf, sizeOf, type SubscriptionBudget, type WriteFollower } from './applied-writes';
 import { type ChangingPeer, JointRaftNode } from '#cluster/raft/joint/change-roles';
 import { checkChanging, checkPeer, checkUnchanging } from './check-command';
 import { applyAdmin, proposeAdmin } from './admin-commands';
@@ -53,6 +53,8 @@ export interface PeerEnvironment {
   readonly engine: Engine;
   readonly transport: Transport;
   readonly snapshots: SnapshotSender;
+  /** Default: each subscription has its own limit. */
+  readonly subscriptions?: SubscriptionBudget;
   readonly random: (bound: number) => number;
   /** The clock of this store, in milliseconds. Only needed for leases. */
   readonly now?: () => number;
@@ -90,6 +92,8 @@ export class Peer implements RegionPeer, ChangingPeer {
    * The bytes of keys and values that were written since the region's size was last measured. `Infinity` if not known.
    */
   bytesWritten = Infinity;
+  /** The number of keys that were deleted since the region's size was last measured. */
+  keysDeleted = 0;
   /** The size of the region's data in bytes, when it was last measured. */
   approximateSize = 0;
   readonly #environment: PeerEnvironment;
@@ -227,7 +231,7 @@ export class Peer implements RegionPeer, ChangingPeer {
 
   /** Subscribes to the writes that this peer applies from now on, whichever leader proposed them. */
   followWrites(): WriteFollower {
-    return this.#writes.follow();
+    return this.#writes.follow(this.#environment.subscriptions);
   }
 
   /** Called after the store has processed a ready of this peer. */
@@ -245,6 +249,7 @@ export class Peer implements RegionPeer, ChangingPeer {
     const refused = changesRegions ? checkChanging(this.region, command) : undefined;
     if (refused !== undefined) return refused;
     if (changesRegions) this.bytesWritten += sizeOf(command);
+    this.keysDeleted += deletesOf(command);
     this.#writes.accept(command);
     return undefined;
   }

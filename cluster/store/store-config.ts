@@ -45,6 +45,15 @@ export interface StoreConfig {
    * 1, at most `logEntriesLimit`. Default 1,000.
    */
   readonly logEntriesThreshold?: number;
+  /**
+   * In the production profile, a follower that lacks more bytes of a region's log gets a snapshot (`LogBudget`). At
+   * least 1. Default 32 MiB.
+   */
+  readonly logBytesLimit?: number;
+  /** The production profile's limit for the applied entries of all logs of a store. At least 1. Default 96 MiB. */
+  readonly storeLogBytesLimit?: number;
+  /** The production profile truncates a log that has not grown for this many ticks. At least 1. Default 100. */
+  readonly idleLogTicks?: number;
 
   /**
    * Whether regions can change: peers are added and removed, regions are split, and leaderships are transferred (parts
@@ -143,6 +152,9 @@ const DEFAULTS = {
   compacts: true,
   logEntriesLimit: 10_000,
   logEntriesThreshold: 1_000,
+  logBytesLimit: 32 * 1024 * 1024,
+  storeLogBytesLimit: 96 * 1024 * 1024,
+  idleLogTicks: 100,
   changesRegions: false,
   leaderlessTicks: 200,
   preVote: false,
@@ -168,6 +180,9 @@ export function storeConfigWithDefaults(config: StoreConfig): Required<StoreConf
     'storeId',
     'tickMs',
     'logEntriesThreshold',
+    'logBytesLimit',
+    'storeLogBytesLimit',
+    'idleLogTicks',
     'leaderlessTicks',
     'regionMaxBytes',
     'largeCommandBytes',

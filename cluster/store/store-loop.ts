@@ -2,11 +2,12 @@
  * The loop of a store. It processes the pending work of all peers in **rounds**: one round writes, sends, applies and
  * answers (`handleReadies` of part 2b). Work that arrives while the disk is busy is batched into the next round.
  *
- * The production profile adds three steps to a round:
+ * The production profile adds four steps to a round:
  *
  * 1. Small writes that have arrived since the last round are batched into one entry per region (`WriteBatcher`).
  * 2. Leaders send their appends before the round writes the entries (`Outbox.sendPipelinedAppends`).
  * 3. A round that only advances commit indexes skips the sync (`withoutSyncs`).
+ * 4. Logs that exceed their limits in bytes are truncated (`LogBudget`).
  */
 import { cover } from '#cluster/coverage';
 import type { CommandAnswer } from '#cluster/services/command-answer';
@@ -18,6 +19,7 @@ import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
 import { CmdType, type RaftCmdRequest, type RaftRequestHeader } from '#kit/wire/raft-command';
 
 import type { Peer } from './peer';
+import type { LogBudget } from './snapshots/log-budget';
 import type { StoreConfig } from './store-config';
 import type { StorePeers } from './store-peers';
 
@@ -30,6 +32,8 @@ const ROUND_TICKS_MAX = 60;
 export interface LoopEnvironment {
   readonly engine: Engine;
   readonly peers: StorePeers;
+  /** `undefined` if logs have no limit in bytes. */
+  readonly logBudget: LogBudget | undefined;
   /** See `StoreEnvironment`. */
   readonly collectBatch?: (() => Promise<void>) | undefined;
   /** Passes a command to its peer at once. */
@@ -73,6 +77,7 @@ export class StoreLoop {
 
   tick(): void {
     this.roundTicks++;
+    this.environment.logBudget?.tick();
   }
 
   /** Whether the current round is slow enough that heartbeats must be expedited, but not yet stuck. */
@@ -84,20 +89,23 @@ export class StoreLoop {
   private async run(): Promise<void> {
     this.isRunning = true;
     try {
-      const { engine, peers, collectBatch, isStopped } = this.environment;
+      const { engine, peers, logBudget, collectBatch, isStopped } = this.environment;
       for (;;) {
         this.roundTicks = 0;
         if (collectBatch !== undefined) await collectBatch();
         if (peers.hasRemovals) await peers.finishRemovals(engine);
         this.batcher.flush();
         const busy = isStopped() ? [] : peers.takeReady();
-        if (busy.length === 0) break;
-        await this.processReadies(busy);
+        logBudget?.roundBegins();
+        if (busy.length > 0) await this.processReadies(busy);
         for (const peer of busy) {
           peer.processed();
           peer.answerReads();
           peers.processed(peer);
         }
+        const truncation = isStopped() ? [] : (logBudget?.truncate(busy) ?? []);
+        if (truncation.length > 0) await engine.write(truncation, { sync: false });
+        else if (busy.length === 0) break;
       }
     } catch (error) {
       this.environment.failed(error);

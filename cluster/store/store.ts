@@ -6,21 +6,24 @@ import type { SchedulerClient } from '#kit/scheduler-client';
 import { refusal } from '#kit/store/command';
 import { isInitialized } from '#kit/store/region';
 import { regionNotFound, storeNotMatch } from '#kit/store/region-errors';
+import type { StorePeer } from '#kit/store/store-peer';
 import type { Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest, RaftCmdResponse } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { sizeOf } from './applied-writes';
+import { sizeOf, SubscriptionBudget } from './applied-writes';
 import { bootstrap } from './disk/bootstrap';
 import { checkNoRoles, loadPeers } from './disk/load-peers';
 import { NO_TOMBSTONES, loadTombstones } from './disk/load-tombstones';
+import { trimLogs } from './disk/trim-logs';
 import { Hibernation, leaderStoreOf } from './regions/hibernation';
 import type { CommandAnswer } from '#cluster/services/command-answer';
 import { LargeCommands } from '#cluster/production/large-commands';
 import type { Peer } from './peer';
 import { SchedulerReports } from './regions/scheduler-reports';
+import { LogBudget } from './snapshots/log-budget';
 import { SnapshotSender } from './snapshots/snapshot-sender';
 import { SplitChecker } from './regions/split-checker';
 import { StoreLoop } from './store-loop';
@@ -75,6 +78,7 @@ export class Store {
   private readonly splitChecker: SplitChecker | undefined;
   private readonly reports: SchedulerReports | undefined;
   private readonly hibernation: Hibernation | undefined;
+  private readonly logBudget: LogBudget | undefined;
   private readonly largeCommands: LargeCommands;
   private readonly arrivedReads: ArrivedReads<Peer>;
   private ticks = 0;
@@ -90,13 +94,18 @@ export class Store {
     const random = (bound: number): number => runtime.random(bound);
     this.config = storeConfigWithDefaults(config);
     const { changesRegions, hibernateTicks, snapshotChunkBytes } = this.config;
-    const snapshots = new SnapshotSender(engine, transport, snapshotChunkBytes, failed);
+    const isProduction = this.config.profile === 'production';
+    const isRunning = (peer: StorePeer): boolean => this.peers.get(peer.regionId) === peer;
+    const turns = isProduction ? { isRunning } : undefined;
+    const snapshots = new SnapshotSender(engine, transport, snapshotChunkBytes, failed, turns);
+    if (isProduction && this.config.compacts) this.logBudget = new LogBudget(this.config, snapshots, isRunning);
     if (changesRegions && hibernateTicks > 0) this.hibernation = new Hibernation(this.config, { transport, random });
     const ofPeers = {
       engine,
       transport,
       snapshots,
       observer,
+      subscriptions: new SubscriptionBudget(),
       random,
       hibernation: this.hibernation,
       now: () => runtime.now(),
@@ -106,6 +115,7 @@ export class Store {
     this.loop = new StoreLoop(this.config, {
       engine,
       peers: this.peers,
+      logBudget: this.logBudget,
       collectBatch,
       execute: (command) => this.executeNow(command),
       isStopped: () => this.state === 'stopped',
@@ -135,10 +145,12 @@ export class Store {
     const { engine, runtime } = this.environment;
     await engine.open();
     await bootstrap(engine, this.config);
+    if (this.logBudget !== undefined) await trimLogs(engine, this.config);
     const loaded = await loadPeers(engine);
     if (!this.config.jointConsensus) loaded.forEach(checkNoRoles);
     this.peers.load(loaded, this.config.changesRegions ? await loadTombstones(engine) : NO_TOMBSTONES);
     if (this.peers.hasRemovals) await this.peers.finishRemovals(engine);
+    for (const peer of this.peers.all()) this.logBudget?.add(peer);
     this.state = 'running';
     for (const peer of this.peers.all()) this.peers.changed(peer);
     // The first tick comes after a random part of the interval, so that stores that start together do not tick
@@ -244,7 +256,7 @@ export class Store {
     if (this.config.profile === 'production' && message.toPeer?.storeId !== this.config.storeId) return;
     this.hibernation?.hear(message);
     const peer = this.peers.peerFor(message);
-    if (peer === undefined) return;
+    if (peer === undefined || this.logBudget?.admits(message) === false) return;
     peer.receive(message);
     this.hibernation?.received(peer, message);
     if (this.loop.isRoundLong) peer.outbox.sendExpeditedResponse(message);

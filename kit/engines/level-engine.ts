@@ -5,6 +5,7 @@ import { TypeKVError } from '#kit/errors';
 
 import { CheckedEngine } from './checked-engine';
 import type { BackendView, EngineBackend } from './engine-backend';
+import { LevelCompactor } from './level-compactor';
 import type { Database } from './level-database';
 import { isLocked, levelError } from './level-error';
 import { checkFiles } from './level-files/check-files';
@@ -28,7 +29,18 @@ export interface LevelEngineOptions {
    * false.
    */
   readonly writesBehind?: boolean;
+  /**
+   * Makes the engine give the space of deleted data back, in the background. It begins when deletes have paused for
+   * this many milliseconds, or have added up to 64 MiB. Default: only LevelDB's own compactions free space.
+   */
+  readonly compactsAfterMs?: number;
 }
+
+/**
+ * LevelDB maps each open table into memory, where it counts as memory of the process. This is the lowest limit that
+ * LevelDB accepts: 64 tables, most of them of 2 MB.
+ */
+const OPEN_FILES_MAX = 74;
 
 /**
  * An engine on disk, with LevelDB. `open` fails with `DiskError` if the directory cannot be used, and may be called
@@ -50,16 +62,19 @@ class LevelBackend implements EngineBackend {
   readonly #directory: string;
   readonly #events: SyncEvents;
   readonly #writesBehind: boolean;
+  readonly #compactsAfterMs: number | undefined;
+  #compactor: LevelCompactor | undefined;
   #database: Database | undefined;
   #writer: LevelWriter | undefined;
   #synced: SyncedFile | undefined;
   #damage: TypeKVError | undefined;
   #patrol = new AbortController();
 
-  constructor({ directory, writesBehind = false, ...events }: LevelEngineOptions) {
+  constructor({ directory, writesBehind = false, compactsAfterMs, ...events }: LevelEngineOptions) {
     this.#directory = directory;
     this.#events = events;
     this.#writesBehind = writesBehind;
+    this.#compactsAfterMs = compactsAfterMs;
   }
 
   async open(): Promise<void> {
@@ -67,12 +82,14 @@ class LevelBackend implements EngineBackend {
       makeFolder(this.#directory);
       checkFormat(this.#directory);
       const last = await lastWriteIn(this.#directory);
-      const database: Database = new ClassicLevel(this.#directory, { keyEncoding: 'view', valueEncoding: 'view' });
+      const database: Database = new ClassicLevel(this.#directory, { keyEncoding: 'view', valueEncoding: 'view', maxOpenFiles: OPEN_FILES_MAX });
       await database.open();
       this.#database = database;
       recordFormat(this.#directory);
       this.#synced = new SyncedFile(this.#directory);
       this.#writer = new LevelWriter(database, this.#synced, last, this.#events);
+      if (this.#compactsAfterMs !== undefined)
+        this.#compactor = new LevelCompactor(database, this.#writer, this.#compactsAfterMs);
       this.#patrol = new AbortController();
       void patrolTables(this.#directory, this.#patrol.signal, ({ message }) => {
         this.#damage = new TypeKVError('DiskError', `the database in ${this.#directory} cannot be used: ${message}`);
@@ -85,6 +102,7 @@ class LevelBackend implements EngineBackend {
 
   async write(batch: WriteBatch, sync: boolean): Promise<void> {
     this.#requireIntact();
+    this.#compactor?.count(batch);
     await (this.#writesBehind && !sync ? this.#writer!.writeBehind(batch) : this.#writer!.write(batch, sync));
   }
 
@@ -100,10 +118,11 @@ class LevelBackend implements EngineBackend {
   async close(): Promise<void> {
     this.#patrol.abort();
     try {
+      await this.#compactor?.stop();
       await this.#writer?.drain();
       await this.#database?.close();
       this.#synced?.close();
-      this.#database = this.#synced = undefined;
+      this.#database = this.#synced = this.#compactor = undefined;
     } catch (error) {
       throw levelError('cannot close', error);
     }

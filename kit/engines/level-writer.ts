@@ -97,6 +97,15 @@ export class LevelWriter {
     );
   }
 
+  /**
+   * Waits until the batches so far are written.
+   * @returns a function that tells whether a snapshot that may lack one of them is still open
+   */
+  async watchReaders(): Promise<() => boolean> {
+    await this.write([], false);
+    return this.snapshots.watch();
+  }
+
   /** Completes when all queued batches are written. */
   async drain(): Promise<void> {
     await this.writing;

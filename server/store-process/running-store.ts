@@ -30,6 +30,9 @@ export interface ProcessCode extends StoreCode {
   readonly coprocessor?: Coprocessor;
 }
 
+/** See `LevelEngineOptions`. */
+const COMPACTS_AFTER_MS = 2_000;
+
 const NO_LOG: Log = { write: () => undefined };
 
 export interface StoreEvents {
@@ -114,7 +117,7 @@ export async function runStore(
     code,
     { config, serves: 'changes', coprocessor: code.coprocessor },
     {
-      engine: new LevelEngine({ directory, syncs, synced, writesBehind: true }),
+      engine: new LevelEngine({ directory, syncs, synced, writesBehind: true, compactsAfterMs: COMPACTS_AFTER_MS }),
       runtime: new ProcessRuntime(failed),
       transport: eventLog.withLogging(transport),
       failed,

@@ -69,7 +69,8 @@ export function checkNoRoles({ region, applyState, storage }: LoadedPeer): void 
   throw new TypeKVError('InvalidArgument', message);
 }
 
-async function loadRegions(reader: EngineSnapshot): Promise<Region[]> {
+/** The regions that have a peer on this store, in ascending order of their ids. */
+export async function loadRegions(reader: EngineSnapshot): Promise<Region[]> {
   const iterator = reader.iterator(RAFT_COLUMN_FAMILY, regionStateRange());
   const regions: Region[] = [];
   for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next()) {

@@ -24,8 +24,10 @@ interface FamilySize {
 /**
  * Like `regionSize`, but reads the data only once, and stops as soon as the region exceeds `maxBytes`. Then `bytes` and
  * the middle refer only to the data that was read. So even a region that grows faster than it can be read is split.
+ *
+ * @param counted called for each key that is read
  */
-export async function measureRegion(reader: EngineSnapshot, region: Region, maxBytes: number): Promise<RegionSize> {
+export async function measureRegion(reader: EngineSnapshot, region: Region, maxBytes: number, counted: () => void = () => undefined): Promise<RegionSize> {
   const families: FamilySize[] = [];
   let bytes = 0;
   for (const cf of DATA_COLUMN_FAMILIES) {
@@ -35,6 +37,7 @@ export async function measureRegion(reader: EngineSnapshot, region: Region, maxB
     for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next()) {
       takeSample(family, entry.key, region, maxBytes);
       const size = entry.key.length + entry.value.length;
+      counted();
       family.bytes += size;
       bytes += size;
       if (bytes > maxBytes && family.samples.length > 0) {

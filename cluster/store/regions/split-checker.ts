@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { Engine } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import type { SchedulerClient } from '#kit/scheduler-client';
@@ -22,14 +23,27 @@ export interface SplitEnvironment {
   readonly failed: (error: unknown) => void;
 }
 
+/** What the checker remembers of a region since its last measurement. */
+interface Measurement {
+  keys: number;
+  /** The number of checks since. */
+  age: number;
+  /** The peer's applied index at the last check. */
+  appliedIndex: number;
+}
+
+/** A region with few deletes is measured again at a cost of this many keys, or kilobytes, per check. */
+const SCANNED_PER_CHECK = 20;
+
 /**
  * Splits the regions that this store leads when they become too large. Measuring a region scans all its data. So each
  * peer counts the bytes written since the last measurement, and the checker measures again only if that count is
- * unknown or at least an eighth of the maximum.
+ * unknown or at least an eighth of the maximum. The production profile also measures a region that may have shrunk.
  */
 export class SplitChecker {
   /** The ids of the regions whose check is in progress. */
   private readonly checking = new Set<number>();
+  private readonly measurements = new WeakMap<Peer, Measurement>();
 
   constructor(
     private readonly config: Pick<Required<StoreConfig>, 'regionMaxBytes' | 'profile'>,
@@ -38,7 +52,8 @@ export class SplitChecker {
 
   /** Checks the peer's region, if it leads and has written enough. Does not wait. */
   check(peer: Peer): void {
-    if (peer.status().role !== 'leader' || !this.isDue(peer) || this.checking.has(peer.regionId)) return;
+    if (peer.inspect().role !== 'leader' || this.checking.has(peer.regionId)) return;
+    if (!this.isDue(peer) && !this.mayHaveShrunk(peer)) return;
     this.checking.add(peer.regionId);
     this.checkNow(peer)
       .catch((error: unknown) => {
@@ -59,14 +74,34 @@ export class SplitChecker {
     return bytesWritten >= maxBytes / 8 && (profile === 'course' || approximateSize + bytesWritten > maxBytes);
   }
 
+  /**
+   * Whether the reported size may be much too large: it ignores deletes, and counts an overwrite as new data. After
+   * many of either, the region is measured as soon as its writes pause. A few deletes wait longer in a larger region.
+   */
+  private mayHaveShrunk(peer: Peer): boolean {
+    const last = this.measurements.get(peer);
+    if (last === undefined) return false;
+    const { keysDeleted, bytesWritten, approximateSize, applyState } = peer;
+    const isQuiet = last.appliedIndex === applyState.appliedIndex;
+    last.appliedIndex = applyState.appliedIndex;
+    last.age++;
+    if (isQuiet && bytesWritten > Math.max(approximateSize, this.config.regionMaxBytes / 64)) return true;
+    if (keysDeleted === 0) return false;
+    const keys = last.keys + (approximateSize + bytesWritten) / 1024;
+    return (isQuiet && keysDeleted >= last.keys / 8) || last.age * SCANNED_PER_CHECK >= keys;
+  }
+
   private async checkNow(peer: Peer): Promise<void> {
     const { engine, scheduler, execute } = this.environment;
     const { regionMaxBytes: maxBytes, profile } = this.config;
     const { region } = peer;
-    peer.bytesWritten = 0;
+    peer.bytesWritten = peer.keysDeleted = 0;
+    const measurement = { keys: 0, age: 0, appliedIndex: peer.applyState.appliedIndex };
+    if (profile === 'production') this.measurements.set(peer, measurement);
     const reader = engine.snapshot();
-    const measured = profile === 'production' ? measureRegion(reader, region, maxBytes) : regionSize(reader, region);
+    const measured = profile === 'production' ? measureRegion(reader, region, maxBytes, () => measurement.keys++) : regionSize(reader, region);
     const { bytes, middle } = await measured.finally(() => reader.close());
+    if (bytes < peer.approximateSize && profile === 'production') cover('a region was measured again and had shrunk');
     peer.approximateSize = bytes;
     if (bytes <= maxBytes || middle === undefined) return;
     const { newRegionId, newPeerIds } = await scheduler.askSplit(region);

@@ -14,21 +14,32 @@ import { openSnapshot } from './open-snapshot';
 export class SnapshotSender {
   /** The number of bytes sent so far, for each snapshot transfer in flight. */
   private readonly inFlight = new Map<string, number>();
+  /** For each leader, the index of the last snapshot of each follower that has not caught up since. */
+  private readonly sentIndexes = new WeakMap<StorePeer, Map<number, number>>();
+  /** For each store, a promise that completes after the last transfer that waits for its turn. */
+  private readonly lastTurns = new Map<number, Promise<unknown>>();
 
-  /** @param failed called with an error that is not a network error: the store cannot continue */
+  /**
+   * @param failed called with an error that is not a network error: the store cannot continue
+   * @param turns if given, the transfers to one store take turns, because the receiver holds a whole snapshot in
+   *   memory. `isRunning` tells whether a peer still belongs to this store when its turn comes
+   */
   constructor(
     private readonly engine: Engine,
     private readonly transport: Transport,
     private readonly chunkBytes: number,
     private readonly failed: (error: unknown) => void,
+    private readonly turns?: { readonly isRunning: (peer: StorePeer) => boolean },
   ) {}
 
   send(peer: StorePeer, message: Message): void {
     const key = keyOf(peer, message.to);
     if (this.inFlight.has(key)) return;
     this.inFlight.set(key, 0);
-    this.sendNow(peer, message, (bytes) => this.inFlight.set(key, this.inFlight.get(key)! + bytes))
+    const sent = (bytes: number): void => void this.inFlight.set(key, this.inFlight.get(key)! + bytes);
+    this.inTurn(peer, message, () => this.sendNow(peer, message, sent))
       .catch((error: unknown) => {
+        this.sentIndexes.get(peer)?.delete(message.to);
         if (!(error instanceof Unavailable)) this.failed(error);
       })
       .finally(() => this.inFlight.delete(key));
@@ -39,11 +50,31 @@ export class SnapshotSender {
     return this.inFlight.get(keyOf(peer, to)) ?? 0;
   }
 
+  /** The index of the snapshot that is in flight to a follower or has arrived, until `caughtUp` is called. */
+  sentIndex(peer: StorePeer, to: number): number | undefined {
+    return this.sentIndexes.get(peer)?.get(to);
+  }
+
+  caughtUp(peer: StorePeer, to: number): void {
+    this.sentIndexes.get(peer)?.delete(to);
+  }
+
+  private inTurn(peer: StorePeer, { to, term }: Message, transfer: () => Promise<void>): Promise<void> {
+    const { turns } = this;
+    const storeId = peer.region.peers.find(({ id }) => id === to)?.storeId;
+    if (turns === undefined || storeId === undefined) return transfer();
+    const isWanted = (): boolean => turns.isRunning(peer) && peer.raft.status().term === term;
+    const done = (this.lastTurns.get(storeId) ?? Promise.resolve()).then(() => (isWanted() ? transfer() : undefined));
+    this.lastTurns.set(storeId, Promise.allSettled([done]));
+    return done;
+  }
+
   private async sendNow(peer: StorePeer, message: Message, sent: (bytes: number) => void): Promise<void> {
     // Look up the receiver first: a snapshot that is opened but never sent would not be closed.
     const whole = envelope(peer, message);
     if (whole === undefined) return;
     const { region, metadata, chunks } = await openSnapshot(this.engine, peer.regionId, this.chunkBytes);
+    this.sentIndexes.set(peer, (this.sentIndexes.get(peer) ?? new Map<number, number>()).set(message.to, metadata.index));
     // The receiver checks the range of the snapshot for overlaps. So the envelope needs the region as of the snapshot,
     // which may differ from the peer's current one.
     const { startKey, endKey, regionEpoch } = region;

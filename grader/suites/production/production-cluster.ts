@@ -36,6 +36,9 @@ export const STORE_DOWN_AFTER_MS = 3_000;
 /** A command with at least this many bytes of keys and values counts as large. See `StoreConfig`. */
 export const LARGE_COMMAND_BYTES = 400;
 
+/** The limit for the applied entries of all logs of a store. See `StoreConfig`. */
+export const STORE_LOG_BYTES_LIMIT = 12_000;
+
 export interface ProductionCluster extends TransactionCluster {
   readonly code: ModuleScope;
 }
@@ -93,6 +96,9 @@ export async function startProduction(
       regionMaxBytes: oneOf(3_000, 8_000),
       largeCommandBytes: LARGE_COMMAND_BYTES,
       hibernateTicks: oneOf(2, 10),
+      logBytesLimit: 10_000,
+      storeLogBytesLimit: STORE_LOG_BYTES_LIMIT,
+      idleLogTicks: 20,
       splitCheckTicks: 4,
       reportTicks: 10,
     },
