@@ -2,7 +2,7 @@ import { bytesOf } from '#kit/bytes';
 import { writeCommand } from '#kit/store/command';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
-import { AppliedWrites } from './applied-writes';
+import { AppliedWrites, SubscriptionBudget } from './applied-writes';
 
 const HEADER = { regionId: 1, peer: undefined, regionEpoch: undefined, term: 0 };
 
@@ -50,4 +50,16 @@ test.each<[string, (writes: AppliedWrites) => void]>([
   writes.written();
   expect(follower.take()).toBeUndefined();
   expect(follower.isLost).toBe(true);
+});
+
+test('the subscriptions of all regions share one limit, and the one that buffers most is dropped', () => {
+  const budget = new SubscriptionBudget(100);
+  const followers = [60, 30, 30].map((bytes) => {
+    const writes = new AppliedWrites();
+    const follower = writes.follow(budget);
+    writes.accept(put('a', bytes));
+    writes.written();
+    return follower;
+  });
+  expect(followers.map((follower) => keysIn(follower.take()))).toEqual([undefined, ['a'], ['a']]);
 });

@@ -14,7 +14,8 @@ export class SubscriptionBudget {
   add(follower: WriteFollower, bytes: number): void {
     this.buffered.set(follower, (this.buffered.get(follower) ?? 0) + bytes);
     this.bytes += bytes;
-    while (this.bytes > this.maxBytes) [...this.buffered].reduce((max, next) => (next[1] > max[1] ? next : max))[0].lose();
+    while (this.bytes > this.maxBytes)
+      [...this.buffered].reduce((max, next) => (next[1] > max[1] ? next : max))[0].lose();
   }
 
   release(follower: WriteFollower): void {
@@ -52,7 +53,8 @@ export class WriteFollower {
     if (this.batches === undefined) return;
     this.batches.push(batch);
     let bytes = 0;
-    for (const operation of batch) bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
+    for (const operation of batch)
+      bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
     this.budget.add(this, bytes);
   }
 
@@ -116,7 +118,10 @@ export class AppliedWrites {
 
 /** The number of keys that a command deletes. Locks do not count: every transaction deletes the locks that it wrote. */
 export function deletesOf({ requests }: RaftCmdRequest): number {
-  return requests.reduce((count, { delete: remove }) => count + Number(remove !== undefined && remove.cf !== 'lock'), 0);
+  return requests.reduce(
+    (count, { delete: remove }) => count + Number(remove !== undefined && remove.cf !== 'lock'),
+    0,
+  );
 }
 
 /** The bytes of the keys and values that a command writes. */

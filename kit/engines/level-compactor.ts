@@ -95,7 +95,9 @@ export class LevelCompactor {
     if (garbage === undefined) return false;
     const isBusy = garbage.bytes - bytesBefore >= GARBAGE_BYTES_MIN / 8;
     if (garbage.bytes < (isBusy ? BUSY_GARBAGE_BYTES_MIN : GARBAGE_BYTES_MIN)) return false;
-    return (await this.database.approximateSize(...rangeOf(cf, garbage))) <= garbage.bytes * COST_FACTOR_MAX + PIECE_BYTES;
+    return (
+      (await this.database.approximateSize(...rangeOf(cf, garbage))) <= garbage.bytes * COST_FACTOR_MAX + PIECE_BYTES
+    );
   }
 
   private async compact(cf: string): Promise<void> {

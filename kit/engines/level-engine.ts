@@ -82,7 +82,11 @@ class LevelBackend implements EngineBackend {
       makeFolder(this.#directory);
       checkFormat(this.#directory);
       const last = await lastWriteIn(this.#directory);
-      const database: Database = new ClassicLevel(this.#directory, { keyEncoding: 'view', valueEncoding: 'view', maxOpenFiles: OPEN_FILES_MAX });
+      const database: Database = new ClassicLevel(this.#directory, {
+        keyEncoding: 'view',
+        valueEncoding: 'view',
+        maxOpenFiles: OPEN_FILES_MAX,
+      });
       await database.open();
       this.#database = database;
       recordFormat(this.#directory);

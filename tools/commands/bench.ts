@@ -9,6 +9,7 @@ import { run as soakProtocol } from '#harness/testing/primary-backup/soak';
 import { pingPong } from '#tools/bench/ping-pong';
 import type { ClusterFigure } from '#tools/bench/cluster/alternate';
 import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
+import { GrowthBench } from '#tools/bench/cluster/growth-bench';
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import { manyRegions } from '#tools/bench/many-regions';
 import { storeSimulation } from '#tools/bench/store-simulation';
@@ -24,6 +25,8 @@ interface BenchFlags {
   /** A folder of published histories with known verdicts. */
   readonly histories?: string;
   readonly only?: string;
+  /** The duration of the overwrites of `growth`. */
+  readonly seconds?: string;
 }
 
 /** Measures something, and prints its own lines. */
@@ -39,13 +42,19 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'regions', run: benchRegions },
   { name: 'transactions', run: benchTransactions },
   { name: 'cluster', run: benchCluster },
+  { name: 'growth', run: benchGrowth },
   { name: 'protocol', run: benchProtocol },
   { name: 'linearizability', run: benchHistories },
   { name: 'snapshot-isolation', run: async () => benchSnapshotIsolation() },
 ];
 
+const GROWTH_SECONDS = 30;
+
 export function define(command: Command): Action {
-  command.addOption(onlyOption()).option('--histories <dir>', 'a folder of published histories, for the checkers');
+  command
+    .addOption(onlyOption())
+    .option('--histories <dir>', 'a folder of published histories, for the checkers')
+    .option('--seconds <n>', `how long growth overwrites values (default: ${GROWTH_SECONDS})`);
   return bench;
 }
 
@@ -58,6 +67,7 @@ function onlyOption(): Option {
 
 /** Prints one line per figure. Asserts nothing: figures depend on the machine, and tests must not. */
 async function bench(flags: BenchFlags): Promise<ExitCode> {
+  checkSeconds(flags);
   try {
     for (const { run } of BENCHMARKS.filter(({ name }) => flags.only === undefined || flags.only === name))
       await run(flags);
@@ -66,6 +76,13 @@ async function bench(flags: BenchFlags): Promise<ExitCode> {
     if (error instanceof Interrupted) return EXIT.interrupted;
     throw error;
   }
+}
+
+function checkSeconds({ seconds, only = 'growth' }: BenchFlags): void {
+  if (seconds === undefined) return;
+  if (!/^[1-9]\d*$/.test(seconds))
+    throw new UsageError(`--seconds must be a whole number from 1 on, not '${seconds}'.`);
+  if (only !== 'growth') throw new UsageError(`--seconds has no effect on --only ${only}. Use it with --only growth.`);
 }
 
 /** @throws UsageError if a published history cannot be read */
@@ -153,6 +170,20 @@ async function benchCluster(): Promise<void> {
     `${Math.round(syncsPerSecond).toLocaleString('en')} writes/s`,
   );
   if (!cluster.hasEtcd) print('cluster: etcd, for comparison', 'not installed (Debian: etcd-server)');
+}
+
+async function benchGrowth(flags: BenchFlags): Promise<void> {
+  const seconds = Number(flags.seconds ?? GROWTH_SECONDS);
+  const growth = new GrowthBench();
+  const figures = await unlessInterrupted(growth.run(seconds), () => growth.cleanUp());
+  const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6).toLocaleString('en')} MB`;
+  print(
+    `growth: ${seconds} s of overwrites of 64 values of 1 MiB, 3 stores`,
+    `${figures.puts.toLocaleString('en')} puts, ${figures.failures.toLocaleString('en')} not acknowledged`,
+  );
+  print('growth: peak memory of a store', megabytes(figures.peakMemoryBytes));
+  print('growth: peak disk of a store', megabytes(figures.peakDiskBytes));
+  print('growth: disk of a store, 20 s after all keys were deleted', megabytes(figures.finalDiskBytes));
 }
 
 function printClusterFigure({

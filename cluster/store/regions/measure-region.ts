@@ -27,7 +27,12 @@ interface FamilySize {
  *
  * @param counted called for each key that is read
  */
-export async function measureRegion(reader: EngineSnapshot, region: Region, maxBytes: number, counted: () => void = () => undefined): Promise<RegionSize> {
+export async function measureRegion(
+  reader: EngineSnapshot,
+  region: Region,
+  maxBytes: number,
+  counted: () => void = () => undefined,
+): Promise<RegionSize> {
   const families: FamilySize[] = [];
   let bytes = 0;
   for (const cf of DATA_COLUMN_FAMILIES) {

@@ -4,7 +4,9 @@
  */
 import { bytesOf } from '#kit/bytes';
 import { lockKey, versionKey } from '#kit/mvcc/keys';
+import { writeCommand } from '#kit/store/command';
 
+import { headerOf } from '#cluster/store/testing/driven-cluster';
 import { regionSize } from './region-size';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { WatchedEngine } from '#cluster/store/testing/watched-engine';
@@ -106,4 +108,23 @@ test('a region is split later if the scheduler is away first', async () => {
   expect(cluster.leader(7)!.region.endKey).toEqual(bytesOf(''));
   cluster.isSchedulerAway = false;
   await cluster.until(() => cluster.leader(7)!.region.endKey.length > 0, 20);
+});
+
+test('the reported size of a region shrinks after overwrites and after deletes', async () => {
+  const config = { profile: 'production', splitCheckTicks: 2, reportTicks: 2 } as const;
+  const cluster = await SteppedStores.started(3, config);
+  await cluster.elect(1);
+  const reports = (bytes: number): Promise<void> => {
+    cluster.heartbeats.length = 0;
+    return cluster.until(() => cluster.heartbeats.at(-1)?.approximateSize === bytes, 20);
+  };
+  await reports(0);
+  await fill(cluster, 'b');
+  for (let i = 0; i < 2; i++) await cluster.put(7, 'a', 'x'.repeat(39_999));
+  await reports(40_010);
+  await cluster.execute(7, (region) =>
+    writeCommand(headerOf(region), [{ type: 'delete', cf: 'default', key: bytesOf('a') }]),
+  );
+  await reports(10);
+  expect(cluster.leader(7)!.approximateSize).toBe(10);
 });

@@ -35,6 +35,9 @@ interface Measurement {
 /** A region with few deletes is measured again at a cost of this many keys, or kilobytes, per check. */
 const SCANNED_PER_CHECK = 20;
 
+/** An error of this many bytes in a reported size is not worth a measurement. */
+const NEGLIGIBLE_BYTES = 64 * 1024;
+
 /**
  * Splits the regions that this store leads when they become too large. Measuring a region scans all its data. So each
  * peer counts the bytes written since the last measurement, and the checker measures again only if that count is
@@ -85,7 +88,7 @@ export class SplitChecker {
     const isQuiet = last.appliedIndex === applyState.appliedIndex;
     last.appliedIndex = applyState.appliedIndex;
     last.age++;
-    if (isQuiet && bytesWritten > Math.max(approximateSize, this.config.regionMaxBytes / 64)) return true;
+    if (isQuiet && bytesWritten > Math.max(approximateSize, NEGLIGIBLE_BYTES)) return true;
     if (keysDeleted === 0) return false;
     const keys = last.keys + (approximateSize + bytesWritten) / 1024;
     return (isQuiet && keysDeleted >= last.keys / 8) || last.age * SCANNED_PER_CHECK >= keys;
@@ -99,7 +102,10 @@ export class SplitChecker {
     const measurement = { keys: 0, age: 0, appliedIndex: peer.applyState.appliedIndex };
     if (profile === 'production') this.measurements.set(peer, measurement);
     const reader = engine.snapshot();
-    const measured = profile === 'production' ? measureRegion(reader, region, maxBytes, () => measurement.keys++) : regionSize(reader, region);
+    const measured =
+      profile === 'production'
+        ? measureRegion(reader, region, maxBytes, () => measurement.keys++)
+        : regionSize(reader, region);
     const { bytes, middle } = await measured.finally(() => reader.close());
     if (bytes < peer.approximateSize && profile === 'production') cover('a region was measured again and had shrunk');
     peer.approximateSize = bytes;

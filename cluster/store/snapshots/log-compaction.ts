@@ -10,7 +10,10 @@ interface CompactingPeer extends StorePeer {
   readonly raft: RaftNode;
 }
 
-type CompactionConfig = Pick<Required<StoreConfig>, 'logEntriesThreshold' | 'logEntriesLimit' | 'changesRegions' | 'profile'>;
+type CompactionConfig = Pick<
+  Required<StoreConfig>,
+  'logEntriesThreshold' | 'logEntriesLimit' | 'changesRegions' | 'profile'
+>;
 
 /**
  * Decides when the log of a region is compacted. Only a leader proposes it, with a command that all peers apply.

@@ -74,7 +74,10 @@ export class SnapshotSender {
     const whole = envelope(peer, message);
     if (whole === undefined) return;
     const { region, metadata, chunks } = await openSnapshot(this.engine, peer.regionId, this.chunkBytes);
-    this.sentIndexes.set(peer, (this.sentIndexes.get(peer) ?? new Map<number, number>()).set(message.to, metadata.index));
+    this.sentIndexes.set(
+      peer,
+      (this.sentIndexes.get(peer) ?? new Map<number, number>()).set(message.to, metadata.index),
+    );
     // The receiver checks the range of the snapshot for overlaps. So the envelope needs the region as of the snapshot,
     // which may differ from the peer's current one.
     const { startKey, endKey, regionEpoch } = region;

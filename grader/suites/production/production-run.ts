@@ -65,7 +65,12 @@ export async function runProduction(context: ScenarioContext): Promise<void> {
   context.injectFaults([...group.nodes, ...(clients.sql?.servers ?? [])], { untilMs, longestMs: LONGEST_FAULT_MS });
   context.scriptFaults(group.nodes, longFaults(new Draws(context, FAULTS), group, fromMs, untilMs));
   const healed = context.simulation.sleep(untilMs - fromMs).then(() => context.heal());
-  await Promise.all([clients.run(fromMs + BUSY_MS, untilMs - BUSY_MS, untilMs), operator.run(), healed, watchLogBytes(context, group, untilMs - fromMs)]);
+  await Promise.all([
+    clients.run(fromMs + BUSY_MS, untilMs - BUSY_MS, untilMs),
+    operator.run(),
+    healed,
+    watchLogBytes(context, group, untilMs - fromMs),
+  ]);
 
   await clients.finish();
   await checkPlacement(context, group, { replicas: REPLICAS, withinMs: SETTLED_WITHIN_MS });
