@@ -1,4 +1,4 @@
-/** Goal: logs stay within their limits in bytes, and followers still catch up. Method: real stores with small limits. */
+/** Goal: logs stay within their limits in bytes, and followers still catch up. Method: stores with small limits. */
 import type { StoreConfig } from '#cluster/store/store-config';
 import { ALL, without } from '#cluster/store/testing/driven-cluster';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
@@ -71,7 +71,7 @@ test('a follower that lags by less than the limit catches up without a snapshot'
   expect(await cluster.data(3)).toEqual(await cluster.data(1));
 });
 
-test('a silent follower does not keep the log long, and catches up with one snapshot while writes continue', async () => {
+test('a silent follower keeps no long log, and catches up with one snapshot while writes continue', async () => {
   const cluster = await started();
   cluster.passes = without(3);
   await overwrite(cluster, 20);

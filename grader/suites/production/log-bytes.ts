@@ -22,7 +22,7 @@ export async function watchLogBytes(context: ScenarioContext, group: StoreGroup,
       excessMs.set(id, bytes > STORE_LOG_BYTES_LIMIT ? (excessMs.get(id) ?? 0) + INTERVAL_MS : 0);
       check(
         excessMs.get(id)! <= EXCESS_MS_MAX,
-        'bounded logs',
+        'compaction',
         () =>
           `The logs of ${actor} have ${bytes} bytes of applied entries. They have exceeded the limit of ` +
           `${STORE_LOG_BYTES_LIMIT} bytes for more than ${EXCESS_MS_MAX} ms.`,
