@@ -23,6 +23,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';
+import { readClusterFile } from '#server/directory/cluster-file';
 
 import { kvClient, type PutOutcomes, WriteLoad } from './testing/write-load';
 
@@ -99,6 +100,12 @@ test('every acknowledged write survives kill -9 of the leader, its restart, and 
   // that it has caught up with the log.
   await cluster.kill((killed % STORES) + 1);
   check(await entriesOf(cluster), load.outcomes);
+
+  // The stores of the earlier release have agreed on one identity, and the supervisor has recorded it.
+  const { identity } = readClusterFile(directory)!;
+  expect(identity).toMatch(/^upgraded-/);
+  for (const storeId of cluster.addresses.keys())
+    expect(readFileSync(join(directory, `store-${storeId}`, 'identity.json'), 'utf8')).toContain(identity);
 
   await cluster.stop();
   cluster = new LocalCluster({ ...options, basePort: undefined });

@@ -1,10 +1,11 @@
-import type { ClientWritableStream } from '@grpc/grpc-js';
+import type { ClientWritableStream, ServiceError } from '@grpc/grpc-js';
 import { TinyKvService, type TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { BatchRaftMessage, type Done, type RaftMessage } from '#kit/wire/raft-server';
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { isDown } from '#server/grpc/open-channel';
 import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
 import { MAX_BATCH_BYTES, takeBatch } from '#server/grpc/batch-writer';
+import { isWrongStore } from '#server/grpc/check-identity';
 
 /**
  * The limits of the send queue to one store, in bytes and in messages. They hold the appends of several round trips. A
@@ -18,6 +19,9 @@ export const MAX_QUEUED_MESSAGES = 4_096;
  * but rejects streams.
  */
 const REOPEN_DELAY_MS = 100;
+
+/** The same after a wrong store has answered. A store never gives up, because the right one may return there. */
+const WRONG_STORE_DELAY_MS = 1_000;
 
 /**
  * The stream of Raft messages to one store. The first message opens it. If it breaks, it is reopened after a delay.
@@ -79,7 +83,7 @@ export class RaftStream {
       responseDeserialize,
       metadataOf(this.sender),
       {},
-      (error) => this.ended(call, error?.details),
+      (error) => this.ended(call, error),
     );
     call.on('drain', () => {
       if (call === this.call) this.isBlocked = false;
@@ -99,15 +103,16 @@ export class RaftStream {
   }
 
   /** Resets the state after the stream has ended, with or without an error. The next stream is opened after a delay. */
-  private ended(call: ClientWritableStream<Uint8Array>, reason: string | undefined): void {
+  private ended(call: ClientWritableStream<Uint8Array>, error: ServiceError | null): void {
     if (call !== this.call) return;
-    if (this.pausedUntil !== Infinity) this.lost(reason);
+    if (this.pausedUntil !== Infinity) this.lost(error?.details);
     this.call = undefined;
     this.queue = [];
     this.large.clear();
     this.queuedBytes = 0;
     this.isBlocked = false;
-    this.pausedUntil = Math.max(this.pausedUntil, performance.now() + REOPEN_DELAY_MS);
+    const delayMs = error && isWrongStore(error) ? WRONG_STORE_DELAY_MS : REOPEN_DELAY_MS;
+    this.pausedUntil = Math.max(this.pausedUntil, performance.now() + delayMs);
   }
 }
 

@@ -13,6 +13,7 @@ import { versionKey } from '#kit/mvcc/keys';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
+import { checkFolder, markFolder } from '#server/directory/folder-identity';
 import { recoverCluster } from './recover-cluster';
 
 let directory: string;
@@ -86,6 +87,18 @@ test('a store without data is lost, also if a start of the cluster has created i
   }
   const { unreadable } = await recoverCluster(directory);
   expect([...unreadable.keys()]).toEqual([2, 3]);
+});
+
+test('a recovered cluster has a new identity, and takes no data from the folder of another cluster', async () => {
+  const identity = `upgraded-${'a'.repeat(16)}`;
+  writeClusterFile(directory, { ...readClusterFile(directory)!, identity });
+  markFolder(join(directory, 'store-2'), { cluster: 'b'.repeat(16), storeId: 2 });
+  lose(3);
+  const { unreadable } = await recoverCluster(directory);
+  expect(unreadable.get(2)).toContain('belongs to store 2 of cluster bbbb');
+  const cluster = readClusterFile(directory)!.identity!;
+  expect(cluster).toMatch(/^[0-9a-f]{16}$/);
+  for (const kind of ['store', 'scheduler']) checkFolder(join(directory, `${kind}-4`), { cluster, storeId: 4 });
 });
 
 test('a cluster with a majority, and one without any store, are refused, and nothing is changed', async () => {
