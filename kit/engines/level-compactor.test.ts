@@ -60,7 +60,7 @@ test('a large range is compacted in pieces, and its other keys stay', async () =
   const keys = await fill(44);
   await remove(keys.toSpliced(50, 1));
   expect(await shrunk()).toBeLessThan(MIB);
-  expect(compactRange.mock.calls.length).toBeGreaterThan(1);
+  expect(compactRange.mock.calls.filter(([start, end]) => start !== end).length).toBeGreaterThan(1);
   expect(Buffer.compare((await engine.snapshot().get('default', keys[50]!))!, VALUE)).toBe(0);
 });
 

@@ -31,6 +31,9 @@ const COST_FACTOR_MAX = 8;
 /** A range is compacted in pieces of about this size, because LevelDB's own compactions wait meanwhile. */
 const PIECE_BYTES = 32 * MIB;
 
+/** A key after those of all column families. */
+const NO_KEY = Uint8Array.of(0xff);
+
 /** Keeps the estimate over a restart. It is only a hint: without it, some space comes back later. */
 const GARBAGE_FILE = 'GARBAGE';
 
@@ -105,8 +108,7 @@ export class LevelCompactor {
     this.estimate.families.delete(cf);
     this.compacting = [cf, garbage];
     // A compaction keeps the values that an open snapshot can read.
-    const hasOlderReaders = await this.writer.watchReaders();
-    while (hasOlderReaders()) await this.pause(this.delayMs / 10);
+    await this.untilReadersEnd();
     const [first, end] = rangeOf(cf, garbage);
     for (let start = first; compareBytes(start, end) < 0;) {
       const next = await this.endOfPiece(start, end);
@@ -116,8 +118,17 @@ export class LevelCompactor {
       await this.pause(performance.now() - begun);
       start = next;
     }
+    // LevelDB deletes a table that was still being read only after its next compaction. An empty range is enough.
+    await this.untilReadersEnd();
+    await this.database.compactRange(NO_KEY, NO_KEY);
     this.compacting = undefined;
     await this.save();
+  }
+
+  /** Waits for the readers that are open now. */
+  private async untilReadersEnd(): Promise<void> {
+    const isAnyOpen = await this.writer.watchReaders();
+    while (isAnyOpen()) await this.pause(this.delayMs / 10);
   }
 
   /** Finds, by bisection, a key after `start` up to which the files have about `PIECE_BYTES`. */

@@ -1,12 +1,9 @@
-import type { ClassicLevel, Iterator } from 'classic-level';
-
 import { decodeColumnFamilyKey } from '#kit/codec/column-family-key';
 import type { KeyValue } from '#kit/engine';
 
 import { type BackendCursor, ignoreError, type MaybePromise, withValue } from './engine-backend';
 import { levelError } from './level-error';
-
-type LevelIterator = Iterator<ClassicLevel<Uint8Array, Uint8Array>, Uint8Array, Uint8Array>;
+import type { LevelEntries, LevelEntry } from './level-snapshot';
 
 /**
  * Entries per fetch. A round trip to LevelDB's threads costs as much as reading dozens of entries, and on a busy
@@ -15,24 +12,20 @@ type LevelIterator = Iterator<ClassicLevel<Uint8Array, Uint8Array>, Uint8Array, 
 const FIRST_FETCH = 8;
 const LARGEST_FETCH = 1_000;
 
-/** A fetch stops when it has read more than this many bytes. */
-export const FETCH_BYTES = 256 * 1024;
-
 /** Prefetches from an iterator of LevelDB and removes the column family from its keys. */
 export class LevelCursor implements BackendCursor {
-  readonly #iterator: MaybePromise<LevelIterator>;
-  #fetched: [Uint8Array, Uint8Array][] = [];
+  readonly #iterator: MaybePromise<LevelEntries>;
+  #fetched: LevelEntry[] = [];
   #position = 0;
   #fetchSize: number;
   #isClosed = false;
 
   /**
-   * @param iterator a LevelDB iterator whose option `highWaterMarkBytes` is set to `FETCH_BYTES`
    * @param requireIntact called before each fetch; throws TypeKVError `DiskError` if the database is damaged
    * @param firstFetch how many entries to fetch first
    */
   constructor(
-    iterator: MaybePromise<LevelIterator>,
+    iterator: MaybePromise<LevelEntries>,
     private readonly requireIntact: () => void,
     firstFetch = FIRST_FETCH,
   ) {
@@ -60,7 +53,7 @@ export class LevelCursor implements BackendCursor {
     this.requireIntact();
     try {
       // If the cursor was closed meanwhile, the result does not matter: the caller gets an error anyway.
-      const fetch = (iterator: LevelIterator): MaybePromise<[Uint8Array, Uint8Array][]> =>
+      const fetch = (iterator: LevelEntries): MaybePromise<LevelEntry[]> =>
         this.#isClosed ? [] : iterator.nextv(this.#fetchSize);
       this.#fetched = await withValue(this.#iterator, fetch);
       this.#fetchSize = Math.min(LARGEST_FETCH, this.#fetchSize * 4);

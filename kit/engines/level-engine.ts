@@ -111,7 +111,7 @@ class LevelBackend implements EngineBackend {
   }
 
   view(): BackendView {
-    return new LevelView(this.#database!, this.#writer!.snapshot(), () => this.#requireIntact());
+    return new LevelView(this.#writer!.snapshot(), () => this.#requireIntact());
   }
 
   /** @throws TypeKVError `DiskError` if a file was found damaged since the database was opened */

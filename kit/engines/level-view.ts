@@ -4,9 +4,9 @@ import type { IteratorRange } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 
 import { type BackendCursor, type BackendView, ignoreError, type MaybePromise, withValue } from './engine-backend';
-import { FETCH_BYTES, LevelCursor } from './level-cursor';
-import type { Database, LevelSnapshot } from './level-database';
+import { LevelCursor } from './level-cursor';
 import { levelError } from './level-error';
+import type { LevelRange, LevelSnapshot } from './level-snapshot';
 import type { OpenSnapshot } from './shared-snapshots';
 
 /** A snapshot of LevelDB. */
@@ -18,7 +18,6 @@ export class LevelView implements BackendView {
    * @param requireIntact called before each read; throws TypeKVError `DiskError` if the database is damaged
    */
   constructor(
-    private readonly database: Database,
     private readonly snapshot: MaybePromise<OpenSnapshot>,
     private readonly requireIntact: () => void,
   ) {
@@ -32,7 +31,7 @@ export class LevelView implements BackendView {
     return withValue(this.snapshot, ({ snapshot }) => {
       if (this.isClosed)
         throw new TypeKVError('ReaderClosed', 'the snapshot was closed before it was read: open a new one');
-      return getSync(this.database, whole, snapshot);
+      return copyOfValue(snapshot, whole);
     });
   }
 
@@ -40,7 +39,7 @@ export class LevelView implements BackendView {
     const bounds = levelRange(cf, range);
     return new LevelCursor(
       withValue(this.snapshot, ({ snapshot }) =>
-        this.database.iterator({ ...bounds, snapshot, highWaterMarkBytes: FETCH_BYTES }),
+        snapshot.entries(bounds),
       ),
       this.requireIntact,
       range.expected,
@@ -54,23 +53,16 @@ export class LevelView implements BackendView {
   }
 }
 
-/**
- * Reads synchronously, because a round trip to LevelDB's threads takes twenty times as long as a read that hits its
- * cache.
- */
-function getSync(database: Database, key: Uint8Array, snapshot: LevelSnapshot): Uint8Array | undefined {
-  try {
-    const value = database.getSync(key, { snapshot });
-    return value && new Uint8Array(value);
-  } catch (error) {
+function copyOfValue(snapshot: LevelSnapshot, key: Uint8Array): MaybePromise<Uint8Array | undefined> {
+  const fail = (error: unknown): never => {
     throw levelError('cannot read', error);
+  };
+  try {
+    const copy = withValue(snapshot.get(key), (value) => value && new Uint8Array(value));
+    return copy instanceof Promise ? copy.catch(fail) : copy;
+  } catch (error) {
+    return fail(error);
   }
-}
-
-interface LevelRange {
-  readonly gte: Uint8Array;
-  readonly lt: Uint8Array;
-  readonly reverse: boolean;
 }
 
 function levelRange(cf: string, { start = EMPTY_BYTES, end, isDescending = false }: IteratorRange): LevelRange {

@@ -155,7 +155,7 @@ export class LevelWriter {
     this.isWriting = true;
     for (let group = this.groups.shift(); group !== undefined; group = this.groups.shift()) {
       const error = await this.writeGroup(group);
-      this.snapshots.written();
+      this.snapshots.written(group.bytes);
       group.end(error);
       if (group !== this.behind) continue;
       this.behind = undefined;

@@ -1,4 +1,5 @@
-import type { Database, LevelSnapshot } from './level-database';
+import type { Database } from './level-database';
+import { LevelSnapshot } from './level-snapshot';
 
 export interface OpenSnapshot {
   readonly snapshot: LevelSnapshot;
@@ -6,27 +7,36 @@ export interface OpenSnapshot {
   readonly close: () => void;
 }
 
+/** A snapshot is pinned when this many bytes were written since it was opened. Most readers end sooner. */
+const PINNED_AFTER_BYTES = 64 * 1024;
+
+interface Shared {
+  readonly snapshot: LevelSnapshot;
+  users: number;
+  writtenBytes: number;
+}
+
 /**
  * Shares one LevelDB snapshot among all readers that start between two writes. This saves time, because there are many
  * such readers, and creating a snapshot costs as much as a read.
  */
 export class SharedSnapshots {
-  private current: { readonly snapshot: LevelSnapshot; users: number } | undefined;
-  private readonly inUse = new Set<LevelSnapshot>();
+  private current: Shared | undefined;
+  private readonly inUse = new Set<Shared>();
 
   constructor(private readonly database: Database) {}
 
   /** Opens a snapshot that contains all writes so far. */
   open(): OpenSnapshot {
-    const shared = (this.current ??= { snapshot: this.database.snapshot(), users: 0 });
-    if (shared.users++ === 0) this.inUse.add(shared.snapshot);
+    const shared = (this.current ??= { snapshot: new LevelSnapshot(this.database), users: 0, writtenBytes: 0 });
+    if (shared.users++ === 0) this.inUse.add(shared);
     return {
       snapshot: shared.snapshot,
       close: () => {
         if (--shared.users > 0) return;
         if (this.current === shared) this.current = undefined;
-        this.inUse.delete(shared.snapshot);
-        void shared.snapshot.close();
+        this.inUse.delete(shared);
+        shared.snapshot.close();
       },
     };
   }
@@ -35,11 +45,12 @@ export class SharedSnapshots {
   watch(): () => boolean {
     const open = [...this.inUse];
     this.current = undefined;
-    return () => open.some((snapshot) => this.inUse.has(snapshot));
+    return () => open.some((shared) => this.inUse.has(shared));
   }
 
-  /** Call it after each write, so that the next reader gets a new snapshot. */
-  written(): void {
+  /** Call it after each write, so that the next reader gets a new snapshot. @param bytes the size of the write */
+  written(bytes: number): void {
     this.current = undefined;
+    for (const shared of this.inUse) if ((shared.writtenBytes += bytes) >= PINNED_AFTER_BYTES) shared.snapshot.pin();
   }
 }

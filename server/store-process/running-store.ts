@@ -13,6 +13,7 @@ import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import { LevelEngine } from '#kit/engines/level-engine';
 import type { RaftMessage } from '#kit/wire/raft-server';
 import { identifyStore } from './identify-store';
+import { detachEntries } from '#server/grpc/raft/raft-stream';
 import { LeaderWatch } from './leader-watch';
 import { EventLog } from './log/event-log';
 import type { Log } from './log/store-log';
@@ -142,6 +143,7 @@ export async function runStore(
   const receive = (messages: readonly RaftMessage[]): void => {
     try {
       eventLog.received(messages);
+      detachEntries(messages);
       assembled.receive(messages);
     } catch (error) {
       failed(error);

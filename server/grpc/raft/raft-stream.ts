@@ -126,3 +126,17 @@ function nameOfLarge({ regionId, message }: RaftMessage): string | undefined {
   const isLarge = entry !== undefined && entry.data.length > MAX_BATCH_BYTES;
   return isLarge ? `region ${regionId}, term ${message!.term}, index ${entry.index}` : undefined;
 }
+
+/** An entry may share a buffer up to this size with other messages. */
+const SHARED_BUFFER_BYTES_MAX = 16 * 1024;
+
+/**
+ * Copies the small entries of a large batch that has arrived. Their data are views of the batch's buffer, so a small
+ * entry in a log would keep the large values of other regions in memory.
+ */
+export function detachEntries(messages: readonly RaftMessage[]): void {
+  for (const { message } of messages)
+    for (const entry of message?.entries ?? [])
+      if (entry.data.buffer.byteLength > Math.max(SHARED_BUFFER_BYTES_MAX, 2 * entry.data.length))
+        entry.data = new Uint8Array(entry.data);
+}
