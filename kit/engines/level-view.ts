@@ -38,9 +38,7 @@ export class LevelView implements BackendView {
   cursor(cf: string, range: IteratorRange): BackendCursor {
     const bounds = levelRange(cf, range);
     return new LevelCursor(
-      withValue(this.snapshot, ({ snapshot }) =>
-        snapshot.entries(bounds),
-      ),
+      withValue(this.snapshot, ({ snapshot }) => snapshot.entries(bounds)),
       this.requireIntact,
       range.expected,
     );
