@@ -2,6 +2,7 @@
  * Goal: a reader receives every change, whichever protocol committed it, and no lock stalls it forever. Method: a
  * cluster in memory, with a virtual clock.
  */
+import { BELOW_SAFE_POINT } from '#cluster/client/request-refused';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { GarbageCollector } from '#cluster/client/transactions/garbage-collector';
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
@@ -126,6 +127,14 @@ test('a feed that begins before the safe point of garbage collection says that c
   const cluster = await MemoryCluster.started();
   const reader = readerOf(cluster, { from: 5n, safePoint: async () => 6n });
   await expect(cluster.clock.run(reader.next())).rejects.toThrow('may be missing');
+});
+
+test('if a store refuses the position, the feed ends with the safe point instead of waiting', async () => {
+  const cluster = await MemoryCluster.started();
+  const { requests } = cluster.options();
+  jest.spyOn(requests, 'send').mockRejectedValue(new Error(`the timestamp 5 ${BELOW_SAFE_POINT}`));
+  const reader = readerOf(cluster, { requests, from: 5n, safePoint: async () => 6n });
+  await expect(cluster.clock.run(reader.next())).rejects.toMatchObject({ name: 'PositionTooOld', safePoint: 6n });
 });
 
 test('a feed ends if versions were collected since its last call, and does not report them as deletes', async () => {

@@ -1,6 +1,6 @@
 import type { ChangeMerger } from '#labs/lab6c/change-merger';
 import type { RegionRequests } from '#cluster/client/region-requests';
-import { SnapshotTooOld } from '#cluster/client/request-refused';
+import { isBelowSafePoint } from '#cluster/client/request-refused';
 import { EMPTY_BYTES, compareBytes, equalBytes } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
@@ -59,7 +59,7 @@ export class RegionChanges {
     )
       next = await this.readRegion(next).catch((error: unknown) => {
         // The reader compares its position with the safe point after each poll, and reports where it can continue.
-        if (error instanceof SnapshotTooOld) return undefined;
+        if (isBelowSafePoint(error)) return undefined;
         throw error;
       });
   }

@@ -7,7 +7,7 @@ import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-method
 
 import { Backoff } from './backoff';
 import { type CachedRegion, RegionCache, type RegionSource } from './region-cache';
-import { RequestRefused, SnapshotTooOld, isBelowSafePoint } from './request-refused';
+import { RequestRefused, isBelowSafePoint } from './request-refused';
 import type { CallResult, StoreConnection } from './store-connection';
 import { TryTimeout } from './try-timeout';
 
@@ -84,7 +84,7 @@ export class RegionRequests {
    * @param request builds the request for one attempt, or returns `undefined` to stop retrying. The region can differ
    *   between attempts, so a request with several keys must include only the keys in `region`. A store answers only if
    *   its region still has that range, so the region in the reply tells the caller which keys remain
-   * @throws RequestRefused if the request is invalid, SnapshotTooOld if its timestamp is; nothing was changed
+   * @throws RequestRefused if the request is invalid, Unavailable if its timestamp is too old; nothing was changed
    */
   async send<Method extends keyof StoreMethods>(
     method: Method,
@@ -116,7 +116,7 @@ export class RegionRequests {
           // the result is `unknown`.
           const isTooOld = isBelowSafePoint(error);
           if (lostAttempts > 0 && (isTooOld || error instanceof RequestRefused) && !READS.includes(method)) break;
-          throw isTooOld ? new SnapshotTooOld(error.message.replace(/^InvalidArgument: /, '')) : error;
+          throw isTooOld ? new Unavailable(error.message.replace(/^InvalidArgument: /, '')) : error;
         }
         if (result.kind === 'answered' && !this.isRefusal(cached, target, result.response)) {
           cached.succeeded();

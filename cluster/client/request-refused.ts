@@ -1,5 +1,3 @@
-import { Unavailable } from '#kit/unavailable';
-
 /** The request is invalid in every state of the cluster. The message starts with the error's code: `KeyTooLarge: …`. */
 export class RequestRefused extends Error {
   override readonly name = 'RequestRefused';
@@ -14,9 +12,7 @@ export class NotOffered extends RequestRefused {}
 /** The words by which clients of all later releases recognize the refusal of `SafePointGuard`. Never change them. */
 export const BELOW_SAFE_POINT = 'is below the safe point of garbage collection';
 
+/** Use this instead of `instanceof`: code that is loaded with a solution has its own copies of the classes. */
 export function isBelowSafePoint(error: unknown): error is Error {
   return error instanceof Error && error.message.includes(BELOW_SAFE_POINT);
 }
-
-/** A store has refused a timestamp below the safe point. The same work can succeed with a new timestamp. */
-export class SnapshotTooOld extends Unavailable {}
