@@ -8,6 +8,7 @@ import { RawData } from '#server/connect/raw-data';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { decodeSchema } from '#sql/catalogue/schema';
+import { SCHEMA_TIMES } from '#sql/catalogue/schema-times';
 import { TableImport } from '#sql/catalogue/table-import';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
@@ -59,10 +60,13 @@ export async function importData(
     if (input.isRepeatable) await checkAll(input, skip);
     for await (const { entry, line } of reader.read(input.read())) {
       if (entry.space === 'schema') await writer.beginTables(entry.value, reader.header!, line <= skip);
-      else if (line > skip) await writer.add(entry, line);
+      // The first entry has confirmed the header with its checksum, and its tables are not refused.
+      if (reader.entries === 1) await writer.catchUp(reader.header!);
+      if (entry.space !== 'schema' && line > skip) await writer.add(entry, line);
     }
     checkSkip(reader, skip);
-    await writer.finish(reader.header!);
+    if (reader.entries === 0) await writer.catchUp(reader.header!);
+    await writer.finish();
     return { lines: reader.lines, entries: writer.entries, hasWritten: true };
   } catch (error) {
     const lines = Math.max(skip, await writer.stop());
@@ -110,6 +114,20 @@ class BatchWriter {
     if (!isResumed) this.entries++;
   }
 
+  /**
+   * Moves the cluster's timestamps past that of the export. Positions of change feeds have timestamps of the old
+   * cluster, and so have the raw data of transactions without a key prefix.
+   */
+  async catchUp({ timestamp = '0' }: DumpHeader): Promise<void> {
+    const client = this.cluster.scheduler?.client;
+    await this.repeat(async () => {
+      if (client === undefined || (await client.timestamp()) > BigInt(timestamp)) return;
+      await client.advanceTimestamps(BigInt(timestamp));
+      // The leap makes the leases of running SQL servers look expired until they are renewed.
+      if (this.tables !== undefined) await runtime.sleep(SCHEMA_TIMES.leaseMs);
+    });
+  }
+
   async add(entry: DumpEntry, line: number): Promise<void> {
     const size = entry.key.length + entry.value.length;
     const isFull = this.batch.length === BATCH_ENTRIES || this.bytes + size > BATCH_BYTES;
@@ -119,13 +137,10 @@ class BatchWriter {
     this.lastLine = line;
   }
 
-  async finish({ timestamp }: DumpHeader): Promise<void> {
+  async finish(): Promise<void> {
     await this.flush();
     while (this.running.length > 0) await this.first();
     await this.repeat(async () => this.tables?.publish());
-    // Positions of change feeds, and raw data of transactions without a key prefix, have timestamps of the old cluster.
-    if (timestamp !== undefined)
-      await this.repeat(async () => this.cluster.scheduler?.client.advanceTimestamps(BigInt(timestamp)));
   }
 
   /**
