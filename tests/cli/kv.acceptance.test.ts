@@ -10,6 +10,9 @@ import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
 import { bytesOf } from '#kit/bytes';
+import { RESERVED_KEYS_START, SQL_PREFIX } from '#cluster/keys/key-ranges';
+import { catalogueKey, rowKey } from '#kit/sql/keys';
+import { FIRST_SCHEMA, SCHEMA_KEY, encodeSchema } from '#sql/catalogue/schema';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { readClusterFile } from '#server/directory/cluster-file';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
@@ -132,6 +135,25 @@ test('an export that was interrupted continues, and its import restores all data
     status: EXIT.failed,
     stderr: expect.stringMatching(/line 3 cannot be read.* add --skip 2\.\n$/),
   });
+});
+
+test('an export has the keys of SQL without its leases, and reserved keys; a cut file writes nothing', async () => {
+  const cluster = new ClusterClient(readClusterFile(directory)!);
+  const client = cluster.transactions({ keyPrefix: new Uint8Array(0) });
+  const ofSql = (key: Uint8Array): Uint8Array => Uint8Array.of(...SQL_PREFIX, ...key);
+  const row = ofSql(rowKey({ id: 1 }, bytesOf('row')));
+  await client.run(async (transaction) => {
+    transaction.put(ofSql(SCHEMA_KEY), encodeSchema({ ...FIRST_SCHEMA, nextTableId: 2 }));
+    for (const key of [row, ofSql(catalogueKey('lease/a')), RESERVED_KEYS_START]) transaction.put(key, bytesOf('{}'));
+  });
+  const lines = (await shown('export')).trimEnd().split('\n');
+  expect(lines.flatMap((line) => /^\{"space":"(\w+)"/.exec(line)?.[1] ?? [])).toEqual(['schema', 'sql', 'reserved']);
+  await client.run(async (transaction) => transaction.delete(RESERVED_KEYS_START));
+  const file = join(directory, 'cut.jsonl');
+  writeFileSync(file, lines.slice(0, -1).join('\n'));
+  expect((await kv('import', file)).stderr).toMatch(/^Nothing was imported: .* it is cut/);
+  expect(await client.getNewest(RESERVED_KEYS_START)).toBeUndefined();
+  cluster.close();
 });
 
 test('a scan prints all entries, also if they do not fit into one message', async () => {
