@@ -5,6 +5,7 @@ import { NoTransactions } from '#cluster/client/transactions/transaction-errors'
 import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
 import { ClusterError } from '#server/directory/cluster-error';
 import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
+import { GaveUp } from '#server/system/waiting';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { ByteNotation } from '#cli/byte-notation';
@@ -62,6 +63,10 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
       ? print(source, flags)
       : copy(source, await open(placeOf(flags), flags.copyTo), flags));
   } catch (error) {
+    if (error instanceof GaveUp) {
+      printError(error.message);
+      return EXIT.failed;
+    }
     if (error instanceof NoTransactions) throw new UsageError(`A change feed needs transactions: ${error.message}.`);
     // Compare the error's name: the change feed reader is loaded with its own copy of the class `PositionTooOld`, so
     // `instanceof` would fail.

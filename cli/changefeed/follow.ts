@@ -1,4 +1,5 @@
 import { isOutputUseful } from '#server/store-process/process-output';
+import { type Pending, Wait } from '#server/system/waiting';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
 import type { ResolvedChanges } from '#kit/changes/change';
@@ -13,11 +14,20 @@ export interface Feed {
 
 /** The pause between two requests to all regions, in milliseconds. */
 const PAUSE_MS = 200;
-/** The user is warned if the feed makes no progress for this long. */
-const SILENCE_MS = 10_000;
 
-/** Gives the changes of a feed to `take`, until it ends or the process is told to stop. */
-export async function follow(feed: Feed, take: (found: ResolvedChanges) => Promise<void>): Promise<ExitCode> {
+/** Takes the changes of a feed. If it cannot take them now, it says for what it waits, and gets them again. */
+export type ChangeSink = (found: ResolvedChanges) => Promise<Pending | void>;
+
+const STALLED: Pending = {
+  what: 'the next changes',
+  reason: 'a region does not answer, or a transaction has not ended',
+};
+
+/**
+ * Gives the changes of a feed to `take`, until it ends or the process is told to stop.
+ * @throws GaveUp if a feed with an end makes no progress. An endless feed outlasts every outage
+ */
+export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
   let isStopped = false;
   let wake = (): void => undefined;
   const stop = (): void => {
@@ -25,12 +35,15 @@ export async function follow(feed: Feed, take: (found: ResolvedChanges) => Promi
     wake();
   };
   process.once('SIGINT', stop).once('SIGTERM', stop);
-  const progress = new Progress(feed.from);
+  const progress = new Progress(feed);
+  let refused: ResolvedChanges | undefined;
   while (!isStopped && isOutputUseful()) {
-    const found = await nextOf(feed);
-    if (found !== undefined) await take(found);
-    progress.report(found?.resolved);
-    if (feed.until !== undefined && found !== undefined && found.resolved >= feed.until) break;
+    const found: ResolvedChanges | undefined = refused ?? (await nextOf(feed));
+    const pending: Pending | void = found === undefined ? STALLED : await take(found);
+    refused = pending === undefined ? undefined : found;
+    if (pending !== undefined) progress.waits(pending);
+    else if (feed.until !== undefined && found!.resolved >= feed.until) break;
+    else progress.reached(found!.resolved);
     await new Promise<void>((resolve) => {
       wake = resolve;
       setTimeout(resolve, PAUSE_MS);
@@ -52,20 +65,26 @@ async function nextOf(feed: Feed): Promise<ResolvedChanges | undefined> {
 
 /** Tells the user when the feed stalls, and when it resumes. */
 class Progress {
-  private since = performance.now();
-  private isSilent = false;
+  private wait: Wait | undefined;
+  private resolved: bigint;
 
-  constructor(private resolved: bigint) {}
+  constructor(private readonly feed: Feed) {
+    this.resolved = feed.from;
+  }
 
-  report(resolved: bigint | undefined): void {
-    if (resolved !== undefined && resolved > this.resolved) {
-      if (this.isSilent) printError('The feed continues.');
-      this.resolved = resolved;
-      this.since = performance.now();
-      this.isSilent = false;
-    } else if (!this.isSilent && performance.now() - this.since > SILENCE_MS) {
-      printError('The feed waits: a region does not answer, or a transaction has not ended.');
-      this.isSilent = true;
-    }
+  reached(resolved: bigint): void {
+    if (resolved <= this.resolved) return this.waits(STALLED);
+    if (this.wait?.hasSpoken) printError('The feed continues.');
+    this.resolved = resolved;
+    this.wait = undefined;
+  }
+
+  waits(pending: Pending): void {
+    this.wait ??= new Wait({
+      say: printError,
+      patienceMs: this.feed.until === undefined ? Infinity : undefined,
+      advice: `The feed is complete up to timestamp ${this.resolved}. Check the stores: npx typekv cluster status`,
+    });
+    this.wait.continues(pending);
   }
 }

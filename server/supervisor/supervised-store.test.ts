@@ -72,3 +72,10 @@ test.each([
 ])('on Windows, a store %s', async (_, source, signal) => {
   expect((await storeOnWindows(source).ended).signal).toBe(signal);
 });
+
+test('a store that does not react to a stop is killed', async () => {
+  const store = storeOnWindows(`process.on('message', () => undefined); process.send({ kind: 'started' });`);
+  await store.untilStarted();
+  await store.stop();
+  expect((await store.ended).signal).toBe('SIGKILL');
+});

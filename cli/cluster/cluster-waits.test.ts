@@ -1,0 +1,36 @@
+import type { ClusterStatus, RegionStatus, StoreStatus } from '#server/supervisor/cluster-status';
+
+import { pendingRemoval, pendingRestart, pendingStart } from './cluster-waits';
+
+/** A cluster of four stores with one region, which is on the first three. */
+function statusWith(region: Partial<RegionStatus>, changes: Record<number, Partial<StoreStatus>> = {}): ClusterStatus {
+  const stores = [1, 2, 3, 4].map(
+    (id): StoreStatus => ({ id, address: 'a', process: 100 + id, state: 'up', regions: 1, leaders: 0, ...changes[id] }),
+  );
+  const whole = { id: 1, startKey: '', endKey: '', stores: [1, 2, 3], pending: [], learners: [], joint: null };
+  const regions = [{ ...whole, leader: 1, term: 6, lag: [], bytes: 0, ...region }];
+  return { directory: 'no-such-directory', process: 1, replicas: 3, scheduler: 1, schedulerMembers: [], stores, regions };
+}
+
+const DOWN = { process: null, state: 'down' } as const;
+
+test('a start waits for leaders, and names the stores that are paused or do not run', async () => {
+  expect(await pendingStart(statusWith({}))).toBeUndefined();
+  expect(await pendingStart(statusWith({ leader: null }, { 2: { answers: false }, 3: DOWN }))).toMatchObject({
+    what: 'a leader of 1 region',
+    reason: 'store 2 does not answer (process 102); store 3 does not run (npx typekv cluster restart-store 3)',
+  });
+});
+
+test('a removal makes progress while a snapshot arrives, but not because clients write', async () => {
+  const progress = async (bytes: number, snapshotBytes: number) =>
+    (await pendingRemoval(statusWith({ bytes }, { 4: { snapshotBytes } }), 3))!.progress;
+  expect(await progress(0, 10)).not.toBe(await progress(0, 20));
+  expect(await progress(0, 10)).toBe(await progress(99, 10));
+});
+
+test('a restart waits until the store has caught up, but not for a majority that does not run', async () => {
+  expect(await pendingRestart(statusWith({ pending: [2] }), 2)).toMatchObject({ what: expect.stringContaining('up') });
+  expect(await pendingRestart(statusWith({ pending: [3] }), 2)).toBeUndefined();
+  expect(await pendingRestart(statusWith({ leader: null }, { 1: DOWN, 3: DOWN }), 2)).toBeUndefined();
+});
