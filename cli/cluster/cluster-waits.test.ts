@@ -4,12 +4,26 @@ import { pendingRemoval, pendingRestart, pendingStart } from './cluster-waits';
 
 /** A cluster of four stores with one region, which is on the first three. */
 function statusWith(region: Partial<RegionStatus>, changes: Record<number, Partial<StoreStatus>> = {}): ClusterStatus {
-  const stores = [1, 2, 3, 4].map(
-    (id): StoreStatus => ({ id, address: 'a', process: 100 + id, state: 'up', regions: 1, leaders: 0, ...changes[id] }),
-  );
+  const stores = [1, 2, 3, 4].map((id): StoreStatus => ({
+    id,
+    address: 'a', machine: null,
+    process: 100 + id,
+    state: 'up',
+    regions: 1,
+    leaders: 0,
+    ...changes[id],
+  }));
   const whole = { id: 1, startKey: '', endKey: '', stores: [1, 2, 3], pending: [], learners: [], joint: null };
   const regions = [{ ...whole, leader: 1, term: 6, lag: [], bytes: 0, ...region }];
-  return { directory: 'no-such-directory', process: 1, replicas: 3, scheduler: 1, schedulerMembers: [], stores, regions };
+  return {
+    directory: 'no-such-directory',
+    process: 1,
+    replicas: 3,
+    scheduler: 1,
+    schedulerMembers: [], warnings: [],
+    stores,
+    regions,
+  };
 }
 
 const DOWN = { process: null, state: 'down' } as const;

@@ -11,7 +11,7 @@ import { Unavailable } from '#kit/unavailable';
 import { exportData } from './export';
 import type { KvFlags } from './flags';
 import { type ImportInput, importData } from './import';
-import { complain } from './raw-operations';
+import { announced, complain } from './raw-operations';
 import { Shell } from './shell';
 import { runLines } from './txn';
 
@@ -34,8 +34,9 @@ export async function transaction(
   const { timeoutMs = 0 } = times;
   return explained(async () => {
     const client = cluster.transactions({ ...times, lockWaitMs: timeoutMs, usesOnePhaseCommit: true });
+    if (words.length === 0 && process.stdin.isTTY) printError('Type one operation per line. Press Ctrl-D to end.');
     const lines = words.length > 0 ? words : (await text(process.stdin)).split(/\r?\n/);
-    process.stdout.write(await runLines(client, lines, { limit, timeoutMs }));
+    process.stdout.write(await announced(runLines(client, lines, { limit, timeoutMs }), 'the transaction to end'));
     return EXIT.pass;
   });
 }

@@ -3,6 +3,7 @@ import { ResponseTooLarge } from '#cluster/client/request-refused';
 import type { CallResult } from '#cluster/client/store-connection';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
+import { waitFor } from '#server/system/waiting';
 import { ByteNotation } from '#cli/byte-notation';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
@@ -24,7 +25,7 @@ export async function put(
     return complain(
       `put failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. It was not applied.`,
     );
-  return show(await client.put({ cf, key, value }), 'put', () => 'OK\n');
+  return show(await announced(client.put({ cf, key, value })), 'put', () => 'OK\n');
 }
 
 /** Reads all bytes of standard input, unchanged. If the value is too large, it stops as soon as this is certain. */
@@ -42,7 +43,7 @@ async function fromInput(): Promise<Uint8Array> {
 
 export async function get(client: KvClient, [key]: readonly string[], { cf, hex = false }: KvFlags): Promise<ExitCode> {
   const notation = new ByteNotation(hex);
-  const result = await client.get({ cf, key: notation.parse(key!) });
+  const result = await announced(client.get({ cf, key: notation.parse(key!) }));
   if (result.kind === 'answered' && result.response === undefined)
     return complain(`Key ${JSON.stringify(key)} does not exist.`);
   return show(result, 'get', (value) => `${notation.show(value!)}\n`);
@@ -53,7 +54,13 @@ export async function remove(
   [key]: readonly string[],
   { cf, hex = false }: KvFlags,
 ): Promise<ExitCode> {
-  return show(await client.delete({ cf, key: new ByteNotation(hex).parse(key!) }), 'delete', () => 'OK\n');
+  const result = await announced(client.delete({ cf, key: new ByteNotation(hex).parse(key!) }));
+  return show(result, 'delete', () => 'OK\n');
+}
+
+/** Says that the command waits, if `--timeout` is long. The request gives up by itself. */
+export function announced<Result>(request: Promise<Result>, what = 'a majority of the stores'): Promise<Result> {
+  return waitFor(request, () => ({ what }), { say: printError, patienceMs: Infinity });
 }
 
 /** The maximum number of entries in one request of a scan. A store reads them into its memory. */
@@ -72,7 +79,7 @@ export async function scan(
   let [startKey, left, entriesMax] = [range.start!, limit, SCAN_ENTRIES];
   while (left > 0 && isOutputUseful()) {
     const asked = Math.min(left, entriesMax);
-    const result = await unlessTooLarge(client.scan({ cf, startKey, ...endKey, limit: asked }), asked);
+    const result = await unlessTooLarge(announced(client.scan({ cf, startKey, ...endKey, limit: asked })), asked);
     if (result === undefined) {
       entriesMax = Math.ceil(asked / 2);
       continue;

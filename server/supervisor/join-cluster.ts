@@ -89,7 +89,8 @@ const CHECK_MS = 3_000;
  */
 async function checkAdvertised(address: string, listen: ListenAddress): Promise<void> {
   const greeting = randomBytes(16).toString('hex');
-  const server = createServer((socket) => socket.on('error', () => undefined).end(greeting));
+  // Close without waiting for the other side: a stranger who connects meanwhile must not hold up the join.
+  const server = createServer((socket) => socket.on('error', () => undefined).end(greeting, () => socket.destroy()));
   await new Promise<void>((resolve, reject) =>
     server.once('error', reject).listen(listen.port, listen.host, resolve),
   ).catch((error: Error) => {
