@@ -6,7 +6,8 @@ import { pendingRemoval, pendingRestart, pendingStart } from './cluster-waits';
 function statusWith(region: Partial<RegionStatus>, changes: Record<number, Partial<StoreStatus>> = {}): ClusterStatus {
   const stores = [1, 2, 3, 4].map((id): StoreStatus => ({
     id,
-    address: 'a', machine: null,
+    address: 'a',
+    machine: null,
     process: 100 + id,
     state: 'up',
     regions: 1,
@@ -20,7 +21,8 @@ function statusWith(region: Partial<RegionStatus>, changes: Record<number, Parti
     process: 1,
     replicas: 3,
     scheduler: 1,
-    schedulerMembers: [], warnings: [],
+    schedulerMembers: [],
+    warnings: [],
     stores,
     regions,
   };

@@ -29,7 +29,8 @@ function cluster(...words: string[]): Promise<Ended> {
 
 async function done(...words: string[]): Promise<string> {
   const { status, stdout, stderr } = await cluster(...words);
-  expect([status, stderr]).toEqual([EXIT.pass, '']);
+  // On a busy machine, a command says for what it waits.
+  expect([status, stderr.replace(/^(Still w|W)aiting for .*\n/gm, '')]).toEqual([EXIT.pass, '']);
   return stdout;
 }
 
