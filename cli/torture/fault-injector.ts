@@ -120,7 +120,7 @@ export class FaultInjector {
     });
   }
 
-  /** Whether all regions and the scheduler have a majority without the store. With fewer than 3 replicas they do not. */
+  /** Whether all regions and the scheduler have a majority without the store. This needs 3 replicas. */
   private tolerates({ regions, schedulerMembers }: ClusterStatus, store: MachineStore): boolean {
     const others = this.options.machines.stores.filter((other) => other !== store).map(({ id }) => id);
     const members = schedulerMembers.filter((id) => others.includes(id));

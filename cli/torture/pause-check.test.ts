@@ -39,5 +39,5 @@ test('the pause lasts until the later requests have ended, and their failures ar
   expect(isOver).toBe(false);
   fail(new Error('no timestamp'));
   await paused;
-  expect(findings.messages).toEqual([expect.stringMatching(/^2 of 2 .* store 2 .*: no timestamp; get: refused/)]);
+  expect(findings.messages).toEqual([expect.stringMatching(/^2 of 2 .* store 2 .*: no timestamp .*; get: refused/)]);
 });

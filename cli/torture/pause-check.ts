@@ -15,6 +15,7 @@ export type Observe = <Result>(
 export class PauseCheck {
   /** The number of requests that had to succeed. */
   requests = 0;
+  private pausedAt = 0;
   /** While requests are checked: the failure of each, or `undefined`. */
   private checked: Promise<string | undefined>[] | undefined;
 
@@ -24,8 +25,11 @@ export class PauseCheck {
   ) {}
 
   readonly observe: Observe = (request, failure) => {
+    const began = this.sincePause();
+    const timed = (reason: string | undefined): string | undefined =>
+      reason && `${reason} (${began} to ${this.sincePause()} s)`;
     const result = request();
-    this.checked?.push(result.then(failure, (error: Error) => error.message));
+    this.checked?.push(result.then(failure, (error: Error) => error.message).then(timed));
     return result;
   };
 
@@ -34,6 +38,7 @@ export class PauseCheck {
    * ended. Otherwise a request could succeed only because it waits until the pause is over.
    */
   async during(storeId: number, lastsMs: number): Promise<void> {
+    this.pausedAt = performance.now();
     await this.wait(Math.min(lastsMs, FAILOVER_MS));
     if (lastsMs <= FAILOVER_MS) return;
     const checked = (this.checked = []) as Promise<string | undefined>[];
@@ -44,8 +49,12 @@ export class PauseCheck {
     if (failures.length > 0)
       this.findings.add(
         `${failures.length} of ${checked.length} requests failed that began more than ${FAILOVER_MS / 1000} s after ` +
-          `store ${storeId} was paused: ${[...new Set(failures)].slice(0, 5).join('; ')}. ` +
+          `store ${storeId} was paused: ${failures.slice(0, 5).join('; ')}. ` +
           'This is no loss of data. An overloaded machine can cause it, too',
       );
+  }
+
+  private sincePause(): string {
+    return ((performance.now() - this.pausedAt) / 1000).toFixed(1);
   }
 }

@@ -100,7 +100,9 @@ export class Torture {
 
   constructor(private readonly options: TortureOptions) {
     const { directory: parent, commands, places, pauseCheck } = this;
-    const { solution, assume, replicas, kinds } = options;
+    const { solution, assume, kinds } = options;
+    // A cluster refuses to remove a store if fewer stores than replicas would remain.
+    const replicas = Math.min(options.replicas, options.stores);
     const code = ['--solution', solution, ...(assume === undefined ? [] : ['--assume', assume])];
     this.machines = new Machines({ parent, commands, places, replicas, code });
     this.injector = new FaultInjector({
@@ -211,6 +213,8 @@ export class Torture {
       await action();
       return true;
     } catch (error) {
+      // This is a bug of TypeKV, which the solution must not be blamed for.
+      if (error instanceof TypeError && !this.isCleaning) throw error;
       this.findings.add(error instanceof StepFailed ? error.message : ((error as Error).stack ?? String(error)));
       return false;
     }

@@ -168,7 +168,7 @@ export function exists(pid: number): boolean {
   }
 }
 
-/** A zombie exists, but has no memory. An orphan that has ended stays a zombie in a container without an init process. */
+/** A zombie exists, but has no memory. Without an init process, an orphan that has ended stays a zombie. */
 function isRunning(pid: number): boolean {
   return exists(pid) && THIS_SYSTEM.processes()?.find(({ id }) => id === pid)?.residentBytes !== 0;
 }

@@ -39,7 +39,7 @@ test('a link carries data in both directions', async () => {
   expect(await heard(send(1, 'hello'))).toBe('hello');
 });
 
-test('nothing passes a link that is cut, also on a new connection, and everything passes after it is mended', async () => {
+test('a link that is cut holds back the data of old and new connections until it is mended', async () => {
   const old = send(1, '1');
   await heard(old);
   network.cut([{ id: 9, address: target }], 'to');
