@@ -4,6 +4,7 @@
  */
 import type { Engine } from '#kit/engine';
 import type { SchedulerClient } from '#kit/scheduler-client';
+import type { Transport } from '#kit/transport';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
 import type * as ChangeCalls from './changes/change-calls';
@@ -11,11 +12,13 @@ import type * as RegionRequestsFile from './client/region-requests';
 import { regionsOf } from './client/region-cache';
 import type { StoreConnection } from './client/store-connection';
 import type * as GarbageCollectorFile from './client/transactions/garbage-collector';
+import type * as MembershipFile from './members/membership';
 import type { RaftFeatures } from './profiles';
 import type * as SchedulerFile from './scheduler/scheduler';
 import type * as TimesFile from './scheduler/times-in-data';
 import { GROUP_REGION_ID, groupSize } from './scheduler-group/group-region';
 import type * as GroupFile from './scheduler-group/scheduler-group';
+import type { MemberCalls, SchedulerCalls } from './services/scheduler-methods';
 import type { StoreCalls } from './services/store-methods';
 import type * as KvServiceFile from './store/service/kv-service';
 import type * as StoreFile from './store/store';
@@ -63,6 +66,7 @@ export interface AssemblyEnvironment extends StoreFile.StoreEnvironment {
 export interface SchedulerMember
   extends
     Pick<GroupFile.SchedulerGroupOptions, 'wasInitialized' | 'scheduler'>,
+    Pick<MembershipFile.MembershipEnvironment, 'discovery' | 'scheme'>,
     Pick<GroupFile.SchedulerGroupEnvironment, 'engine' | 'wallClock' | 'elected' | 'identity'> {
   /** The ids of the stores with which the cluster was created. */
   readonly founders: readonly number[];
@@ -80,6 +84,7 @@ export class AssembledStore {
   /** `undefined` unless the stores replicate the scheduler. */
   readonly group: GroupFile.SchedulerGroup | undefined;
   private storeStarted: Promise<void> | undefined;
+  private readonly membership: MembershipFile.Membership | undefined;
 
   constructor(
     private readonly code: StoreCode,
@@ -88,12 +93,22 @@ export class AssembledStore {
   ) {
     const { Store } = code.load<typeof StoreFile>('#cluster/store/store');
     const { engine, member, collectBatch } = environment;
+    const membership = (this.membership = member && this.membershipOf(member));
+    const transport = membership?.carry(environment.transport) ?? environment.transport;
     this.store = new Store(options.config, {
       ...environment,
+      transport,
+      admits: membership && ((order) => membership.admits(order)),
       engine: this.isProduction ? this.withVersionCache(engine) : engine,
       collectBatch: this.isProduction ? collectBatch : undefined,
     });
-    this.group = member && this.schedulerGroup(member, Store);
+    this.group = member && this.schedulerGroup(member, Store, transport);
+  }
+
+  /** The methods of the scheduler's service; `undefined` unless the stores replicate the scheduler. */
+  get schedulerCalls(): (SchedulerCalls & MemberCalls) | undefined {
+    const { group, membership } = this;
+    return group && { ...group.calls, getMembers: async (request) => membership!.getMembers(request, group.members()) };
   }
 
   /**
@@ -104,11 +119,17 @@ export class AssembledStore {
   async start(): Promise<Partial<StoreCalls>> {
     this.storeStarted = this.store.start();
     await (this.group === undefined ? this.storeStarted : Promise.all([this.storeStarted, this.group.start()]));
+    if (this.membership !== undefined) await this.membership.start();
     return { ...this.rawCalls(), ...this.transactionCalls() };
   }
 
   /** Delivers a batch of incoming Raft messages, each to the store's regions or to the scheduler's Raft group. */
   receive(messages: readonly RaftMessage[]): void {
+    if (this.membership === undefined) this.deliver(messages);
+    else this.membership.receive(messages, (admitted) => this.deliver(admitted));
+  }
+
+  private deliver(messages: readonly RaftMessage[]): void {
     const isOfGroup = ({ regionId }: RaftMessage): boolean => regionId === GROUP_REGION_ID;
     if (this.group === undefined || !messages.some(isOfGroup)) return this.store.receive(messages);
     this.group.receive(messages.filter(isOfGroup));
@@ -122,11 +143,18 @@ export class AssembledStore {
   }
 
   async stop(): Promise<void> {
+    if (this.membership !== undefined) await this.membership.stop();
     await Promise.all([this.store.stop(), this.group?.stop()]);
   }
 
   private get isProduction(): boolean {
     return this.options.config.profile === 'production';
+  }
+
+  private membershipOf({ discovery, scheme, engine, scheduler }: SchedulerMember): MembershipFile.Membership {
+    const { Membership } = this.code.load<typeof MembershipFile>('#cluster/members/membership');
+    const { failed } = this.environment;
+    return new Membership({ discovery, scheme, engine, failed, clusterId: scheduler.clusterId });
   }
 
   private withVersionCache(engine: Engine): Engine {
@@ -176,10 +204,10 @@ export class AssembledStore {
    * The member that leads the group is the scheduler. It also runs the garbage collector, so that only one store
    * collects at a time.
    */
-  private schedulerGroup(member: SchedulerMember, Store: typeof StoreFile.Store): GroupFile.SchedulerGroup {
+  private schedulerGroup(member: SchedulerMember, Store: typeof StoreFile.Store, transport: Transport): GroupFile.SchedulerGroup {
     const { SchedulerGroup } = this.code.load<typeof GroupFile>('#cluster/scheduler-group/scheduler-group');
     const { Scheduler } = this.code.load<typeof SchedulerFile>('#cluster/scheduler/scheduler');
-    const { runtime, transport, failed, scheduler: client } = this.environment;
+    const { runtime, failed, scheduler: client } = this.environment;
     const { founders, wasInitialized, scheduler, raft, engine, wallClock, observer } = member;
     const elected = (): (() => void) => {
       const ends = [member.elected?.(), this.collectGarbage(member, client!)];
@@ -198,7 +226,7 @@ export class AssembledStore {
         raft,
       },
       { Store, Scheduler },
-      { engine, runtime, transport, failed, wallClock, observer, elected, identity: member.identity, timesInData },
+      { engine, runtime, transport, failed, wallClock, observer, elected, identity: member.identity, timesInData, admits: (order) => this.membership!.admits(order) },
     );
   }
 

@@ -148,6 +148,8 @@ export class ClusterSession {
       if (!this.ended.has(storeId)) print(`store ${storeId}  ${address}  process ${this.cluster.pid(storeId)}`);
     this.control = await this.serveControl();
     this.changes.resume();
+    // The stores may know stores of other machines that the directory has not recorded yet.
+    await this.cluster.status();
     if (this.cluster.others.addresses.size > 0) return this.meetOthers();
     this.state = 'electing';
     if (this.leader !== undefined) this.announce(this.leader);

@@ -1,3 +1,4 @@
+import type { RegionOrder } from '#cluster/scheduler/operator';
 import type { Scheduler } from '#cluster/scheduler/scheduler';
 import type { SchedulerConfig } from '#cluster/scheduler/scheduler-config';
 import type { ClusterTimes } from '#cluster/scheduler/times-in-data';
@@ -49,6 +50,8 @@ export interface SchedulerGroupEnvironment extends Pick<
   readonly timesInData?: () => Promise<ClusterTimes>;
   /** Called when this member becomes the scheduler. It returns a function that is called when the member steps down. */
   readonly elected?: () => () => void;
+  /** Whether an order may change the members of the group now. See `Membership.admits`. */
+  readonly admits: (order: RegionOrder) => Promise<boolean>;
   /** Default: the cluster has no identity. */
   readonly identity?: IdentityAgreement | undefined;
 }
@@ -227,9 +230,11 @@ export class SchedulerGroup {
     const peer = this.store.peer(GROUP_REGION_ID)!;
     const { region, self: leader } = peer;
     const info = { region, leader, term, pendingPeers: pendingPeers(peer), approximateSize: 1 };
-    const order = requestOf(await memberOrder(info, scheduler.stores, () => this.allocateId(scheduler)));
+    const order = await memberOrder(info, scheduler.stores, () => this.allocateId(scheduler));
+    const request = requestOf(order);
     const header = { regionId: GROUP_REGION_ID, peer: undefined, regionEpoch: region.regionEpoch, term };
-    if (order !== undefined) await this.store.execute(adminCommand(header, order));
+    if (request !== undefined && (await this.environment.admits(order)) && this.leadership?.term === term)
+      await this.store.execute(adminCommand(header, request));
   }
 
   private async allocateId(scheduler: Scheduler): Promise<number> {

@@ -22,7 +22,7 @@ import { Hibernation, leaderStoreOf } from './regions/hibernation';
 import type { CommandAnswer } from '#cluster/services/command-answer';
 import { LargeCommands } from '#cluster/production/large-commands';
 import type { Peer } from './peer';
-import { SchedulerReports } from './regions/scheduler-reports';
+import { type ReportsEnvironment, SchedulerReports } from './regions/scheduler-reports';
 import { LogBudget } from './snapshots/log-budget';
 import { SnapshotSender } from './snapshots/snapshot-sender';
 import { SplitChecker } from './regions/split-checker';
@@ -32,7 +32,7 @@ import { type StoreConfig, storeConfigWithDefaults } from './store-config';
 import { NOBODY, type StoreObserver } from './store-observer';
 import { ArrivedReads } from './waiting-reads';
 
-export interface StoreEnvironment {
+export interface StoreEnvironment extends Pick<ReportsEnvironment, 'admits'> {
   /** The storage engine. It must not be open yet, because the store opens and closes it. */
   readonly engine: Engine;
   readonly runtime: Runtime;
@@ -131,6 +131,7 @@ export class Store {
     this.reports = new SchedulerReports(this.config, {
       scheduler,
       execute,
+      admits: environment.admits,
       regionCount: () => this.peers.count,
       bytesSent: (peer, to) => snapshots.bytesSent(peer, to),
       log: (message) => runtime.log(message),

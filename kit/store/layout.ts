@@ -6,6 +6,7 @@
  *     0x03 region id 0x01               RaftLocalState
  *     0x03 region id 0x02               RaftApplyState
  *     0x03 region id 0x03 index         Entry
+ *     0x10                              StoreList, only on the disk of the replicated scheduler
  *
  * Region ids and indexes have 8 bytes, big-endian. So the entries of a log are in the order of their indexes, and all
  * records of a region's log are contiguous.
@@ -19,6 +20,7 @@ export const RAFT_COLUMN_FAMILY: ColumnFamily = 'raft';
 const IDENT = 0x01;
 const REGION = 0x02;
 const RAFT = 0x03;
+const KNOWN_STORES = 0x10;
 const RAFT_STATE = 0x01;
 const APPLY_STATE = 0x02;
 const ENTRY = 0x03;
@@ -29,6 +31,10 @@ const ENTRY_KEY_BYTES = RAFT_KEY_BYTES + UINT64_BYTES;
 
 export function storeIdentKey(): Uint8Array {
   return Uint8Array.of(IDENT);
+}
+
+export function knownStoresKey(): Uint8Array {
+  return Uint8Array.of(KNOWN_STORES);
 }
 
 export function regionStateKey(regionId: number): Uint8Array {
@@ -89,7 +95,7 @@ export interface RecordKey {
   readonly index?: number;
 }
 
-/** The inverse of the functions above; `undefined` for a key that none of them returns. */
+/** Parses the key of the store's identity or of a region's record; `undefined` for any other key. */
 export function parseRecordKey(key: Uint8Array): RecordKey | undefined {
   const family = key[0];
   const kind = key[REGION_KEY_BYTES];

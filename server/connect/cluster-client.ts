@@ -9,7 +9,7 @@ import type { TransactionOptions } from '#cluster/client/transactions/transactio
 import { type CallFailure, GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
-import type { ClusterFile } from '#server/directory/cluster-record';
+import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-record';
 import { allAddresses, securityOf } from '#server/directory/network-record';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { ClusterIdentity } from '#cluster/cluster-identity';
@@ -49,6 +49,8 @@ export interface ReachableCluster extends Pick<ClusterFile, 'addresses' | 'netwo
   readonly identity?: string | undefined;
   /** Missing if the cluster has no scheduler. */
   readonly scheduler?: object;
+  /** Finds the addresses again, where they were found first. See `DiscoveryOptions`. */
+  readonly seeds?: () => Promise<StoreAddresses>;
 }
 
 /** A client's connections to the stores and the scheduler of a cluster of processes. */
@@ -67,8 +69,8 @@ export class ClusterClient {
     const security = securityOf(cluster);
     const identity = new ClusterIdentity(cluster.identity);
     this.scheduler =
-      cluster.scheduler && new SchedulerAccess(addresses, { cluster: identity, ...(security && { security }) });
-    this.connection = new GrpcConnection(addresses, failed, this.scheduler?.addressOf, security, identity);
+      cluster.scheduler && new SchedulerAccess(addresses, { cluster: identity, seeds: cluster.seeds, ...(security && { security }) });
+    this.connection = new GrpcConnection(this.scheduler?.directory ?? addresses, failed, security, identity);
     const region = wholeRegion(addresses.size);
     this.regions = this.scheduler?.regions ?? (() => Promise.resolve(region));
   }

@@ -1,3 +1,4 @@
+import { storesIn } from '#cluster/members/discovery';
 import { askStore } from '#server/grpc/client/ask-store';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
@@ -7,11 +8,12 @@ import type { ReachableCluster } from './cluster-client';
 import { ClusterError } from '#server/directory/cluster-error';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { StoreAddresses } from '#server/directory/cluster-record';
+import { allAddresses } from '#server/directory/network-record';
 import { readSecurity } from '#server/directory/security-files';
-import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
+import { canBeSameCluster, ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
 
 /**
- * Asks the given stores, one after the other, for the addresses of the scheduler's members.
+ * Asks the given stores, one after the other, for the addresses of the stores that they know.
  * @param places `host:port`, or several of them separated by commas
  * @param cluster learns the identity of the store that answers
  * @throws Unavailable if no store answers; the message names each store and the cause
@@ -24,16 +26,9 @@ export async function findCluster(
   const problems: string[] = [];
   for (const address of places.split(',')) {
     try {
-      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create(), {
-        cluster,
-      });
-      const members = (found as GetMembersResponse).members.flatMap(({ name, clientUrls }) => {
-        const storeId = Number(/^store-(\d+)$/.exec(name)?.[1]);
-        return storeId > 0 && clientUrls.length > 0
-          ? [[storeId, clientUrls[0]!.replace(/^\w+:\/\//, '')] as const]
-          : [];
-      });
-      if (members.length > 0) return new Map(members);
+      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create(), { cluster });
+      const stores = storesIn(found as GetMembersResponse).filter((store) => store.address !== '');
+      if (stores.length > 0) return new Map(stores.map((store) => [store.id, store.address]));
       problems.push(`the store at ${address} does not know the scheduler yet`);
     } catch (error) {
       problems.push((error as Error).message);
@@ -73,19 +68,24 @@ export async function reachCluster({
   const security = ca !== undefined && tokenFile !== undefined ? { ca, tokenFile } : undefined;
   if (address !== undefined) {
     const cluster = new ClusterIdentity();
-    const addresses = await findCluster(address, security && readSecurity(security), cluster);
+    const seeds = async (): Promise<StoreAddresses> => findCluster(address, security && readSecurity(security), cluster);
+    const addresses = await seeds();
     return {
       identity: cluster.current,
       addresses,
+      seeds,
       scheduler: {},
       ...(security && { network: { listen: addresses, others: new Map(), security } }),
     };
   }
   const file = readClusterFile(directory);
-  const found = file && { ...file, identity: file.identity ?? UPGRADED };
-  return found?.network !== undefined && security !== undefined
-    ? { ...found, network: { ...found.network, security } }
-    : found;
+  if (file === undefined) return undefined;
+  const identity = file.identity ?? UPGRADED;
+  const seeds = async (): Promise<StoreAddresses> => {
+    const now = readClusterFile(directory);
+    return now !== undefined && canBeSameCluster(identity, now.identity ?? UPGRADED) ? allAddresses(now) : new Map();
+  };
+  return { ...file, identity, seeds, ...(file.network && security && { network: { ...file.network, security } }) };
 }
 
 /** Reads the cluster's address and credentials from the environment variables. */

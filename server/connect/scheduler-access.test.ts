@@ -24,7 +24,7 @@ test('a client finds the scheduler on an added store, when all stores that it kn
   const added = await serve(44);
   const first = await serve(11, added.address);
   const access = new SchedulerAccess(new Map([[1, first.address]]));
-  expect(await access.addressOf(4)).toBe(added.address);
+  expect(await access.directory.find(4)).toBe(added.address);
   await first.stop();
   expect(await access.client.allocateId()).toBe(44);
   access.close();

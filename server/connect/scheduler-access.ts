@@ -1,7 +1,7 @@
 import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
-import type { AddressSource } from '#server/grpc/address-book';
+import type { Discovery } from '#cluster/members/discovery';
+import { StoreDirectory } from '#cluster/members/store-directory';
 import { SchedulerConnection, type SchedulerConnectionOptions } from '#server/grpc/client/scheduler-connection';
-import type { StoreAddress } from '#server/grpc/store-address';
 import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
 import { Unavailable } from '#kit/unavailable';
 
@@ -15,6 +15,10 @@ export const CLUSTER_ID = 1;
 export class SchedulerAccess {
   readonly client: SchedulerCallClient;
   readonly regions: RegionSource;
+  /** The known stores. All connections of a client or a store share them. */
+  readonly directory: StoreDirectory;
+  /** Missing if only a list of stores is asked. */
+  readonly discovery: Discovery | undefined;
   private readonly connection: SchedulerConnection;
 
   /**
@@ -22,14 +26,10 @@ export class SchedulerAccess {
    *   discovered. With a list, only these stores are ever asked
    */
   constructor(addresses: ReadonlyMap<number, string> | readonly string[], options: SchedulerConnectionOptions = {}) {
-    const request = { header: { clusterId: CLUSTER_ID }, excludeTombstoneStores: false };
-    this.connection =
-      addresses instanceof Map
-        ? new SchedulerConnection(addresses, {
-            ...options,
-            stores: async () => (await this.connection.calls.getAllStores(request)).stores,
-          })
-        : new SchedulerConnection(new Map((addresses as readonly string[]).entries()), options);
+    const stores = 'get' in addresses ? new StoreDirectory(addresses) : new Map(addresses.entries());
+    this.connection = new SchedulerConnection(stores, { ...options, clusterId: CLUSTER_ID });
+    this.directory = this.connection.directory;
+    this.discovery = this.connection.discovery;
     this.client = new SchedulerCallClient(CLUSTER_ID, this.connection.calls);
     this.regions = regionsOf(this.client);
   }
@@ -39,19 +39,6 @@ export class SchedulerAccess {
     const { cluster } = await this.connection.calls.getClusterConfig({ header: { clusterId: CLUSTER_ID } });
     if (cluster === undefined) throw new Unavailable('the scheduler does not know the cluster yet');
     return cluster.maxPeerCount;
-  }
-
-  readonly addressOf: AddressSource = async (storeId) => {
-    const address = (await this.client.getStore(storeId))?.address;
-    // Remember the store as a candidate for the scheduler. A client rarely calls the scheduler, and by its next call
-    // all stores that it knew at first may be gone.
-    if (address !== undefined) this.hear({ storeId, address });
-    return address;
-  };
-
-  /** Adds a store to the candidates for the scheduler. */
-  hear(sender: StoreAddress): void {
-    this.connection.hear(sender);
   }
 
   close(): void {

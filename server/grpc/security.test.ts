@@ -43,7 +43,7 @@ async function serve(security: Security): Promise<void> {
 afterEach(() => server.stop());
 
 async function put(security: Security | undefined): Promise<unknown> {
-  const connection = new GrpcConnection(new Map([[1, server.address]]), undefined, undefined, security);
+  const connection = new GrpcConnection(new Map([[1, server.address]]), undefined, security);
   const request = RawPutRequest.create({ key: bytesOf('key'), value: bytesOf('value') });
   // Connect in advance, because on a busy machine the TLS handshake can exceed a call's connect timeout.
   await connection.reachesAny(60_000);
@@ -51,7 +51,7 @@ async function put(security: Security | undefined): Promise<unknown> {
 }
 
 async function sendMessage(security: Security): Promise<void> {
-  const transport = new GrpcTransport(new Map([[1, server.address]]), undefined, { security });
+  const transport = new GrpcTransport(new Map([[1, server.address]]), { security });
   const heard = new Promise<void>((resolve) => (hears = resolve));
   transport.send(RaftMessage.create({ regionId: 7, toPeer: { id: 1, storeId: 1 } }));
   await heard;

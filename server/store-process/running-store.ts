@@ -1,6 +1,6 @@
 import { AssembledStore, type StoreCode } from '#cluster/assemble-store';
-import { AddressBook } from '#server/grpc/address-book';
 import { machineName } from '#server/grpc/listen-address';
+import { StoreDirectory } from '#cluster/members/store-directory';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
 import { startStoreServer } from '#server/grpc/serve/serve';
@@ -17,7 +17,6 @@ import { detachEntries } from '#server/grpc/raft/raft-stream';
 import { LeaderWatch } from './leader-watch';
 import { EventLog } from './log/event-log';
 import type { Log } from './log/store-log';
-import { memberCalls } from './member-calls';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { CLUSTER_ID, SchedulerAccess } from '#server/connect/scheduler-access';
 import { inspectPeer, type PeerInspection, type RemoteInspection, type StoreInspection } from './store-inspection';
@@ -83,12 +82,12 @@ export async function runStore(
     member &&
     new SchedulerAccess(addresses, {
       cluster,
+      storeId,
       reconnected: () => assembled.store.schedulerRestarted(),
       ...(security && { security }),
     });
-  const book = new AddressBook(addresses, scheduler?.addressOf);
-  const otherAddresses = new Map(options.addresses.filter(([id]) => id !== storeId));
-  const transport = new GrpcTransport(otherAddresses, scheduler?.addressOf, {
+  const stores = scheduler?.directory ?? new StoreDirectory(addresses);
+  const transport = new GrpcTransport(stores, {
     security,
     cluster,
     sender: { storeId, address },
@@ -135,11 +134,13 @@ export async function runStore(
         identity: agreement,
         wallClock: () => Date.now(),
         elected: () => eventLog.whileScheduler(),
-        connect: () => new GrpcConnection(new Map(), undefined, scheduler!.addressOf, security, cluster),
+        connect: () => new GrpcConnection(stores, undefined, security, cluster),
+        discovery: scheduler!.discovery!,
+        scheme: security && 'https',
       },
     },
   );
-  const { store, group } = assembled;
+  const { store, group, schedulerCalls } = assembled;
   const receive = (messages: readonly RaftMessage[]): void => {
     try {
       eventLog.received(messages);
@@ -162,6 +163,7 @@ export async function runStore(
       ...(inspected && { scheduler: inspected }),
       schedulerTerm: group?.raftTerm(),
       snapshotBytes,
+      ...(scheduler && { stores: stores.entries() }),
       metrics: metrics.collect(watch.termChanges, peers),
     };
   };
@@ -175,17 +177,8 @@ export async function runStore(
       calls: metrics.counted(calls as StoreCalls),
       receive,
       receivesSnapshot: (bytes) => (snapshotBytes += bytes),
-      hear(sender) {
-        transport.hear(sender);
-        scheduler?.hear(sender);
-      },
-      ...(group &&
-        scheduler && {
-          scheduler: {
-            ...group.calls,
-            ...memberCalls(group, (id) => book.find(id), member.founders, security && 'https'),
-          },
-        }),
+      hear: (sender) => stores.hear(sender.storeId, sender.address),
+      ...(schedulerCalls && { scheduler: schedulerCalls }),
     },
   });
   eventLog.started(address, listen);

@@ -14,6 +14,8 @@ export interface StoreInspection {
   readonly schedulerTerm?: number | undefined;
   /** The bytes of snapshots that the process has received. They show that a large region still moves. */
   readonly snapshotBytes?: number;
+  /** The stores that this store knows. Missing without a scheduler, and from a store of an earlier release. */
+  readonly stores?: readonly StoreRecord[];
   readonly metrics: StoreMetrics;
 }
 

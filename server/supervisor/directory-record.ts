@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
-import type { Store } from '#kit/wire/meta';
 
 import { ClusterError } from '#server/directory/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile, NetworkRecord, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
+import type { StoreInspection } from '#server/store-process/store-inspection';
 import { nextPlace } from './listening-places';
 import { securityOf } from '#server/directory/network-record';
 import { identityOfDirectory } from '#server/directory/folder-identity';
@@ -126,12 +126,12 @@ export class DirectoryRecord {
 
   /**
    * Records the stores that have joined from other machines.
-   * @param all the stores that the scheduler knows
+   * @param inspections the states of the stores that answer
    * @returns whether any of them is new or has changed
    */
-  learn(all: readonly Store[]): boolean {
+  learn(inspections: readonly StoreInspection[]): boolean {
     const { removed } = this.file;
-    if (!this.others.learn(all.filter(({ id }) => !this.addresses.has(id) && removed?.has(id) !== true))) return false;
+    if (!this.others.learn(inspections, (id) => !this.addresses.has(id) && removed?.has(id) !== true)) return false;
     this.network = { listen: this.addresses, ...this.network, others: this.others.addresses };
     this.savePlaces();
     return true;

@@ -204,9 +204,7 @@ export class LocalCluster {
       const inspections = new Map(
         await Promise.all(this.stores().map(async ({ id }) => [id, await this.inspect(id)] as const)),
       );
-      const known =
-        [...inspections.values()].find((inspection) => inspection?.scheduler !== undefined)?.scheduler!.stores ?? [];
-      if (this.recorded.learn(known)) continue;
+      if (this.recorded.learn([...inspections.values()].filter((found) => found !== undefined))) continue;
       // List the stores again, because the process id of a remote store is known only after it has answered.
       return this.statusFrom(this.stores().map((store) => ({ ...store, inspection: inspections.get(store.id) })));
     }

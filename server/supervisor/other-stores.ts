@@ -1,7 +1,8 @@
+import { StoreDirectory } from '#cluster/members/store-directory';
 import { askStore } from '#server/grpc/client/ask-store';
 import { INSPECT } from '#server/grpc/serve/inspection-service';
 import type { Security } from '#server/grpc/security';
-import { type Store, StoreState } from '#kit/wire/meta';
+import { StoreState } from '#kit/wire/meta';
 import type { StoreAddresses } from '#server/directory/cluster-record';
 import type { KnownStore } from './cluster-status';
 import type { RemoteInspection, StoreInspection } from '#server/store-process/store-inspection';
@@ -9,8 +10,7 @@ import type { ClusterIdentity } from '#cluster/cluster-identity';
 
 /** The stores of a cluster that run on other machines. */
 export class OtherStores {
-  /** The addresses, by store id. A tombstone has `null`. */
-  private readonly known: Map<number, string | null>;
+  private readonly directory: StoreDirectory;
   /** The process id that each store reported in its last inspection, by store id. */
   private readonly processes = new Map<number, number>();
 
@@ -18,40 +18,44 @@ export class OtherStores {
     addresses: StoreAddresses,
     private readonly security: Security | undefined,
   ) {
-    this.known = new Map(addresses);
+    this.directory = new StoreDirectory(addresses);
   }
 
   has(storeId: number): boolean {
-    return this.known.has(storeId);
+    return this.directory.knows(storeId);
   }
 
   get addresses(): StoreAddresses {
-    return new Map([...this.known].flatMap(([id, address]) => (address === null ? [] : [[id, address] as const])));
+    return new Map(this.directory.ids().map((id) => [id, this.directory.get(id)!]));
   }
 
   all(): Omit<KnownStore, 'inspection'>[] {
-    return [...this.known].map(([id, address]) => ({ id, address, process: this.processes.get(id) }));
+    return this.directory
+      .entries()
+      .map(({ id }) => ({ id, address: this.directory.get(id) ?? null, process: this.processes.get(id) }));
   }
 
   /**
-   * Updates the addresses from the scheduler's list.
-   * @param stores the stores that the scheduler knows, without those of this machine
+   * Adds the stores that the inspected stores know. Only the scheduler's list can change an address.
+   * @param isOther whether a store belongs to another machine
    * @returns whether any of them is new or has changed
    */
-  learn(stores: readonly Store[]): boolean {
+  learn(inspections: readonly StoreInspection[], isOther: (storeId: number) => boolean): boolean {
+    const { directory } = this;
     let isNews = false;
-    for (const { id, address, state } of stores) {
-      const current = state === StoreState.Tombstone ? null : address;
-      isNews ||= this.known.get(id) !== current;
-      this.known.set(id, current);
-    }
+    const unwatch = directory.watch(() => (isNews = true));
+    const registered = inspections.find(({ scheduler }) => scheduler !== undefined)?.scheduler!.stores ?? [];
+    const present = registered.filter(({ id, state }) => isOther(id) && state !== StoreState.Tombstone);
+    directory.configure(new Map(present.map(({ id, address }) => [id, address])));
+    directory.learn([...registered, ...inspections.flatMap(({ stores = [] }) => stores)].filter(({ id }) => isOther(id)));
+    unwatch();
     return isNews;
   }
 
   /** Fetches the state of a store over gRPC; `undefined` if it does not answer, or a wrong store does. */
   async inspect(storeId: number, cluster: ClusterIdentity): Promise<StoreInspection | undefined> {
-    const address = this.known.get(storeId);
-    if (address === undefined || address === null) return undefined;
+    const address = this.directory.get(storeId);
+    if (address === undefined) return undefined;
     const inspection = await askStore(address, this.security, INSPECT, {}, { cluster, storeId }).catch(() => undefined);
     if (inspection === undefined) this.processes.delete(storeId);
     else this.processes.set(storeId, (inspection as RemoteInspection).process);

@@ -146,6 +146,7 @@ export class StoreChanges {
     const security = securityOf(this.cluster.record);
     return (this.scheduler ??= new SchedulerAccess(allAddresses(this.cluster.record), {
       cluster: identityOf(this.cluster.record),
+      seeds: async () => allAddresses(this.cluster.record),
       ...(security && { security }),
     }));
   }

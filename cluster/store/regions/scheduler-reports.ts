@@ -17,6 +17,8 @@ export interface ReportsEnvironment {
   readonly bytesSent: (peer: Peer, to: number) => number;
   readonly execute: (command: RaftCmdRequest) => Promise<unknown>;
   readonly log: (message: string) => void;
+  /** Whether an order of the scheduler may be executed now (see `Membership.admits`). Default: at once. */
+  readonly admits?: ((order: RegionHeartbeatResponse) => Promise<boolean>) | undefined;
 }
 
 /** The last report of a region's leader to the scheduler. */
@@ -141,7 +143,9 @@ export class SchedulerReports {
     const command = adminCommand({ regionId, regionEpoch, peer: undefined, term: 0 }, request);
     // Errors are ignored. The next report shows the scheduler whether its order was executed, and it repeats the order
     // if not.
-    this.environment.execute(command).catch(() => undefined);
+    const { admits, execute } = this.environment;
+    const executed = admits?.(order).then((isAdmitted) => isAdmitted && execute(command)) ?? execute(command);
+    executed.catch(() => undefined);
   }
 }
 

@@ -106,7 +106,7 @@ export function makeRegions(context: ScenarioContext, options: StoreGroupOptions
   return group;
 }
 
-export async function startAll(context: ScenarioContext, group: StoreGroup): Promise<void> {
-  await group.start();
+export async function startAll(context: ScenarioContext, group: StoreGroup, stores = group.stores): Promise<void> {
+  await group.start(stores);
   await waitUntil(context, 'The stores have elected a leader', () => group.leader() !== undefined);
 }

@@ -55,6 +55,8 @@ export interface ProductionOptions {
    * once the clock has been read. Default: no offsets.
    */
   readonly clockOffsetMs?: () => number;
+  /** If it is set, only the founders start, and the scenario starts so many further stores itself. */
+  readonly spareStores?: number;
 }
 
 /** SQL needs the parts for rows and for schema changes. */
@@ -74,7 +76,7 @@ export function covered(context: ScenarioContext, code: ModuleScope): ModuleScop
  */
 export async function startProduction(
   context: ScenarioContext,
-  { timestampBatchMs = 1_000, cachedKeys, clockOffsetMs }: ProductionOptions = {},
+  { timestampBatchMs = 1_000, cachedKeys, clockOffsetMs, spareStores }: ProductionOptions = {},
 ): Promise<ProductionCluster> {
   let draws = 0;
   const oneOf = <Value>(...values: Value[]): Value =>
@@ -88,7 +90,7 @@ export async function startProduction(
   const layout = MACHINE_LAYOUTS[context.simulation.choices.choose(MACHINES, 0, 0, MACHINE_LAYOUTS.length)]!;
   const requests = new RequestLog(context.simulation);
   const group = makeRegions(context, {
-    stores: context.storeCount(oneOf(3, 4, 4, 5), FOUNDERS.length),
+    stores: spareStores ? FOUNDERS.length + spareStores : context.storeCount(oneOf(3, 4, 4, 5), FOUNDERS.length),
     machineOf: (storeId) => layout[(storeId - 1) % layout.length]!,
     regions: [wholeRegion(FOUNDERS.length)],
     config: {
@@ -125,7 +127,7 @@ export async function startProduction(
     onReader: requests.onReader,
   });
   if (clockOffsetMs !== undefined) for (const { clock } of group.stores) clock.set(clockOffsetMs(), 0);
-  await startAll(context, group);
+  await startAll(context, group, spareStores ? group.stores.slice(0, FOUNDERS.length) : group.stores);
   const commits = { usesAsyncCommit: oneOf(true, false), usesOnePhaseCommit: oneOf(true, false) };
   const options = { keyPrefix: TRANSACTION_PREFIX, lockTtlMs: 300, lifetimeMs: LIFETIME_MS, ...commits };
   const code = covered(context, context.clientCode());

@@ -42,7 +42,7 @@ const TRANSACTION_CLIENTS = [4, 5, 6, 7, 8, 9];
  * The time that the cluster has to finish all region moves after the faults have ended. It must be long enough for the
  * scheduler to time out an interrupted move and continue it.
  */
-const SETTLED_WITHIN_MS = 30_000;
+export const SETTLED_WITHIN_MS = 30_000;
 
 export async function runProduction(context: ScenarioContext): Promise<void> {
   const cluster = await startProduction(context);
@@ -77,7 +77,7 @@ export async function runProduction(context: ScenarioContext): Promise<void> {
   await settle(context, group);
 }
 
-function nowMs({ simulation }: ScenarioContext): number {
+export function nowMs({ simulation }: ScenarioContext): number {
   return Math.ceil(simulation.now / MICROSECONDS_PER_MILLISECOND);
 }
 
@@ -124,7 +124,7 @@ function leaderFault(draws: Draws, store: number, fromMs: number): Fault {
 }
 
 /** All workloads. SQL and the change feed need optional parts. */
-class Clients {
+export class Clients {
   readonly keys: KeyWorkloads;
   readonly sql: SqlWorkload | undefined;
   private readonly transactions: TransactionWorkload;

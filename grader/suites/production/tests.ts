@@ -5,6 +5,7 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ALL_FAULTS } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
+import { runExchange } from './exchange-run';
 import { runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
 import { runProduction } from './production-run';
@@ -52,5 +53,14 @@ export const tests: readonly GradedTest[] = [
     references: LINEARIZABILITY,
     docsAnchor: 'the-production-suite',
     run: runFailover,
+  }),
+  gradedTest('production', 'exchange', {
+    ...STORE_DEFAULTS,
+    title: 'All kinds of clients continue after all stores of the cluster were replaced',
+    points: 0,
+    seeds: 2,
+    references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), sections 4.4 and 6.1',
+    docsAnchor: 'the-production-suite',
+    run: runExchange,
   }),
 ];

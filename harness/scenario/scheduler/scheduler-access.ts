@@ -1,4 +1,5 @@
 import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
+import type { StoreDirectory } from '#cluster/members/store-directory';
 import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { SCHEDULER } from '#harness/simulation/address';
@@ -26,6 +27,8 @@ export interface SchedulerClients {
    * the region.
    */
   regionsFor(client: SimulatedClient): RegionSource;
+  /** The stores whose addresses a node has learned. Missing if every node can reach every store. */
+  directoryOf?(node: Pick<NodeInterfaces, 'call' | 'runtime'>): StoreDirectory;
 }
 
 /** @param timeoutMs how long a store or a client waits for an answer, in virtual milliseconds */

@@ -52,7 +52,8 @@ export async function bootSqlServer(
   const { RegionRequests, TransactionClient } = clientClasses(code);
   const { SqlNode } = code.load<typeof SqlNodeFile>('#sql/sql-node');
   const calls = scheduler.clientOf(interfaces);
-  const requests = new RegionRequests({ connection: connectionOf(interfaces), regions: regionsOf(calls), runtime });
+  const connection = connectionOf(interfaces, scheduler.directoryOf?.(interfaces));
+  const requests = new RegionRequests({ connection, regions: regionsOf(calls), runtime });
   const timestamp = (): Promise<bigint> => calls.timestamp();
   const client = new TransactionClient({ requests, timestamp, runtime, ...lifetimes, ...SQL_CLIENT_OPTIONS });
   const node = new SqlNode({ client, runtime, times, now: () => runtime.now(), log: (line) => runtime.log(line) });

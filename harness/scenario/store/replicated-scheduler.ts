@@ -1,10 +1,11 @@
 import type { SchedulerMember } from '#cluster/assemble-store';
 import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
+import type * as DiscoveryFile from '#cluster/members/discovery';
+import type * as DirectoryFile from '#cluster/members/store-directory';
 import type { RaftFeatures } from '#cluster/profiles';
 import type * as CallClientFile from '#cluster/scheduler/scheduler-call-client';
 import type { SchedulerConfig } from '#cluster/scheduler/scheduler-config';
 import { groupRegion, groupSize } from '#cluster/scheduler-group/group-region';
-import type * as SearchFile from '#cluster/scheduler-group/scheduler-search';
 import type { ModuleScope } from '#harness/scenario/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { CLUSTER_ID, type SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
@@ -13,8 +14,10 @@ import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { CallNode, NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import type { Runtime } from '#kit/runtime';
 import type { SchedulerClient } from '#kit/scheduler-client';
+import type { Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import type { Region } from '#kit/wire/meta';
+import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { clientRuntime } from './client-runtime';
 import { IncarnationObserver } from './incarnation-observer';
@@ -30,14 +33,23 @@ export interface ReplicatedSchedulerOptions {
   readonly lifetimeMs: number;
 }
 
+type Caller = Pick<NodeInterfaces, 'call' | 'runtime'>;
+
 /**
  * A scheduler that is replicated as in a real cluster: it is a Raft group that runs on the stores, and uses a second
  * disk on each. The invariants of Raft and of stores are checked for this group, too.
+ *
+ * As in a real cluster, a node or a client reaches only the stores whose addresses it has learned.
  */
 export class ReplicatedScheduler implements SchedulerClients {
   readonly watched: WatchedRegions;
   /** The id of the store that was most recently elected leader of the scheduler's Raft group. */
   leader: number | undefined;
+  /** The stores whose addresses a new store or client is given. A store gets the same ones at each of its starts. */
+  seeds: readonly number[];
+  private readonly seedsOfStores = new Map<number, readonly number[]>();
+  /** One per client, and one per incarnation of a node. */
+  private readonly discoveries = new WeakMap<Caller | SimulatedClient, DiscoveryFile.Discovery>();
   /** The module instances from which the clients of the scheduler load their code. */
   private readonly code: ModuleScope;
   private readonly timestamps: TimestampOrder;
@@ -48,6 +60,7 @@ export class ReplicatedScheduler implements SchedulerClients {
     private readonly options: ReplicatedSchedulerOptions,
   ) {
     const { founders } = options;
+    this.seeds = founders;
     this.code = context.clientCode();
     this.timestamps = new TimestampOrder(context.simulation);
     const disks = stores.map((store) => ({ id: store.id, actor: store.actor, disk: store.addSecondDisk() }));
@@ -75,7 +88,8 @@ export class ReplicatedScheduler implements SchedulerClients {
       engine: secondEngine!,
       wallClock: () => runtime.now(),
       observer: new IncarnationObserver(this.context.simulation, address, this.watched, true, isAlive),
-      connect: () => connectionOf(interfaces),
+      connect: () => connectionOf(interfaces, this.directoryOf(interfaces)),
+      discovery: this.discoveryOf(interfaces),
       elected: () => {
         this.noteLeader(address);
         return () => undefined;
@@ -98,41 +112,114 @@ export class ReplicatedScheduler implements SchedulerClients {
     return this.watched.map.regions()[0]!;
   }
 
-  /** @param reconnected see `SchedulerSearchOptions` */
-  clientOf({ call, runtime }: Pick<NodeInterfaces, 'call' | 'runtime'>, reconnected?: () => void): SchedulerClient {
-    return this.search(call, runtime, reconnected);
+  /**
+   * The scheduler client for one incarnation of a store. Call it before the other methods that take this incarnation.
+   * @param reconnected see `SchedulerSearchOptions`
+   */
+  clientOfStore(store: NodeInterfaces, reconnected: () => void): SchedulerClient {
+    const { address: storeId, call, runtime } = store;
+    const seeds = this.seedsOfStores.get(storeId) ?? [...this.seeds, storeId];
+    this.seedsOfStores.set(storeId, seeds);
+    return this.clientWith(this.discover(store, { call, runtime, seeds }, { storeId, reconnected }));
+  }
+
+  clientOf(node: Caller): SchedulerClient {
+    return this.clientWith(this.discoveryOf(node));
   }
 
   clientFor(client: SimulatedClient): SchedulerClient {
-    const call: CallNode = (to, method, request, timeoutMs) =>
-      client.ask(this.stores[to - 1]!, method, method as never, request as never, timeoutMs);
-    return this.search(call, clientRuntime(this.context.simulation, client.id));
+    return this.clientWith(this.discoveryFor(client));
   }
 
   regionsFor(client: SimulatedClient): RegionSource {
     return regionsOf(this.clientFor(client));
   }
 
-  private search(
-    call: CallNode,
-    runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>,
-    reconnected?: () => void,
-  ): SchedulerClient {
-    const candidates = this.stores.map(({ id }) => candidate(id, call));
+  directoryOf(node: Caller): DirectoryFile.StoreDirectory {
+    return this.discoveryOf(node).directory;
+  }
+
+  directoryFor(client: SimulatedClient): DirectoryFile.StoreDirectory {
+    return this.discoveryFor(client).directory;
+  }
+
+  /** A transport that drops the messages to stores whose addresses the sender does not know. */
+  toKnownStores(sender: Caller, transport: Transport): Transport {
+    const directory = this.directoryOf(sender);
+    const isKnown = ({ toPeer }: RaftMessage): boolean =>
+      toPeer === undefined || directory.get(toPeer.storeId) !== undefined;
+    return {
+      send: (message) => void (isKnown(message) && transport.send(message)),
+      async sendSnapshot(message, chunks) {
+        if (isKnown(message)) return transport.sendSnapshot(message, chunks);
+        const iterator = chunks[Symbol.asyncIterator]();
+        await iterator.next();
+        await iterator.return?.();
+        throw new Unavailable(`the address of store ${message.toPeer!.storeId} is not known`);
+      },
+    };
+  }
+
+  /** Tells a store the address of the sender of these messages, as the header of a real stream does. */
+  hearSender(receiver: Caller, messages: readonly RaftMessage[]): void {
+    const storeId = messages[0]?.fromPeer?.storeId ?? 0;
+    if (storeId !== 0) this.directoryOf(receiver).hear(storeId, addressOf(storeId));
+  }
+
+  private discoveryOf(node: Caller): DiscoveryFile.Discovery {
+    return this.discoveries.get(node) ?? this.discover(node, { ...node, seeds: this.seeds });
+  }
+
+  private discoveryFor(client: SimulatedClient): DiscoveryFile.Discovery {
+    const known = this.discoveries.get(client);
+    if (known !== undefined) return known;
+    const call: CallNode = (to, method, request, timeoutMs) =>
+      client.ask(this.stores[to - 1]!, method, method as never, request as never, timeoutMs);
+    const runtime = clientRuntime(this.context.simulation, client.id);
+    return this.discover(client, { call, runtime, seeds: this.seeds });
+  }
+
+  private discover(
+    owner: Caller | SimulatedClient,
+    { call, runtime, seeds }: DiscoveryStart,
+    options: Partial<DiscoveryFile.DiscoveryOptions> = {},
+  ): DiscoveryFile.Discovery {
+    const { StoreDirectory } = this.code.load<typeof DirectoryFile>('#cluster/members/store-directory');
+    const { Discovery, REFRESH_MS } = this.code.load<typeof DiscoveryFile>('#cluster/members/discovery');
+    const directory = new StoreDirectory(new Map(seeds.map((id) => [id, addressOf(id)])));
+    const ask = async (storeId: number, method: string, request: object, timeoutMs: number): Promise<object> => {
+      const isKnown = directory.ids().includes(storeId);
+      const outcome = isKnown ? await call(storeId, method, request, timeoutMs) : undefined;
+      if (outcome?.kind === 'answered' && outcome.response !== 'unknown') return outcome.response as object;
+      throw new Unavailable(`${method}: store ${storeId} is not the scheduler, or does not answer`);
+    };
+    const discovery = new Discovery({ directory, runtime, call: ask }, { ...options, clusterId: CLUSTER_ID });
+    this.discoveries.set(owner, discovery);
+    const refresh = async (): Promise<never> => {
+      for (;;) {
+        await runtime.sleep(REFRESH_MS);
+        void discovery.refresh();
+      }
+    };
+    void refresh();
+    return discovery;
+  }
+
+  private clientWith({ search }: DiscoveryFile.Discovery): SchedulerClient {
     const { SchedulerCallClient } = this.code.load<typeof CallClientFile>('#cluster/scheduler/scheduler-call-client');
-    const { SchedulerSearch } = this.code.load<typeof SearchFile>('#cluster/scheduler-group/scheduler-search');
-    const client = new SchedulerCallClient(CLUSTER_ID, new SchedulerSearch(candidates, runtime, { reconnected }).calls);
+    const client = new SchedulerCallClient(CLUSTER_ID, search.calls);
     client.timestamp = this.timestamps.checked(client.timestamp.bind(client));
     return client;
   }
 }
 
-function candidate(storeId: number, call: CallNode): SearchFile.Candidate {
-  return {
-    async call(method, request, timeoutMs) {
-      const outcome = await call(storeId, method, request, timeoutMs);
-      if (outcome.kind === 'answered' && outcome.response !== 'unknown') return outcome.response as object;
-      throw new Unavailable(`${method}: store ${storeId} is not the scheduler, or does not answer`);
-    },
-  };
+interface DiscoveryStart {
+  readonly call: CallNode;
+  readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>;
+  readonly seeds: readonly number[];
+}
+
+/** The simulated network delivers by id, so an address only shows that a store is known. */
+function addressOf(storeId: number): string {
+  return `store-${storeId}`;
 }

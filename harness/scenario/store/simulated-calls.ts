@@ -1,6 +1,6 @@
 import { isBelowSafePoint } from '#cluster/client/request-refused';
 import { methodNames } from '#cluster/services/method-table';
-import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { type MemberCalls, SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
 import { Unavailable } from '#kit/unavailable';
 
@@ -33,10 +33,10 @@ export function simulatedCalls(calls: Partial<StoreCalls>): SimulatedCalls {
  * The methods of a member of the replicated scheduler. The response is `unknown` if the member is not the acting
  * scheduler.
  */
-export function simulatedSchedulerCalls(calls: SchedulerCalls): object {
+export function simulatedSchedulerCalls(calls: SchedulerCalls & MemberCalls): object {
   const call = (method: keyof SchedulerCalls) => (request: never) =>
     (calls[method](request) as Promise<unknown>).catch(ifUnknown('unknown'));
-  return Object.fromEntries(methodNames(SCHEDULER_METHODS).map((method) => [method, call(method)]));
+  return { ...calls, ...Object.fromEntries(methodNames(SCHEDULER_METHODS).map((method) => [method, call(method)])) };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { RequestRefused } from '#cluster/client/request-refused';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
+import type { StoreDirectory } from '#cluster/members/store-directory';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
@@ -10,7 +11,11 @@ import type { SimulatedCalls } from './simulated-calls';
 export class SimulatedConnection implements StoreConnection {
   constructor(
     private readonly client: SimulatedClient,
-    private readonly group: { readonly stores: readonly SimulatedNode<SimulatedCalls>[] },
+    private readonly group: {
+      readonly stores: readonly SimulatedNode<SimulatedCalls>[];
+      /** If it is present, the client reaches only the stores whose addresses it has learned. */
+      readonly replicated?: { directoryFor(client: SimulatedClient): StoreDirectory } | undefined;
+    },
   ) {}
 
   async call<Method extends keyof StoreMethods>(
@@ -20,6 +25,8 @@ export class SimulatedConnection implements StoreConnection {
     timeoutMs: number,
   ): Promise<CallResult<StoreMethods[Method]['response']>> {
     type Response = StoreMethods[Method]['response'];
+    const directory = this.group.replicated?.directoryFor(this.client);
+    if (directory !== undefined && (await directory.find(storeId)) === undefined) return { kind: 'refused' };
     const outcome = await this.client.ask(this.group.stores[storeId - 1]!, method, method, request as never, timeoutMs);
     if (outcome.kind !== 'answered') return outcome;
     const { refusal } = (outcome.response ?? {}) as { refusal?: string };
@@ -30,10 +37,14 @@ export class SimulatedConnection implements StoreConnection {
   }
 }
 
-/** The connection of a node to the stores. */
-export function connectionOf({ call }: Pick<NodeInterfaces, 'call'>): StoreConnection {
+/**
+ * The connection of a node to the stores.
+ * @param directory the stores that the node can reach. Default: all
+ */
+export function connectionOf({ call }: Pick<NodeInterfaces, 'call'>, directory?: StoreDirectory): StoreConnection {
   return {
     call: async (storeId, method, request, timeoutMs) => {
+      if (directory !== undefined && (await directory.find(storeId)) === undefined) return { kind: 'refused' };
       const outcome = await call(storeId, method, request, timeoutMs);
       return outcome.kind === 'answered' && outcome.response === 'unknown' ? { kind: 'unknown' } : (outcome as never);
     },

@@ -147,17 +147,21 @@ export class StoreGroup {
     if (this.isProduction)
       code.load<typeof Coverage>('#cluster/coverage').onCover((point) => this.context.cover(point));
     const transport = new SimulatedTransport(interfaces.messages, runtime, incarnation, {
-      receive: (messages) => this.receive(assembled, storeId, messages),
+      receive: (messages) => {
+        this.replicated?.hearSender(interfaces, messages);
+        this.receive(assembled, storeId, messages);
+      },
       sending: (message) => this.checkSending(storeId, message),
       namesRegions: this.hasManyRegions,
     });
+    const scheduler =
+      this.replicated?.clientOfStore(interfaces, () => store.schedulerRestarted()) ??
+      this.options.scheduler?.clientOf(interfaces);
     const assembled: AssembledStore = new AssembledStore(code, this.assemblyOptions(storeId, code), {
       engine: this.observed(storeId, engine),
       runtime,
-      transport: transport.facade(),
-      scheduler:
-        this.replicated?.clientOf(interfaces, () => store.schedulerRestarted()) ??
-        this.options.scheduler?.clientOf(interfaces),
+      transport: this.replicated?.toKnownStores(interfaces, transport.facade()) ?? transport.facade(),
+      scheduler,
       failed: (error) => simulation.failWith(error),
       observer: new IncarnationObserver(simulation, storeId, this.watched, this.hasManyRegions, () =>
         interfaces.isAlive(),
@@ -165,11 +169,11 @@ export class StoreGroup {
       collectBatch: () => runtime.sleep(COLLECT_BATCH_MS),
       member: this.replicated?.memberOn(interfaces),
     });
-    const { store, group } = assembled;
+    const { store, schedulerCalls } = assembled;
     const calls = simulatedCalls(await assembled.start());
     const admin = (command: RaftCmdRequest) =>
       store.execute(command).then(({ response }) => response, ifUnknown(undefined));
-    return { store, assembled, ...calls, ...(group && simulatedSchedulerCalls(group.calls)), admin };
+    return { store, assembled, ...calls, ...(schedulerCalls && simulatedSchedulerCalls(schedulerCalls)), admin };
   }
 
   private assemblyOptions(storeId: number, code: ModuleScope): AssemblyOptions {
@@ -268,8 +272,8 @@ export class StoreGroup {
     return [...this.stores, ...(this.options.scheduler === undefined ? [] : [this.options.scheduler.node])];
   }
 
-  async start(): Promise<void> {
-    for (const store of this.stores) await store.start();
+  async start(stores = this.stores): Promise<void> {
+    for (const store of stores) await store.start();
   }
 
   /** The status of each running peer of a region, in the order of the stores. */

@@ -55,6 +55,11 @@ export interface Store {
   jointConsensus?: boolean | undefined;
 }
 
+/** The stores that a store knows. A store that was removed is a tombstone without an address. */
+export interface StoreList {
+  stores: Store[];
+}
+
 /** Tells an old description of a region from a new one. Each number only grows. */
 export interface RegionEpoch {
   /** Grows by one with each change of members. */
@@ -323,6 +328,61 @@ export const Store: MessageFns<Store> = {
       ? StoreLabel.fromPartial(object.label)
       : undefined;
     message.jointConsensus = object.jointConsensus ?? undefined;
+    return message;
+  },
+};
+
+function createBaseStoreList(): StoreList {
+  return { stores: [] };
+}
+
+export const StoreList: MessageFns<StoreList> = {
+  encode(message: StoreList, writer: BinaryWriter = nextWriter()): BinaryWriter {
+    for (const v of message.stores) {
+      Store.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StoreList {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStoreList();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.stores.push(Store.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<StoreList>): StoreList {
+    return StoreList.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<StoreList>): StoreList {
+    const message = createBaseStoreList();
+    message.stores = object.stores?.map((e) => Store.fromPartial(e)) || [];
     return message;
   },
 };

@@ -5,7 +5,7 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { nextWriter } from "../next-writer";
 import { HardState, Message } from "./eraftpb";
-import { Peer, Region, RegionEpoch } from "./metapb";
+import { Peer, Region, RegionEpoch, StoreList } from "./metapb";
 
 export const protobufPackage = "raft_serverpb";
 
@@ -44,7 +44,11 @@ export interface RaftMessage {
     | boolean
     | undefined;
   /** In the response to a heartbeat: it did not wait for the disk. So it says nothing about the appends before the heartbeat. */
-  early?: boolean | undefined;
+  early?:
+    | boolean
+    | undefined;
+  /** With a snapshot, and with entries that change the peers: where the receiver finds the stores of the peers. */
+  knownStores?: StoreList | undefined;
 }
 
 /** An entry that is committed. Every log that has it is the same up to it (Raft, section 5.3), and can be committed up to it. */
@@ -147,6 +151,7 @@ function createBaseRaftMessage(): RaftMessage {
     committed: undefined,
     preVote: undefined,
     early: undefined,
+    knownStores: undefined,
   };
 }
 
@@ -190,6 +195,9 @@ export const RaftMessage: MessageFns<RaftMessage> = {
     }
     if (message.early !== undefined) {
       writer.uint32(96).bool(message.early);
+    }
+    if (message.knownStores !== undefined) {
+      StoreList.encode(message.knownStores, writer.uint32(162).fork()).join();
     }
     return writer;
   },
@@ -303,6 +311,14 @@ export const RaftMessage: MessageFns<RaftMessage> = {
             message.early = reader.bool();
             continue;
           }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            message.knownStores = StoreList.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -342,6 +358,9 @@ export const RaftMessage: MessageFns<RaftMessage> = {
       : undefined;
     message.preVote = object.preVote ?? undefined;
     message.early = object.early ?? undefined;
+    message.knownStores = (object.knownStores !== undefined && object.knownStores !== null)
+      ? StoreList.fromPartial(object.knownStores)
+      : undefined;
     return message;
   },
 };

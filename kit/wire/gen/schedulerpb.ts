@@ -5,7 +5,7 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { nextWriter } from "../next-writer";
 import { ConfChangeType } from "./eraftpb";
-import { Cluster, Peer, Region, RegionEpoch, Store } from "./metapb";
+import { Cluster, Peer, Region, RegionEpoch, Store, StoreList } from "./metapb";
 
 export const protobufPackage = "schedulerpb";
 
@@ -190,14 +190,22 @@ export interface Member {
 }
 
 export interface GetMembersRequest {
-  header?: RequestHeader | undefined;
+  header?:
+    | RequestHeader
+    | undefined;
+  /** The store that asks. Absent if a client asks. */
+  sender?: Store | undefined;
 }
 
 export interface GetMembersResponse {
   header?: ResponseHeader | undefined;
   members: Member[];
   leader?: Member | undefined;
-  etcdLeader?: Member | undefined;
+  etcdLeader?:
+    | Member
+    | undefined;
+  /** All stores that the answering store knows, also those that do not replicate the scheduler. */
+  knownStores?: StoreList | undefined;
 }
 
 /** A region's leader says what the region is now. */
@@ -2370,13 +2378,16 @@ export const Member: MessageFns<Member> = {
 };
 
 function createBaseGetMembersRequest(): GetMembersRequest {
-  return { header: undefined };
+  return { header: undefined, sender: undefined };
 }
 
 export const GetMembersRequest: MessageFns<GetMembersRequest> = {
   encode(message: GetMembersRequest, writer: BinaryWriter = nextWriter()): BinaryWriter {
     if (message.header !== undefined) {
       RequestHeader.encode(message.header, writer.uint32(10).fork()).join();
+    }
+    if (message.sender !== undefined) {
+      Store.encode(message.sender, writer.uint32(162).fork()).join();
     }
     return writer;
   },
@@ -2402,6 +2413,14 @@ export const GetMembersRequest: MessageFns<GetMembersRequest> = {
             message.header = RequestHeader.decode(reader, reader.uint32());
             continue;
           }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            message.sender = Store.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2422,12 +2441,15 @@ export const GetMembersRequest: MessageFns<GetMembersRequest> = {
     message.header = (object.header !== undefined && object.header !== null)
       ? RequestHeader.fromPartial(object.header)
       : undefined;
+    message.sender = (object.sender !== undefined && object.sender !== null)
+      ? Store.fromPartial(object.sender)
+      : undefined;
     return message;
   },
 };
 
 function createBaseGetMembersResponse(): GetMembersResponse {
-  return { header: undefined, members: [], leader: undefined, etcdLeader: undefined };
+  return { header: undefined, members: [], leader: undefined, etcdLeader: undefined, knownStores: undefined };
 }
 
 export const GetMembersResponse: MessageFns<GetMembersResponse> = {
@@ -2443,6 +2465,9 @@ export const GetMembersResponse: MessageFns<GetMembersResponse> = {
     }
     if (message.etcdLeader !== undefined) {
       Member.encode(message.etcdLeader, writer.uint32(34).fork()).join();
+    }
+    if (message.knownStores !== undefined) {
+      StoreList.encode(message.knownStores, writer.uint32(162).fork()).join();
     }
     return writer;
   },
@@ -2492,6 +2517,14 @@ export const GetMembersResponse: MessageFns<GetMembersResponse> = {
             message.etcdLeader = Member.decode(reader, reader.uint32());
             continue;
           }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            message.knownStores = StoreList.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2518,6 +2551,9 @@ export const GetMembersResponse: MessageFns<GetMembersResponse> = {
       : undefined;
     message.etcdLeader = (object.etcdLeader !== undefined && object.etcdLeader !== null)
       ? Member.fromPartial(object.etcdLeader)
+      : undefined;
+    message.knownStores = (object.knownStores !== undefined && object.knownStores !== null)
+      ? StoreList.fromPartial(object.knownStores)
       : undefined;
     return message;
   },

@@ -1,11 +1,11 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { NotOffered, RequestRefused, ResponseTooLarge } from '#cluster/client/request-refused';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
+import { StoreDirectory } from '#cluster/members/store-directory';
 import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
 import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
 import { type CallError, CommandStream } from './command-stream';
-import { AddressBook, type AddressSource } from '#server/grpc/address-book';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { becomesReady, openChannel } from '#server/grpc/open-channel';
@@ -105,25 +105,27 @@ const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTIC
  */
 export class GrpcConnection implements StoreConnection {
   private readonly clients = new Map<number, KnownStore>();
-  private readonly addresses: AddressBook;
+  private readonly directory: StoreDirectory;
+  private readonly unwatch: () => void;
   private isClosed = false;
 
   /**
-   * @param addresses the address of each store, by its id: `host:port`
+   * @param stores the known stores, or the fixed address of each store by its id: `host:port`
    * @param failed called for each call without a response
-   * @param source looks up the addresses of other stores
    * @param security the cluster's credentials, if it uses TLS
    * @param cluster the cluster whose stores must answer. Default: nothing is checked
    */
   constructor(
-    addresses: ReadonlyMap<number, string>,
+    stores: StoreDirectory | ReadonlyMap<number, string>,
     private readonly failed: (failure: CallFailure) => void = () => undefined,
-    source?: AddressSource,
     private readonly security?: Security,
     private readonly cluster?: ClusterIdentity,
   ) {
-    this.addresses = new AddressBook(addresses, source);
-    for (const [storeId, address] of addresses) this.clients.set(storeId, this.open(storeId, address));
+    this.directory = StoreDirectory.of(stores);
+    this.unwatch = this.directory.watch((storeId) => {
+      this.clients.get(storeId)?.close();
+      this.clients.delete(storeId);
+    });
   }
 
   /**
@@ -164,7 +166,7 @@ export class GrpcConnection implements StoreConnection {
   }
 
   private async connect(storeId: number): Promise<KnownStore | undefined> {
-    const address = await this.addresses.find(storeId);
+    const address = await this.directory.find(storeId);
     if (address === undefined || this.isClosed) return undefined;
     // Another call may have connected while this one waited.
     const known = this.clients.get(storeId) ?? this.open(storeId, address);
@@ -177,8 +179,9 @@ export class GrpcConnection implements StoreConnection {
    * @throws RequestRefused if only wrong stores answer
    */
   async reachesAny(timeoutMs: number): Promise<boolean> {
-    const attempts = [...this.clients.values()].map(async (store) => {
-      if (!(await becomesReady(store.client, timeoutMs))) throw new Error('not this one');
+    const attempts = this.directory.ids().map(async (storeId) => {
+      const store = await this.connect(storeId);
+      if (store === undefined || !(await becomesReady(store.client, timeoutMs))) throw new Error('not this one');
       const problem = await store.identityProblem(timeoutMs);
       if (problem !== undefined) throw new RequestRefused(problem);
     });
@@ -196,6 +199,7 @@ export class GrpcConnection implements StoreConnection {
   /** Closes the connections. Calls in flight still complete. */
   close(): void {
     this.isClosed = true;
+    this.unwatch();
     for (const store of this.clients.values()) store.close();
   }
 }

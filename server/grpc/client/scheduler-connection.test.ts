@@ -3,6 +3,7 @@
  * on real sockets.
  */
 import { Server } from '@grpc/grpc-js';
+import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { Unavailable } from '#kit/unavailable';
 import { StoreState } from '#kit/wire/meta';
@@ -32,12 +33,11 @@ test('a store that joined later is asked when all the others are gone; a tombsto
     [1, first.address],
     [2, tombstone.address],
   ]);
-  const connection = new SchedulerConnection(addresses, { stores: async () => stores, timeoutMs: 20_000 });
+  const connection = new SchedulerConnection(new StoreDirectory(addresses), { timeoutMs: 20_000 });
   const next = async (): Promise<number> => (await connection.calls.allocID({ header: undefined })).id;
   try {
     expect([await next(), await next()]).toEqual([1, 1]);
-    // Reset the count: on a busy machine, the first call may have gone to the removed store before the client learned
-    // of its removal.
+    connection.directory.learn(stores);
     askedTombstone = 0;
     await first.stop();
     expect(await next()).toBe(3);

@@ -1,30 +1,22 @@
 import { Metadata, status, type Client, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
-import { SchedulerSearch, type SchedulerSearchOptions } from '#cluster/scheduler-group/scheduler-search';
+import { Discovery, type DiscoveryOptions, REFRESH_MS } from '#cluster/members/discovery';
+import { SchedulerSearch } from '#cluster/members/scheduler-search';
+import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
-import { type Store, StoreState } from '#kit/wire/meta';
 import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
-import type { StoreAddress } from '#server/grpc/store-address';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
 import { WRONG_CLUSTER } from '#server/grpc/check-identity';
 
-export interface SchedulerConnectionOptions extends Omit<SchedulerSearchOptions, 'answered'> {
-  /**
-   * Fetches all stores from the scheduler, including tombstones. It is called periodically, because any store can
-   * become the scheduler, even one that was added later. Default: the list of stores never changes.
-   */
-  readonly stores?: () => Promise<readonly Store[]>;
+export interface SchedulerConnectionOptions extends Partial<DiscoveryOptions> {
   /** The cluster's credentials, if it uses TLS. */
   readonly security?: Security;
   /** The cluster whose stores must answer. Default: nothing is checked. */
   readonly cluster?: ClusterIdentity;
 }
-
-/** How often the list of stores is refreshed, in milliseconds. */
-const STORES_INTERVAL_MS = 10_000;
 
 /** The timeout for connecting to a member, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 300;
@@ -35,71 +27,53 @@ const CLOCK = {
   random: (bound: number) => Math.floor(Math.random() * bound),
 };
 
-/** Calls the scheduler over gRPC (`SchedulerSearch`), and keeps the list of stores up to date. */
+/** Calls the scheduler over gRPC (`SchedulerSearch`), and keeps the directory of stores up to date (`Discovery`). */
 export class SchedulerConnection {
   readonly calls: SchedulerCalls;
-  private readonly search: SchedulerSearch<Member>;
-  private askForStoresAt = 0;
-  private readonly stores: SchedulerConnectionOptions['stores'];
-  private readonly security: Security | undefined;
-  private readonly cluster: ClusterIdentity | undefined;
+  readonly directory: StoreDirectory;
+  /** Missing if the stores are fixed. */
+  readonly discovery: Discovery | undefined;
+  private readonly search: SchedulerSearch;
+  private readonly members = new Map<number, Member>();
   private readonly timer: NodeJS.Timeout | undefined;
 
-  /** @param addresses the address of each store, by its id: `host:port`. There must be at least one */
+  /** @param stores with a map of addresses by store id, only these stores are ever asked */
   constructor(
-    addresses: ReadonlyMap<number, string>,
-    { stores, security, cluster, ...options }: SchedulerConnectionOptions = {},
+    stores: StoreDirectory | ReadonlyMap<number, string>,
+    private readonly options: SchedulerConnectionOptions = {},
   ) {
-    this.security = security;
-    this.cluster = cluster;
-    this.stores = stores;
-    const members = [...addresses].map(([storeId, address]) => new Member(storeId, address, security, cluster));
-    this.search = new SchedulerSearch(members, CLOCK, { ...options, answered: () => this.maybeAskForStores() });
+    const directory = (this.directory = StoreDirectory.of(stores));
+    const environment = { directory, runtime: CLOCK, call: this.call.bind(this) };
+    const { clusterId = 0 } = options;
+    const discovery = stores === directory ? new Discovery(environment, { ...options, clusterId }) : undefined;
+    this.discovery = discovery;
+    this.search = discovery?.search ?? new SchedulerSearch(environment, options);
     this.calls = this.search.calls;
-    // Refresh the list even while the client is idle. Otherwise all known stores could be replaced before its next
-    // call.
-    this.timer = stores && setInterval(() => this.maybeAskForStores(), STORES_INTERVAL_MS / 2).unref();
-  }
-
-  /**
-   * Adds a store to the candidates for the scheduler, because a store that has just joined can become the scheduler.
-   */
-  hear({ storeId, address }: StoreAddress): void {
-    const { search } = this;
-    if (search.isClosed || search.stores.some((member) => member.storeId === storeId)) return;
-    search.stores = [...search.stores, new Member(storeId, address, this.security, this.cluster)];
+    this.timer = discovery && setInterval(() => void discovery.refresh(), REFRESH_MS).unref();
+    directory.watch((storeId) => this.disconnect(storeId));
   }
 
   /** Closes the connections. Later calls are `Unavailable`. */
   close(): void {
     this.search.isClosed = true;
     clearInterval(this.timer);
-    for (const member of this.search.stores) member.close();
+    for (const storeId of this.members.keys()) this.disconnect(storeId);
   }
 
-  private maybeAskForStores(): void {
-    if (this.stores === undefined || performance.now() < this.askForStoresAt) return;
-    this.askForStoresAt = performance.now() + STORES_INTERVAL_MS;
-    this.stores().then(
-      (stores) => this.learn(stores),
-      () => undefined,
-    );
+  private call(storeId: number, method: string, request: object, timeoutMs: number): Promise<object> {
+    if (this.search.isClosed) return Promise.reject(new Unavailable('the connection to the scheduler is closed'));
+    let member = this.members.get(storeId);
+    if (member === undefined) {
+      const address = this.directory.knows(storeId) ? this.directory.get(storeId) : undefined;
+      if (address === undefined) return Promise.reject(new Unavailable(`store ${storeId} was removed`));
+      this.members.set(storeId, (member = new Member(storeId, address, this.options.security, this.options.cluster)));
+    }
+    return member.call(method, request, timeoutMs);
   }
 
-  /**
-   * Adds new stores and drops tombstones. Known stores keep their addresses. A store that is missing from the list is
-   * kept, because it may not have registered yet.
-   */
-  private learn(stores: readonly Store[]): void {
-    const { search } = this;
-    if (search.isClosed) return;
-    const gone = stores.filter(({ state }) => state === StoreState.Tombstone).map(({ id }) => id);
-    const known = search.stores.map(({ storeId }) => storeId);
-    const unknown = stores.filter(({ id }) => !gone.includes(id) && !known.includes(id));
-    const added = unknown.map(({ id, address }) => new Member(id, address, this.security, this.cluster));
-    const isLeft = (member: Member): boolean => gone.includes(member.storeId) && member !== search.current;
-    for (const member of search.stores.filter(isLeft)) member.close();
-    search.stores = [...search.stores.filter((member) => !isLeft(member)), ...added];
+  private disconnect(storeId: number): void {
+    this.members.get(storeId)?.close();
+    this.members.delete(storeId);
   }
 }
 

@@ -3,6 +3,7 @@
  * sockets.
  */
 import type { RawCalls } from '#cluster/services/store-methods';
+import { StoreDirectory } from '#cluster/members/store-directory';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { MAX_SNAPSHOT_CHUNK_BYTES } from '#kit/transport';
 import { RawGetResponse } from '#kit/wire/kvrpc';
@@ -233,16 +234,17 @@ test.each([0, MAX_SNAPSHOT_CHUNK_BYTES + 1])('a piece of %i bytes is InvalidArgu
 test('a store can answer one that it has never heard of, without asking anybody for its address', async () => {
   const own = new Receiver();
   const ownAddress = await own.start();
-  const answering = new GrpcTransport(new Map(), () => Promise.reject(new Error('the scheduler is down')));
+  const directory = new StoreDirectory();
+  const answering = new GrpcTransport(directory);
   const other = await startStoreServer({
     listen: '127.0.0.1:0',
     handlers: {
       calls,
-      hear: (sender) => answering.hear(sender),
+      hear: (sender) => directory.hear(sender.storeId, sender.address),
       receive: () => answering.send(raftMessage({ index: 9 }, 5)),
     },
   });
-  const asking = new GrpcTransport(new Map([[2, other.address]]), undefined, {
+  const asking = new GrpcTransport(new Map([[2, other.address]]), {
     sender: { storeId: 5, address: ownAddress },
   });
   asking.send(raftMessage({ index: 8 }));

@@ -1,10 +1,10 @@
+import { StoreDirectory } from '#cluster/members/store-directory';
 import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { TypeKVError } from '#kit/errors';
 import type { Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
-import { AddressBook, type AddressSource } from '#server/grpc/address-book';
 import { openChannel } from '#server/grpc/open-channel';
 import { RaftStream } from './raft-stream';
 import type { Security } from '#server/grpc/security';
@@ -36,19 +36,22 @@ export interface TransportOptions {
  */
 export class GrpcTransport implements Transport {
   private readonly links = new Map<number, Link>();
-  private readonly addresses: AddressBook;
+  private readonly directory: StoreDirectory;
   private isClosed = false;
 
   /**
-   * @param addresses the address of each other store, by its id: `host:port`. Connections are opened later
-   * @param source looks up other stores. Messages to them are dropped until their address is known
+   * @param stores the known stores, or the fixed address of each store by its id: `host:port`. Connections are opened
+   *   later. Messages to a store are dropped until its address is known
    */
   constructor(
-    addresses: ReadonlyMap<number, string>,
-    source?: AddressSource,
+    stores: StoreDirectory | ReadonlyMap<number, string>,
     private readonly options: TransportOptions = {},
   ) {
-    this.addresses = new AddressBook(addresses, source);
+    this.directory = StoreDirectory.of(stores);
+    this.directory.watch((storeId) => {
+      this.links.get(storeId)?.close();
+      this.links.delete(storeId);
+    });
   }
 
   send(message: RaftMessage): void {
@@ -65,14 +68,6 @@ export class GrpcTransport implements Transport {
     throw new Unavailable(`cannot send the snapshot: the address of store ${message.toPeer!.storeId} is not known`);
   }
 
-  /**
-   * Records the address that a calling store has announced. So this store can answer a vote request even while the
-   * scheduler is unavailable for address lookups.
-   */
-  hear({ storeId, address }: StoreAddress): void {
-    this.addresses.hear(storeId, address);
-  }
-
   /** Closes all connections. Later calls throw `Stopped`. */
   close(): void {
     this.isClosed = true;
@@ -86,7 +81,7 @@ export class GrpcTransport implements Transport {
   }
 
   private connect(storeId: number): Link | undefined {
-    const address = this.addresses.get(storeId);
+    const address = this.directory.get(storeId);
     if (address === undefined) return undefined;
     const link = new Link({ storeId, address }, this.options, () => this.options.disconnected?.(storeId));
     this.links.set(storeId, link);
