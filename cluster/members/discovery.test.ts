@@ -43,7 +43,7 @@ test('a client reads its seeds again when all stores that it knows are gone', as
 });
 
 test('a store whose address another cluster has reused is passed over', async () => {
-  expect(await clientOf({ 1: [1, OF_OTHER_CLUSTER, 9] }).allocate()).toBe(42);
+  expect(await clientOf({ 1: [1, OF_OTHER_CLUSTER, 9], 9: [9] }).allocate()).toBe(42);
 });
 
 test('a store is found without a scheduler, if another store knows it', async () => {
