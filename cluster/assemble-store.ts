@@ -204,7 +204,11 @@ export class AssembledStore {
    * The member that leads the group is the scheduler. It also runs the garbage collector, so that only one store
    * collects at a time.
    */
-  private schedulerGroup(member: SchedulerMember, Store: typeof StoreFile.Store, transport: Transport): GroupFile.SchedulerGroup {
+  private schedulerGroup(
+    member: SchedulerMember,
+    Store: typeof StoreFile.Store,
+    transport: Transport,
+  ): GroupFile.SchedulerGroup {
     const { SchedulerGroup } = this.code.load<typeof GroupFile>('#cluster/scheduler-group/scheduler-group');
     const { Scheduler } = this.code.load<typeof SchedulerFile>('#cluster/scheduler/scheduler');
     const { runtime, failed, scheduler: client } = this.environment;
@@ -226,7 +230,18 @@ export class AssembledStore {
         raft,
       },
       { Store, Scheduler },
-      { engine, runtime, transport, failed, wallClock, observer, elected, identity: member.identity, timesInData, admits: (order) => this.membership!.admits(order) },
+      {
+        engine,
+        runtime,
+        transport,
+        failed,
+        wallClock,
+        observer,
+        elected,
+        identity: member.identity,
+        timesInData,
+        admits: (order) => this.membership!.admits(order),
+      },
     );
   }
 

@@ -29,7 +29,8 @@ async function savedOn(engine: MemEngine): Promise<number[]> {
 test.each(['an entry', 'a snapshot'])('a store that learns of a peer from %s has saved its address', async (kind) => {
   const [leader, follower] = [await start([1, 2, 3]), await start([1, 2])];
   const saved = await new Promise((resolve) => {
-    const send = (sent: RaftMessage): void => follower.membership.receive([sent], () => resolve(savedOn(follower.engine)));
+    const send = (sent: RaftMessage): void =>
+      follower.membership.receive([sent], () => resolve(savedOn(follower.engine)));
     const transport = leader.membership.carry({ send, sendSnapshot: async (sent) => send(sent) });
     const change = RaftMessage.create({ message: { entries: [{ entryType: EntryType.EntryConfChange }] } });
     if (kind === 'an entry') transport.send(change);

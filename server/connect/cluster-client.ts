@@ -69,7 +69,8 @@ export class ClusterClient {
     const security = securityOf(cluster);
     const identity = new ClusterIdentity(cluster.identity);
     this.scheduler =
-      cluster.scheduler && new SchedulerAccess(addresses, { cluster: identity, seeds: cluster.seeds, ...(security && { security }) });
+      cluster.scheduler &&
+      new SchedulerAccess(addresses, { cluster: identity, seeds: cluster.seeds, ...(security && { security }) });
     this.connection = new GrpcConnection(this.scheduler?.directory ?? addresses, failed, security, identity);
     const region = wholeRegion(addresses.size);
     this.regions = this.scheduler?.regions ?? (() => Promise.resolve(region));

@@ -26,7 +26,9 @@ export async function findCluster(
   const problems: string[] = [];
   for (const address of places.split(',')) {
     try {
-      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create(), { cluster });
+      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create(), {
+        cluster,
+      });
       const stores = storesIn(found as GetMembersResponse).filter((store) => store.address !== '');
       if (stores.length > 0) return new Map(stores.map((store) => [store.id, store.address]));
       problems.push(`the store at ${address} does not know the scheduler yet`);
@@ -68,7 +70,8 @@ export async function reachCluster({
   const security = ca !== undefined && tokenFile !== undefined ? { ca, tokenFile } : undefined;
   if (address !== undefined) {
     const cluster = new ClusterIdentity();
-    const seeds = async (): Promise<StoreAddresses> => findCluster(address, security && readSecurity(security), cluster);
+    const seeds = async (): Promise<StoreAddresses> =>
+      findCluster(address, security && readSecurity(security), cluster);
     const addresses = await seeds();
     return {
       identity: cluster.current,

@@ -47,7 +47,9 @@ export class OtherStores {
     const registered = inspections.find(({ scheduler }) => scheduler !== undefined)?.scheduler!.stores ?? [];
     const present = registered.filter(({ id, state }) => isOther(id) && state !== StoreState.Tombstone);
     directory.configure(new Map(present.map(({ id, address }) => [id, address])));
-    directory.learn([...registered, ...inspections.flatMap(({ stores = [] }) => stores)].filter(({ id }) => isOther(id)));
+    directory.learn(
+      [...registered, ...inspections.flatMap(({ stores = [] }) => stores)].filter(({ id }) => isOther(id)),
+    );
     unwatch();
     return isNews;
   }

@@ -70,7 +70,10 @@ async function until(holds: (status: ClusterStatus) => boolean, on: number): Pro
 
 const isReplicated = ({ regions, schedulerMembers }: ClusterStatus): boolean =>
   schedulerMembers.length === 3 &&
-  regions.every(({ stores, pending, learners, leader }) => stores.length === 3 && pending.length + learners.length === 0 && leader !== null);
+  regions.every(
+    ({ stores, pending, learners, leader }) =>
+      stores.length === 3 && pending.length + learners.length === 0 && leader !== null,
+  );
 
 afterAll(async () => {
   await Promise.allSettled([1, 2, 3].map((i) => ask(i, 'POST', '/stop')));

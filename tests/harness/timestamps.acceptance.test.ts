@@ -66,7 +66,7 @@ function scenario(run: Run): Scenario {
               runtime,
               transport,
               admits: () => Promise.resolve(true),
- wallClock: () => runtime.now(),
+              wallClock: () => runtime.now(),
               failed: (error) => context.simulation.failWith(error),
               elected: () => (run.schedulers++, () => undefined),
             },
