@@ -53,7 +53,7 @@ async function serve(identity: string | undefined, storeId = 1): Promise<string>
 
 function connect(addresses: readonly string[], cluster?: ClusterIdentity): GrpcConnection {
   const byId = new Map(addresses.map((address, i) => [i + 1, address]));
-  const connection = new GrpcConnection(byId, undefined, undefined, undefined, cluster);
+  const connection = new GrpcConnection(byId, undefined, undefined, cluster);
   cleanups.push(() => connection.close());
   return connection;
 }
@@ -62,7 +62,7 @@ function connect(addresses: readonly string[], cluster?: ClusterIdentity): GrpcC
 async function sendRaft(address: string, identity: string | undefined): Promise<string | undefined> {
   let lost: (reason: string | undefined) => void;
   const ended = new Promise<string | undefined>((resolve) => (lost = resolve));
-  const transport = new GrpcTransport(new Map([[1, address]]), undefined, {
+  const transport = new GrpcTransport(new Map([[1, address]]), {
     ...(identity !== undefined && { cluster: new ClusterIdentity(identity) }),
     lost: (_, reason) => lost(reason),
   });
