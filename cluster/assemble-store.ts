@@ -9,11 +9,11 @@ import type { RaftMessage } from '#kit/wire/raft-server';
 
 import type * as ChangeCalls from './changes/change-calls';
 import type * as RegionRequestsFile from './client/region-requests';
-import { regionsOf } from './client/region-cache';
+import { leaderFirstRegionsOf } from './client/region-cache';
 import type { StoreConnection } from './client/store-connection';
 import type * as GarbageCollectorFile from './client/transactions/garbage-collector';
 import type * as MembershipFile from './members/membership';
-import type { RaftFeatures } from './profiles';
+import { REQUEST_OPTIONS, type RaftFeatures } from './profiles';
 import type * as SchedulerFile from './scheduler/scheduler';
 import type * as TimesFile from './scheduler/times-in-data';
 import { GROUP_REGION_ID, groupSize } from './scheduler-group/group-region';
@@ -24,6 +24,7 @@ import type * as KvServiceFile from './store/service/kv-service';
 import type * as StoreFile from './store/store';
 import type { StoreConfig } from './store/store-config';
 import type { StoreObserver } from './store/store-observer';
+import { Ticker } from './store/ticker';
 import type { Coprocessor } from './transactions/coprocessor';
 import { RAW_KEYS_END, TRANSACTION_PREFIX } from './keys/key-ranges';
 import type * as KnownVersionsFile from './production/known-versions';
@@ -95,14 +96,16 @@ export class AssembledStore {
     const { engine, member, collectBatch } = environment;
     const membership = (this.membership = member && this.membershipOf(member));
     const transport = membership?.carry(environment.transport) ?? environment.transport;
+    const ticker = member && new Ticker(environment.runtime);
     this.store = new Store(options.config, {
       ...environment,
+      ticker,
       transport,
       admits: membership && ((order) => membership.admits(order)),
       engine: this.isProduction ? this.withVersionCache(engine) : engine,
       collectBatch: this.isProduction ? collectBatch : undefined,
     });
-    this.group = member && this.schedulerGroup(member, Store, transport);
+    this.group = member && this.schedulerGroup(member, Store, { transport, ticker });
   }
 
   /** The methods of the scheduler's service; `undefined` unless the stores replicate the scheduler. */
@@ -207,7 +210,7 @@ export class AssembledStore {
   private schedulerGroup(
     member: SchedulerMember,
     Store: typeof StoreFile.Store,
-    transport: Transport,
+    { transport, ticker }: { readonly transport: Transport; readonly ticker: Ticker | undefined },
   ): GroupFile.SchedulerGroup {
     const { SchedulerGroup } = this.code.load<typeof GroupFile>('#cluster/scheduler-group/scheduler-group');
     const { Scheduler } = this.code.load<typeof SchedulerFile>('#cluster/scheduler/scheduler');
@@ -238,6 +241,7 @@ export class AssembledStore {
         wallClock,
         observer,
         elected,
+        ticker,
         identity: member.identity,
         timesInData,
         admits: (order) => this.membership!.admits(order),
@@ -257,7 +261,7 @@ export class AssembledStore {
     const { runtime } = this.environment;
     const { lifetimeMs } = member;
     const connection = member.connect();
-    const requests = new RegionRequests({ connection, regions: regionsOf(scheduler), runtime });
+    const requests = new RegionRequests({ ...REQUEST_OPTIONS, connection, regions: leaderFirstRegionsOf(scheduler), runtime });
     const timestamp = (): Promise<bigint> => scheduler.timestamp();
     const options = {
       requests,

@@ -18,6 +18,8 @@ export const COVERAGE_POINTS = [
   'the logs of a store reached their limit',
   'the log of an idle region was truncated',
   'a region was measured again and had shrunk',
+  'a leader transfer waited for a message from its target',
+  'a store was probed before a write',
   'a read was answered without the log',
   'an update read the local data of the leader',
   'a read ran while the leadership was confirmed',

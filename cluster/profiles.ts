@@ -71,10 +71,27 @@ const OF_ONE_REGION = raftFeatures('production', {
  */
 const PATIENT_ELECTION_TICKS = 20;
 
+/**
+ * The interval in ticks of the messages that an idle store keeps sending. Four of them fit into an election timeout.
+ * The timeout alone decides how soon a silent store is noticed.
+ */
+export function idleHeartbeatTicks(electionTicks: number): number {
+  return Math.floor(electionTicks / 4);
+}
+
 /** @param features default: the production features that do not need lab5c */
 export function productionConfig(features: RaftFeatures = OF_ONE_REGION): ProductionConfig {
   return { profile: 'production', ...(features.preVote && { electionTicks: PATIENT_ELECTION_TICKS }), ...features };
 }
+
+/** The options of `RegionRequests` with which all clients use a real cluster. */
+export const REQUEST_OPTIONS = {
+  tracksStores: true,
+  // A client finds a new leader within this time. Frequent retries are cheap: there are few stores, and they are close.
+  retryDelayMaxMs: 80,
+  // On a busy machine, a response can take longer than the usual timeout.
+  tryTimeoutMsMax: 5_000,
+} as const;
 
 /** The options of the transaction client with which a SQL server uses a cluster. */
 export const SQL_CLIENT_OPTIONS = {

@@ -1,5 +1,5 @@
 import { RegionIndex } from '#cluster/keys/region-index';
-import type { SchedulerClient } from '#kit/scheduler-client';
+import type { RegionAndLeader, SchedulerClient } from '#kit/scheduler-client';
 import { confVerOf, peerOnStore, versionOf } from '#kit/store/region';
 import { rangeOf } from '#kit/store/snapshot-data';
 import { Unavailable } from '#kit/unavailable';
@@ -49,6 +49,12 @@ export class CachedRegion {
   /** Moves on to the next peer after `asked` has failed. Does nothing if a concurrent request has already moved on. */
   tryNext(asked: Peer): void {
     if (this.target.id === asked.id) this.next++;
+  }
+
+  /** Moves on to the next peer whose store is not silent. Does nothing if all stores are. */
+  skip(isSilent: (storeId: number) => boolean): void {
+    if (this.region.peers.every(({ storeId }) => isSilent(storeId))) return;
+    while (isSilent(this.target.storeId)) this.next++;
   }
 
   succeeded(): void {
@@ -123,14 +129,16 @@ export class RegionCache {
   /**
    * Replaces an outdated region with the regions from an `EpochNotMatch` error. Regions that are older than the cached
    * ones are ignored: they come from a leader that has not applied all entries yet.
+   * @param leaderStore the store to ask first in all of these regions. Default: only the outdated region keeps its store
    */
-  replace(outdated: CachedRegion, current: readonly Region[]): void {
+  replace(outdated: CachedRegion, current: readonly Region[], leaderStore?: number): void {
     this.forget(outdated);
     for (const region of current) {
       const known = this.cached.get(region.id)?.region ?? outdated.region;
       if (region.id === known.id && isOlder(region, known)) continue;
       const added = this.add(region);
-      if (region.id === outdated.region.id) added.leaderIs(peerOnStore(region, outdated.target.storeId), added.target);
+      const storeId = leaderStore ?? (region.id === outdated.region.id ? outdated.target.storeId : undefined);
+      if (storeId !== undefined) added.leaderIs(peerOnStore(region, storeId), added.target);
     }
   }
 }
@@ -144,9 +152,19 @@ function isOlder(region: Region, known: Region): boolean {
  * know the region.
  */
 export function regionsOf(scheduler: Pick<SchedulerClient, 'getRegion'>): RegionSource {
+  return async (key) => required(await scheduler.getRegion(key)).region;
+}
+
+/** Like `regionsOf`, but the leader that the scheduler knows is the first peer, so that clients ask it first. */
+export function leaderFirstRegionsOf(scheduler: Pick<SchedulerClient, 'getRegion'>): RegionSource {
   return async (key) => {
-    const found = await scheduler.getRegion(key);
-    if (found === undefined) throw new Unavailable('the scheduler does not know the region of this key yet');
-    return found.region;
+    const { region, leader } = required(await scheduler.getRegion(key));
+    const isLeader = ({ id }: Peer): boolean => id === leader?.id;
+    return { ...region, peers: [...region.peers.filter(isLeader), ...region.peers.filter((peer) => !isLeader(peer))] };
   };
+}
+
+function required(found: RegionAndLeader | undefined): RegionAndLeader {
+  if (found === undefined) throw new Unavailable('the scheduler does not know the region of this key yet');
+  return found;
 }

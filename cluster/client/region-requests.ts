@@ -3,12 +3,14 @@ import { Unavailable } from '#kit/unavailable';
 import type { RegionError } from '#kit/wire/error';
 import type { Context } from '#kit/wire/kvrpc';
 import type { Peer, Region } from '#kit/wire/meta';
+import { cover } from '#cluster/coverage';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
 
 import { Backoff } from './backoff';
 import { type CachedRegion, RegionCache, type RegionSource } from './region-cache';
 import { RequestRefused, isBelowSafePoint } from './request-refused';
 import type { CallResult, StoreConnection } from './store-connection';
+import { StoreHealth } from './store-health';
 import { TryTimeout } from './try-timeout';
 
 export interface RegionRequestsOptions {
@@ -29,9 +31,17 @@ export interface RegionRequestsOptions {
   readonly timeoutMs?: number;
   /** The longest delay between two attempts, in milliseconds. Default 500. */
   readonly retryDelayMaxMs?: number;
+  /** Whether the client remembers which stores answer, and avoids the others (see `RegionRequests`). Default false. */
+  readonly tracksStores?: boolean;
 }
 
-const DEFAULTS = { tryTimeoutMs: 1_000, timeoutMs: 10_000, retryDelayMaxMs: 500 };
+const DEFAULTS = { tryTimeoutMs: 1_000, timeoutMs: 10_000, retryDelayMaxMs: 500, tracksStores: false };
+
+/**
+ * How long a request avoids silent stores, in milliseconds. A failover takes less time. After it, the request tries all
+ * stores in turn, because those that it has avoided may have recovered, and may be the majority.
+ */
+const AVOIDS_SILENT_MS = 3_000;
 
 /**
  * The read-only methods. Their errors are passed to the caller even after an unanswered attempt, because that attempt
@@ -64,16 +74,28 @@ export type RegionReply<Response> =
  *
  * A request that ends as `refused` has changed nothing. So a request with an unanswered attempt never ends as
  * `refused`, but as `unknown`.
+ *
+ * With `tracksStores`, a store that is paused or cut off fails only the writes of the first second:
+ *
+ * - A store that has not answered is skipped in all regions, until another store names it as a leader.
+ * - A request that cannot be repeated goes only to a store that has just executed another request. Any other store
+ *   gets a **probe** first: a read of no keys, which can be repeated elsewhere.
  */
 export class RegionRequests {
   private readonly options: Omit<Required<RegionRequestsOptions>, 'tryTimeoutMsMax'>;
   private readonly tryTimeout: TryTimeout;
+  /** A probe is small, so it has a short timeout even if the caller allows its own requests a long one. */
+  private readonly probeTimeout: TryTimeout;
   private readonly cache: RegionCache;
+  private readonly health: StoreHealth | undefined;
 
   constructor(options: RegionRequestsOptions) {
     this.options = { ...DEFAULTS, ...options };
     const { tryTimeoutMs } = this.options;
-    this.tryTimeout = new TryTimeout(tryTimeoutMs, Math.max(tryTimeoutMs, options.tryTimeoutMsMax ?? tryTimeoutMs));
+    const maxMs = Math.max(tryTimeoutMs, options.tryTimeoutMsMax ?? tryTimeoutMs);
+    this.tryTimeout = new TryTimeout(tryTimeoutMs, maxMs);
+    this.probeTimeout = new TryTimeout(Math.min(tryTimeoutMs, DEFAULTS.tryTimeoutMs), maxMs);
+    this.health = options.tracksStores ? new StoreHealth(() => options.runtime.now()) : undefined;
     this.cache = new RegionCache(options.regions);
   }
 
@@ -93,24 +115,31 @@ export class RegionRequests {
     timeoutMs = this.options.timeoutMs,
   ): Promise<RegionReply<StoreMethods[Method]['response']>> {
     const { connection, runtime, retryDelayMaxMs } = this.options;
+    const { health } = this;
     const deadline = runtime.now() + timeoutMs;
     const backoff = new Backoff(runtime, retryDelayMaxMs);
+    const { isRepeatable } = STORE_METHODS[method];
     let lostAttempts = 0;
+    let lostProbes = 0;
     for (let left = timeoutMs; left > 0; left = deadline - runtime.now()) {
       const cached = await this.find(key);
       if (cached !== undefined) {
+        if (health !== undefined && timeoutMs - left < AVOIDS_SILENT_MS) cached.skip((id) => health.isSilent(id));
         const { region, target } = cached;
         const message = request(contextOf(cached), region);
         if (message === undefined) break;
+        if (!isRepeatable && health?.isConfirmed(target.storeId) === false) {
+          const kind = await this.probe(cached, key, Math.min(this.probeTimeout.next(lostProbes), left));
+          if (kind === 'unknown') lostProbes++;
+          if (kind !== 'answered') await backoff.wait();
+          continue;
+        }
+        // A write has one attempt. Its store was just confirmed, so it is more likely slow than silent.
+        const tryMs = isRepeatable || health === undefined ? this.tryTimeout.next(lostAttempts) : this.tryTimeout.maxMs;
         const calledAt = runtime.now();
         let result: CallResult<StoreMethods[Method]['response']>;
         try {
-          result = await connection.call(
-            target.storeId,
-            method,
-            message,
-            Math.min(this.tryTimeout.next(lostAttempts), left),
-          );
+          result = await connection.call(target.storeId, method, message, Math.min(tryMs, left));
         } catch (error) {
           // `RequestRefused` promises that nothing was changed. After an unanswered write we cannot promise that, so
           // the result is `unknown`.
@@ -118,19 +147,52 @@ export class RegionRequests {
           if (lostAttempts > 0 && (isTooOld || error instanceof RequestRefused) && !READS.includes(method)) break;
           throw isTooOld ? new Unavailable(error.message.replace(/^InvalidArgument: /, '')) : error;
         }
-        if (result.kind === 'answered' && !this.isRefusal(cached, target, result.response)) {
-          cached.succeeded();
+        if (this.learnFrom(result, cached, target, key) && result.kind === 'answered') {
           this.tryTimeout.answered(runtime.now() - calledAt);
           return { ...result, region, hasLostAttempt: lostAttempts > 0 };
         }
-        if (result.kind !== 'answered') cached.tryNext(target);
-        if (cached.failed(runtime.now())) void this.cache.refresh(cached, key);
         if (result.kind === 'unknown') lostAttempts++;
-        if (result.kind === 'unknown' && !STORE_METHODS[method].isRepeatable) break;
+        if (result.kind === 'unknown' && !isRepeatable) break;
       }
       await backoff.wait();
     }
     return { kind: lostAttempts > 0 ? 'unknown' : 'refused' };
+  }
+
+  /** Tests whether the target of a region leads it. A region error counts as `refused`. */
+  private async probe(cached: CachedRegion, key: Uint8Array, timeoutMs: number): Promise<CallResult<unknown>['kind']> {
+    const { connection, runtime } = this.options;
+    const { target } = cached;
+    const calledAt = runtime.now();
+    cover('a store was probed before a write');
+    const scan = { context: contextOf(cached), startKey: key, limit: 0, cf: '' };
+    const result = await connection.call(target.storeId, 'rawScan', scan, timeoutMs);
+    if (!this.learnFrom(result, cached, target, key)) return result.kind === 'unknown' ? 'unknown' : 'refused';
+    // A write takes at least as long as a probe.
+    for (const timeout of [this.probeTimeout, this.tryTimeout]) timeout.answered(runtime.now() - calledAt);
+    return 'answered';
+  }
+
+  /**
+   * Updates what the client knows of the region and of the store, after an attempt.
+   * @returns whether the store has executed the request
+   */
+  private learnFrom(
+    result: CallResult<{ regionError?: RegionError }>,
+    cached: CachedRegion,
+    asked: Peer,
+    key: Uint8Array,
+  ): boolean {
+    if (result.kind !== 'answered') {
+      cached.tryNext(asked);
+      this.health?.failed(asked.storeId);
+    } else if (!this.isRefusal(cached, asked, result.response)) {
+      cached.succeeded();
+      this.health?.succeeded(asked.storeId);
+      return true;
+    }
+    if (cached.failed(this.options.runtime.now())) void this.cache.refresh(cached, key);
+    return false;
   }
 
   /** The region that contains `key`, as far as the client knows; `undefined` if that is not known at the moment. */
@@ -151,9 +213,12 @@ export class RegionRequests {
   private isRefusal(region: CachedRegion, asked: Peer, { regionError }: { regionError?: RegionError }): boolean {
     if (regionError === undefined) return false;
     const { notLeader } = regionError;
+    if (notLeader?.leader !== undefined) this.health?.wasNamed(notLeader.leader.storeId);
+    // The leader of a region that splits campaigns at once in the new half.
+    const splitBy = this.health && asked.storeId;
     if (notLeader !== undefined && region.hasPeer(notLeader.leader)) region.leaderIs(notLeader.leader, asked);
     else if (regionError.epochNotMatch !== undefined)
-      this.cache.replace(region, regionError.epochNotMatch.currentRegions);
+      this.cache.replace(region, regionError.epochNotMatch.currentRegions, splitBy);
     else if (regionError.staleCommand === undefined) this.cache.forget(region);
     return true;
   }

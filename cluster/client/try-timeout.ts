@@ -9,7 +9,7 @@ export class TryTimeout {
   /** @param maxMs the upper bound. If it equals `minMs`, the timeout is fixed */
   constructor(
     private readonly minMs: number,
-    private readonly maxMs: number,
+    readonly maxMs: number,
   ) {
     this.currentMs = minMs;
   }

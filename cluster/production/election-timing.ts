@@ -2,6 +2,9 @@ import type { RaftNode } from '#cluster/raft-node';
 import { contextOf, hasContext } from '#kit/raft/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+/** Requests are retransmitted with the heartbeats, but a long heartbeat interval must not delay an election. */
+const RETRANSMIT_TICKS_MAX = 2;
+
 /**
  * Decides when a peer starts a round of pre-votes. The protocol is that of lab5a; this class only shortens the waits.
  *
@@ -9,7 +12,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
  * every failover would take one to two seconds. These rules make it faster:
  *
  * 1. If the leader's store is known to be silent, the round starts at once.
- * 2. The requests of a round are retransmitted at every heartbeat interval. A member ignores them for as long as it
+ * 2. The requests of a round are retransmitted at short intervals. A member ignores them for as long as it
  *    still trusts the old leader.
  * 3. A peer that is asked by a member with an older log starts its own round at once: that member cannot win.
  * 4. The election timer runs twice as fast while there is no leader and no election in progress.
@@ -51,7 +54,8 @@ export class ElectionTiming {
     }
     const requests = this.openRequests();
     if (requests.length === 0 && !this.isWaitingForVotes()) this.raft.tick();
-    if (this.ticks % config.heartbeatTicks === 0) for (const request of requests) this.send(request);
+    const interval = Math.min(config.heartbeatTicks, RETRANSMIT_TICKS_MAX);
+    if (this.ticks % interval === 0) for (const request of requests) this.send(request);
   }
 
   /**

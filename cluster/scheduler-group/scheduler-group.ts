@@ -4,7 +4,7 @@ import type { SchedulerConfig } from '#cluster/scheduler/scheduler-config';
 import type { ClusterTimes } from '#cluster/scheduler/times-in-data';
 import { methodNames } from '#cluster/services/method-table';
 import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
-import { type RaftFeatures, productionConfig } from '#cluster/profiles';
+import { type RaftFeatures, idleHeartbeatTicks, productionConfig } from '#cluster/profiles';
 import { pendingPeers, requestOf } from '#cluster/store/regions/scheduler-reports';
 import type { Store, StoreEnvironment } from '#cluster/store/store';
 import { type ObservedPeer, observers } from '#cluster/store/store-observer';
@@ -42,7 +42,7 @@ export interface SchedulerGroupCode {
 
 export interface SchedulerGroupEnvironment extends Pick<
   StoreEnvironment,
-  'engine' | 'runtime' | 'transport' | 'failed' | 'observer'
+  'engine' | 'runtime' | 'transport' | 'failed' | 'observer' | 'ticker'
 > {
   /** The time in milliseconds since 1970, for timestamps. */
   readonly wallClock: () => number;
@@ -104,6 +104,7 @@ export class SchedulerGroup {
       removed: () => this.stepDown(),
       acknowledged: () => undefined,
     };
+    const config = productionConfig(options.raft);
     this.store = new code.Store(
       {
         clusterId: scheduler.clusterId,
@@ -111,14 +112,17 @@ export class SchedulerGroup {
         regions: [groupRegion(founders)],
         wasInitialized,
         changesRegions: true,
-        ...productionConfig(options.raft),
+        ...config,
+        // The group never hibernates, so its heartbeats are much of the work of an idle store.
         hibernateTicks: 0,
+        ...(config.electionTicks !== undefined && { heartbeatTicks: idleHeartbeatTicks(config.electionTicks) }),
       },
       {
         engine,
         runtime,
         transport,
         failed,
+        ticker: environment.ticker,
         observer: environment.observer ? observers(environment.observer, observer) : observer,
       },
     );

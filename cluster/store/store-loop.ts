@@ -67,7 +67,12 @@ export class StoreLoop {
 
   /** Starts the loop, unless it is running. It ends when no peer has pending work. */
   start(): void {
-    if (!this.isRunning) this.ending = this.run();
+    if (!this.isRunning && !this.isIdle) this.ending = this.run();
+  }
+
+  /** Whether a round would find nothing. In the production profile it would still cost a turn of the event loop. */
+  private get isIdle(): boolean {
+    return this.config.profile === 'production' && this.batcher.isEmpty && !this.environment.peers.mayHaveWork;
   }
 
   /** Completes after the disk writes in flight. */
@@ -207,9 +212,13 @@ export class WriteBatcher {
     return batch;
   }
 
+  get isEmpty(): boolean {
+    return this.batches.length === 0;
+  }
+
   /** Executes the queued batches. */
   flush(): void {
-    if (this.batches.length === 0) return;
+    if (this.isEmpty) return;
     const { batches } = this;
     this.batches = [];
     this.last.clear();

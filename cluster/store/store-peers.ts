@@ -307,6 +307,11 @@ export class StorePeers implements PeerHost {
     return this.environment.config.storeId;
   }
 
+  /** Whether a peer has changed since the last `takeReady`, or was removed. */
+  get mayHaveWork(): boolean {
+    return this.touched.size > 0 || this.hasRemovals;
+  }
+
   get hasRemovals(): boolean {
     return this.removed.hasData;
   }

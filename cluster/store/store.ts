@@ -30,6 +30,7 @@ import { StoreLoop } from './store-loop';
 import { StorePeers } from './store-peers';
 import { type StoreConfig, storeConfigWithDefaults } from './store-config';
 import { NOBODY, type StoreObserver } from './store-observer';
+import { Ticker } from './ticker';
 import { ArrivedReads } from './waiting-reads';
 
 export interface StoreEnvironment extends Pick<ReportsEnvironment, 'admits'> {
@@ -45,6 +46,8 @@ export interface StoreEnvironment extends Pick<ReportsEnvironment, 'admits'> {
    */
   readonly failed: (error: unknown) => void;
   readonly observer?: StoreObserver;
+  /** Default: the store has its own. */
+  readonly ticker?: Ticker | undefined;
   /**
    * Called before each round of the store's loop. Resolves when the messages and commands that have already arrived are
    * handled, so that the round processes them as one batch. Default: the round starts at once.
@@ -82,6 +85,7 @@ export class Store {
   private readonly largeCommands: LargeCommands;
   private readonly arrivedReads: ArrivedReads<Peer>;
   private ticks = 0;
+  private stopTicking: (() => void) | undefined;
 
   /** @throws TypeKVError `InvalidArgument` for an invalid configuration */
   constructor(
@@ -132,6 +136,7 @@ export class Store {
       scheduler,
       execute,
       admits: environment.admits,
+      wake: (regionId) => this.wakeLeader(regionId),
       regionCount: () => this.peers.count,
       bytesSent: (peer, to) => snapshots.bytesSent(peer, to),
       log: (message) => runtime.log(message),
@@ -143,7 +148,7 @@ export class Store {
    * @throws TypeKVError `DiskError`, `InvalidArgument`; DiskLost (see `bootstrap`)
    */
   async start(): Promise<void> {
-    const { engine, runtime } = this.environment;
+    const { engine, runtime, ticker = new Ticker(runtime) } = this.environment;
     await engine.open();
     await bootstrap(engine, this.config);
     if (this.logBudget !== undefined) await trimLogs(engine, this.config);
@@ -154,14 +159,13 @@ export class Store {
     for (const peer of this.peers.all()) this.logBudget?.add(peer);
     this.state = 'running';
     for (const peer of this.peers.all()) this.peers.changed(peer);
-    // The first tick comes after a random part of the interval, so that stores that start together do not tick
-    // together.
-    runtime.setTimer(runtime.random(this.config.tickMs) + 1, () => this.tick());
+    this.stopTicking = ticker.subscribe(this.config.tickMs, () => this.tick());
   }
 
   /** Stops after the disk writes in flight. Pending commands are never answered. A second call has no effect. */
   async stop(): Promise<void> {
     this.state = 'stopped';
+    this.stopTicking?.();
     await this.loop.ended;
     await this.environment.engine.close();
   }
@@ -169,12 +173,12 @@ export class Store {
   private fail(error: unknown): void {
     if (this.state === 'stopped') return;
     this.state = 'stopped';
+    this.stopTicking?.();
     this.environment.failed(error);
   }
 
   private tick(): void {
     if (this.state !== 'running') return;
-    this.environment.runtime.setTimer(this.config.tickMs, () => this.tick());
     this.ticks++;
     this.loop.tick();
     this.reports?.tick();
@@ -197,8 +201,12 @@ export class Store {
       for (const peer of this.peers.all()) this.splitChecker.check(peer);
     if (this.hibernation === undefined) return;
     this.hibernation.tick();
-    if (this.reports !== undefined && this.ticks % this.config.reportTicks === 0)
-      for (const peer of this.hibernation.hibernating()) this.reports.reportHibernating(peer);
+    if (this.ticks % this.config.reportTicks === 0) this.reports?.reportHibernating(this.hibernation.hibernating());
+  }
+
+  private wakeLeader(regionId: number): void {
+    const peer = this.peers.get(regionId);
+    if (peer !== undefined) this.hibernation?.requested(peer);
   }
 
   /**
@@ -248,7 +256,10 @@ export class Store {
    */
   receive(messages: readonly RaftMessage[]): void {
     if (this.state !== 'running') return;
-    for (const message of messages) this.receiveOne(message);
+    for (const message of messages) {
+      this.receiveOne(message);
+      this.reports?.hear(message);
+    }
     this.loop.start();
   }
 

@@ -6,6 +6,7 @@ import { RegionRequests, type RegionRequestsOptions } from '#cluster/client/regi
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
+import { REQUEST_OPTIONS } from '#cluster/profiles';
 import { type CallFailure, GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
@@ -28,17 +29,6 @@ export type TransactionTimes = CallTimes &
     | 'keyPrefix'
     | 'origin'
   >;
-
-/**
- * The maximum backoff between retries, so a client finds a new leader within this time. Frequent retries are cheap,
- * because there are few stores and they are close.
- */
-const RETRY_DELAY_MAX_MS = 80;
-
-/**
- * The upper limit for the timeout of one attempt. On a busy machine, a response can take longer than the usual timeout.
- */
-const TRY_TIMEOUT_MAX_MS = 5_000;
 
 /** The time to live of a lock: how long the locks of a crashed client block others. See `TransactionOptions`. */
 const LOCK_TTL_MS = 3_000;
@@ -79,14 +69,7 @@ export class ClusterClient {
   /** The options shared by all clients that send requests to regions. */
   requests(times: CallTimes = {}): RegionRequestsOptions {
     const { connection, regions, runtime } = this;
-    return {
-      connection,
-      regions,
-      runtime,
-      retryDelayMaxMs: RETRY_DELAY_MAX_MS,
-      tryTimeoutMsMax: TRY_TIMEOUT_MAX_MS,
-      ...times,
-    };
+    return { ...REQUEST_OPTIONS, connection, regions, runtime, ...times };
   }
 
   /** A client for raw, non-transactional requests. */
@@ -121,7 +104,7 @@ export class ClusterClient {
   }: Pick<ChangeReaderOptions, 'range' | 'from' | 'skipsCopies'>): ChangeReaderOptions {
     const { scheduler, runtime } = this;
     if (scheduler === undefined) throw new NoTransactions();
-    const requests = new RegionRequests(this.requests({ tryTimeoutMs: TRY_TIMEOUT_MAX_MS }));
+    const requests = new RegionRequests(this.requests({ tryTimeoutMs: REQUEST_OPTIONS.tryTimeoutMsMax }));
     const timestamp = (): Promise<bigint> => scheduler.client.timestamp();
     const expiredLocks = new ExpiredLocks({ requests, runtime, timestamp });
     const safePoint = (): Promise<bigint> => scheduler.client.gcSafePoint();

@@ -1,4 +1,4 @@
-import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
+import { type RegionSource, leaderFirstRegionsOf } from '#cluster/client/region-cache';
 import type { Discovery } from '#cluster/members/discovery';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import { SchedulerConnection, type SchedulerConnectionOptions } from '#server/grpc/client/scheduler-connection';
@@ -31,7 +31,7 @@ export class SchedulerAccess {
     this.directory = this.connection.directory;
     this.discovery = this.connection.discovery;
     this.client = new SchedulerCallClient(CLUSTER_ID, this.connection.calls);
-    this.regions = regionsOf(this.client);
+    this.regions = leaderFirstRegionsOf(this.client);
   }
 
   /** The number of replicas that each region should have. */

@@ -10,6 +10,7 @@ import { pingPong } from '#tools/bench/ping-pong';
 import type { ClusterFigure } from '#tools/bench/cluster/alternate';
 import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
 import { GrowthBench } from '#tools/bench/cluster/growth-bench';
+import { IdleBench } from '#tools/bench/cluster/idle-bench';
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import { manyRegions } from '#tools/bench/many-regions';
 import { storeSimulation } from '#tools/bench/store-simulation';
@@ -43,6 +44,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'transactions', run: benchTransactions },
   { name: 'cluster', run: benchCluster },
   { name: 'growth', run: benchGrowth },
+  { name: 'idle', run: benchIdle },
   { name: 'protocol', run: benchProtocol },
   { name: 'linearizability', run: benchHistories },
   { name: 'snapshot-isolation', run: async () => benchSnapshotIsolation() },
@@ -184,6 +186,20 @@ async function benchGrowth(flags: BenchFlags): Promise<void> {
   print('growth: peak memory of a store', megabytes(figures.peakMemoryBytes));
   print('growth: peak disk of a store', megabytes(figures.peakDiskBytes));
   print('growth: disk of a store, 20 s after all keys were deleted', megabytes(figures.finalDiskBytes));
+}
+
+async function benchIdle(): Promise<void> {
+  if (process.platform !== 'linux') return print('idle: processor time of a store', 'measured only on Linux');
+  for (const regions of [1, 100, 1_000]) {
+    const idle = new IdleBench(regions);
+    const costs = await unlessInterrupted(idle.run(), () => idle.cleanUp());
+    const percents = costs.map(({ coreShare }) => (100 * coreShare).toFixed(1)).join(', ');
+    const wakeUps = costs.map(({ wakeUpsPerSecond }) => Math.round(wakeUpsPerSecond)).join(', ');
+    print(
+      `idle: 3 stores with ${regions.toLocaleString('en')} region${regions === 1 ? '' : 's'}, the scheduler first`,
+      `${percents} % of a core; ${wakeUps} wake-ups/s`,
+    );
+  }
 }
 
 function printClusterFigure({

@@ -1,4 +1,5 @@
 import { cover } from '#cluster/coverage';
+import { idleHeartbeatTicks } from '#cluster/profiles';
 import type { Transport } from '#kit/transport';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { isInitialized } from '#kit/store/region';
@@ -28,6 +29,23 @@ interface Hibernating {
   readonly until: number;
 }
 
+/** What the periodic work must know of the hibernating peers, so that it need not visit each of them. */
+interface Summary {
+  /** The stores with followers of this store's leaders. */
+  readonly followerStores: Set<number>;
+  /** The stores with leaders of this store's followers. */
+  readonly leaderStores: Set<number>;
+  /** The earliest `until` of a follower. */
+  until: number;
+}
+
+/**
+ * In the production profile, followers check their membership only at this many moments per `hibernateTicksMax`.
+ * Regions that are awake together share their batches of messages. Otherwise, a store with many regions would always
+ * have one that is awake.
+ */
+const CHECKS_PER_PERIOD = 10;
+
 /**
  * Lets idle regions hibernate: their peers do not tick, so that they cost no heartbeats and no processor time.
  *
@@ -45,6 +63,8 @@ export class Hibernation implements PeerHibernation {
   private readonly hibernatingPeers = new Map<Peer, Hibernating>();
   /** The tick at which each other store was last heard. */
   private readonly heard = new Map<number, number>();
+  /** `undefined` after a peer has begun or ended to hibernate. A hibernating peer does not change. */
+  private summary: Summary | undefined;
   private ticks = 0;
 
   constructor(
@@ -67,7 +87,11 @@ export class Hibernation implements PeerHibernation {
 
   remove(peer: Peer): void {
     this.awakePeers.delete(peer);
-    this.hibernatingPeers.delete(peer);
+    this.endHibernation(peer);
+  }
+
+  private endHibernation(peer: Peer): void {
+    if (this.hibernatingPeers.delete(peer)) this.summary = undefined;
   }
 
   /** Whether a message that the peer sends says that the region hibernates. */
@@ -79,20 +103,47 @@ export class Hibernation implements PeerHibernation {
   /** Advances the time by one tick. Wakes the followers whose leader may be gone. */
   tick(): void {
     this.ticks++;
-    if (this.ticks % this.config.heartbeatTicks !== 0) return;
-    const followers = new Set<number>();
+    if (this.ticks % this.config.heartbeatTicks === 0 && this.mayHaveToWake()) this.wakeFollowers();
+    if (this.ticks % this.keepAliveTicks === 0)
+      for (const storeId of this.summarize().followerStores) this.tellAlive(storeId);
+  }
+
+  private get keepAliveTicks(): number {
+    const { profile, heartbeatTicks, electionTicks } = this.config;
+    return profile === 'production' ? Math.max(heartbeatTicks, idleHeartbeatTicks(electionTicks)) : heartbeatTicks;
+  }
+
+  private summarize(): Summary {
+    if (this.summary !== undefined) return this.summary;
+    const summary: Summary = { followerStores: new Set(), leaderStores: new Set(), until: Infinity };
+    for (const [peer, { until }] of this.hibernatingPeers) {
+      if (peer.inspect().role === 'leader') {
+        for (const { storeId } of peer.region.peers) summary.followerStores.add(storeId);
+      } else {
+        summary.leaderStores.add(leaderStoreOf(peer));
+        summary.until = Math.min(summary.until, until);
+      }
+    }
+    summary.followerStores.delete(this.config.storeId);
+    return (this.summary = summary);
+  }
+
+  private mayHaveToWake(): boolean {
+    const { leaderStores, until } = this.summarize();
+    return this.ticks >= until || [...leaderStores].some((id) => this.silentTicks(id, 0) > this.config.electionTicks);
+  }
+
+  private wakeFollowers(): void {
     const silent: Peer[] = [];
     for (const [peer, { since, until }] of this.hibernatingPeers) {
-      if (peer.inspect().role === 'leader') for (const { storeId } of peer.region.peers) followers.add(storeId);
-      else if (this.silentTicks(leaderStoreOf(peer), since) > this.config.electionTicks) silent.push(peer);
+      if (peer.inspect().role === 'leader') continue;
+      if (this.silentTicks(leaderStoreOf(peer), since) > this.config.electionTicks) silent.push(peer);
       else if (this.ticks >= until) this.wake(peer);
     }
     for (const peer of silent) {
       this.wake(peer);
       if (this.config.preVote) peer.leaderIsSilent();
     }
-    followers.delete(this.config.storeId);
-    for (const storeId of followers) this.tellAlive(storeId);
   }
 
   private silentTicks(storeId: number, since: number): number {
@@ -138,7 +189,8 @@ export class Hibernation implements PeerHibernation {
   private isAlmostSilent(peer: Peer): boolean {
     const since = this.hibernatingPeers.get(peer)?.since;
     if (since === undefined || !this.config.preVote || peer.inspect().role === 'leader') return false;
-    return this.silentTicks(leaderStoreOf(peer), since) > this.config.electionTicks - 2 * this.config.heartbeatTicks;
+    const { electionTicks, heartbeatTicks } = this.config;
+    return this.silentTicks(leaderStoreOf(peer), since) > electionTicks - heartbeatTicks - this.keepAliveTicks;
   }
 
   private receivedResponse(peer: Peer, { from, term }: Message, hibernates: boolean): void {
@@ -169,15 +221,21 @@ export class Hibernation implements PeerHibernation {
   private hibernate(peer: Peer): void {
     cover('a region hibernated');
     this.awakePeers.delete(peer);
-    const { hibernateTicksMax } = this.config;
-    const until =
-      this.hibernatingPeers.get(peer)?.until ??
-      this.ticks + hibernateTicksMax + this.environment.random(hibernateTicksMax);
+    const until = this.hibernatingPeers.get(peer)?.until ?? this.nextCheck();
     this.hibernatingPeers.set(peer, { since: this.ticks, until });
+    this.summary = undefined;
+  }
+
+  /** The tick at which a follower that hibernates from now on checks its membership. */
+  private nextCheck(): number {
+    const { hibernateTicksMax, profile } = this.config;
+    const step = profile === 'production' ? Math.ceil(hibernateTicksMax / CHECKS_PER_PERIOD) : 1;
+    const tick = this.ticks + hibernateTicksMax + this.environment.random(hibernateTicksMax);
+    return tick - (tick % step);
   }
 
   wake(peer: Peer): Awake {
-    this.hibernatingPeers.delete(peer);
+    this.endHibernation(peer);
     const state = this.awakePeers.get(peer) ?? { idleTicks: 0, hibernating: new Set() };
     this.awakePeers.set(peer, state);
     return state;
@@ -185,7 +243,7 @@ export class Hibernation implements PeerHibernation {
 
   /** Wakes the peer and restarts its idle time. Forgets which members hibernate, because they may wake too. */
   private activate(peer: Peer): void {
-    this.hibernatingPeers.delete(peer);
+    this.endHibernation(peer);
     this.awakePeers.set(peer, { idleTicks: 0, hibernating: new Set() });
   }
 

@@ -4,9 +4,11 @@ import { adminCommand } from '#kit/store/command';
 import { isInitialized } from '#kit/store/region';
 import { type Peer as PeerId, type Region, StoreState } from '#kit/wire/meta';
 import { AdminCmdType, type AdminRequest, type RaftCmdRequest } from '#kit/wire/raft-command';
+import type { RaftMessage } from '#kit/wire/raft-server';
 import { type RegionHeartbeatResponse, StoreStats } from '#kit/wire/scheduler';
 
 import { MACHINE_LABEL } from '#cluster/scheduler/machines';
+import { LeaderTransfers } from './leader-transfers';
 import type { Peer } from '#cluster/store/peer';
 import type { StoreConfig } from '#cluster/store/store-config';
 
@@ -16,6 +18,8 @@ export interface ReportsEnvironment {
   /** See `SnapshotSender`. */
   readonly bytesSent: (peer: Peer, to: number) => number;
   readonly execute: (command: RaftCmdRequest) => Promise<unknown>;
+  /** Makes the leader of a region send heartbeats, if it hibernates. */
+  readonly wake: (regionId: number) => void;
   readonly log: (message: string) => void;
   /** Whether an order of the scheduler may be executed now (see `Membership.admits`). Default: at once. */
   readonly admits?: ((order: RegionHeartbeatResponse) => Promise<boolean>) | undefined;
@@ -40,6 +44,18 @@ interface Report {
 const SLOW_SNAPSHOT_TICKS = 600;
 
 /**
+ * In the production profile, at most this many hibernating regions repeat their reports in one interval of reports. So
+ * the cost of an idle store does not grow with its regions.
+ */
+const REPEATED_REPORTS_MAX = 10;
+
+/**
+ * After an order, `REPEATED_REPORTS_MAX` does not apply for this many ticks. The scheduler probably has more orders,
+ * and can send them only as responses to reports.
+ */
+const ORDERED_TICKS = 600;
+
+/**
  * Reports the regions that this store leads to the scheduler, and executes its orders. A region reports in regular
  * intervals, and at once when it has changed or has a new leader. An order is a command like any other: it is refused
  * if the region has changed since.
@@ -52,16 +68,22 @@ export class SchedulerReports {
   private isRegistered = false;
   /** The scheduler's last refusal, so that it is logged once and not with every report. */
   private lastRefusal = '';
+  private orderedAtTick = -Infinity;
+  private checkedAtTick = 0;
+  /** `undefined` in the course profile, in which a transfer starts at once. */
+  private readonly transfers: LeaderTransfers | undefined;
 
   constructor(
     private readonly config: Required<StoreConfig>,
     private readonly environment: ReportsEnvironment,
   ) {
+    if (config.profile === 'production') this.transfers = new LeaderTransfers(config.electionTicks);
     environment.scheduler.onRegionOrder((order) => this.follow(order));
   }
 
   /** Advances the time by one tick. */
   tick(): void {
+    this.transfers?.tick();
     if (this.ticks++ % this.config.reportTicks !== 0) return;
     // A report that fails is repeated when the next one is due.
     this.reportStore().catch((error: unknown) => this.failed(error));
@@ -108,9 +130,38 @@ export class SchedulerReports {
     this.reportEvery(peer, this.config.reportTicks);
   }
 
-  /** Like `report`, for a peer that hibernates. */
-  reportHibernating(peer: Peer): void {
-    this.reportEvery(peer, this.config.hibernatingReportTicks);
+  /** Like `report`, for the peers that hibernate. If too many reports are due, the oldest ones are repeated. */
+  reportHibernating(peers: Iterable<Peer>): void {
+    const { profile, hibernatingReportTicks: interval } = this.config;
+    const isLimited = profile === 'production' && this.ticks - this.orderedAtTick > ORDERED_TICKS;
+    const due: { readonly peer: Peer; readonly tick: number }[] = [];
+    for (const peer of peers) {
+      const tick = isLimited ? this.reported.get(peer)?.tick : undefined;
+      if (tick === undefined) this.reportEvery(peer, interval);
+      else if (this.ticks - tick >= interval) due.push({ peer, tick });
+    }
+    due.sort((left, right) => left.tick - right.tick);
+    for (const { peer } of due.splice(0, REPEATED_REPORTS_MAX)) this.reportEvery(peer, interval);
+    if (due.length > 0) this.checkKnown(due[0]!.peer);
+  }
+
+  /**
+   * Asks from time to time whether the scheduler still knows a region whose report is overdue. A scheduler that is
+   * elected again on the same store has forgotten all regions, and no call need have failed.
+   */
+  private checkKnown({ regionId }: Peer): void {
+    if (this.ticks - this.checkedAtTick < this.config.hibernatingReportTicks) return;
+    this.checkedAtTick = this.ticks;
+    this.environment.scheduler.getRegionById(regionId).then(
+      (found) => found === undefined && this.repeatAll(),
+      // The question is repeated for as long as reports are overdue.
+      () => undefined,
+    );
+  }
+
+  /** Called after the store has handled a message. */
+  hear(message: RaftMessage): void {
+    this.transfers?.hear(message);
   }
 
   private reportEvery(peer: Peer, interval: number): void {
@@ -144,8 +195,15 @@ export class SchedulerReports {
     // Errors are ignored. The next report shows the scheduler whether its order was executed, and it repeats the order
     // if not.
     const { admits, execute } = this.environment;
-    const executed = admits?.(order).then((isAdmitted) => isAdmitted && execute(command)) ?? execute(command);
-    executed.catch(() => undefined);
+    const start = (): void => {
+      const executed = admits?.(order).then((isAdmitted) => isAdmitted && execute(command)) ?? execute(command);
+      executed.catch(() => undefined);
+    };
+    this.orderedAtTick = this.ticks;
+    const target = request.transferLeader?.peer;
+    if (this.transfers === undefined || target === undefined) return start();
+    this.transfers.add(regionId, target.storeId, start);
+    this.environment.wake(regionId);
   }
 }
 

@@ -49,7 +49,7 @@ export class KeyWorkloads {
     const describe = (): string => group.describe();
     const valueFor = this.valueFor.bind(this);
     const newRawClient = (): WorkloadClient =>
-      new StoreClient(context.simulation, context.client(), group, {}, { code, end: RAW_KEYS_END });
+      new StoreClient(context.simulation, context.client(), group, { tracksStores: true }, { code, end: RAW_KEYS_END });
     this.rawKeys = drawKeys(draws, 4);
     this.raw = new ClientWorkload(
       context,
@@ -86,7 +86,7 @@ export function clientOptions(
 ): TransactionOptions {
   const runtime = new CrashingClient(simulation).runtime(clientRuntime(simulation, client.id));
   const connection = new SimulatedConnection(client, group);
-  const requests = new (clientClasses(code).RegionRequests)({ connection, regions: group.regionsFor(client), runtime });
+  const requests = new (clientClasses(code).RegionRequests)({ tracksStores: true, connection, regions: group.regionsFor(client), runtime });
   const timestamps = scheduler.clientFor(client);
   return { ...options, requests, runtime, timestamp: () => timestamps.timestamp() };
 }

@@ -44,6 +44,12 @@ export interface ProductionCluster extends TransactionCluster {
 }
 
 export interface ProductionOptions {
+  /** The number of stores. Default: each seed draws one. */
+  readonly stores?: number;
+  /** See `StoreConfig`. Default: each seed draws one. */
+  readonly regionMaxBytes?: number;
+  /** Default `STORE_DOWN_AFTER_MS`. */
+  readonly storeDownAfterMs?: number;
   /**
    * How far ahead the scheduler reserves timestamps with one disk write (see `SchedulerConfig`). Default: one second.
    */
@@ -76,7 +82,7 @@ export function covered(context: ScenarioContext, code: ModuleScope): ModuleScop
  */
 export async function startProduction(
   context: ScenarioContext,
-  { timestampBatchMs = 1_000, cachedKeys, clockOffsetMs, spareStores }: ProductionOptions = {},
+  { timestampBatchMs = 1_000, cachedKeys, clockOffsetMs, spareStores, ...fixed }: ProductionOptions = {},
 ): Promise<ProductionCluster> {
   let draws = 0;
   const oneOf = <Value>(...values: Value[]): Value =>
@@ -90,12 +96,12 @@ export async function startProduction(
   const layout = MACHINE_LAYOUTS[context.simulation.choices.choose(MACHINES, 0, 0, MACHINE_LAYOUTS.length)]!;
   const requests = new RequestLog(context.simulation);
   const group = makeRegions(context, {
-    stores: spareStores ? FOUNDERS.length + spareStores : context.storeCount(oneOf(3, 4, 4, 5), FOUNDERS.length),
+    stores: spareStores ? FOUNDERS.length + spareStores : context.storeCount(fixed.stores ?? oneOf(3, 4, 4, 5), FOUNDERS.length),
     machineOf: (storeId) => layout[(storeId - 1) % layout.length]!,
     regions: [wholeRegion(FOUNDERS.length)],
     config: {
       ...productionConfig(raft),
-      regionMaxBytes: oneOf(3_000, 8_000),
+      regionMaxBytes: fixed.regionMaxBytes ?? oneOf(3_000, 8_000),
       largeCommandBytes: LARGE_COMMAND_BYTES,
       hibernateTicks: oneOf(2, 10),
       logBytesLimit: 10_000,
@@ -109,7 +115,7 @@ export async function startProduction(
       config: {
         maxReplicas: REPLICAS,
         balanceIntervalMs: 300,
-        storeDownAfterMs: STORE_DOWN_AFTER_MS,
+        storeDownAfterMs: fixed.storeDownAfterMs ?? STORE_DOWN_AFTER_MS,
         operatorTimeoutMs: 3_000,
         idBatch: 20,
         timestampBatchMs,

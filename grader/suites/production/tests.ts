@@ -9,6 +9,7 @@ import { runExchange } from './exchange-run';
 import { runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
 import { runProduction } from './production-run';
+import { runSilentStore } from './silent-store-run';
 import { SQL_COVERAGE } from './sql-workload';
 
 /** The coverage points that the harness observes from outside of the stores. */
@@ -62,5 +63,15 @@ export const tests: readonly GradedTest[] = [
     references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), sections 4.4 and 6.1',
     docsAnchor: 'the-production-suite',
     run: runExchange,
+  }),
+  gradedTest('production', 'silent-store', {
+    ...STORE_DEFAULTS,
+    title: 'While one store of three is paused or partitioned, no request fails that begins after three seconds',
+    points: 0,
+    seeds: 2,
+    references: 'Huang et al., Gray Failure: The Achilles’ Heel of Cloud-Scale Systems (2017), section 2',
+    docsAnchor: 'the-production-suite',
+    coveragePoints: ['a region was split while a store was silent'],
+    run: runSilentStore,
   }),
 ];

@@ -1,6 +1,6 @@
-import { regionsOf } from '#cluster/client/region-cache';
+import { leaderFirstRegionsOf } from '#cluster/client/region-cache';
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
-import { SQL_CLIENT_OPTIONS } from '#cluster/profiles';
+import { REQUEST_OPTIONS, SQL_CLIENT_OPTIONS } from '#cluster/profiles';
 import type { ModuleScope } from '#harness/scenario/code-source';
 import type { SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
 import { clientClasses } from '#harness/scenario/store/client-classes';
@@ -15,7 +15,8 @@ import { untilAnswered } from './until-answered';
 
 export interface SqlServerOptions extends Pick<TransactionOptions, 'lockTtlMs' | 'lifetimeMs'> {
   readonly scheduler: SchedulerClients;
-  readonly times: SchemaTimes;
+  /** Default: those of a real server. */
+  readonly times?: SchemaTimes;
 }
 
 /** The statements of one session. */
@@ -53,7 +54,7 @@ export async function bootSqlServer(
   const { SqlNode } = code.load<typeof SqlNodeFile>('#sql/sql-node');
   const calls = scheduler.clientOf(interfaces);
   const connection = connectionOf(interfaces, scheduler.directoryOf?.(interfaces));
-  const requests = new RegionRequests({ connection, regions: regionsOf(calls), runtime });
+  const requests = new RegionRequests({ ...REQUEST_OPTIONS, connection, regions: leaderFirstRegionsOf(calls), runtime });
   const timestamp = (): Promise<bigint> => calls.timestamp();
   const client = new TransactionClient({ requests, timestamp, runtime, ...lifetimes, ...SQL_CLIENT_OPTIONS });
   const node = new SqlNode({ client, runtime, times, now: () => runtime.now(), log: (line) => runtime.log(line) });

@@ -1,5 +1,5 @@
 import type { SchedulerMember } from '#cluster/assemble-store';
-import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
+import { type RegionSource, leaderFirstRegionsOf } from '#cluster/client/region-cache';
 import type * as DiscoveryFile from '#cluster/members/discovery';
 import type * as DirectoryFile from '#cluster/members/store-directory';
 import type { RaftFeatures } from '#cluster/profiles';
@@ -132,7 +132,7 @@ export class ReplicatedScheduler implements SchedulerClients {
   }
 
   regionsFor(client: SimulatedClient): RegionSource {
-    return regionsOf(this.clientFor(client));
+    return leaderFirstRegionsOf(this.clientFor(client));
   }
 
   directoryOf(node: Caller): DirectoryFile.StoreDirectory {

@@ -18,6 +18,8 @@ import { SimulatedConnection } from './simulated-connection';
 export interface ClientTimeouts {
   readonly tryTimeoutMs?: number;
   readonly timeoutMs?: number;
+  /** Whether the client waits for a silent store only once, instead of once per region. */
+  readonly tracksStores?: boolean;
 }
 
 export interface StoreClientOptions {

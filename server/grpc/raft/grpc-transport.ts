@@ -128,7 +128,9 @@ class Link {
   }
 
   send(message: RaftMessage): void {
-    (LIVENESS_MESSAGES.includes(message.message?.msgType) ? this.liveness : this.others).send(message);
+    // A keep-alive message belongs to no region. It replaces the heartbeats of the regions that hibernate.
+    const isLiveness = message.regionId === 0 || LIVENESS_MESSAGES.includes(message.message?.msgType);
+    (isLiveness ? this.liveness : this.others).send(message);
   }
 
   close(): void {

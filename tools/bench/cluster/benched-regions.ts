@@ -38,16 +38,24 @@ function keyOf(region: number, i: number): Uint8Array {
   return bytesOf(`key-${String(region * KEYS_PER_REGION + i).padStart(8, '0')}`);
 }
 
-/**
- * The first id of the benchmark's regions. It is less than `FIRST_ALLOCATED_ID`, so the scheduler never allocates the
- * same id.
- */
-const FIRST_ID = 100;
+/** The first id of a benchmark's regions. It is far above the ids that the scheduler allocates during a benchmark. */
+const FIRST_ID = 1_000_000;
+
+/** The start keys of the regions that have `RAW_KEYS` and `TRANSACTION_KEYS`. */
+export const REGION_STARTS: Keys = [
+  EMPTY_BYTES,
+  ...RAW_KEYS.slice(1).map(([first]) => first!),
+  RAW_KEYS_END,
+  ...TRANSACTION_KEYS.slice(1).map(([first]) => lockKey(concatBytes(TRANSACTION_PREFIX, first!))),
+];
+
+/** The start keys of so many regions. */
+export function startsOf(regions: number): Keys {
+  return Array.from({ length: regions }, (_, i) => (i === 0 ? EMPTY_BYTES : keyOf(i, 0)));
+}
 
 /** The regions of a new cluster. */
-export function regionsOn(stores: number): Region[] {
-  const ofTransactions = TRANSACTION_KEYS.slice(1).map(([first]) => lockKey(concatBytes(TRANSACTION_PREFIX, first!)));
-  const starts = [EMPTY_BYTES, ...RAW_KEYS.slice(1).map(([first]) => first!), RAW_KEYS_END, ...ofTransactions];
+export function regionsOn(stores: number, starts: Keys): Region[] {
   const { peers, ...whole } = wholeRegion(stores);
   return starts.map((startKey, i) => {
     const id = FIRST_ID + i * (stores + 1);

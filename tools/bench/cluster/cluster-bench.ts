@@ -11,7 +11,7 @@ import { LevelEngine } from '#kit/engines/level-engine';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { type ClusterFigure, alternate } from './alternate';
-import { INITIAL_KEYS } from './benched-regions';
+import { INITIAL_KEYS, REGION_STARTS } from './benched-regions';
 import { makeDividedCluster } from './divided-cluster';
 import type { EtcdDatabase } from './etcd-database';
 import { EtcdMembers, PORTS_PER_MEMBER, isEtcdInstalled } from './etcd-members';
@@ -112,6 +112,7 @@ export class ClusterBench {
     const cluster = await makeDividedCluster({
       directory: join(this.directory, 'typekv'),
       stores: STORES,
+      starts: REGION_STARTS,
       basePort,
       program,
     });

@@ -7,11 +7,13 @@ import type { StoreProgram } from '#server/supervisor/supervised-store';
 import { bootstrap } from '#cluster/store/disk/bootstrap';
 import { LevelEngine } from '#kit/engines/level-engine';
 
-import { regionsOn } from './benched-regions';
+import { type Keys, regionsOn } from './benched-regions';
 
 export interface DividedClusterOptions {
   readonly directory: string;
   readonly stores: number;
+  /** The start key of each region, in ascending order. */
+  readonly starts: Keys;
   readonly basePort: number;
   readonly program: StoreProgram;
 }
@@ -21,12 +23,13 @@ export interface DividedClusterOptions {
  * of data, which would take longer than the measurement.
  */
 export async function makeDividedCluster(options: DividedClusterOptions): Promise<LocalCluster> {
-  const { directory, stores, basePort } = options;
+  const { directory, stores, starts, basePort } = options;
+  const regions = regionsOn(stores, starts);
   const ids = Array.from({ length: stores }, (_, i) => i + 1);
   for (const storeId of ids) {
     const engine = new LevelEngine({ directory: join(directory, `store-${storeId}`) });
     await engine.open();
-    await bootstrap(engine, { clusterId: CLUSTER_ID, storeId, regions: regionsOn(stores), changesRegions: true });
+    await bootstrap(engine, { clusterId: CLUSTER_ID, storeId, regions, changesRegions: true });
     await engine.close();
   }
   const addresses = new Map(ids.map((id) => [id, `127.0.0.1:${basePort + id - 1}`]));

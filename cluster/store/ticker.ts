@@ -1,0 +1,32 @@
+import type { Runtime } from '#kit/runtime';
+
+/**
+ * The timer behind the ticks of stores. The regions of a process and its member of the scheduler's group share one,
+ * because each wake-up of an idle process costs more than the work of a tick.
+ */
+export class Ticker {
+  private readonly listeners = new Set<() => void>();
+  private isRunning = false;
+
+  constructor(private readonly runtime: Pick<Runtime, 'setTimer' | 'random'>) {}
+
+  /**
+   * Calls `listener` at each tick. All listeners must name the same interval.
+   * @returns a function that ends the calls
+   */
+  subscribe(tickMs: number, listener: () => void): () => void {
+    this.listeners.add(listener);
+    // The first tick comes after a random part of the interval, so that stores that start together do not tick
+    // together.
+    if (!this.isRunning) this.runtime.setTimer(this.runtime.random(tickMs) + 1, () => this.tick(tickMs));
+    this.isRunning = true;
+    return () => this.listeners.delete(listener);
+  }
+
+  private tick(tickMs: number): void {
+    this.isRunning = this.listeners.size > 0;
+    if (!this.isRunning) return;
+    this.runtime.setTimer(tickMs, () => this.tick(tickMs));
+    for (const listener of this.listeners) listener();
+  }
+}
