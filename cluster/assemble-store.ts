@@ -261,7 +261,12 @@ export class AssembledStore {
     const { runtime } = this.environment;
     const { lifetimeMs } = member;
     const connection = member.connect();
-    const requests = new RegionRequests({ ...REQUEST_OPTIONS, connection, regions: leaderFirstRegionsOf(scheduler), runtime });
+    const requests = new RegionRequests({
+      ...REQUEST_OPTIONS,
+      connection,
+      regions: leaderFirstRegionsOf(scheduler),
+      runtime,
+    });
     const timestamp = (): Promise<bigint> => scheduler.timestamp();
     const options = {
       requests,

@@ -35,6 +35,7 @@ export class LeaderTransfers {
   }
 
   tick(): void {
-    for (const [regionId, transfer] of this.waiting) if (++transfer.ticks > this.ticksMax) this.waiting.delete(regionId);
+    for (const [regionId, transfer] of this.waiting)
+      if (++transfer.ticks > this.ticksMax) this.waiting.delete(regionId);
   }
 }

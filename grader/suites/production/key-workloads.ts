@@ -86,7 +86,12 @@ export function clientOptions(
 ): TransactionOptions {
   const runtime = new CrashingClient(simulation).runtime(clientRuntime(simulation, client.id));
   const connection = new SimulatedConnection(client, group);
-  const requests = new (clientClasses(code).RegionRequests)({ tracksStores: true, connection, regions: group.regionsFor(client), runtime });
+  const requests = new (clientClasses(code).RegionRequests)({
+    tracksStores: true,
+    connection,
+    regions: group.regionsFor(client),
+    runtime,
+  });
   const timestamps = scheduler.clientFor(client);
   return { ...options, requests, runtime, timestamp: () => timestamps.timestamp() };
 }

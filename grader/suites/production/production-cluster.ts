@@ -96,7 +96,9 @@ export async function startProduction(
   const layout = MACHINE_LAYOUTS[context.simulation.choices.choose(MACHINES, 0, 0, MACHINE_LAYOUTS.length)]!;
   const requests = new RequestLog(context.simulation);
   const group = makeRegions(context, {
-    stores: spareStores ? FOUNDERS.length + spareStores : context.storeCount(fixed.stores ?? oneOf(3, 4, 4, 5), FOUNDERS.length),
+    stores: spareStores
+      ? FOUNDERS.length + spareStores
+      : context.storeCount(fixed.stores ?? oneOf(3, 4, 4, 5), FOUNDERS.length),
     machineOf: (storeId) => layout[(storeId - 1) % layout.length]!,
     regions: [wholeRegion(FOUNDERS.length)],
     config: {

@@ -54,7 +54,12 @@ export async function bootSqlServer(
   const { SqlNode } = code.load<typeof SqlNodeFile>('#sql/sql-node');
   const calls = scheduler.clientOf(interfaces);
   const connection = connectionOf(interfaces, scheduler.directoryOf?.(interfaces));
-  const requests = new RegionRequests({ ...REQUEST_OPTIONS, connection, regions: leaderFirstRegionsOf(calls), runtime });
+  const requests = new RegionRequests({
+    ...REQUEST_OPTIONS,
+    connection,
+    regions: leaderFirstRegionsOf(calls),
+    runtime,
+  });
   const timestamp = (): Promise<bigint> => calls.timestamp();
   const client = new TransactionClient({ requests, timestamp, runtime, ...lifetimes, ...SQL_CLIENT_OPTIONS });
   const node = new SqlNode({ client, runtime, times, now: () => runtime.now(), log: (line) => runtime.log(line) });

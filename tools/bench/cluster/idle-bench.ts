@@ -73,7 +73,7 @@ export class IdleBench {
 
   /** Waits until each region has a leader, and the scheduler has no reason to move one. */
   private async untilBalanced(cluster: LocalCluster): Promise<void> {
-    for (const deadline = performance.now() + BALANCED_MS_MAX; performance.now() < deadline; ) {
+    for (const deadline = performance.now() + BALANCED_MS_MAX; performance.now() < deadline;) {
       const leaders = (await cluster.status()).stores.map((store) => store.leaders);
       const areAll = leaders.reduce((sum, count) => sum + count) === this.regions;
       if (areAll && Math.max(...leaders) - Math.min(...leaders) <= 1) return;
