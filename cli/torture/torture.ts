@@ -187,6 +187,8 @@ export class Torture {
           `${this.time()}: some keys have no answer for ${RECOVERY_MS_MAX / 1000} s, and all stores run`,
         );
       this.log('all keys have answers');
+      // The probes know their regions, so they have answers without a scheduler, too. The next fault may need one.
+      await this.machines.status();
       await sleep(fault.calmMs);
     }
   }
