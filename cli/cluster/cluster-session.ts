@@ -170,7 +170,7 @@ export class ClusterSession {
   }
 
   /**
-   * Says what is missing until every key is served. It never gives up, because the missing stores may start at any time.
+   * Says what is missing until every key is served. It never gives up: the missing stores may start at any time.
    * @returns `undefined` if the cluster stops first
    */
   private untilServing(): Promise<ClusterStatus | undefined> {
