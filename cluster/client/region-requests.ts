@@ -151,6 +151,8 @@ export class RegionRequests {
           this.tryTimeout.answered(runtime.now() - calledAt);
           return { ...result, region, hasLostAttempt: lostAttempts > 0 };
         }
+        // A region with a peer on a removed store has moved, or will soon.
+        if (result.kind === 'refused' && result.isRemoved === true) void this.cache.refresh(cached, key);
         if (result.kind === 'unknown') lostAttempts++;
         if (result.kind === 'unknown' && !isRepeatable) break;
       }

@@ -4,8 +4,8 @@ import type { StoreMethods } from '#cluster/services/store-methods';
 export type CallResult<Response> =
   /** The store answered. */
   | { readonly kind: 'answered'; readonly response: Response }
-  /** The request did not take effect and never will. */
-  | { readonly kind: 'refused' }
+  /** The request did not take effect and never will. `isRemoved` is set if the store has left the cluster. */
+  | { readonly kind: 'refused'; readonly isRemoved?: boolean }
   /** The connection broke, or the call timed out. The request may have taken effect, or may still take effect. */
   | { readonly kind: 'unknown' };
 

@@ -44,6 +44,10 @@ export class StoreDirectory {
     return this.addresses.has(storeId) || this.removed.has(storeId);
   }
 
+  isRemoved(storeId: number): boolean {
+    return this.removed.has(storeId);
+  }
+
   /** Returns the address if it is known. For an unknown store, starts a lookup in the background. */
   get(storeId: number): string | undefined {
     const address = this.addresses.get(storeId);

@@ -26,7 +26,8 @@ export class SimulatedConnection implements StoreConnection {
   ): Promise<CallResult<StoreMethods[Method]['response']>> {
     type Response = StoreMethods[Method]['response'];
     const directory = this.group.replicated?.directoryFor(this.client);
-    if (directory !== undefined && (await directory.find(storeId)) === undefined) return { kind: 'refused' };
+    if (directory !== undefined && (await directory.find(storeId)) === undefined)
+      return { kind: 'refused', isRemoved: directory.isRemoved(storeId) };
     const outcome = await this.client.ask(this.group.stores[storeId - 1]!, method, method, request as never, timeoutMs);
     if (outcome.kind !== 'answered') return outcome;
     const { refusal } = (outcome.response ?? {}) as { refusal?: string };
@@ -44,7 +45,8 @@ export class SimulatedConnection implements StoreConnection {
 export function connectionOf({ call }: Pick<NodeInterfaces, 'call'>, directory?: StoreDirectory): StoreConnection {
   return {
     call: async (storeId, method, request, timeoutMs) => {
-      if (directory !== undefined && (await directory.find(storeId)) === undefined) return { kind: 'refused' };
+      if (directory !== undefined && (await directory.find(storeId)) === undefined)
+      return { kind: 'refused', isRemoved: directory.isRemoved(storeId) };
       const outcome = await call(storeId, method, request, timeoutMs);
       return outcome.kind === 'answered' && outcome.response === 'unknown' ? { kind: 'unknown' } : (outcome as never);
     },

@@ -140,7 +140,7 @@ export class GrpcConnection implements StoreConnection {
     timeoutMs: number,
   ): Promise<CallResult<StoreMethods[Method]['response']>> {
     const known = this.clients.get(storeId) ?? (await this.connect(storeId));
-    if (known === undefined) return { kind: 'refused' };
+    if (known === undefined) return { kind: 'refused', ...(this.directory.isRemoved(storeId) && { isRemoved: true }) };
     const { address } = known;
     const message = encode(method, request);
     const deadline = Date.now() + timeoutMs;
