@@ -22,7 +22,7 @@ const MOVED: Region = {
 };
 
 /** The answer of a store that does not lead the region. */
-type Elsewhere = 'refused' | 'unknown' | RegionError;
+type Elsewhere = 'removed' | 'refused' | 'unknown' | RegionError;
 
 /** A region with one leader, at first on store 1, and a scheduler that knows where the region is. */
 class MovingRegion implements StoreConnection {
@@ -47,6 +47,7 @@ class MovingRegion implements StoreConnection {
     this.asked.push(storeId);
     const { elsewhere } = this;
     await this.clock.sleep(storeId !== this.leader && elsewhere === 'unknown' ? timeoutMs : 1);
+    if (storeId !== this.leader && elsewhere === 'removed') return { kind: 'refused', isRemoved: true } as never;
     const regionError = storeId === this.leader || typeof elsewhere === 'string' ? undefined : elsewhere;
     const response = { regionError, error: '', value: EMPTY_BYTES, notFound: false };
     return (
@@ -125,4 +126,12 @@ test.each([1, 2, 3, 6])('%i requests at the same time find another leader as fas
   const startMs = cluster.clock.now();
   expect(new Set(await cluster.calls('get', number))).toEqual(new Set(['answered']));
   expect(cluster.clock.now() - startMs).toBeLessThan(1_100);
+});
+
+test('a region whose stores were removed is looked up again at once', async () => {
+  const moving = new MovingRegion('removed');
+  await moving.calls('get');
+  [moving.region, moving.leader] = [NEW, 4];
+  expect(await moving.calls('get')).toEqual(['answered']);
+  expect(moving.asked).toEqual([1, 1, 4]);
 });

@@ -220,6 +220,6 @@ interface DiscoveryStart {
 }
 
 /** The simulated network delivers by id, so an address only shows that a store is known. */
-function addressOf(storeId: number): string {
+export function addressOf(storeId: number): string {
   return `store-${storeId}`;
 }

@@ -46,7 +46,7 @@ export function connectionOf({ call }: Pick<NodeInterfaces, 'call'>, directory?:
   return {
     call: async (storeId, method, request, timeoutMs) => {
       if (directory !== undefined && (await directory.find(storeId)) === undefined)
-      return { kind: 'refused', isRemoved: directory.isRemoved(storeId) };
+        return { kind: 'refused', isRemoved: directory.isRemoved(storeId) };
       const outcome = await call(storeId, method, request, timeoutMs);
       return outcome.kind === 'answered' && outcome.response === 'unknown' ? { kind: 'unknown' } : (outcome as never);
     },

@@ -24,7 +24,7 @@ import type { SimulatedNode, NodeInterfaces } from '#harness/simulation/simulate
 import { SimulatedTransport } from '#harness/simulation/network/simulated-transport';
 
 import { IncarnationObserver } from './incarnation-observer';
-import { ReplicatedScheduler, type ReplicatedSchedulerOptions } from './replicated-scheduler';
+import { addressOf, ReplicatedScheduler, type ReplicatedSchedulerOptions } from './replicated-scheduler';
 import { type SimulatedCalls, ifUnknown, simulatedCalls, simulatedSchedulerCalls } from './simulated-calls';
 import { WatchedRegions } from './watched-regions';
 
@@ -185,6 +185,7 @@ export class StoreGroup {
         storeId,
         machine: this.machineOf(storeId),
         regions: structuredClone(this.regions),
+        ...(this.replicated && { address: addressOf(storeId) }),
       },
       serves: transactions ? (changes ? 'changes' : 'transactions') : 'raw',
       coprocessor: coprocessor?.(code),
