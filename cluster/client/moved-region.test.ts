@@ -131,7 +131,7 @@ test.each([1, 2, 3, 6])('%i requests at the same time find another leader as fas
 test('a region whose stores were removed is looked up again at once', async () => {
   const moving = new MovingRegion('removed');
   await moving.calls('get');
-  [moving.region, moving.leader] = [NEW, 4];
+  [moving.region, moving.leader] = [MOVED, 4];
   expect(await moving.calls('get')).toEqual(['answered']);
   expect(moving.asked).toEqual([1, 1, 4]);
 });

@@ -86,6 +86,7 @@ class Exchange {
       peers.length === REPLICAS && areVoters(peers) && peers.every(({ storeId }) => storeId !== store.id);
     const isDrained = (): boolean => [...group.newestRegions(), group.replicated!.region].every(hasMoved);
     await waitUntil(context, `All peers leave store ${store.id}`, isDrained, 2 * SETTLED_WITHIN_MS);
+    group.removed.add(store.id);
     if (isLost) return;
     store.crash();
     await this.record(store, StoreState.Tombstone);

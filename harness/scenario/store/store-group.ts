@@ -96,6 +96,8 @@ export class StoreGroup {
   private readonly watched: WatchedRegions;
   /** `undefined` unless the stores replicate the scheduler. */
   readonly replicated: ReplicatedScheduler | undefined;
+  /** The ids of the stores that have left the cluster, and never run again. */
+  readonly removed = new Set<number>();
   private readonly incarnations: number[] = [];
   private lastId = FIRST_ID;
 
@@ -295,7 +297,7 @@ export class StoreGroup {
   /** Whether all stores run, and every peer of every region has applied all entries that its leader has committed. */
   isCaughtUp(): boolean {
     return (
-      this.stores.every(({ service }) => service !== undefined) &&
+      this.stores.every(({ id, service }) => service !== undefined || this.removed.has(id)) &&
       this.newestRegions().every((region) => this.hasApplied(region))
     );
   }
