@@ -129,7 +129,7 @@ export class RegionCache {
   /**
    * Replaces an outdated region with the regions from an `EpochNotMatch` error. Regions that are older than the cached
    * ones are ignored: they come from a leader that has not applied all entries yet.
-   * @param leaderStore the store to ask first in all of these regions. Default: only the outdated region keeps its store
+   * @param leaderStore the store to ask first in all these regions. Default: only the outdated one keeps its store
    */
   replace(outdated: CachedRegion, current: readonly Region[], leaderStore?: number): void {
     this.forget(outdated);

@@ -122,15 +122,15 @@ export interface StoreConfig {
   readonly hibernateTicks?: number;
 
   /**
-   * A hibernating follower wakes after about one to two times this many ticks, to check that it is still a member.
+   * A hibernating follower wakes after about one to two times this many ticks, to check its membership.
    * The minimum is 1, and the default is 12,000.
    */
   readonly hibernateTicksMax?: number;
 
   /**
    * The interval in ticks at which a hibernating region reports to the scheduler. A restarted scheduler learns of the
-   * region only from such a report, so clients may have to wait that long. The production profile stretches the interval
-   * if many regions hibernate (`SchedulerReports`). At least 1. Default 100.
+   * region only from such a report, so clients may have to wait that long. The production profile stretches the
+   * interval if many regions hibernate (`SchedulerReports`). At least 1. Default 100.
    */
   readonly hibernatingReportTicks?: number;
 
