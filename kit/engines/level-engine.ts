@@ -5,7 +5,7 @@ import { TypeKVError } from '#kit/errors';
 
 import { CheckedEngine } from './checked-engine';
 import type { BackendView, EngineBackend } from './engine-backend';
-import { LevelCompactor } from './level-compactor';
+import { LevelCompactor } from './level-files/level-compactor';
 import type { Database } from './level-database';
 import { isLocked, levelError } from './level-error';
 import { checkFiles } from './level-files/check-files';

@@ -37,7 +37,7 @@ export const STORE_DOWN_AFTER_MS = 3_000;
 export const LARGE_COMMAND_BYTES = 400;
 
 /** The limit for the applied entries of all logs of a store. See `StoreConfig`. */
-export const STORE_LOG_BYTES_LIMIT = 12_000;
+export const STORE_LOG_BYTES_LIMIT = 6_000;
 
 export interface ProductionCluster extends TransactionCluster {
   readonly code: ModuleScope;

@@ -12,10 +12,10 @@ import { encodeColumnFamilyKey } from '#kit/codec/column-family-key';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteBatch } from '#kit/engine';
 
-import type { Database } from './level-database';
-import { levelError } from './level-error';
-import { type Garbage, GarbageEstimate } from './level-garbage';
-import type { LevelWriter } from './level-writer';
+import type { Database } from '#kit/engines/level-database';
+import { levelError } from '#kit/engines/level-error';
+import { type Garbage, GarbageEstimate } from '#kit/engines/level-garbage';
+import type { LevelWriter } from '#kit/engines/level-writer';
 
 const MIB = 1024 * 1024;
 

@@ -9,8 +9,8 @@ import { ClassicLevel } from 'classic-level';
 
 import { bytesOf } from '#kit/bytes';
 
-import { NO_SYNC } from './conformance/engine-helpers';
-import { LevelEngine } from './level-engine';
+import { NO_SYNC } from '#kit/engines/conformance/engine-helpers';
+import { LevelEngine } from '#kit/engines/level-engine';
 
 const MIB = 1024 * 1024;
 const VALUE = randomBytes(MIB / 4);
