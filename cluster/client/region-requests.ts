@@ -151,8 +151,6 @@ export class RegionRequests {
           this.tryTimeout.answered(runtime.now() - calledAt);
           return { ...result, region, hasLostAttempt: lostAttempts > 0 };
         }
-        // A region with a peer on a removed store has moved, or will soon.
-        if (result.kind === 'refused' && result.isRemoved === true) void this.cache.refresh(cached, key);
         if (result.kind === 'unknown') lostAttempts++;
         if (result.kind === 'unknown' && !isRepeatable) break;
       }
@@ -193,7 +191,9 @@ export class RegionRequests {
       this.health?.succeeded(asked.storeId);
       return true;
     }
-    if (cached.failed(this.options.runtime.now())) void this.cache.refresh(cached, key);
+    // A region with a peer on a removed store has moved, or will soon.
+    const hasMoved = result.kind === 'refused' && result.isRemoved === true;
+    if (cached.failed(this.options.runtime.now()) || hasMoved) void this.cache.refresh(cached, key);
     return false;
   }
 
