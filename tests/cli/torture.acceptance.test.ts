@@ -11,7 +11,7 @@ import { EXIT } from '#cli/exit-codes';
 
 import { ended, runTypekv, startTypekv } from './testing/run-typekv';
 
-test('a cluster whose processes are all killed under load has lost nothing, nor have its feed and its export', async () => {
+test('a cluster whose stores are all killed under load loses nothing, also in its feed and export', async () => {
   const { status, stdout, stderr } = await runTypekv('torture', '--stores', '2', '--seconds', '1', '--faults', 'all');
   expect(stderr).toBe('');
   expect(stdout).toContain('kill all stores');
