@@ -46,6 +46,7 @@ export class Load {
   private readonly running: Promise<void>[] = [];
   private isStopped = false;
   private drawn = 0;
+  private clients = 0;
 
   constructor(client: ClusterClient, { seed, findings, observe, sqlPort }: LoadOptions) {
     const choices = new SeededChoices(seed, 'torture');
@@ -62,15 +63,26 @@ export class Load {
     await until('the accounts cannot be opened', () => this.transfers.open());
     await until('the SQL tables cannot be created', () => this.sql?.open() ?? true);
     const { newKeys, registers, transfers, sql } = this;
-    let client = 0;
-    for (let i = 0; i < CLIENTS.newKeys; i++) this.repeat(++client, PAUSE_MS, (id) => newKeys.put(id));
-    for (let i = 0; i < CLIENTS.registers; i++) this.repeat(++client, PAUSE_MS, (id) => registers.use(id));
-    for (let i = 0; i < CLIENTS.transfers; i++) this.repeat(++client, PAUSE_MS, (id) => transfers.transfer(id));
-    this.repeat(++client, CHECK_PAUSE_MS, () => newKeys.scan());
-    this.repeat(++client, CHECK_PAUSE_MS, (id) => transfers.audit(id));
+    for (let i = 0; i < CLIENTS.newKeys; i++) this.repeat(++this.clients, PAUSE_MS, (id) => newKeys.put(id));
+    for (let i = 0; i < CLIENTS.registers; i++) this.repeat(++this.clients, PAUSE_MS, (id) => registers.use(id));
+    for (let i = 0; i < CLIENTS.transfers; i++) this.repeat(++this.clients, PAUSE_MS, (id) => transfers.transfer(id));
+    this.repeat(++this.clients, CHECK_PAUSE_MS, () => newKeys.scan());
+    this.repeat(++this.clients, CHECK_PAUSE_MS, (id) => transfers.audit(id));
     if (sql === undefined) return;
-    for (let i = 0; i < CLIENTS.sql; i++) this.repeat(++client, 2 * PAUSE_MS, (id) => sql.transfer(id));
-    this.repeat(++client, CHECK_PAUSE_MS, (id) => sql.audit(id));
+    for (let i = 0; i < CLIENTS.sql; i++) this.repeat(++this.clients, 2 * PAUSE_MS, (id) => sql.transfer(id));
+    this.repeat(++this.clients, CHECK_PAUSE_MS, (id) => sql.audit(id));
+  }
+
+  /** Starts one operation of each workload, by a new client. */
+  sendOnce(): void {
+    const id = ++this.clients;
+    const started = [this.newKeys.put(id), this.registers.use(id), this.transfers.transfer(id), this.sql?.transfer(id)];
+    this.running.push(
+      Promise.all(started).then(
+        () => undefined,
+        (error: unknown) => this.failed(error),
+      ),
+    );
   }
 
   /** Puts large values into one place of the key space until `action` has completed, so that regions split there. */

@@ -5,7 +5,11 @@ import { PauseCheck } from './pause-check';
 function setUp() {
   const findings = new Findings(() => undefined);
   let wake = (): void => undefined;
-  const check = new PauseCheck(findings, () => new Promise((resolve) => (wake = resolve)));
+  const check = new PauseCheck(
+    findings,
+    () => undefined,
+    () => new Promise((resolve) => (wake = resolve)),
+  );
   const next = (): Promise<void> => (wake(), new Promise((resolve) => setImmediate(resolve)));
   const request = (result: Promise<string | undefined>) =>
     check.observe(

@@ -19,8 +19,10 @@ export class PauseCheck {
   /** While requests are checked: the failure of each, or `undefined`. */
   private checked: Promise<string | undefined>[] | undefined;
 
+  /** @param sendRequests starts requests of new clients, because the others may all wait for earlier requests */
   constructor(
     private readonly findings: Findings,
+    private readonly sendRequests: () => void,
     private readonly wait: (delayMs: number) => Promise<void> = sleep,
   ) {}
 
@@ -42,6 +44,7 @@ export class PauseCheck {
     await this.wait(Math.min(lastsMs, FAILOVER_MS));
     if (lastsMs <= FAILOVER_MS) return;
     const checked = (this.checked = []) as Promise<string | undefined>[];
+    this.sendRequests();
     await this.wait(lastsMs - FAILOVER_MS);
     this.checked = undefined;
     const failures = (await Promise.all(checked)).filter((failure) => failure !== undefined);

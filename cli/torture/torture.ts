@@ -86,7 +86,7 @@ export class Torture {
   private readonly changes = new RegionChanges();
   private readonly commands = new Commands((line) => this.log(line));
   private readonly places = new Places();
-  private readonly pauseCheck = new PauseCheck(this.findings);
+  private readonly pauseCheck = new PauseCheck(this.findings, () => this.clients!.load.sendOnce());
   private readonly feed = new FeedCheck(this.findings);
   private readonly machines: Machines;
   private readonly injector: FaultInjector;
