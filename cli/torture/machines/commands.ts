@@ -53,6 +53,7 @@ export class RunningCommand {
   /** The last lines that went to the log. */
   readonly lines: string[] = [];
   private readonly child: ChildProcess;
+  private readonly isSupervisor: boolean;
   /** When the command last printed a line that it had not printed before. */
   private progressedAt = performance.now();
 
@@ -62,6 +63,7 @@ export class RunningCommand {
     { machine, output }: CommandOptions,
     log: (line: string) => void,
   ) {
+    this.isSupervisor = machine !== undefined;
     this.child = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], {
       env: environmentOf(machine),
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -121,10 +123,11 @@ export class RunningCommand {
     THIS_SYSTEM.killTree(this.child);
   }
 
-  /** Asks the command to stop. If it does not, kills it. */
+  /** Kills a client. Asks a supervisor to stop, and kills it only if it does not. */
   async stop(): Promise<void> {
     if (this.end !== undefined) return;
-    this.child.kill('SIGTERM');
+    // A client would wait for its requests, which a cluster that stops never answers.
+    this.child.kill(this.isSupervisor ? 'SIGTERM' : 'SIGKILL');
     const timer = setTimeout(() => this.killTree(), STOP_MS);
     await this.ended;
     clearTimeout(timer);
