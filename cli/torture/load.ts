@@ -76,7 +76,8 @@ export class Load {
   /** Starts one operation of each workload, by a new client. */
   sendOnce(): void {
     const id = ++this.clients;
-    const started = [this.newKeys.put(id), this.registers.use(id), this.transfers.transfer(id), this.sql?.transfer(id)];
+    const started = [this.newKeys.put(id), this.registers.use(id), this.transfers.transfer(id)];
+    if (this.sql !== undefined) started.push(this.sql.transfer(id));
     this.running.push(
       Promise.all(started).then(
         () => undefined,

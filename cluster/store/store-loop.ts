@@ -72,7 +72,9 @@ export class StoreLoop {
 
   /** Whether a round would find nothing. In the production profile it would still cost a turn of the event loop. */
   private get isIdle(): boolean {
-    return this.config.profile === 'production' && this.batcher.isEmpty && !this.environment.peers.mayHaveWork;
+    const { peers, logBudget } = this.environment;
+    if (this.config.profile !== 'production') return false;
+    return this.batcher.isEmpty && !peers.mayHaveWork && logBudget?.isSweepDue !== true;
   }
 
   /** Completes after the disk writes in flight. */

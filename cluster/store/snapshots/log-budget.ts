@@ -42,7 +42,8 @@ export class LogBudget {
   /** The size of the entries that have arrived since the current round began. */
   private arrivedBytes = 0;
   private ticks = 0;
-  private isSweepDue = false;
+  /** Whether the next call of `truncate` looks for the logs of idle regions. */
+  isSweepDue = false;
 
   /** @param isRunning whether the peer still belongs to the store */
   constructor(
