@@ -24,7 +24,7 @@ import { LargeCommands } from '#cluster/production/large-commands';
 import type { Peer } from './peer';
 import { type ReportsEnvironment, SchedulerReports } from './regions/scheduler-reports';
 import { LogBudget } from './snapshots/log-budget';
-import { SnapshotSender } from './snapshots/snapshot-sender';
+import { type Pacing, SnapshotSender } from './snapshots/snapshot-sender';
 import { SplitChecker } from './regions/split-checker';
 import { StoreLoop } from './store-loop';
 import { StorePeers } from './store-peers';
@@ -82,6 +82,7 @@ export class Store {
   private readonly reports: SchedulerReports | undefined;
   private readonly hibernation: Hibernation | undefined;
   private readonly logBudget: LogBudget | undefined;
+  private readonly snapshots: SnapshotSender;
   private readonly largeCommands: LargeCommands;
   private readonly arrivedReads: ArrivedReads<Peer>;
   private ticks = 0;
@@ -100,8 +101,9 @@ export class Store {
     const { changesRegions, hibernateTicks, snapshotChunkBytes } = this.config;
     const isProduction = this.config.profile === 'production';
     const isRunning = (peer: StorePeer): boolean => this.peers.get(peer.regionId) === peer;
-    const turns = isProduction ? { isRunning } : undefined;
-    const snapshots = new SnapshotSender(engine, transport, snapshotChunkBytes, failed, turns);
+    const pacing = isProduction ? this.pacing(isRunning) : undefined;
+    const snapshots = new SnapshotSender(engine, transport, snapshotChunkBytes, failed, pacing);
+    this.snapshots = snapshots;
     if (isProduction && this.config.compacts) this.logBudget = new LogBudget(this.config, snapshots, isRunning);
     if (changesRegions && hibernateTicks > 0) this.hibernation = new Hibernation(this.config, { transport, random });
     const ofPeers = {
@@ -143,6 +145,23 @@ export class Store {
     });
   }
 
+  private pacing(isRunning: (peer: StorePeer) => boolean): Pacing {
+    return {
+      maxBytes: this.config.logBytesLimit,
+      repeatTicks: this.config.electionTicks,
+      sizeOf: ({ regionId }) => {
+        const peer = this.peers.get(regionId);
+        return peer === undefined ? 0 : peer.approximateSize + peer.bytesWritten;
+      },
+      isNeeded: (peer, message) => {
+        if (!isRunning(peer)) return false;
+        const { role, term, progress, log } = this.peers.get(peer.regionId)!.inspect();
+        const next = progress.get(message.to)?.next ?? Infinity;
+        return role === 'leader' && term === message.term && next <= log.snapshotIndex;
+      },
+    };
+  }
+
   /**
    * Opens the disk, loads the peers on it, and starts ticking.
    * @throws TypeKVError `DiskError`, `InvalidArgument`; DiskLost (see `bootstrap`)
@@ -181,6 +200,7 @@ export class Store {
     if (this.state !== 'running') return;
     this.ticks++;
     this.loop.tick();
+    this.snapshots.tick();
     this.reports?.tick();
     this.tickHibernating();
     for (const peer of this.hibernation?.awake() ?? this.peers.all()) {

@@ -1,4 +1,5 @@
 /** Goal: logs stay within their limits in bytes, and followers still catch up. Method: stores with small limits. */
+import { pendingPeers } from '#cluster/store/regions/scheduler-reports';
 import type { StoreConfig } from '#cluster/store/store-config';
 import { ALL, without } from '#cluster/store/testing/driven-cluster';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
@@ -98,8 +99,8 @@ test("regions that each stay below their limit stay below the store's limit toge
   expect(await logBytes(cluster, 1)).toBeLessThan(30_000);
 });
 
-test('snapshots for one store take turns', async () => {
-  const cluster = await started({ storeLogBytesLimit: 1_000 });
+test('large snapshots for one store take turns', async () => {
+  const cluster = await started({ logBytesLimit: 1_500, storeLogBytesLimit: 1_000 });
   const regions = await splitUp(cluster);
   let arrive = (): void => undefined;
   cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));
@@ -111,6 +112,39 @@ test('snapshots for one store take turns', async () => {
   expect(opened).toHaveBeenCalledTimes(1);
   arrive();
   await ticks(cluster, 20);
+  expect(await cluster.data(3)).toEqual(await cluster.data(1));
+});
+
+test('a store that returns gets the small snapshots of many idle regions together, and each only once', async () => {
+  const cluster = await started({ storeLogBytesLimit: 1_000, hibernateTicks: 2, splitCheckTicks: 1 });
+  const regions = await splitUp(cluster);
+  await ticks(cluster, 10);
+  cluster.passes = without(3);
+  for (const [id, key] of regions) await cluster.put(id, key, VALUE);
+  await ticks(cluster, 2);
+  let arrive = (): void => undefined;
+  cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));
+  const opened = jest.spyOn(cluster.disk(1), 'snapshot');
+  // The responses are lost, as if the store were still installing the snapshots.
+  cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgAppendResponse || message.reject;
+  await ticks(cluster, 14);
+  expect(opened).toHaveBeenCalledTimes(regions.length);
+  arrive();
+  await ticks(cluster, 6);
+  expect(await cluster.data(3)).toEqual(await cluster.data(1));
+  expect(opened).toHaveBeenCalledTimes(regions.length);
+  cluster.passes = ALL;
+  await cluster.until(() => regions.every(([id]) => pendingPeers(cluster.leader(id)!).length === 0), 20);
+});
+
+test('a follower that has missed splits and idle times catches up without a snapshot', async () => {
+  const cluster = await started({ logBytesLimit: 100_000, hibernateTicks: 2, idleLogTicks: 4 });
+  cluster.passes = without(3);
+  const regions = await splitUp(cluster);
+  for (const [id, key] of regions) await overwrite(cluster, 2, id, key);
+  await ticks(cluster, 10);
+  cluster.passes = (message) => !isSnapshot(message);
+  await ticks(cluster, 30);
   expect(await cluster.data(3)).toEqual(await cluster.data(1));
 });
 

@@ -140,14 +140,17 @@ export class LogBudget {
    * The last applied entry that the leader need not keep for a follower. It gives up on a follower that lags by more
    * than `logBytesLimit`, which then gets a snapshot. But it waits for a follower that was sent a snapshot: without the
    * entries after it, that follower would need one snapshot after the other.
+   *
+   * A follower that has not answered this leader yet may need the whole log. After a split it usually does.
    */
   private lastUnneeded({ peer, sizes }: Log): number {
     const { role, progress, log } = peer.inspect();
     const { logBytesLimit } = this.config;
     let last = sizes.applied;
-    for (const [follower, { match }] of role === 'leader' ? progress : []) {
+    for (const [follower, { match, next }] of role === 'leader' ? progress : []) {
       const sent = this.snapshots.sentIndex(peer, follower);
-      const has = Math.max(match, sent ?? 0);
+      const isUnknown = match === 0 && next > log.snapshotIndex;
+      const has = match >= log.snapshotIndex ? match : isUnknown ? log.snapshotIndex : (sent ?? 0);
       if (has < log.snapshotIndex) continue;
       const lagBytes = sizes.bytesAfter(has);
       if (match === has && lagBytes <= logBytesLimit * SPARE_SHARE) this.snapshots.caughtUp(peer, follower);

@@ -6,6 +6,22 @@ import type { Message } from '#kit/wire/raft';
 
 import { envelope } from '#cluster/store/outbox';
 import { openSnapshot } from './open-snapshot';
+import { TransferQueue } from './transfer-queue';
+
+/** How the production profile paces snapshots. */
+export interface Pacing {
+  /** The limit for the snapshots in flight to one store (`TransferQueue`). */
+  readonly maxBytes: number;
+  /**
+   * A snapshot that has arrived is not repeated for this many ticks. Raft asks again at each heartbeat response, also
+   * while the follower installs the snapshot.
+   */
+  readonly repeatTicks: number;
+  /** The size of the peer's region; `Infinity` if it is not known. */
+  readonly sizeOf: (peer: StorePeer) => number;
+  /** Whether the peer still leads in the term of its message, and the follower still needs a snapshot. */
+  readonly isNeeded: (peer: StorePeer, message: Message) => boolean;
+}
 
 /**
  * Sends snapshots: reads a region's current data in chunks while the store continues to work. At most one transfer to
@@ -16,25 +32,32 @@ export class SnapshotSender {
   private readonly inFlight = new Map<string, number>();
   /** For each leader, the index of the last snapshot of each follower that has not caught up since. */
   private readonly sentIndexes = new WeakMap<StorePeer, Map<number, number>>();
-  /** For each store, a promise that completes after the last transfer that waits for its turn. */
-  private readonly lastTurns = new Map<number, Promise<unknown>>();
+  /** For each snapshot that has just arrived, the tick from which it may be repeated. */
+  private readonly arrived = new Map<string, number>();
+  /** By the id of the receiving store. */
+  private readonly queues = new Map<number, TransferQueue>();
+  private ticks = 0;
 
   /**
    * @param failed called with an error that is not a network error: the store cannot continue
-   * @param turns if given, the transfers to one store take turns, because the receiver holds a whole snapshot in
-   *   memory. `isRunning` tells whether a peer still belongs to this store when its turn comes
+   * @param pacing default: each snapshot is sent at once
    */
   constructor(
     private readonly engine: Engine,
     private readonly transport: Transport,
     private readonly chunkBytes: number,
     private readonly failed: (error: unknown) => void,
-    private readonly turns?: { readonly isRunning: (peer: StorePeer) => boolean },
+    private readonly pacing?: Pacing,
   ) {}
+
+  tick(): void {
+    this.ticks++;
+    for (const [key, until] of this.arrived) if (until <= this.ticks) this.arrived.delete(key);
+  }
 
   send(peer: StorePeer, message: Message): void {
     const key = keyOf(peer, message.to);
-    if (this.inFlight.has(key)) return;
+    if (this.inFlight.has(key) || this.arrived.has(key)) return;
     this.inFlight.set(key, 0);
     const sent = (bytes: number): void => void this.inFlight.set(key, this.inFlight.get(key)! + bytes);
     this.inTurn(peer, message, () => this.sendNow(peer, message, sent))
@@ -50,7 +73,7 @@ export class SnapshotSender {
     return this.inFlight.get(keyOf(peer, to)) ?? 0;
   }
 
-  /** The index of the snapshot that is in flight to a follower or has arrived, until `caughtUp` is called. */
+  /** The index of the last snapshot that is in flight to a follower or has arrived, until `caughtUp` is called. */
   sentIndex(peer: StorePeer, to: number): number | undefined {
     return this.sentIndexes.get(peer)?.get(to);
   }
@@ -59,14 +82,18 @@ export class SnapshotSender {
     this.sentIndexes.get(peer)?.delete(to);
   }
 
-  private inTurn(peer: StorePeer, { to, term }: Message, transfer: () => Promise<void>): Promise<void> {
-    const { turns } = this;
-    const storeId = peer.region.peers.find(({ id }) => id === to)?.storeId;
-    if (turns === undefined || storeId === undefined) return transfer();
-    const isWanted = (): boolean => turns.isRunning(peer) && peer.raft.status().term === term;
-    const done = (this.lastTurns.get(storeId) ?? Promise.resolve()).then(() => (isWanted() ? transfer() : undefined));
-    this.lastTurns.set(storeId, Promise.allSettled([done]));
-    return done;
+  private inTurn(peer: StorePeer, message: Message, transfer: () => Promise<void>): Promise<void> {
+    const { pacing } = this;
+    const storeId = peer.region.peers.find(({ id }) => id === message.to)?.storeId;
+    if (pacing === undefined || storeId === undefined) return transfer();
+    const queue = this.queues.get(storeId) ?? new TransferQueue(pacing.maxBytes);
+    this.queues.set(storeId, queue);
+    const transferIfNeeded = async (): Promise<void> => {
+      if (!pacing.isNeeded(peer, message)) return;
+      await transfer();
+      this.arrived.set(keyOf(peer, message.to), this.ticks + pacing.repeatTicks);
+    };
+    return queue.run(() => pacing.sizeOf(peer), transferIfNeeded);
   }
 
   private async sendNow(peer: StorePeer, message: Message, sent: (bytes: number) => void): Promise<void> {

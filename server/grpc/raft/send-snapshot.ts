@@ -9,8 +9,14 @@ import { becomesReady } from '#server/grpc/open-channel';
 
 /** The timeout for connecting to the receiver, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 1_000;
-/** The maximum size of one message of the stream, in bytes. */
-const PIECE_BYTES = 64 * 1024;
+/** The size of the first message of the stream, in bytes. */
+const FIRST_PIECE_BYTES = 64 * 1024;
+/**
+ * After a message that was sent within this many milliseconds, the size doubles, up to a whole chunk. After a slower
+ * one it halves. A stream sends one message per turn of the event loop, so on a busy store small messages would be
+ * slower than the writes with which the follower must catch up.
+ */
+const QUICK_PIECE_MS = 1_000;
 /**
  * The timeout for one message of the stream, and for the response, in milliseconds. It is not per chunk, because a
  * whole chunk can take longer on a slow network.
@@ -32,8 +38,7 @@ export async function sendSnapshot(
     for await (const chunk of chunks) {
       checkSize(chunk);
       transfer ??= await Transfer.begin(client, message);
-      for (let from = 0; from < chunk.length; from += PIECE_BYTES)
-        await transfer.write({ message: undefined, data: chunk.subarray(from, from + PIECE_BYTES) });
+      await transfer.writeData(chunk);
     }
     transfer ??= await Transfer.begin(client, message);
     await transfer.write({ message: undefined, data: EMPTY_BYTES });
@@ -48,6 +53,7 @@ class Transfer {
   private readonly call: ClientWritableStream<SnapshotChunk>;
   private readonly answered: Promise<void>;
   private isFinished = false;
+  private pieceBytes = FIRST_PIECE_BYTES;
 
   static async begin(client: TinyKvClient, message: RaftMessage): Promise<Transfer> {
     if (!(await becomesReady(client, CONNECT_TIMEOUT_MS)))
@@ -70,9 +76,19 @@ class Transfer {
     this.call.on('error', () => undefined);
   }
 
-  /** Completes when the stream can accept more. */
-  async write(chunk: SnapshotChunk): Promise<void> {
-    if (!this.call.write(chunk)) await this.inTime(new Promise((resolve) => this.call.once('drain', resolve)));
+  async writeData(chunk: Uint8Array): Promise<void> {
+    for (let from = 0; from < chunk.length;) {
+      const data = chunk.subarray(from, (from += this.pieceBytes));
+      const began = performance.now();
+      await this.write({ message: undefined, data });
+      if (performance.now() - began > QUICK_PIECE_MS) this.pieceBytes = Math.max(FIRST_PIECE_BYTES, this.pieceBytes / 2);
+      else if (data.length === this.pieceBytes) this.pieceBytes = Math.min(MAX_SNAPSHOT_CHUNK_BYTES, this.pieceBytes * 2);
+    }
+  }
+
+  /** Completes when the message was sent. */
+  write(chunk: SnapshotChunk): Promise<void> {
+    return this.inTime(new Promise((resolve) => this.call.write(chunk, () => resolve())));
   }
 
   /** Completes when the receiver has the complete snapshot. */
