@@ -131,8 +131,8 @@ test('a store that returns gets the small snapshots of many idle regions togethe
   expect(opened).toHaveBeenCalledTimes(regions.length);
   arrive();
   await ticks(cluster, 6);
-  expect(await cluster.data(3)).toEqual(await cluster.data(1));
   expect(opened).toHaveBeenCalledTimes(regions.length);
+  expect(await cluster.data(3)).toEqual(await cluster.data(1));
   cluster.passes = ALL;
   await cluster.until(() => regions.every(([id]) => pendingPeers(cluster.leader(id)!).length === 0), 20);
 });

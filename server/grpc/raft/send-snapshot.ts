@@ -81,8 +81,10 @@ class Transfer {
       const data = chunk.subarray(from, (from += this.pieceBytes));
       const began = performance.now();
       await this.write({ message: undefined, data });
-      if (performance.now() - began > QUICK_PIECE_MS) this.pieceBytes = Math.max(FIRST_PIECE_BYTES, this.pieceBytes / 2);
-      else if (data.length === this.pieceBytes) this.pieceBytes = Math.min(MAX_SNAPSHOT_CHUNK_BYTES, this.pieceBytes * 2);
+      if (performance.now() - began > QUICK_PIECE_MS)
+        this.pieceBytes = Math.max(FIRST_PIECE_BYTES, this.pieceBytes / 2);
+      else if (data.length === this.pieceBytes)
+        this.pieceBytes = Math.min(MAX_SNAPSHOT_CHUNK_BYTES, this.pieceBytes * 2);
     }
   }
 
