@@ -30,7 +30,7 @@ export class SqlNode {
   private sessions = 0;
 
   constructor(private readonly options: SqlNodeOptions) {
-    this.schema = new SchemaNode(options.client, options.runtime, options.times);
+    this.schema = new SchemaNode(options.client, options.runtime, options.times, 'production');
     this.upkeep = new SchemaUpkeep(this.schema, options.log);
     this.ids = new IdAllocator(options.client);
   }

@@ -166,8 +166,7 @@ async function attempt(sql: SqlClient, body: (sql: SqlClient) => Promise<void>):
 /** Classifies the errors that a client must expect. Any other error is a finding. */
 function outcomeOf({ code, message }: AnswerError): Outcome | undefined {
   if (code === 1213) return 'conflict';
-  // No table changes here. So 1412 means that the server could not renew its lease on the schema in time.
-  if (code === 1205 || code === 1412) return 'unavailable';
+  if (code === 1205) return 'unavailable';
   // The code of an unknown outcome is also that of internal errors.
   return message === outcomeUnknown().message ? 'unknown' : undefined;
 }

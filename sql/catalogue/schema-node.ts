@@ -1,6 +1,7 @@
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import type { Profile } from '#cluster/profiles';
 import { bytesOf } from '#kit/bytes';
 import type { Runtime } from '#kit/runtime';
 import { Unavailable } from '#kit/unavailable';
@@ -20,6 +21,10 @@ export type SqlRuntime = Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
 /**
  * One server's view of the schema. The server holds a lease on the schema version that it uses, and publishes the lease
  * in the cluster. A schema change waits until no node is more than one version behind (`nodesBehind`).
+ *
+ * The lease expires if the cluster does not answer for a while. In the `course` profile, that revokes all open
+ * transactions. In the `production` profile, the node gets a new lease and revokes only those that write a table which
+ * has changed meanwhile, like TiDB's schema validator.
  */
 export class SchemaNode {
   readonly id: string;
@@ -29,11 +34,14 @@ export class SchemaNode {
   private validUntilMs = 0;
   private published = '';
   private refreshing: Promise<void> = Promise.resolve();
+  /** The refresh that waits for the running one, if callers share it. */
+  private queued: Promise<void> | undefined;
 
   constructor(
     readonly client: TransactionClient,
     readonly runtime: SqlRuntime,
     readonly times = SCHEMA_TIMES,
+    private readonly profile: Profile = 'course',
   ) {
     this.id = Array.from({ length: 4 }, () => runtime.random(2 ** 16).toString(16)).join('');
   }
@@ -81,7 +89,10 @@ export class SchemaNode {
   /** @throws SqlError 1412 if the transaction has used an old definition for too long */
   async commit(use: TransactionUse): Promise<CommitOutcome> {
     try {
-      if (this.hasExpired()) await this.refresh();
+      if (this.profile === 'production') {
+        // Only writes need the lease. A refresh can take so long that the new lease has expired, too.
+        while (use.writesTables && this.hasExpired()) await this.refresh();
+      } else if (this.hasExpired()) await this.refresh();
       use.checkValid();
       use.isCommitting = true;
       return await use.transaction.commit();
@@ -102,14 +113,22 @@ export class SchemaNode {
 
   /** Loads the newest schema, and renews the lease. */
   refresh(): Promise<void> {
-    const next = this.refreshing.then(() => this.load());
+    if (this.queued !== undefined) return this.queued;
+    const next = this.refreshing.then(() => {
+      this.queued = undefined;
+      return this.load();
+    });
+    // A refresh that has not begun serves all callers. Otherwise, during an outage, each would wait for the timeouts of
+    // all earlier ones.
+    if (this.profile === 'production') this.queued = next;
     this.refreshing = next.catch(() => undefined);
     return next;
   }
 
   private async load(): Promise<void> {
-    if (this.hasExpired()) {
-      for (const use of this.uses) use.isRevoked = true;
+    const hadExpired = this.hasExpired();
+    if (hadExpired) {
+      if (this.profile === 'course') for (const use of this.uses) use.isRevoked = true;
       // Publish a lease on version 0 first, which makes every schema change wait for this node. Otherwise the schema
       // could change between loading it and publishing the lease.
       await this.publish(await this.client.begin(), { version: 0, older: {} });
@@ -118,6 +137,7 @@ export class SchemaNode {
     const transaction = await this.client.begin();
     const found = await readSchema(transaction);
     if (found.version > this.schema.version) this.schema = found;
+    if (hadExpired && this.profile === 'production') this.revokeOutdated();
     const state = { version: this.schema.version, older: this.olderUses() };
     const isDue = this.validUntilMs - startedAtMs < this.times.leaseMs / 2;
     if (!isDue && this.published === JSON.stringify(state)) return transaction.rollback();
@@ -134,6 +154,14 @@ export class SchemaNode {
     const outcome = await transaction.commit();
     if (outcome.kind !== 'committed') throw new Unavailable('the lease on the schema could not be renewed: try again');
     this.published = JSON.stringify(state);
+  }
+
+  /**
+   * Schema changes do not wait for a node without a lease, so a changed table may be several versions ahead. A table
+   * with the same version has not changed at all. A commit in flight cannot be stopped, so it still delays changes.
+   */
+  private revokeOutdated(): void {
+    for (const use of this.uses) if (!use.isCommitting && use.olderThan(this.schema).length > 0) use.isRevoked = true;
   }
 
   private olderUses(): Record<number, number> {

@@ -24,6 +24,10 @@ export class TransactionUse {
     readonly schema: Schema,
   ) {}
 
+  get writesTables(): boolean {
+    return this.written.size > 0;
+  }
+
   /**
    * Must be called before the first write of a table.
    * @param current the newest schema that the node knows
@@ -48,6 +52,8 @@ export class TransactionUse {
 
   /** @throws SqlError 1412 if the transaction was revoked, and so must not commit */
   checkValid(): void {
-    if (this.isRevoked) throw tableChanged([...this.written.values()].map(({ name }) => name).join(', '));
+    if (!this.isRevoked) return;
+    const names = [...this.written.values()].map(({ name }) => name).join(', ');
+    throw tableChanged(this.writesTables ? names : 'the lease on the schema has expired');
   }
 }
