@@ -82,9 +82,12 @@ class Exchange {
     const isLost = draws.oneIn(3);
     if (isLost) store.crash();
     await this.record(store, isLost ? StoreState.Tombstone : StoreState.Offline);
-    const hasMoved = ({ peers }: Region): boolean =>
-      peers.length === REPLICAS && areVoters(peers) && peers.every(({ storeId }) => storeId !== store.id);
-    const isDrained = (): boolean => [...group.newestRegions(), group.replicated!.region].every(hasMoved);
+    const hasLeft = ({ peers }: Region): boolean =>
+      peers.length >= REPLICAS && areVoters(peers) && peers.every(({ storeId }) => storeId !== store.id);
+    // Only the scheduler's group may have more members: five, while there are five stores.
+    const isDrained = (): boolean =>
+      hasLeft(group.replicated!.region) &&
+      group.newestRegions().every((region) => hasLeft(region) && region.peers.length === REPLICAS);
     await waitUntil(context, `All peers leave store ${store.id}`, isDrained, 2 * SETTLED_WITHIN_MS);
     group.removed.add(store.id);
     if (isLost) return;
