@@ -129,12 +129,15 @@ test('a heartbeat does not wait for the large entries that were sent before it',
   expect(receiver.received.map(({ msgType }) => msgType)).toEqual([MsgHeartbeat, MsgHeartbeat, MsgAppend]);
 });
 
-test('a large append that is repeated before it has left is sent once; later it is sent again', async () => {
-  for (let i = 0; i < 3; i++) transport.send(raftMessage({ entries: [LARGE] }));
+test.each([
+  ['large', LARGE],
+  ['small', { ...LARGE, data: new Uint8Array(2_000) }],
+])('a %s append that is repeated before it has left is sent once; later it is sent again', async (_, entry) => {
+  for (let i = 0; i < 3; i++) transport.send(raftMessage({ entries: [entry] }));
   transport.send(raftMessage({ index: 1 }));
   await receiver.until(2);
   expect(receiver.received.map(({ entries }) => entries.length)).toEqual([1, 0]);
-  transport.send(raftMessage({ entries: [LARGE] }));
+  transport.send(raftMessage({ entries: [entry] }));
   await receiver.until(3);
 });
 

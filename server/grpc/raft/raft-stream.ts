@@ -4,7 +4,7 @@ import { BatchRaftMessage, type Done, type RaftMessage } from '#kit/wire/raft-se
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { isDown } from '#server/grpc/open-channel';
 import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
-import { MAX_BATCH_BYTES, takeBatch } from '#server/grpc/batch-writer';
+import { takeBatch } from '#server/grpc/batch-writer';
 import { isWrongStore } from '#server/grpc/check-identity';
 
 /**
@@ -38,11 +38,10 @@ export class RaftStream {
   private queue: Uint8Array[] = [];
   private queuedBytes = 0;
   private isBlocked = false;
-  /**
-   * The large appends that are still queued, for deduplication. Maps the encoded message to its name from
-   * `nameOfLarge`.
-   */
-  private readonly large = new Map<Uint8Array, string>();
+  /** For each message of `queue`, its name from `nameOfAppend`. */
+  private queuedNames: (string | undefined)[] = [];
+  /** The names of the appends that are queued or being written, for deduplication. */
+  private unsent = new Set<string | undefined>();
   private pausedUntil = 0;
 
   /**
@@ -58,12 +57,13 @@ export class RaftStream {
   send(message: RaftMessage): void {
     const call = this.call ?? this.open();
     if (call === undefined || this.queue.length >= MAX_QUEUED_MESSAGES || this.queuedBytes >= MAX_QUEUED_BYTES) return;
-    const name = nameOfLarge(message);
-    if (name !== undefined && [...this.large.values()].includes(name)) return;
+    const name = nameOfAppend(message);
+    if (name !== undefined && this.unsent.has(name)) return;
     if (this.queue.length === 0) queueMicrotask(() => this.flush(call));
     // Encoded immediately, because the sender may modify the message afterwards.
     const bytes = BatchRaftMessage.encode({ messages: [message] }).finish();
-    if (name !== undefined) this.large.set(bytes, name);
+    this.unsent.add(name);
+    this.queuedNames.push(name);
     this.queue.push(bytes);
     this.queuedBytes += bytes.length;
   }
@@ -98,7 +98,9 @@ export class RaftStream {
     while (call === this.call && this.queue.length > 0 && !this.isBlocked) {
       const batch = takeBatch(this.queue);
       this.queuedBytes -= batch.length;
-      this.isBlocked = !call.write(batch, () => this.large.delete(batch));
+      const { unsent } = this;
+      const names = this.queuedNames.splice(0, this.queuedNames.length - this.queue.length);
+      this.isBlocked = !call.write(batch, () => names.forEach((name) => unsent.delete(name)));
     }
   }
 
@@ -108,7 +110,8 @@ export class RaftStream {
     if (this.pausedUntil !== Infinity) this.lost(error?.details);
     this.call = undefined;
     this.queue = [];
-    this.large.clear();
+    this.queuedNames = [];
+    this.unsent = new Set();
     this.queuedBytes = 0;
     this.isBlocked = false;
     const delayMs = error && isWrongStore(error) ? WRONG_STORE_DELAY_MS : REOPEN_DELAY_MS;
@@ -117,14 +120,14 @@ export class RaftStream {
 }
 
 /**
- * A deduplication key for an append whose entry is larger than a batch; `undefined` for all other messages. Raft
- * retransmits an append if the response is slow. While the original is still queued, a copy would only add to the
- * delay.
+ * A deduplication key for an append with entries; `undefined` for all other messages. Raft retransmits an append at
+ * each heartbeat until it is answered. While the original is still queued, a copy would only add to the delay. The
+ * copies of many regions would fill the queue, and a store that is far behind would get little else.
  */
-function nameOfLarge({ regionId, message }: RaftMessage): string | undefined {
-  const [entry] = message?.entries ?? [];
-  const isLarge = entry !== undefined && entry.data.length > MAX_BATCH_BYTES;
-  return isLarge ? `region ${regionId}, term ${message!.term}, index ${entry.index}` : undefined;
+function nameOfAppend({ regionId, message }: RaftMessage): string | undefined {
+  if (message === undefined || message.entries.length === 0) return undefined;
+  const { to, term, entries } = message;
+  return `${regionId} ${to} ${term} ${entries[0]!.index} ${entries.length}`;
 }
 
 /** An entry may share a buffer up to this size with other messages. */
