@@ -21,11 +21,17 @@ const EXCHANGE = purpose('production: exchange');
 /** The duration of one period of work. */
 const WORK_MS = 500;
 
+/** The pause between two periods of work during the exchange. */
+const REST_MS = 1_000;
+
+/** Regions split, but are few. Each of them moves at least three times, which is most of the cost of a run. */
+const REGION_MAX_BYTES = 12_000;
+
 /** The duration of the fault during the exchange of one store. */
 const FAULT_MS = 1_200;
 
 export async function runExchange(context: ScenarioContext): Promise<void> {
-  const cluster = await startProduction(context, { spareStores: REPLICAS });
+  const cluster = await startProduction(context, { spareStores: REPLICAS, regionMaxBytes: REGION_MAX_BYTES });
   const { group } = cluster;
   const draws = new Draws(context, EXCHANGE);
   const clients = new Clients(context, cluster);
@@ -38,7 +44,10 @@ export async function runExchange(context: ScenarioContext): Promise<void> {
 
   const exchange = new Exchange(context, group, draws);
   const workMeanwhile = async (): Promise<void> => {
-    while (!exchange.isDone) await work();
+    while (!exchange.isDone) {
+      await work();
+      await context.simulation.sleep(REST_MS);
+    }
   };
   await Promise.all([draws.oneIn(2) ? workMeanwhile() : undefined, exchange.run()]);
 
