@@ -4,6 +4,7 @@
  */
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import type { CoveragePoint } from '#cluster/coverage';
 import { COPIER_PREFIX, RAW_KEYS_END } from '#cluster/keys/key-ranges';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
@@ -22,6 +23,13 @@ import { SuspendedClient, retried } from './old-timestamps';
 import { type ProductionCluster, startProduction } from './production-cluster';
 
 const CLOCKS = purpose('production: clocks');
+
+/** The coverage points that random faults reach in few seeds. This scenario must reach them instead. */
+export const FAILOVER_COVERAGE: readonly CoveragePoint[] = [
+  'a heartbeat did not wait for the disk',
+  'a heartbeat response did not wait for the disk',
+  'a closed connection started an election',
+];
 
 const CACHED_KEYS = 4;
 /** More keys than the version cache holds. */
@@ -46,6 +54,10 @@ const CLOCK_OFFSET_MS_MAX = 20_000;
  */
 const TIMESTAMP_BATCH_MS = 10_000;
 const READ_DELAYS_MS = [10, 15, 20, 25, 30, 40];
+/** With this factor, most syncs take longer than a heartbeat interval. */
+const SLOW_DISK_FACTOR = 150;
+const SLOW_DISK_MS = 1_500;
+const SLOW_WRITES = 4;
 const STEP_MS_MAX = 20_000;
 
 function keysUpTo(count: number): Uint8Array[] {
@@ -77,6 +89,7 @@ export async function runFailover(context: ScenarioContext): Promise<void> {
   await context.within(STEP_MS_MAX, 'A long scan is answered', steps.scanManyKeys());
   await context.within(STEP_MS_MAX, 'Reads during a commit are answered', steps.readDuringCommits());
   await context.within(STEP_MS_MAX, 'Each large write is answered', steps.writeLargeValues());
+  await context.within(STEP_MS_MAX, 'A write to slow disks outlives its leader', steps.killSlowLeader());
   await checkRefused();
 }
 
@@ -211,11 +224,33 @@ class Steps {
       await Promise.all(Array.from({ length: 5 }, () => this.putRaw(RAW_KEY, value)));
   }
 
-  /** Waits for a leader of the region that has `FIRST_KEY`. */
-  private async leader(): Promise<KvStore> {
+  /**
+   * Writes while all disks are slow. Then the leader's process ends, and the other stores see its connections close.
+   * The next leader must have the value.
+   */
+  async killSlowLeader(): Promise<void> {
+    const { context } = this;
+    const { stores } = this.cluster.group;
+    const ends = stores.map(({ id }) => context.startFault({ kind: 'slow disk', store: id, factor: SLOW_DISK_FACTOR }));
+    const key = bytesOf('slow');
+    const writes = async (): Promise<void> => {
+      for (let i = 0; i < SLOW_WRITES; i++) await this.putRaw(key, key);
+    };
+    await Promise.all([writes(), context.simulation.sleep(SLOW_DISK_MS).then(() => ends.forEach((end) => end()))]);
+    const leader = await this.leader(key);
+    leader.crash('lost');
+    for (const store of stores) store.notify(({ assembled }) => assembled.disconnected(leader.id));
+    let result = await this.reader.raw.get(key);
+    while (result.kind !== 'answered') result = await this.reader.raw.get(key);
+    checkValue(key, key, result.response ?? undefined);
+    leader.restart();
+  }
+
+  /** Waits for a leader of the region that has this stored key. Default: the region of `FIRST_KEY`. */
+  private async leader(key = lockKey(concatBytes(COPIER_PREFIX, FIRST_KEY))): Promise<KvStore> {
     const { group } = this.cluster;
     for (;;) {
-      const leader = group.leader(group.regionOf(lockKey(concatBytes(COPIER_PREFIX, FIRST_KEY))).id);
+      const leader = group.leader(group.regionOf(key).id);
       if (leader !== undefined) return leader;
       await this.context.simulation.sleep(50);
     }

@@ -6,7 +6,7 @@ import { ALL_FAULTS } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 import { runExchange } from './exchange-run';
-import { runFailover } from './failover-run';
+import { FAILOVER_COVERAGE, runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
 import { runProduction } from './production-run';
 import { runSilentStore } from './silent-store-run';
@@ -24,6 +24,8 @@ const CLUSTER_COVERAGE = [
   'a client crashed during a transaction',
 ];
 
+const RANDOM_COVERAGE = COVERAGE_POINTS.filter((point) => !FAILOVER_COVERAGE.includes(point));
+
 const NEEDS_SQL = [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query/.test(point))];
 
 export const tests: readonly GradedTest[] = [
@@ -35,9 +37,8 @@ export const tests: readonly GradedTest[] = [
     references: 'Zhou et al., FoundationDB: A Distributed Unbundled Transactional Key Value Store (2021), section 4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,
-    coveragePoints: [...COVERAGE_POINTS, ...CLUSTER_COVERAGE, ...SQL_COVERAGE, ...FEED_COVERAGE],
+    coveragePoints: [...RANDOM_COVERAGE, ...CLUSTER_COVERAGE, ...SQL_COVERAGE, ...FEED_COVERAGE],
     coverageOfParts: {
-      lab5a: ['a closed connection started an election'],
       lab5b: ['a read was answered without the log'],
       lab5c: ['a region had a learner', 'a region had a joint configuration'],
       lab6a: NEEDS_SQL,
@@ -53,6 +54,8 @@ export const tests: readonly GradedTest[] = [
     seeds: 2,
     references: LINEARIZABILITY,
     docsAnchor: 'the-production-suite',
+    coveragePoints: FAILOVER_COVERAGE,
+    coverageOfParts: { lab5a: ['a closed connection started an election'] },
     run: runFailover,
   }),
   gradedTest('production', 'exchange', {
