@@ -36,7 +36,7 @@ export function define(command: Command): Action {
     .addOption(new Option('--stores <n>', 'number of stores').argParser(positiveInteger).default(5))
     .addOption(new Option('--replicas <n>', 'number of copies of each region').argParser(positiveInteger).default(3))
     .addOption(
-      new Option('--faults <list>', `some of ${FAULT_KINDS.join(',')}`)
+      new Option('--faults <list>', `some of these, comma-separated: ${FAULT_KINDS.join(', ')}`)
         .argParser(faultKinds)
         .default(FAULT_KINDS, 'all'),
     )

@@ -20,6 +20,7 @@ beforeAll(() => {
   for (const [name, source] of Object.entries(solutions))
     cpSync(join(PROJECT_ROOT, source), join(folder, 'class', name, 'lab1'), { recursive: true });
   write('finn/lab1/raw-api.ts', 'export const =');
+  for (const home of ['finn', 'hal/labs']) write(`${home}/lab1/standalone-storage.ts`, '');
   write('gus.zip', 'PK damaged');
   write('hal/labs/lab1/raw-api.ts', 'export const rawDelete = 1;');
 });
