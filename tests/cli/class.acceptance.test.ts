@@ -76,7 +76,7 @@ test('every submission has a row, and a second run has the same files', async ()
     ['eva-i', 'eva <i>', 'graded', false, 'not implemented'],
     ['finn', 'finn', 'graded', false, 'does not load'],
     ['gus', 'gus', 'unreadable', false, undefined],
-    ['hal', 'hal', 'graded', false, 'does not load'],
+    ['hal', 'hal', 'graded', false, 'exception'],
   ]);
   const files = filesIn('first');
   // A second run into the same output folder reuses the results, and grades no submission again.
