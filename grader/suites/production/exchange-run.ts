@@ -7,10 +7,12 @@ import { Draws } from '#grader/scenarios/draws';
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { ifUnknown } from '#harness/scenario/store/simulated-calls';
-import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
+import type { KvStore, KvStoreService, StoreGroup } from '#harness/scenario/store/store-group';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { SchedulerClient } from '#kit/scheduler-client';
+import { confVerOf } from '#kit/store/region';
 import { areVoters } from '#kit/store/roles';
+import type { StorePeer } from '#kit/store/store-peer';
 import { type Region, StoreState } from '#kit/wire/meta';
 
 import { REPLICAS, startProduction } from './production-cluster';
@@ -97,11 +99,30 @@ class Exchange {
     const isDrained = (): boolean =>
       hasLeft(group.replicated!.region) &&
       group.newestRegions().every((region) => hasLeft(region) && region.peers.length === REPLICAS);
-    await waitUntil(context, `All peers leave store ${store.id}`, isDrained, 2 * SETTLED_WITHIN_MS);
+    const isDone = (): boolean => isDrained() && this.areChangesApplied();
+    await waitUntil(context, `All peers leave store ${store.id}`, isDone, 2 * SETTLED_WITHIN_MS);
     group.removed.add(store.id);
     if (isLost) return;
     store.crash();
     await this.record(store, StoreState.Tombstone);
+  }
+
+  /**
+   * Whether all peers have applied the last change of their group. A change takes effect when it is applied. So while
+   * only the leader knows that a third voter was added, the group does not tolerate the loss of that leader.
+   */
+  private areChangesApplied(): boolean {
+    const { group } = this;
+    const isApplied = (region: Region, peerOf: (service: KvStoreService) => StorePeer | undefined): boolean =>
+      region.peers.every(({ storeId }) => {
+        const { service } = group.stores[storeId - 1]!;
+        const peer = service && peerOf(service);
+        return peer !== undefined && confVerOf(peer.region) === confVerOf(region);
+      });
+    return (
+      isApplied(group.replicated!.region, ({ assembled }) => assembled.group?.peer) &&
+      group.newestRegions().every((region) => isApplied(region, ({ store }) => store.peer(region.id)))
+    );
   }
 
   private async record({ id }: KvStore, state: StoreState): Promise<void> {

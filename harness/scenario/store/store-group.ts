@@ -5,6 +5,7 @@ import { GROUP_REGION_ID } from '#cluster/scheduler-group/group-region';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { Store } from '#cluster/store/store';
 import type { StoreConfig } from '#cluster/store/store-config';
+import type { ObservedPeer } from '#cluster/store/store-observer';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import type { Engine, EngineSnapshot } from '#kit/engine';
@@ -312,22 +313,24 @@ export class StoreGroup {
     });
   }
 
-  /** One line per peer. */
+  /** One line per peer. The scheduler's group comes first, because no region can change without it. */
   describe(): string {
-    return this.newestRegions()
-      .map(
-        (region) =>
-          (this.hasManyRegions ? `region ${region.id}, ${printRegion(region)}\n` : '') + this.describeRegion(region.id),
-      )
-      .join('\n');
+    const regions = this.newestRegions().map(
+      (region) =>
+        (this.hasManyRegions ? `region ${region.id}, ${printRegion(region)}\n` : '') +
+        this.describePeers(({ store }) => store.peer(region.id)),
+    );
+    if (this.replicated === undefined) return regions.join('\n');
+    const members = this.describePeers(({ assembled }) => assembled.group?.peer);
+    return [`the scheduler's group, ${printRegion(this.replicated.region)}`, members, ...regions].join('\n');
   }
 
-  private describeRegion(regionId: number): string {
+  private describePeers(peerOf: (service: KvStoreService) => ObservedPeer | undefined): string {
     const lines = this.stores.flatMap((store) => {
       if (store.service === undefined) return `${store.actor}: down`;
-      const peer = store.service.store.peer(regionId);
+      const peer = peerOf(store.service);
       if (peer === undefined) return [];
-      const { role, term, leader, commit, applied, lastIndex } = peer.status();
+      const { role, term, leader, commit, applied, lastIndex } = peer.raft.status();
       const knownLeader = leader === 0 ? 'no known leader' : `leader ${leader}`;
       return (
         `${store.actor}: ${role} in term ${term}, ${knownLeader}; ` +
