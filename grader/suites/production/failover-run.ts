@@ -20,7 +20,8 @@ import { Unavailable } from '#kit/unavailable';
 
 import { LARGE_VALUE_BYTES, clientOptions } from './key-workloads';
 import { SuspendedClient, retried } from './old-timestamps';
-import { type ProductionCluster, startProduction } from './production-cluster';
+import { type ProductionCluster, hasSql, startProduction } from './production-cluster';
+import { SqlSteps } from './sql-steps';
 
 const CLOCKS = purpose('production: clocks');
 
@@ -91,6 +92,11 @@ export async function runFailover(context: ScenarioContext): Promise<void> {
   await context.within(STEP_MS_MAX, 'Each large write is answered', steps.writeLargeValues());
   await context.within(STEP_MS_MAX, 'A write to slow disks outlives its leader', steps.killSlowLeader());
   await checkRefused();
+  if (!hasSql(context)) return;
+  const sql = new SqlSteps(context, cluster);
+  await context.within(STEP_MS_MAX, 'A table is created', sql.open());
+  await context.within(STEP_MS_MAX, 'New rows are updated', sql.updateNewRows());
+  await context.within(STEP_MS_MAX, 'A table of several regions is aggregated', sql.aggregateRegions());
 }
 
 /** The Raft group whose leader is deposed. */

@@ -22,6 +22,7 @@ import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { EMPTY_BYTES, bytesOf, printBytes } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 
+import { watchLogBytes } from './log-bytes';
 import { type ProductionCluster, covered, hasSql, startProduction } from './production-cluster';
 import { SqlClient, type SqlServerNode } from './sql-client';
 
@@ -57,7 +58,10 @@ export async function runSilentStore(context: ScenarioContext): Promise<void> {
   await context.within(STEP_MS_MAX, 'The clients write their first data', run.open());
   await context.simulation.sleep(HIBERNATED_AFTER_MS);
   const regions = cluster.group.newestRegions().length;
-  await context.within(STEP_MS_MAX, 'A majority answers while one store is silent', run.silence());
+  // The leaders keep entries for the silent store in all regions, so their logs reach the limit of a store.
+  const logsWatched = watchLogBytes(context, cluster.group, SILENT_MS);
+  const answered = context.within(STEP_MS_MAX, 'A majority answers while one store is silent', run.silence());
+  await Promise.all([answered, logsWatched]);
   if (cluster.group.newestRegions().length > regions) context.cover('a region was split while a store was silent');
 }
 

@@ -1,0 +1,85 @@
+/** Scripted statements for two situations that the random SQL workload reaches in few seeds. No fault is injected. */
+import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { bootSqlServer } from '#harness/scenario/sql/sql-server';
+
+import { type ProductionCluster, covered } from './production-cluster';
+import type { SqlServerNode } from './sql-client';
+
+/** With these rows, the table is larger than two regions of the largest size that a seed draws. */
+const ROWS = 20;
+const TEXT = 'x'.repeat(900);
+
+/** When the second server prefetches its timestamp, in milliseconds after the first one has begun its insert. */
+const PREFETCH_DELAYS_MS = [0, 20, 40, 80];
+
+export class SqlSteps {
+  private readonly first: SqlServerNode;
+  private readonly second: SqlServerNode;
+
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly cluster: ProductionCluster,
+  ) {
+    const { lockTtlMs, lifetimeMs } = cluster.options;
+    const options = { scheduler: cluster.scheduler, lockTtlMs, lifetimeMs };
+    const server = (): SqlServerNode =>
+      context.sqlNode((interfaces, code) => bootSqlServer(interfaces, covered(context, code), options));
+    [this.first, this.second] = [server(), server()];
+  }
+
+  async open(): Promise<void> {
+    await this.first.start();
+    await this.run(this.first, 'CREATE TABLE parts (id INT PRIMARY KEY, body TEXT)');
+    await this.second.start();
+  }
+
+  /** An update must find a row that another server has just inserted, also with a prefetched timestamp. */
+  async updateNewRows(): Promise<void> {
+    const { context, first, second } = this;
+    for (const [i, delayMs] of PREFETCH_DELAYS_MS.entries()) {
+      const id = i + 1;
+      const prefetched = context.simulation
+        .sleep(delayMs)
+        .then(() => this.run(second, 'DELETE FROM parts WHERE id = 0'));
+      await this.run(first, `INSERT INTO parts VALUES (${id}, 'new')`);
+      const affected = await this.run(second, `UPDATE parts SET body = 'seen' WHERE id = ${id}`);
+      check(
+        affected === '1',
+        'linearizability',
+        () =>
+          `Row ${id} was inserted. Expected that a later UPDATE on another server changes it, found ${affected} rows.`,
+      );
+      await prefetched;
+    }
+    await this.run(first, 'DELETE FROM parts');
+  }
+
+  /** The stores compute a partial aggregate for each region, and the server must merge them. */
+  async aggregateRegions(): Promise<void> {
+    const { context, cluster, first } = this;
+    const regions = cluster.group.newestRegions().length;
+    const rows = Array.from({ length: ROWS }, (_, i) => `(${i + 1}, '${TEXT}')`);
+    await this.run(first, `INSERT INTO parts VALUES ${rows.join(', ')}`);
+    await waitUntil(context, 'The table is split', () => cluster.group.newestRegions().length >= regions + 2);
+    const expected = [ROWS, (ROWS * (ROWS + 1)) / 2, 1, ROWS].join();
+    const found = await this.run(first, 'SELECT COUNT(*), SUM(id), MIN(id), MAX(id) FROM parts');
+    check(
+      found === expected,
+      'answers',
+      () => `A table spans several regions. Expected the count, sum, minimum and maximum ${expected}, found ${found}.`,
+    );
+  }
+
+  /** @returns the values of the result, or the number of affected rows, separated by commas */
+  private async run(server: SqlServerNode, statement: string): Promise<string> {
+    const { results, error } = await server.service!.runScript({ statements: [statement], pauseMs: 0 });
+    check(
+      error === undefined,
+      'answers',
+      () => `${statement.slice(0, 80)}: expected a result, found: ${error!.message}`,
+    );
+    return results.join();
+  }
+}
