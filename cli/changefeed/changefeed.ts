@@ -3,7 +3,7 @@ import { COPY_ORIGIN, ClusterTarget, clusterName } from '#cluster/changes/cluste
 import { RequestRefused } from '#cluster/client/request-refused';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
 import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
 import { GaveUp } from '#server/system/waiting';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';

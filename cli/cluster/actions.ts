@@ -4,7 +4,7 @@ import { EMPTY_BYTES } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import { printRange } from '#kit/store/region';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { recoverCluster } from '#server/supervisor/recovery/recover-cluster';

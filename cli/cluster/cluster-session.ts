@@ -1,7 +1,7 @@
 import { quantity } from '#kit/quantity';
 
 import { tryToListen } from '#server/grpc/listen-address';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { type ControlServer, startControlServer } from '#server/supervisor/control-server';

@@ -1,5 +1,5 @@
 /** The actions that change the stores of a running cluster. */
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { type Pending, waitUntil } from '#server/system/waiting';

@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import { ACTIONS, runAction } from '#cli/cluster/actions';
 import { ClusterSession, type ClusterFlags } from '#cli/cluster/cluster-session';
 import { startDetached } from '#cli/cluster/detached';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { LOG_FORMATS, LOG_LEVELS } from '#server/store-process/log/store-log';
 import { joinCluster } from '#server/supervisor/join-cluster';
 import { RAFT_KINDS } from '#cluster/profiles';

@@ -4,7 +4,7 @@ import { RequestRefused } from '#cluster/client/request-refused';
 import type { KvClient } from '#cluster/client/kv-client';
 import { connectionProblem } from '#server/grpc/connection-problem';
 import type { CallFailure } from '#server/grpc/client/grpc-connection';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { type CallTimes, ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
 import { reachCluster } from '#server/connect/find-cluster';
 import { allAddresses, securityOf } from '#server/directory/network-record';

@@ -2,7 +2,7 @@ import { NoTransactions } from '#cluster/client/transactions/transaction-errors'
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { Security } from '#server/grpc/security';
 import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { reachCluster } from '#server/connect/find-cluster';
 import { securityOf } from '#server/directory/network-record';
 import type { ProcessRuntime } from '#server/system/process-runtime';

@@ -1,5 +1,5 @@
 import type { Security } from '#server/grpc/security';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { isLoopback, readSecurity } from '#server/directory/security-files';
 import { UsageError } from '#grader/usage-error';
 

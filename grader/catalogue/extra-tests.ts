@@ -59,7 +59,10 @@ function load(files: ExtraTestFiles | undefined): Extra {
   if (files === undefined) return { files, tests: [], hidden: new Set() };
   // Loaded only when it is needed, so that a grade without extra tests starts as fast as before.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const loader = new (require('./load-extra-tests') as typeof LoaderFile).ExtraTestLoader(files.sources);
+  const loader = new (require('./load-extra-tests') as typeof LoaderFile).ExtraTestLoader(
+    files.sources,
+    EXTRA_TESTS_FOLDER,
+  );
   const testsIn = (paths: readonly string[]): GradedTest[] => paths.flatMap((path) => loader.testsIn(path));
   const [shown, hidden] = [testsIn(files.public), testsIn(files.hidden)];
   // Hidden tests come last, so that the positions of the others do not depend on them.

@@ -7,7 +7,6 @@ import { transformSync } from '@swc/core';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 
-import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from './extra-tests';
 import type { GradedTest } from './graded-test';
 
 type Exports = Readonly<Record<string, unknown>>;
@@ -31,7 +30,14 @@ export function pathsOfImport(importer: string, name: string): readonly string[]
 export class ExtraTestLoader {
   private readonly modules = new Map<string, { exports: Exports }>();
 
-  constructor(private readonly sources: ExtraTestFiles['sources']) {}
+  /**
+   * @param sources the texts of the files, by path
+   * @param folder where stack traces locate the files, relative to the root of TypeKV
+   */
+  constructor(
+    private readonly sources: Readonly<Record<string, string>>,
+    private readonly folder: string,
+  ) {}
 
   /**
    * The tests that a file exports, alone or in lists. The list `tests` comes first, and so decides the order.
@@ -50,7 +56,7 @@ export class ExtraTestLoader {
     this.modules.set(path, module);
     try {
       // With this file name, a failure message omits the stack frames of the test, as it does for our own tests.
-      const filename = join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, path);
+      const filename = join(PROJECT_ROOT, this.folder, path);
       const run = compileFunction(compile(path, this.sources[path]!), ['require', 'module', 'exports'], { filename });
       (run as (...values: unknown[]) => void)((name: string) => this.require(path, name), module, module.exports);
     } catch (error) {

@@ -5,7 +5,7 @@ import type { Security } from '#server/grpc/security';
 import { Unavailable } from '#kit/unavailable';
 import { GetMembersRequest, type GetMembersResponse } from '#kit/wire/scheduler';
 import type { ReachableCluster } from './cluster-client';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { StoreAddresses } from '#server/directory/cluster-record';
 import { allAddresses } from '#server/directory/network-record';

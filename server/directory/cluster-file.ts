@@ -4,7 +4,7 @@ import { parseListenAddress } from '#server/grpc/listen-address';
 import { DATA_FORMAT, formatProblem } from '#kit/data-format';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
-import { ClusterError } from './cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
 import { networkIn, networkJson } from './network-record';
 import { replaceFile, syncFolder } from '#server/system/files';

@@ -5,7 +5,7 @@ import { periodProblem } from '#server/grpc/connection-problem';
 import { parseListenAddress } from '#server/grpc/listen-address';
 import type { Security } from '#server/grpc/security';
 import { decodeText } from '#kit/decode-text';
-import { ClusterError } from './cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 
 /**
  * The paths of the files with a process's credentials. The paths are not secret, so they may appear in command lines

@@ -1,5 +1,5 @@
 import { request } from 'node:http';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
 import { type Pending, waitFor } from '#server/system/waiting';
 

@@ -5,7 +5,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { callCluster } from './control-client';
 import { readControlFile, writeControlFile } from '#server/directory/control-file';
 import { THIS_SYSTEM } from '#server/system/system';

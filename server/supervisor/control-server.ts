@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { isSameSecret } from '#server/grpc/is-same-secret';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { removeControlFile, writeControlFile } from '#server/directory/control-file';
 import { ConnectionLimit } from '#server/system/connection-limit';
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { connect, createServer } from 'node:net';
 import { type ListenAddress, parseListenAddress } from '#server/grpc/listen-address';
 import type { Security } from '#server/grpc/security';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { StoreAddresses } from '#server/directory/cluster-record';
 import { findCluster } from '#server/connect/find-cluster';

@@ -1,6 +1,6 @@
 import { formatListenAddress, ListenError, parseListenAddress, tryToListen } from '#server/grpc/listen-address';
 
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import type { StoreAddresses } from '#server/directory/cluster-record';
 
 /** Where the stores of a directory listen, and where others reach them. */

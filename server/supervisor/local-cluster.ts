@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { concernsOneStore, explainStart, type StartFailed, StoreUnusable } from './start-failures';
 import type { ClusterFile, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
 import { clusterStatus, type ClusterStatus, type KnownStore } from './cluster-status';

@@ -1,12 +1,29 @@
 /** Tells the operator when the cluster depends on a single machine. */
 import { canSurviveMachineLoss, minReplicasPerMachine } from '#cluster/scheduler/machines';
 import { quantity } from '#kit/quantity';
-import { ClusterError } from '#server/directory/cluster-error';
+import type { JointVoters } from '#server/store-process/store-inspection';
+import { ClusterError } from '#server/system/cluster-error';
 
-import type { ClusterStatus, RegionStatus, StoreStatus } from './cluster-status';
+/** The fields of `ClusterStatus` that say where the replicas are. */
+interface Placement {
+  readonly replicas: number;
+  readonly schedulerMembers: readonly number[];
+  readonly stores: readonly PlacedStore[];
+  readonly regions: readonly Voters[];
+}
 
-type Placement = Pick<ClusterStatus, 'replicas' | 'schedulerMembers' | 'stores' | 'regions'>;
-type Voters = Pick<RegionStatus, 'stores' | 'learners' | 'joint'>;
+interface PlacedStore {
+  readonly id: number;
+  readonly machine: string | null;
+  readonly process: number | null;
+  readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
+}
+
+interface Voters {
+  readonly stores: readonly number[];
+  readonly learners: readonly number[];
+  readonly joint: JointVoters | null;
+}
 
 const JOIN = 'npx typekv cluster join';
 
@@ -58,7 +75,7 @@ function advice({ stores, replicas }: Placement): string {
  * Checks that a new store on `machine` can take the place of `old` without more replicas on one machine than before.
  * @throws ClusterError
  */
-export function checkReplacement({ stores, replicas }: Placement, old: StoreStatus, machine: string): void {
+export function checkReplacement({ stores, replicas }: Placement, old: PlacedStore, machine: string): void {
   const others = machinesOfStores(stores.filter(({ id, state }) => id !== old.id && ['up', 'down'].includes(state)));
   const fullestWith = (last: string) => minReplicasPerMachine(replicas, [...others, last]);
   if (fullestWith(machine) <= fullestWith(old.machine!)) return;
@@ -71,10 +88,10 @@ export function checkReplacement({ stores, replicas }: Placement, old: StoreStat
   );
 }
 
-function machinesOfStores(stores: readonly StoreStatus[]): string[] {
+function machinesOfStores(stores: readonly PlacedStore[]): string[] {
   return stores.flatMap(({ machine }) => machine ?? []);
 }
 
-function idsOf(stores: readonly StoreStatus[]): number[] {
+function idsOf(stores: readonly PlacedStore[]): number[] {
   return stores.map(({ id }) => id);
 }

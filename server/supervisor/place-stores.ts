@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { formatListenAddress, type ListenAddress, parseListenAddress } from '#server/grpc/listen-address';
 import { FIRST_ALLOCATED_ID } from '#cluster/scheduler-group/group-region';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import type { ClusterFile, NetworkRecord, StoreAddresses } from '#server/directory/cluster-record';
 import { checkCertificateFor, isLoopback, readSecurity, type SecurityFiles } from '#server/directory/security-files';
 

@@ -1,4 +1,4 @@
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import type { ClusterFile, SchedulerRecord } from '#server/directory/cluster-record';
 import { DEFAULTS } from './place-stores';
 

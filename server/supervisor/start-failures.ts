@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import type { StoreFailure } from '#server/store-process/store-messages';
 import type { StoreEnd } from './supervised-store';
 

@@ -1,7 +1,7 @@
 import { FIRST_ALLOCATED_ID } from '#cluster/scheduler-group/group-region';
 import { quantity } from '#kit/quantity';
 import { StoreState } from '#kit/wire/meta';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { StartFailed } from './start-failures';
 import { type ClusterStatus, isComplete, type StoreStatus } from './cluster-status';
 import type { LocalCluster } from './local-cluster';

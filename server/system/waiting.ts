@@ -1,5 +1,5 @@
 /** How commands wait: they say for what, and give up with the reason if nothing moves. */
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from './cluster-error';
 
 /** What a command still waits for. */
 export interface Pending {

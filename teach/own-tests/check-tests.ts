@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { suiteOf } from '#grader/catalogue/suites';
@@ -19,7 +19,7 @@ import { PARTS, type Part } from '#kit/parts';
  * @throws UsageError that names the file and the test
  */
 export function checkTests(files: ExtraTestFiles, partsFor: (path: string) => readonly string[]): void {
-  const loader = new ExtraTestLoader(files.sources);
+  const loader = new ExtraTestLoader(files.sources, EXTRA_TESTS_FOLDER);
   const fileOfTest = new Map<string, string>();
   for (const path of [...files.public, ...files.hidden]) {
     const tests = loader.testsIn(path);

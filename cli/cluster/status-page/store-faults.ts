@@ -1,4 +1,4 @@
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 
 export type Fault = 'killed' | 'paused' | 'resumed' | 'started';

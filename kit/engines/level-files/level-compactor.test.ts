@@ -64,6 +64,17 @@ test('a large range is compacted in pieces, and its other keys stay', async () =
   expect(Buffer.compare((await engine.snapshot().get('default', keys[50]!))!, VALUE)).toBe(0);
 });
 
+test('a compaction that has lasted for an hour does not delay the next one', async () => {
+  await open(10);
+  const now = performance.now.bind(performance);
+  const compactRange = jest.spyOn(ClassicLevel.prototype, 'compactRange');
+  jest.spyOn(performance, 'now').mockImplementation(() => now() + compactRange.mock.calls.length * 3_600_000);
+  for (let round = 0; round < 2; round++) {
+    await remove(await fill(3));
+    expect(await shrunk()).toBeLessThan(MIB);
+  }
+});
+
 test('space that a reader still needs comes back when it closes', async () => {
   await open(10);
   const keys = await fill(6);

@@ -114,8 +114,9 @@ export class LevelCompactor {
       const next = await this.endOfPiece(start, end);
       const begun = performance.now();
       await this.database.compactRange(start, next);
-      // Leave at least half of the time to LevelDB's own compactions. If they fall behind, LevelDB stalls writes.
-      await this.pause(performance.now() - begun);
+      // Leave time to LevelDB's own compactions: if they fall behind, LevelDB stalls writes. The pause has a limit,
+      // because one call can last as long as heavy writes do. LevelDB repeats it for each new table of level 0.
+      await this.pause(Math.min(performance.now() - begun, this.delayMs));
       start = next;
     }
     // LevelDB deletes a table that was still being read only after its next compaction. An empty range is enough.

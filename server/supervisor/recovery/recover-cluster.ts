@@ -15,7 +15,7 @@ import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
 import { versionOf } from '#kit/store/region';
 import { composeTimestamp } from '#kit/timestamp';
 import type { Region } from '#kit/wire/meta';
-import { ClusterError } from '#server/directory/cluster-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { CLUSTER_ID } from '#server/connect/scheduler-access';
