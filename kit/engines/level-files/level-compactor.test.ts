@@ -70,7 +70,7 @@ test('a compaction that has lasted for an hour does not delay the next one', asy
   const compactRange = jest.spyOn(ClassicLevel.prototype, 'compactRange');
   jest.spyOn(performance, 'now').mockImplementation(() => now() + compactRange.mock.calls.length * 3_600_000);
   for (let round = 0; round < 2; round++) {
-    await remove(await fill(3));
+    await remove(await fill(6));
     expect(await shrunk()).toBeLessThan(MIB);
   }
 });
