@@ -10,7 +10,6 @@ import { REQUEST_OPTIONS } from '#cluster/profiles';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bootSqlServer } from '#harness/scenario/sql/sql-server';
 import { clientClasses } from '#harness/scenario/store/client-classes';
 import { clientRuntime } from '#harness/scenario/store/client-runtime';
 import { SimulatedConnection } from '#harness/scenario/store/simulated-connection';
@@ -23,8 +22,8 @@ import { EMPTY_BYTES, bytesOf, printBytes } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 
 import { watchLogBytes } from './log-bytes';
-import { type ProductionCluster, covered, hasSql, startProduction } from './production-cluster';
-import { SqlClient, type SqlServerNode } from './sql-client';
+import { type ProductionCluster, hasSql, startProduction } from './production-cluster';
+import { SqlClient, type SqlServerNode, addSqlServer } from './sql-client';
 
 const SILENCE = purpose('production: silent store');
 
@@ -89,11 +88,7 @@ class SilentStoreRun {
   ) {
     this.busy = this.newClient();
     this.idle = this.newClient();
-    const { lockTtlMs, lifetimeMs } = cluster.options;
-    const options = { scheduler: cluster.scheduler, lockTtlMs, lifetimeMs };
-    this.server = hasSql(context)
-      ? context.sqlNode((interfaces, code) => bootSqlServer(interfaces, covered(context, code), options))
-      : undefined;
+    this.server = hasSql(context) ? addSqlServer(context, cluster) : undefined;
   }
 
   private newClient(): Client {

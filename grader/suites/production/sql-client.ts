@@ -1,12 +1,28 @@
 import type { CallResult } from '#cluster/client/store-connection';
 import type { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
-import type { ScriptResult, SqlServerService, TextRows } from '#harness/scenario/sql/sql-server';
+import type { ScenarioContext } from '#harness/scenario/context';
+import {
+  type ScriptResult,
+  type SqlServerService,
+  type TextRows,
+  bootSqlServer,
+} from '#harness/scenario/sql/sql-server';
 import type { ClientOperation } from '#harness/scenario/verdict';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
+import type { SchemaTimes } from '#sql/catalogue/schema-times';
+
+import { type ProductionCluster, covered } from './production-cluster';
 
 export type SqlServerNode = SimulatedNode<SqlServerService>;
+
+/** Adds a SQL server to the cluster. The caller starts it. @param times default: those of a real server */
+export function addSqlServer(context: ScenarioContext, cluster: ProductionCluster, times?: SchemaTimes): SqlServerNode {
+  const { lockTtlMs, lifetimeMs } = cluster.options;
+  const options = { scheduler: cluster.scheduler, lockTtlMs, lifetimeMs, ...(times && { times }) };
+  return context.sqlNode((interfaces, code) => bootSqlServer(interfaces, covered(context, code), options));
+}
 
 /** MySQL's codes for a lock wait timeout, a conflict and a changed table. The transaction had no effect. */
 const RETRYABLE_CODES = [1205, 1213, 1412];

@@ -2,10 +2,9 @@
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bootSqlServer } from '#harness/scenario/sql/sql-server';
 
-import { type ProductionCluster, covered } from './production-cluster';
-import type { SqlServerNode } from './sql-client';
+import type { ProductionCluster } from './production-cluster';
+import { type SqlServerNode, addSqlServer } from './sql-client';
 
 /** With these rows, the table is larger than two regions of the largest size that a seed draws. */
 const ROWS = 20;
@@ -22,11 +21,8 @@ export class SqlSteps {
     private readonly context: ScenarioContext,
     private readonly cluster: ProductionCluster,
   ) {
-    const { lockTtlMs, lifetimeMs } = cluster.options;
-    const options = { scheduler: cluster.scheduler, lockTtlMs, lifetimeMs };
-    const server = (): SqlServerNode =>
-      context.sqlNode((interfaces, code) => bootSqlServer(interfaces, covered(context, code), options));
-    [this.first, this.second] = [server(), server()];
+    this.first = addSqlServer(context, cluster);
+    this.second = addSqlServer(context, cluster);
   }
 
   async open(): Promise<void> {

@@ -1,13 +1,12 @@
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bootSqlServer } from '#harness/scenario/sql/sql-server';
 import { purpose } from '#harness/simulation/choices/choices';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import type { SchemaTimes } from '#sql/catalogue/schema-times';
 
-import { type ProductionCluster, covered } from './production-cluster';
-import { SqlClient, type SqlServerNode } from './sql-client';
+import type { ProductionCluster } from './production-cluster';
+import { SqlClient, type SqlServerNode, addSqlServer } from './sql-client';
 import { Accounts, Notes, type SqlTable, Users } from './sql-tables';
 
 const SQL = purpose('production: SQL');
@@ -55,12 +54,9 @@ export class SqlWorkload {
 
   constructor(
     private readonly context: ScenarioContext,
-    { scheduler, options: { lockTtlMs, lifetimeMs } }: ProductionCluster,
+    cluster: ProductionCluster,
   ) {
-    const options = { scheduler, lockTtlMs, lifetimeMs, times: TIMES };
-    this.servers = Array.from({ length: SERVERS }, () =>
-      context.sqlNode((interfaces, code) => bootSqlServer(interfaces, covered(context, code), options)),
-    );
+    this.servers = Array.from({ length: SERVERS }, () => addSqlServer(context, cluster, TIMES));
     this.clients = Array.from({ length: CLIENTS }, () => new SqlClient(context.client(), this.servers));
     this.administrator = new SqlClient(context.client(), this.servers);
     this.accounts = new Accounts(context);
