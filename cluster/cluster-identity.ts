@@ -99,7 +99,7 @@ export class ClusterIdentity {
   }
 
   /**
-   * Checks the identity with which a store has answered. The first complete identity is kept for ever.
+   * Checks the identity with which a store has answered. The first complete identity is kept forever.
    * @returns the problem, if the store is of another cluster
    */
   answered(cluster: string, storeId?: number): string | undefined {

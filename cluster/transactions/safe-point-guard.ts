@@ -30,7 +30,7 @@ export class SafePointGuard {
 
   /**
    * Checks the timestamp of a request. Call it after taking the snapshot of the request. Then a collection that is
-   * under way has either raised the safe point, or has deleted nothing from that snapshot.
+   * in progress has either raised the safe point, or has deleted nothing from that snapshot.
    *
    * @param leadership that of the snapshot; `undefined` if it is not known
    * @throws TypeKVError `InvalidArgument` if the timestamp is below the safe point

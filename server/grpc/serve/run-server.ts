@@ -18,7 +18,7 @@ export interface RunningServer {
 export interface RunOptions {
   /** How long `stop` waits for the calls in flight, in milliseconds. Then it closes all connections. */
   readonly graceMs: number;
-  /** Called when the server begins to stop, to end the calls that would last for ever. */
+  /** Called when the server begins to stop, to end the calls that would last forever. */
   readonly endCalls?: () => void;
   /** Default: connections are not encrypted. */
   readonly credentials?: ServerCredentials | undefined;
