@@ -96,7 +96,7 @@ export class AssembledStore {
     const { engine, member, collectBatch } = environment;
     const membership = (this.membership = member && this.membershipOf(member));
     const transport = membership?.carry(environment.transport) ?? environment.transport;
-    const ticker = member && new Ticker(environment.runtime);
+    const ticker = member && new Ticker(environment.runtime, () => this.store.isHibernating);
     this.store = new Store(options.config, {
       ...environment,
       ticker,
@@ -236,7 +236,13 @@ export class AssembledStore {
       {
         engine,
         runtime,
-        transport,
+        transport: {
+          send: (message) => {
+            transport.send(message);
+            this.store.sendsTo(message.toPeer!.storeId);
+          },
+          sendSnapshot: (message, chunks) => transport.sendSnapshot(message, chunks),
+        },
         failed,
         wallClock,
         observer,

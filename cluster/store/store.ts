@@ -224,6 +224,16 @@ export class Store {
     if (this.ticks % this.config.reportTicks === 0) this.reports?.reportHibernating(this.hibernation.hibernating());
   }
 
+  /** Whether all regions of this store hibernate. */
+  get isHibernating(): boolean {
+    return this.hibernation?.awake().next().done === true;
+  }
+
+  /** Called when this process sends a message of the scheduler's group to a store. See `Hibernation.piggyback`. */
+  sendsTo(storeId: number): void {
+    if (this.state === 'running') this.hibernation?.piggyback(storeId);
+  }
+
   private wakeLeader(regionId: number): void {
     const peer = this.peers.get(regionId);
     if (peer !== undefined) this.hibernation?.requested(peer);

@@ -5,6 +5,7 @@ import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
 import { startStoreServer } from '#server/grpc/serve/serve';
 import { productionConfig } from '#cluster/profiles';
+import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import type { StoreCalls } from '#cluster/services/store-methods';
 import type { StoreConfig } from '#cluster/store/store-config';
 import { observers } from '#cluster/store/store-observer';
@@ -78,11 +79,13 @@ export async function runStore(
   const eventLog = new EventLog(log);
   const security = options.security && readSecurity(options.security);
   const { cluster, agreement } = identifyStore(options, events);
+  let isServing = false;
   const scheduler =
     member &&
     new SchedulerAccess(addresses, {
       cluster,
       storeId,
+      ownCalls: (): SchedulerCalls | undefined => (isServing ? schedulerCalls : undefined),
       reconnected: () => assembled.store.schedulerRestarted(),
       ...(security && { security }),
     });
@@ -181,10 +184,12 @@ export async function runStore(
       ...(schedulerCalls && { scheduler: schedulerCalls }),
     },
   });
+  isServing = true;
   eventLog.started(address, listen);
   return {
     inspect,
     async stop() {
+      isServing = false;
       await server.stop();
       await assembled.stop();
       scheduler?.close();

@@ -128,3 +128,16 @@ test('a follower that slept through its removal asks after hibernateTicksMax', a
   for (let i = 0; i < 130; i++) await tick();
   expect(cluster.peer(3, REGION)).toBeUndefined();
 });
+
+test('keep-alive messages accompany other messages to a store, and continue when those end', async () => {
+  const { cluster, sent } = await hibernating();
+  const sentTo2 = (): number => sent.filter(({ toPeer }) => toPeer!.storeId === 2).length;
+  sent.length = 0;
+  for (let i = 0; i < 10; i++) {
+    cluster.store(1).sendsTo(2);
+    await ticks(cluster, 3);
+  }
+  expect(sentTo2()).toBe(10);
+  await ticks(cluster, 20);
+  expect(sentTo2()).toBe(20);
+});

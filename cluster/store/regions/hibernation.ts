@@ -63,6 +63,8 @@ export class Hibernation implements PeerHibernation {
   private readonly hibernatingPeers = new Map<Peer, Hibernating>();
   /** The tick at which each other store was last heard. */
   private readonly heard = new Map<number, number>();
+  /** The tick at which a keep-alive message last accompanied another message, by store. */
+  private readonly piggybacked = new Map<number, number>();
   /** `undefined` after a peer has begun or ended to hibernate. A hibernating peer does not change. */
   private summary: Summary | undefined;
   private ticks = 0;
@@ -104,8 +106,24 @@ export class Hibernation implements PeerHibernation {
   tick(): void {
     this.ticks++;
     if (this.ticks % this.config.heartbeatTicks === 0 && this.mayHaveToWake()) this.wakeFollowers();
-    if (this.ticks % this.keepAliveTicks === 0)
-      for (const storeId of this.summarize().followerStores) this.tellAlive(storeId);
+    for (const storeId of this.summarize().followerStores) if (this.isKeepAliveDue(storeId)) this.tellAlive(storeId);
+  }
+
+  /**
+   * Called when this process sends another message to a store. A keep-alive message that is due soon goes into the same
+   * batch, so that it wakes neither process by itself.
+   */
+  piggyback(storeId: number): void {
+    const ticks = this.ticks - (this.piggybacked.get(storeId) ?? -Infinity);
+    if (2 * ticks < this.keepAliveTicks || !this.summarize().followerStores.has(storeId)) return;
+    this.piggybacked.set(storeId, this.ticks);
+    this.tellAlive(storeId);
+  }
+
+  /** After a piggybacked message, the next one is two ticks late, so that it can be piggybacked in spite of jitter. */
+  private isKeepAliveDue(storeId: number): boolean {
+    const start = (this.piggybacked.get(storeId) ?? -2) + 2;
+    return this.ticks > start && (this.ticks - start) % this.keepAliveTicks === 0;
   }
 
   private get keepAliveTicks(): number {

@@ -132,7 +132,7 @@ const TRANSFER = RegionHeartbeatResponse.create({ regionId: 1, transferLeader: {
 
 const messageFrom = (storeId: number): RaftMessage => RaftMessage.create({ fromPeer: { id: 0, storeId } });
 
-test('1,000 hibernating regions send ten reports per second, and each gets its turn', async () => {
+test('1,000 hibernating regions send 50 reports in five seconds, and each gets its turn', async () => {
   const reported = await new ManyLeaders().reportedIn(104);
   expect([reported.length, new Set(reported).size]).toEqual([1_000, 1_000]);
 });

@@ -44,10 +44,10 @@ interface Report {
 const SLOW_SNAPSHOT_TICKS = 600;
 
 /**
- * In the production profile, at most this many hibernating regions repeat their reports in one interval of reports. So
- * the cost of an idle store does not grow with its regions.
+ * In the production profile, hibernating regions repeat their reports together, once per `hibernatingReportTicks`, and
+ * at most this many. So the cost of an idle store does not grow with its regions.
  */
-const REPEATED_REPORTS_MAX = 10;
+const REPEATED_REPORTS_MAX = 50;
 
 /**
  * After an order, `REPEATED_REPORTS_MAX` does not apply for this many ticks. The scheduler probably has more orders,
@@ -69,7 +69,7 @@ export class SchedulerReports {
   /** The scheduler's last refusal, so that it is logged once and not with every report. */
   private lastRefusal = '';
   private orderedAtTick = -Infinity;
-  private checkedAtTick = 0;
+  private repeatedAtTick = 0;
   /** `undefined` in the course profile, in which a transfer starts at once. */
   private readonly transfers: LeaderTransfers | undefined;
 
@@ -140,18 +140,18 @@ export class SchedulerReports {
       if (tick === undefined) this.reportEvery(peer, interval);
       else if (this.ticks - tick >= interval) due.push({ peer, tick });
     }
+    if (due.length === 0 || this.ticks - this.repeatedAtTick < interval) return;
+    this.repeatedAtTick = this.ticks;
     due.sort((left, right) => left.tick - right.tick);
     for (const { peer } of due.splice(0, REPEATED_REPORTS_MAX)) this.reportEvery(peer, interval);
     if (due.length > 0) this.checkKnown(due[0]!.peer);
   }
 
   /**
-   * Asks from time to time whether the scheduler still knows a region whose report is overdue. A scheduler that is
-   * elected again on the same store has forgotten all regions, and no call need have failed.
+   * Asks whether the scheduler still knows a region whose report is overdue. A scheduler that is elected again on the
+   * same store has forgotten all regions, and no call need have failed.
    */
   private checkKnown({ regionId }: Peer): void {
-    if (this.ticks - this.checkedAtTick < this.config.hibernatingReportTicks) return;
-    this.checkedAtTick = this.ticks;
     this.environment.scheduler.getRegionById(regionId).then(
       (found) => found === undefined && this.repeatAll(),
       // The question is repeated for as long as reports are overdue.

@@ -71,3 +71,21 @@ test('a scheduler that always takes longer than the first timeout still answers'
     await slow.stop();
   }
 });
+
+test('a store calls its own scheduler without a socket, and asks the others if that one does not answer', async () => {
+  const other = await serve(async () => 2);
+  const answers = [Promise.resolve(AllocIDResponse.create({ id: 1 })), new Promise<never>(() => undefined)];
+  const calls = { allocID: () => answers.shift()! } as Partial<SchedulerCalls> as SchedulerCalls;
+  const addresses = new Map([
+    [1, 'no address'],
+    [2, other.address],
+  ]);
+  const connection = new SchedulerConnection(addresses, { storeId: 1, ownCalls: () => calls, tryTimeoutMs: 50 });
+  const next = async (): Promise<number> => (await connection.calls.allocID({ header: undefined })).id;
+  try {
+    expect([await next(), await next()]).toEqual([1, 2]);
+  } finally {
+    connection.close();
+    await other.stop();
+  }
+});

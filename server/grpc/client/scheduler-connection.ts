@@ -16,6 +16,11 @@ export interface SchedulerConnectionOptions extends Partial<DiscoveryOptions> {
   readonly security?: Security;
   /** The cluster whose stores must answer. Default: nothing is checked. */
   readonly cluster?: ClusterIdentity;
+  /**
+   * The scheduler's methods on the store `storeId`, which is the caller itself. They are called without gRPC.
+   * `undefined` while that store does not serve.
+   */
+  readonly ownCalls?: () => SchedulerCalls | undefined;
 }
 
 /** The timeout for connecting to a member, in milliseconds. */
@@ -62,6 +67,8 @@ export class SchedulerConnection {
 
   private call(storeId: number, method: string, request: object, timeoutMs: number): Promise<object> {
     if (this.search.isClosed) return Promise.reject(new Unavailable('the connection to the scheduler is closed'));
+    const ownCalls = storeId === this.options.storeId ? this.options.ownCalls?.() : undefined;
+    if (ownCalls !== undefined) return callDirectly(ownCalls, method, request, timeoutMs);
     let member = this.members.get(storeId);
     if (member === undefined) {
       const address = this.directory.knows(storeId) ? this.directory.get(storeId) : undefined;
@@ -75,6 +82,17 @@ export class SchedulerConnection {
     this.members.get(storeId)?.close();
     this.members.delete(storeId);
   }
+}
+
+/** Calls a method in this process. It needs a timeout too, because a scheduler without a quorum does not answer. */
+function callDirectly(calls: SchedulerCalls, method: string, request: object, timeoutMs: number): Promise<object> {
+  const call = calls[method as keyof SchedulerCalls] as (request: object) => Promise<object>;
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Unavailable('the scheduler does not answer in time')), timeoutMs);
+    void call(request)
+      .then(resolve, reject)
+      .finally(() => clearTimeout(timer));
+  });
 }
 
 /** The connection to one store that may be the scheduler. */
