@@ -16,6 +16,21 @@ export interface Answer {
   readonly affectedRows: number;
 }
 
+export interface ColumnDefinition {
+  readonly name: string;
+  readonly characterSet: number;
+  readonly type: number;
+  readonly flags: number;
+}
+
+/** The answer to a statement, with the bytes of its values. */
+export interface RawAnswer {
+  readonly columns: readonly ColumnDefinition[];
+  readonly rows: readonly (readonly (Buffer | null)[])[];
+  readonly affectedRows: number;
+  readonly insertId: number;
+}
+
 /** An error of the server. */
 export class AnswerError extends Error {
   override readonly name = 'AnswerError';
@@ -119,24 +134,27 @@ export class SqlClient {
 
   /** @throws AnswerError */
   async query(sql: string): Promise<Answer> {
+    const { columns, rows, affectedRows } = await this.queryRaw(Buffer.from(sql));
+    const texts = rows.map((row) => row.map((value) => value?.toString() ?? null));
+    return { columns: columns.map(({ name }) => name), rows: texts, affectedRows };
+  }
+
+  /** @throws AnswerError */
+  async queryRaw(sql: Buffer): Promise<RawAnswer> {
     this.packets.startCommand();
-    await this.send(new Payload().integer(COMMAND.query, 1).bytes(Buffer.from(sql)).toBuffer());
+    await this.send(new Payload().integer(COMMAND.query, 1).bytes(sql).toBuffer());
     const first = new PayloadReader(await this.read());
     const count = first.length();
-    if (count === 0) return { columns: [], rows: [], affectedRows: first.length() };
-    const columns: string[] = [];
-    for (let i = 0; i < count; i++) {
-      const definition = new PayloadReader(await this.read());
-      const names = Array.from({ length: 5 }, () => definition.text().toString());
-      columns.push(names[4]!);
-    }
+    if (count === 0) return { columns: [], rows: [], affectedRows: first.length(), insertId: first.length() };
+    const columns: ColumnDefinition[] = [];
+    for (let i = 0; i < count; i++) columns.push(columnDefinition(new PayloadReader(await this.read())));
     await this.read();
-    const rows: (string | null)[][] = [];
+    const rows: (Buffer | null)[][] = [];
     for (let row = await this.read(); row[0] !== 0xfe || row.length > 8; row = await this.read()) {
       const reader = new PayloadReader(row);
-      rows.push(columns.map(() => reader.nullableText()?.toString() ?? null));
+      rows.push(columns.map(() => reader.nullableText() ?? null));
     }
-    return { columns, rows, affectedRows: 0 };
+    return { columns, rows, affectedRows: 0, insertId: 0 };
   }
 
   /**
@@ -169,4 +187,10 @@ export class SqlClient {
     ];
     throw new AnswerError(payload.readUInt16LE(1), state, message);
   }
+}
+
+function columnDefinition(reader: PayloadReader): ColumnDefinition {
+  const names = Array.from({ length: 6 }, () => reader.text().toString());
+  const fields = reader.text();
+  return { name: names[4]!, characterSet: fields.readUInt16LE(0), type: fields[6]!, flags: fields.readUInt16LE(7) };
 }
