@@ -11,6 +11,10 @@ export interface ColumnType {
   /** For decimals: the number of digits after the point. For times: the number of digits of fractional seconds. */
   readonly scale?: number;
   readonly isUnsigned?: boolean;
+  /** For text: the name of the collation, which also names the character set. Missing: UTF-8, by code points. */
+  readonly collation?: string;
+  /** For `ENUM` and `SET`: the allowed values, in their order. A row stores the text of its value. */
+  readonly members?: readonly string[];
 }
 
 /** The kind of values that a column holds: see `Value`. */
@@ -22,6 +26,8 @@ const KINDS = {
   mediumint: 'integer',
   int: 'integer',
   bigint: 'integer',
+  year: 'integer',
+  bit: 'integer',
   decimal: 'decimal',
   float: 'double',
   double: 'double',
@@ -31,6 +37,9 @@ const KINDS = {
   text: 'text',
   mediumtext: 'text',
   longtext: 'text',
+  enum: 'text',
+  set: 'text',
+  json: 'text',
   binary: 'binary',
   varbinary: 'binary',
   tinyblob: 'binary',

@@ -26,11 +26,23 @@ export interface TableJob extends Job {
 
 export type SchemaJob = IndexJob | ColumnJob | TableJob;
 
+/** A stored query. */
+export interface View {
+  readonly database: string;
+  readonly name: string;
+  readonly columns: readonly string[];
+  /** The query, as SQL. */
+  readonly query: string;
+}
+
 /** All definitions of a cluster. Every change makes a new version. */
 export interface Schema {
   readonly version: number;
   readonly databases: readonly string[];
   readonly tables: readonly Table[];
+  readonly views?: readonly View[];
+  /** The collation of new tables, by the lower-case name of each database that has one. */
+  readonly collations?: Readonly<Record<string, string>>;
   readonly nextTableId: number;
   readonly jobs: readonly SchemaJob[];
   /**

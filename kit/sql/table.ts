@@ -49,6 +49,30 @@ export interface Index {
   readonly columns: readonly number[];
   readonly isUnique: boolean;
   readonly state: IndexState;
+  /** For each column: how many characters or bytes of a value the index has, or 0 for all. Missing: all. */
+  readonly prefixLengths?: readonly number[];
+  readonly comment?: string;
+}
+
+export type ReferentialAction = 'restrict' | 'no action' | 'cascade' | 'set null';
+
+/** A foreign key. It names its parent, because a dump creates children before their parents. */
+export interface ForeignKey {
+  readonly name: string;
+  /** The ids of the child's columns. The primary key or an index of the child begins with them. */
+  readonly columns: readonly number[];
+  readonly parent: { readonly database: string; readonly name: string; readonly columns: readonly string[] };
+  readonly onDelete: ReferentialAction;
+  readonly onUpdate: ReferentialAction;
+}
+
+/** A `CHECK` constraint. */
+export interface Check {
+  readonly name: string;
+  /** The condition, as SQL. */
+  readonly condition: string;
+  /** The id of the column in whose definition the constraint stands. Missing for a constraint of the table. */
+  readonly column?: number;
 }
 
 export interface Table {
@@ -64,6 +88,10 @@ export interface Table {
   readonly primaryKey: readonly number[];
   readonly indexes: readonly Index[];
   readonly nextIndexId: number;
+  readonly foreignKeys?: readonly ForeignKey[];
+  readonly checks?: readonly Check[];
+  /** The collation of new text columns that name none. */
+  readonly collation?: string;
   readonly comment?: string;
 }
 

@@ -1,4 +1,4 @@
-import type { ValueKind } from '#kit/sql/column-type';
+import type { ColumnType, ValueKind } from '#kit/sql/column-type';
 import { SCALE_MAX } from '#kit/sql/decimal';
 
 export type TypeKind = 'null' | ValueKind;
@@ -14,6 +14,10 @@ export interface SqlType {
    * displayed.
    */
   readonly scale?: number;
+  /** Text: the name of the collation. Missing: the default. */
+  readonly collation?: string;
+  /** The type of the column, if the values are those of a column, unchanged. */
+  readonly declared?: ColumnType;
 }
 
 export const NULL_TYPE: SqlType = { kind: 'null' };
