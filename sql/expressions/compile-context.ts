@@ -1,4 +1,6 @@
 import type { AggregateNode, QueryNode } from '#sql/parser/ast';
+import type { SqlType } from '#sql/values/sql-type';
+import type { SqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
 
 import type { Expression } from './expression';
@@ -13,8 +15,37 @@ export interface SessionFacts {
   readonly rowCount: bigint;
   /** When the statement began, in milliseconds since 1970. */
   readonly startedAtMs: number;
+  /** The collation of text literals. Missing: the default. */
+  readonly collation?: string | undefined;
+  /**
+   * Whether the statement writes in strict mode. Then a division by zero (1365) and a text that is no number (1292) are
+   * errors. Otherwise they are warnings.
+   */
+  readonly isStrict?: boolean;
+  /** Missing where an expression must not have effects: at a store, and in a default or a check. */
+  readonly effects?: SessionEffects;
   /** @returns `undefined` if there is no such variable */
-  variable(name: string, isSystem: boolean): Value | undefined;
+  variable(name: string, isSystem: boolean, isGlobal?: boolean): Value | undefined;
+  /** The type with which a user variable was set. Missing: the type follows from the value. */
+  variableType?(name: string): SqlType | undefined;
+  warn?(warning: SqlError): void;
+}
+
+/** The effects of expressions on their session. The asynchronous ones throw if the statement is killed. */
+export interface SessionEffects {
+  /** `@name := value` */
+  setVariable(name: string, value: Value, type: SqlType): void;
+  /** `LAST_INSERT_ID(id)` */
+  setLastInsertId(id: bigint): void;
+  sleep(ms: number): Promise<void>;
+  /** @returns whether the session has got the named lock in time. `timeoutMs` can be `Infinity` */
+  getLock(name: string, timeoutMs: number): Promise<boolean>;
+  /** @returns `false` if another session has the lock, `undefined` if no session has it */
+  releaseLock(name: string): Promise<boolean | undefined>;
+  /** @returns how many locks were released. A lock counts as often as the session has got it */
+  releaseAllLocks(): Promise<number>;
+  /** @returns the connection id of the session that has the lock */
+  lockHolder(name: string): Promise<number | undefined>;
 }
 
 /** A query inside an expression, ready to run. */
@@ -39,6 +70,8 @@ export interface CompileContext {
   readonly alias?: (name: string) => Expression | undefined;
   /** Resolves `VALUES(column)` in `ON DUPLICATE KEY UPDATE` to the value that the statement tried to insert. */
   readonly newValue?: (column: string) => Expression;
+  /** Resolves `DEFAULT(column)`. */
+  readonly defaultValue?: (column: string) => Expression;
   /** The name of the clause, for error messages. */
   readonly place?: string;
 }

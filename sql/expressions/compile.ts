@@ -24,7 +24,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'column':
       return (node.table === undefined ? context.alias?.(node.name) : undefined) ?? scope.column(node, context.place);
     case 'variable':
-      return variable(node.name, node.isSystem, context);
+      return variable(node, context);
     case 'binary':
     case 'logical':
       return apply(node, [of(node.left), of(node.right)], session);
@@ -59,14 +59,18 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'row':
       throw new SqlError(1241, '21000', 'Operand should contain 1 column(s)');
     case 'default':
-      throw unsupported('DEFAULT here');
+      if (node.column === undefined || context.defaultValue === undefined) throw unsupported('DEFAULT here');
+      return context.defaultValue(node.column);
   }
 }
 
-function variable(name: string, isSystem: boolean, { session }: CompileContext): Expression {
-  const value = session.variable(name, isSystem);
+function variable(
+  { name, isSystem, isGlobal }: Extract<ExpressionNode, { kind: 'variable' }>,
+  { session }: CompileContext,
+): Expression {
+  const value = session.variable(name, isSystem, isGlobal);
   if (value === undefined) throw new SqlError(1193, 'HY000', `Unknown system variable '${name}'`);
-  return constant(value, typeOfValue(value));
+  return constant(value, (isSystem ? undefined : session.variableType?.(name)) ?? typeOfValue(value));
 }
 
 /** The SQL type of a value that is not part of the statement's text: a parameter, or a variable. */

@@ -31,7 +31,7 @@ export type ExpressionNode =
   | { readonly kind: 'literal'; readonly value: Value; readonly type: SqlType }
   | { readonly kind: 'parameter'; readonly index: number }
   | { readonly kind: 'column'; readonly name: string; readonly table?: string; readonly database?: string }
-  | { readonly kind: 'variable'; readonly name: string; readonly isSystem: boolean }
+  | { readonly kind: 'variable'; readonly name: string; readonly isSystem: boolean; readonly isGlobal?: boolean }
   | {
       readonly kind: 'binary';
       readonly operator: BinaryOperator;

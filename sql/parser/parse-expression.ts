@@ -200,7 +200,8 @@ function parsePrimary(parser: ExpressionParser): ExpressionNode {
 function parseVariable(tokens: TokenStream): ExpressionNode {
   const { text } = tokens.take();
   const isSystem = text.startsWith('@@');
-  return { kind: 'variable', name: text.replace(/^@@?(?:(?:session|global|local)\.)?/i, '').toLowerCase(), isSystem };
+  const name = text.replace(/^@(?:@(?:(?:session|global|local)\.)?)?/i, '').toLowerCase();
+  return { kind: 'variable', name, isSystem, ...(/^@@global\./i.test(text) && { isGlobal: true }) };
 }
 
 function parseParentheses(parser: ExpressionParser): ExpressionNode {
