@@ -1,6 +1,7 @@
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { Row } from '#kit/sql/value';
 
+import type { Interruption } from './interruption';
 import type { MemoryBudget } from './memory-budget';
 
 /** The methods of a transaction with which a query reads and locks rows. */
@@ -13,6 +14,7 @@ export type RowReader = Pick<
 export interface Execution {
   readonly transaction: RowReader;
   readonly memory: MemoryBudget;
+  readonly interruption?: Interruption;
 }
 
 /** One line of `EXPLAIN`. */

@@ -1,4 +1,5 @@
 import type { Schema } from '#kit/sql/schema';
+import type { Table } from '#kit/sql/table';
 import type { Execution, PlanNode } from '#sql/executor/plan-node';
 import type { CompileContext, SessionFacts } from '#sql/expressions/compile-context';
 import type { Expression } from '#sql/expressions/expression';
@@ -12,6 +13,16 @@ export interface ResultColumn {
   readonly type: SqlType;
   /** The alias of the table from which the column comes. */
   readonly table?: string;
+  /** The stored column whose values these are. Missing for a computed column. */
+  readonly origin?: ColumnOrigin;
+  /** Whether no value is NULL. An outer join makes a `NOT NULL` column nullable. Default: false. */
+  readonly isNotNull?: boolean;
+}
+
+export interface ColumnOrigin {
+  readonly table: Table;
+  /** The id of the column in `table`. */
+  readonly column: number;
 }
 
 /** An executable query. Its rows can have extra values after the result columns, such as sort keys. */
