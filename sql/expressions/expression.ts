@@ -39,6 +39,8 @@ export interface Expression {
   /** The position of the value in the rows of the query, if the expression is a column. */
   readonly slot?: number;
   readonly test?: Test;
+  /** Simpler conditions that are all true exactly if this one is, such as the two comparisons of `BETWEEN`. */
+  readonly conjuncts?: readonly Expression[];
   /**
    * The operation and operands from which the expression was built. Missing if a store cannot rebuild it, for example
    * because it is a subquery.
