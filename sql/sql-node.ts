@@ -43,10 +43,18 @@ export class SqlNode {
     return this.upkeep.stop();
   }
 
-  session(user = 'root', database?: string): Session {
+  session(
+    user = 'root',
+    database?: string,
+    connection?: { readonly id: number; readonly host?: string; disconnect(): void },
+  ): Session {
     const { schema: node, upkeep, ids, options } = this;
     const shared = { node, upkeep, ids, now: options.now };
-    return new Session(shared, { user: `${user}@localhost`, connectionId: ++this.sessions, database });
+    return new Session(shared, {
+      user: `${user}@localhost`,
+      connectionId: connection?.id ?? ++this.sessions,
+      database,
+    });
   }
 
   /** Parses a statement, with a cache of recently parsed statements. */

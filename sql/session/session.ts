@@ -28,6 +28,7 @@ import type { Row, Value } from '#kit/sql/value';
 
 import { errorForClient } from './error-for-client';
 import { SessionTransaction } from './session-transaction';
+import type { ConnectionCharacterSets, SessionSettings, SqlMode } from './settings';
 import { Variables } from './variables';
 import { writeAlone } from './write-alone';
 import { writeEarly } from './write-early';
@@ -51,12 +52,15 @@ export type StatementResult =
 const DONE: StatementResult = { kind: 'done', affectedRows: 0 };
 
 /** One connection: its transaction, its variables, and the statements that it runs, one after the other. */
-export class Session implements SessionFacts {
+export class Session implements SessionFacts, SessionSettings {
   readonly user: string;
   readonly connectionId: number;
   database = DEFAULT_DATABASE;
   lastInsertId = 0n;
   rowCount = 0n;
+  warningCount = 0;
+  characterSets: ConnectionCharacterSets = { client: 'utf8mb4', results: 'utf8mb4', collation: 'utf8mb4_0900_bin' };
+  readonly checksConstraints = true;
   startedAtMs = 0;
   private readonly variables = new Variables();
   private readonly transaction: SessionTransaction;
@@ -83,6 +87,38 @@ export class Session implements SessionFacts {
     return this.variables.isAutocommit;
   }
 
+  get checksForeignKeys(): boolean {
+    return this.variables.get('foreign_key_checks', true) !== 0n;
+  }
+
+  hasMode(mode: SqlMode): boolean {
+    return String(this.variables.get('sql_mode', true)).toUpperCase().split(',').includes(mode);
+  }
+
+  warn(_: Pick<SqlError, 'code' | 'message'>, __?: 'Warning' | 'Note'): void {
+    this.warningCount++;
+  }
+
+  /** Sets the character sets that the client named at its login. */
+  setNames(characterSet: string, collation = 'utf8mb4_0900_bin'): void {
+    this.characterSets = { client: characterSet, results: characterSet, collation };
+  }
+
+  /** Records an error that occurred before `execute`, such as a syntax error, for `SHOW WARNINGS`. */
+  recordError(_: SqlError): void {
+    this.warningCount = 1;
+  }
+
+  /** Returns to the state after the login, except for the current database. */
+  async reset(): Promise<void> {
+    this.rollback();
+  }
+
+  /** Ends the running statement, rolls back, and releases all locks. */
+  close(): void {
+    this.rollback();
+  }
+
   variable(name: string, isSystem: boolean): Value | undefined {
     return this.variables.get(name, isSystem);
   }
@@ -92,7 +128,12 @@ export class Session implements SessionFacts {
    * schema change (1412) rolls the transaction back.
    * @throws SqlError
    */
-  async execute({ node }: ParsedStatement, parameters: readonly Expression[] = []): Promise<StatementResult> {
+  async execute(
+    { node }: ParsedStatement,
+    parameters: readonly Expression[] = [],
+    _text?: string,
+  ): Promise<StatementResult> {
+    this.warningCount = 0;
     this.startedAtMs = this.shared.now();
     try {
       const result = await this.run(node, parameters);

@@ -1,0 +1,31 @@
+import type { SqlError } from '#kit/sql/errors';
+
+/** The SQL modes that change what a statement does. */
+export type SqlMode =
+  | 'STRICT_TRANS_TABLES'
+  | 'STRICT_ALL_TABLES'
+  | 'NO_AUTO_VALUE_ON_ZERO'
+  | 'ERROR_FOR_DIVISION_BY_ZERO'
+  | 'NO_ZERO_DATE'
+  | 'NO_ZERO_IN_DATE'
+  | 'ONLY_FULL_GROUP_BY';
+
+/** How the bytes of a connection are read and written. */
+export interface ConnectionCharacterSets {
+  /** The character set of statements. */
+  readonly client: string;
+  /** The character set of results. `undefined`: each value is sent in the character set of its column. */
+  readonly results: string | undefined;
+  /** The collation of literals. */
+  readonly collation: string;
+}
+
+/** The variables of a session that statements obey, and the place for their warnings. */
+export interface SessionSettings {
+  readonly characterSets: ConnectionCharacterSets;
+  readonly checksForeignKeys: boolean;
+  readonly checksConstraints: boolean;
+  hasMode(mode: SqlMode): boolean;
+  /** Adds a line to `SHOW WARNINGS`. */
+  warn(warning: Pick<SqlError, 'code' | 'message'>, level?: 'Warning' | 'Note'): void;
+}
