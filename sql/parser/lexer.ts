@@ -1,10 +1,15 @@
-import { syntaxError } from '#kit/sql/errors';
+import { syntaxError, unsupported } from '#kit/sql/errors';
+
+import { validText } from './raw-bytes';
 
 export type TokenKind = 'word' | 'quoted' | 'text' | 'hex' | 'number' | 'parameter' | 'variable' | 'symbol' | 'end';
 
 export interface Token {
   readonly kind: TokenKind;
-  /** The token's text. For a quoted text, the quotes are removed and the escapes are resolved. */
+  /**
+   * The token's text. For a quoted text, the quotes are removed and the escapes are resolved; it can have raw bytes.
+   * For a hex or bit literal, it is two hex digits per byte.
+   */
   readonly text: string;
   /** If the token is a word, its text in upper case, for comparison with keywords. */
   readonly word: string;
@@ -13,61 +18,127 @@ export interface Token {
   readonly end: number;
 }
 
-const SPACE = /(?:\s|--(?=\s|$)[^\n]*|#[^\n]*|\/\*(?!!)[\s\S]*?\*\/)+/y;
+/** The settings of a connection that decide what a literal means. */
+export interface TextSettings {
+  /** The character set in which the client sent the statement. */
+  readonly characterSet: string;
+  /** The collation of text literals. Missing: the default. */
+  readonly collation?: string | undefined;
+}
+
+export const DEFAULT_TEXT_SETTINGS: TextSettings = { characterSet: 'utf8mb4' };
+
+/** The tokens of a statement are in memory together, so their number is limited. */
+const TOKENS_MAX = 10_000_000;
+
+const BLANKS = /\s+/y;
+const LINE_COMMENT = /(?:--(?=\s|$)|#)[^\n]*/y;
 /**
- * The start of a MySQL executable comment, with the minimum server version that executes it. MariaDB's own executable
- * comments are ignored.
+ * The start of an executable comment, with the minimum server version that executes it. MariaDB's own form, which has
+ * an `M` before the `!`, is a plain comment, as in MySQL.
  */
-const EXECUTED = /\/\*!\d*/y;
+const EXECUTED = /\/\*!(?:\d{5,6})?/y;
 /** This server's version, 8.0.11 as in `SERVER_VERSION`, in the numeric form of executable comments. */
 const OWN_VERSION = 80_011;
-const NUMBER = /(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?![\p{L}\d_$])/uy;
-const WORD = /[\p{L}\d_$]+/uy;
-const VARIABLE = /@@?(?:`[^`]+`|[\p{L}\d_$.]*)/uy;
-const HEX = /0x([\da-fA-F]+)|[xX]'([\da-fA-F]*)'/y;
-const BITS = /0b([01]+)|[bB]'([01]*)'/y;
+const NUMBER = /(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?![\w$\u0080-\uffff])/y;
+const WORD = /[\w$\u0080-\uffff]+/y;
+const VARIABLE = /@@?[\w$.\u0080-\uffff]*/y;
+const HEX = /0x[\da-fA-F]+(?![\w$])|[xX]'[\da-fA-F]*'/y;
+const BITS = /0b[01]+(?![\w$])|[bB]'[01]*'/y;
 const SYMBOL = /<=>|<<|>>|<>|!=|<=|>=|:=|\|\||&&|->>|->|[-+*/%=<>!~^&|(),.;]/y;
+/** The characters that end a run of plain characters inside each kind of quotes. */
+const SPECIAL: Readonly<Record<string, RegExp>> = { "'": /['\\]/g, '"': /["\\]/g, '`': /`/g };
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', '0': '\0', Z: '\x1a' };
 
 /** Splits a statement into tokens. */
 export class Lexer {
+  private readonly found: Token[] = [];
   private at = 0;
   private openComments = 0;
 
-  constructor(private readonly sql: string) {}
+  constructor(
+    readonly sql: string,
+    readonly settings = DEFAULT_TEXT_SETTINGS,
+  ) {}
 
-  /** @throws SqlError 1064 for an unexpected character or an unclosed quote */
-  tokens(): Token[] {
-    const found: Token[] = [];
-    do found.push(this.next());
-    while (found.at(-1)!.kind !== 'end');
-    return found;
+  /** @throws SqlError 1064 for an unexpected character or an unclosed quote, 1300 for a name that is no text */
+  tokens(): readonly Token[] {
+    this.advance(Infinity);
+    return this.found;
+  }
+
+  /**
+   * Reads the tokens that begin in the next `characters`. A caller can do other work between the calls.
+   * @returns whether the statement has ended
+   */
+  advance(characters: number): boolean {
+    const { found } = this;
+    for (const end = this.at + characters; found[found.length - 1]?.kind !== 'end'; found.push(this.next())) {
+      if (this.at >= end) return false;
+      if (found.length > TOKENS_MAX) throw unsupported(`statements of more than ${TOKENS_MAX} tokens: split it`);
+    }
+    return true;
   }
 
   private next(): Token {
     this.skipSpace();
     const start = this.at;
     const character = this.sql[start];
-    if (character === undefined) return this.token('end', '', start);
-    if (character === "'" || character === '"') return this.token('text', this.quoted(character, true), start);
-    if (character === '`') return this.token('quoted', this.quoted('`', false), start);
-    if (character === '?') return this.token('parameter', this.match(/\?/y)!, start);
-    if (character === '@') return this.token('variable', this.match(VARIABLE)!.replaceAll('`', ''), start);
-    const hex = this.match(HEX);
-    if (hex !== undefined) return this.token('hex', hex.replace(/^0x|^[xX]'|'$/g, ''), start);
-    const bits = this.match(BITS);
-    if (bits !== undefined)
-      return this.token('hex', BigInt(`0b0${bits.replace(/^0b|^[bB]'|'$/g, '')}`).toString(16), start);
-    const number = this.match(NUMBER);
+    switch (character) {
+      case undefined:
+        if (this.openComments > 0) throw syntaxError('a comment is not closed');
+        return this.token('end', '', start);
+      case ',':
+      case '(':
+      case ')':
+      case '?':
+        this.at++;
+        return this.token(character === '?' ? 'parameter' : 'symbol', character, start);
+      case "'":
+      case '"':
+        return this.token('text', this.quoted(character), start);
+      case '`':
+        return this.token('quoted', this.name(this.quoted('`')), start);
+      case '@':
+        return this.token('variable', this.name(this.variable()), start);
+      default:
+        return this.unquoted(character, start);
+    }
+  }
+
+  private unquoted(character: string, start: number): Token {
+    const bytes = character === '0' || this.sql[start + 1] === "'" ? this.hexDigits() : undefined;
+    if (bytes !== undefined) return this.token('hex', bytes, start);
+    const number = character <= '9' ? this.match(NUMBER) : undefined;
     if (number !== undefined) return this.token('number', number, start);
     const word = this.match(WORD);
-    if (word !== undefined) return this.token('word', word, start);
+    if (word !== undefined) return this.token('word', this.name(word), start);
     const symbol = this.match(SYMBOL);
     if (symbol !== undefined) return this.token('symbol', symbol, start);
-    throw syntaxError(
-      `unexpected character '${String.fromCodePoint(this.sql.codePointAt(start)!)}' at position ${start + 1}`,
-    );
+    throw syntaxError(`unexpected character '${character}' at position ${start + 1}`);
+  }
+
+  private hexDigits(): string | undefined {
+    const hex = this.match(HEX);
+    if (hex?.endsWith("'") && hex.length % 2 === 0) throw syntaxError(`${hex.slice(0, 80)} needs two digits per byte`);
+    const literal = hex ?? this.match(BITS);
+    if (literal === undefined) return undefined;
+    const digits = literal.slice(2, literal.endsWith("'") ? -1 : undefined);
+    if (hex !== undefined) return digits.length % 2 === 0 ? digits : `0${digits}`;
+    if (digits === '') return '';
+    const value = BigInt(`0b${digits}`);
+    return value.toString(16).padStart(2 * Math.ceil(digits.length / 8), '0');
+  }
+
+  private variable(): string {
+    const start = this.match(VARIABLE)!;
+    const quote = this.sql[this.at] ?? '';
+    return quote in SPECIAL && /[@.]$/.test(start) ? start + this.quoted(quote) : start;
+  }
+
+  private name(text: string): string {
+    return validText(text, this.settings.characterSet);
   }
 
   private token(kind: TokenKind, text: string, at: number): Token {
@@ -75,38 +146,51 @@ export class Lexer {
   }
 
   private match(pattern: RegExp): string | undefined {
-    pattern.lastIndex = this.at;
-    const found = pattern.exec(this.sql)?.[0];
-    if (found !== undefined) this.at += found.length;
-    return found;
+    const start = (pattern.lastIndex = this.at);
+    if (!pattern.test(this.sql)) return undefined;
+    this.at = pattern.lastIndex;
+    return this.sql.slice(start, this.at);
   }
 
   private skipSpace(): void {
-    for (;;) {
-      const before = this.at;
-      this.match(SPACE);
-      const executed = this.match(EXECUTED);
-      if (executed !== undefined && Number(executed.slice(3)) > OWN_VERSION) this.match(/[^]*?\*\//y);
-      else if (executed !== undefined) this.openComments++;
-      if (this.openComments > 0 && this.match(/\*\//y) !== undefined) this.openComments--;
-      if (this.at === before) return;
+    for (let before = -1; this.at !== before;) {
+      before = this.at;
+      const character = this.sql[before];
+      if (character === undefined) return;
+      if (character <= ' ' || character > '~') this.match(BLANKS);
+      else if (character === '-' || character === '#') this.match(LINE_COMMENT);
+      else if (character === '/' && this.sql[before + 1] === '*') this.enterComment();
+      else if (character === '*' && this.openComments > 0 && this.sql[before + 1] === '/') {
+        this.openComments--;
+        this.at += 2;
+      }
     }
   }
 
+  private enterComment(): void {
+    const start = this.at;
+    const executed = this.match(EXECUTED);
+    if (executed !== undefined && Number(executed.slice(3)) <= OWN_VERSION) return void this.openComments++;
+    const end = this.sql.indexOf('*/', start + 2);
+    if (end < 0) throw syntaxError(`the comment at position ${start + 1} is not closed`);
+    this.at = end + 2;
+  }
+
   /** Reads a quoted text or name. A doubled quote stands for one quote character. */
-  private quoted(quote: string, hasEscapes: boolean): string {
-    const special = hasEscapes ? new RegExp(`[${quote}\\\\]`, 'g') : new RegExp(quote, 'g');
+  private quoted(quote: string): string {
+    const { sql } = this;
+    const special = SPECIAL[quote]!;
     let text = '';
     let start = (special.lastIndex = this.at + 1);
-    for (let found = special.exec(this.sql); found !== null; found = special.exec(this.sql)) {
-      const { index } = found;
-      text += this.sql.slice(start, index);
-      const next = this.sql[index + 1];
-      if (found[0] === quote && next !== quote) {
+    while (special.test(sql)) {
+      const index = special.lastIndex - 1;
+      text += sql.slice(start, index);
+      const next = sql[index + 1];
+      if (sql[index] === quote && next !== quote) {
         this.at = index + 1;
         return text;
       }
-      text += found[0] === quote ? quote : escaped(next ?? '');
+      text += sql[index] === quote ? quote : escaped(next ?? '');
       start = special.lastIndex = index + 2;
     }
     throw syntaxError(`the ${quote} at position ${this.at + 1} is not closed`);

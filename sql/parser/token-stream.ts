@@ -1,7 +1,8 @@
 import { syntaxError, unsupported } from '#kit/sql/errors';
 
 import type { TableName } from './ast';
-import { Lexer, type Token } from './lexer';
+import { Lexer, type TextSettings, type Token } from './lexer';
+import { validText } from './raw-bytes';
 
 /** The reserved words. They need quotes to be used as names, and are never taken for an alias. */
 const RESERVED = new Set(
@@ -21,8 +22,34 @@ export class TokenStream {
   private position = 0;
   parameters = 0;
 
-  constructor(readonly sql: string) {
-    this.tokens = new Lexer(sql).tokens();
+  readonly sql: string;
+  readonly settings: TextSettings;
+
+  /** @param source the statement, or a lexer that has begun to read it */
+  constructor(source: string | Lexer, settings?: TextSettings) {
+    const lexer = typeof source === 'string' ? new Lexer(source, settings) : source;
+    this.sql = lexer.sql;
+    this.settings = lexer.settings;
+    this.tokens = lexer.tokens();
+  }
+
+  /** The number of tokens that were taken. */
+  get mark(): number {
+    return this.position;
+  }
+
+  /** The SQL of the tokens that were taken since `mark`. It has no comments, so it can be stored and parsed again. */
+  textSince(mark: number): string {
+    const taken = this.tokens.slice(mark, this.position);
+    return taken
+      .map(({ at, end }, i) => (i > 0 && taken[i - 1]!.end < at ? ' ' : '') + this.sql.slice(at, end))
+      .join('');
+  }
+
+  /** The text of the optimizer hint before the next token: a comment that begins with a plus sign. */
+  hint(): string | undefined {
+    const gap = this.sql.slice(this.lastEnd, this.next.at).trimStart();
+    return gap.startsWith('/*+') ? gap.slice(3, gap.indexOf('*/')) : undefined;
   }
 
   get next(): Token {
@@ -50,10 +77,11 @@ export class TokenStream {
 
   /** Whether the next tokens are these keywords and symbols. */
   isNext(...words: readonly string[]): boolean {
-    return words.every((word, i) => {
+    for (let i = 0; i < words.length; i++) {
       const token = this.peek(i);
-      return token.word === word || (token.kind === 'symbol' && token.text === word);
-    });
+      if ((token.kind === 'symbol' ? token.text : token.word) !== words[i]) return false;
+    }
+    return true;
   }
 
   /** Takes the keywords and symbols if they come next. */
@@ -65,7 +93,11 @@ export class TokenStream {
 
   /** Takes the next token if it is one of `words`, and returns that word. */
   acceptOneOf(...words: readonly string[]): string | undefined {
-    return words.find((word) => this.accept(word));
+    const { kind, text, word } = this.next;
+    const found = kind === 'symbol' ? text : word;
+    if (!words.includes(found)) return undefined;
+    this.position++;
+    return found;
   }
 
   expect(...words: readonly string[]): void {
@@ -90,14 +122,22 @@ export class TokenStream {
   }
 
   alias(): string | undefined {
-    if (this.accept('AS')) return this.next.kind === 'text' ? this.take().text : this.name('an alias');
+    if (this.accept('AS')) return this.next.kind === 'text' ? this.text() : this.name('an alias');
     const { kind, word } = this.next;
     return kind === 'quoted' || (kind === 'word' && !RESERVED.has(word)) ? this.take().text : undefined;
   }
 
+  /** @throws SqlError 1300 if the text has bytes that are no characters */
   text(): string {
-    if (this.next.kind !== 'text') throw this.error('expected a text in quotes');
-    return this.take().text;
+    return validText(this.rawText(), this.settings.characterSet);
+  }
+
+  /** Takes a text, which can have raw bytes. Adjacent texts are concatenated: `'a' 'b'` is `'ab'`. */
+  rawText(): string {
+    if (this.peek(0).kind !== 'text') throw this.error('expected a text in quotes');
+    let text = '';
+    while (this.next.kind === 'text') text += this.take().text;
+    return text;
   }
 
   wholeNumber(): number {
