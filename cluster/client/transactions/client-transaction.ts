@@ -48,7 +48,7 @@ export interface TransactionPage {
  */
 export class ClientTransaction {
   protected readonly writes = new WriteBuffer();
-  private readonly reads: SnapshotReads;
+  private reads: SnapshotReads;
   protected readonly keys: KeySpace;
   private isOver = false;
 
@@ -61,6 +61,20 @@ export class ClientTransaction {
   ) {
     this.keys = new KeySpace(options.keyPrefix);
     this.reads = new SnapshotReads(options, resolver, startTimestamp, beganAt);
+  }
+
+  /**
+   * Makes the following reads see all commits so far, as at the isolation level READ COMMITTED. The commit still fails
+   * if another transaction has written one of the written keys since the start, so no update is lost.
+   */
+  async renewSnapshot(): Promise<void> {
+    this.checkOpen();
+    this.reads = new SnapshotReads(this.options, this.resolver, await this.options.timestamp(), this.beganAt);
+  }
+
+  /** Whether the transaction has written or locked a key. */
+  get hasMutations(): boolean {
+    return !this.writes.isEmpty;
   }
 
   /** The value of the key; `undefined` if the key does not exist. */

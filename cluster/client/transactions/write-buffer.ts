@@ -47,6 +47,10 @@ export class WriteBuffer {
     return mutation?.op === Op.Lock ? undefined : mutation;
   }
 
+  get isEmpty(): boolean {
+    return this.mutations.size === 0;
+  }
+
   has(key: Uint8Array): boolean {
     return this.mutations.has(toHex(key));
   }
