@@ -4,7 +4,7 @@ import type {
   ColumnNode,
   ColumnPlace,
   CreateTableNode,
-  DefinitionNode,
+  AlterTableNode,
   IndexNode,
   TableChange,
 } from './definition-nodes';
@@ -22,14 +22,15 @@ export function ifExists({ tokens }: ExpressionParser): boolean {
 export function parseCreateTable(parser: ExpressionParser): CreateTableNode {
   const { tokens } = parser;
   const base = { kind: 'createTable', ifNotExists: ifNotExists(parser), table: tokens.tableName() } as const;
-  if (tokens.accept('LIKE')) return { ...base, columns: [], indexes: [], like: tokens.tableName() };
+  if (tokens.accept('LIKE'))
+    return { ...base, columns: [], indexes: [], foreignKeys: [], checks: [], like: tokens.tableName() };
   if (!tokens.isNext('(')) throw unsupported('CREATE TABLE without a list of columns');
   const columns: ColumnNode[] = [];
   const indexes: IndexNode[] = [];
   tokens.inParentheses(() => tokens.list(() => parseElement(parser, columns, indexes)));
   const options = parseTableOptions(parser);
   if (tokens.isNext('AS') || tokens.isNext('SELECT')) throw unsupported('CREATE TABLE … SELECT: use INSERT … SELECT');
-  return { ...base, columns, indexes, ...options };
+  return { ...base, columns, indexes, foreignKeys: [], checks: [], ...options };
 }
 
 function parseElement(parser: ExpressionParser, columns: ColumnNode[], indexes: IndexNode[]): void {
@@ -134,7 +135,7 @@ function parseTableOptions(parser: ExpressionParser): Pick<CreateTableNode, 'com
   }
 }
 
-export function parseAlterTable(parser: ExpressionParser): DefinitionNode {
+export function parseAlterTable(parser: ExpressionParser): AlterTableNode {
   const table = parser.tokens.tableName();
   return { kind: 'alterTable', table, changes: parser.tokens.list(() => parseChange(parser)) };
 }
@@ -162,7 +163,15 @@ function parseChange(parser: ExpressionParser): TableChange {
   const from = isChange ? tokens.name() : undefined;
   const column = parseColumn(parser, []);
   if (tokens.isNext('FIRST') || tokens.isNext('AFTER')) throw unsupported('a new place for an existing column');
-  return { kind: 'modifyColumn', from: from ?? column.name, column };
+  return {
+    kind: 'modifyColumn',
+    from: from ?? column.name,
+    column,
+    indexes: [],
+    foreignKeys: [],
+    place: undefined,
+    ifExists: false,
+  };
 }
 
 function parseAddition(parser: ExpressionParser): TableChange {
@@ -177,7 +186,7 @@ function parseAddition(parser: ExpressionParser): TableChange {
   if (tokens.isNext('(')) throw unsupported('ADD with a list: write ADD before each column');
   const indexes: IndexNode[] = [];
   const column = parseColumn(parser, indexes);
-  return { kind: 'addColumn', column, indexes, place: parsePlace(parser) };
+  return { kind: 'addColumn', column, indexes, foreignKeys: [], ifNotExists: false, place: parsePlace(parser) };
 }
 
 function parsePlace({ tokens }: ExpressionParser): ColumnPlace {

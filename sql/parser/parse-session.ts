@@ -1,15 +1,72 @@
 import { unsupported } from '#kit/sql/errors';
 
-import type { SessionNode, SetNode, ShowNode } from './definition-nodes';
 import type { ExpressionNode } from './ast';
 import type { ExpressionParser } from './expression-parser';
+import type { SessionNode, SetNode } from './session-nodes';
 
 type Assignments = SetNode['assignments'];
 
 const textNode = (value: string): ExpressionNode => ({ kind: 'literal', value, type: { kind: 'text' } });
 
+/** The parsers of the session's statements, by their first word. That word is the next token. */
+export const SESSION_STATEMENTS: Readonly<Record<string, (parser: ExpressionParser) => SessionNode>> = {
+  BEGIN: parseBegin,
+  START: parseBegin,
+  COMMIT({ tokens }) {
+    tokens.take();
+    tokens.accept('WORK');
+    if (tokens.isNext('AND')) throw unsupported('COMMIT AND CHAIN');
+    return { kind: 'commit' };
+  },
+  ROLLBACK({ tokens }) {
+    tokens.take();
+    tokens.accept('WORK');
+    if (!tokens.accept('TO')) return { kind: 'rollback' };
+    tokens.accept('SAVEPOINT');
+    return { kind: 'rollback', savepoint: tokens.name() };
+  },
+  SAVEPOINT({ tokens }) {
+    tokens.take();
+    return { kind: 'savepoint', name: tokens.name() };
+  },
+  RELEASE({ tokens }) {
+    tokens.expect('RELEASE', 'SAVEPOINT');
+    return { kind: 'release', name: tokens.name() };
+  },
+  /** UNLOCK TABLES has no effect, because LOCK TABLES is not supported. */
+  UNLOCK({ tokens }) {
+    tokens.expect('UNLOCK', 'TABLES');
+    return { kind: 'nothing' };
+  },
+  USE({ tokens }) {
+    tokens.take();
+    return { kind: 'use', database: tokens.name() };
+  },
+  SET(parser) {
+    parser.tokens.take();
+    return parseSet(parser);
+  },
+  LOCK() {
+    throw unsupported('LOCK TABLES: use a transaction, and SELECT … FOR UPDATE');
+  },
+};
+
+function parseBegin({ tokens }: ExpressionParser): SessionNode {
+  if (tokens.take().word === 'BEGIN') tokens.accept('WORK');
+  else {
+    tokens.expect('TRANSACTION');
+    while (
+      tokens.accept('WITH', 'CONSISTENT', 'SNAPSHOT') ||
+      tokens.accept('READ', 'WRITE') ||
+      tokens.accept('READ', 'ONLY')
+    )
+      tokens.accept(',');
+  }
+  return { kind: 'begin' };
+}
+
 /** Parses `SET`, for example `SET NAMES utf8mb4` or `SET autocommit = 0, @mine = 5`. */
-export function parseSet(parser: ExpressionParser): SessionNode {
+function parseSet(parser: ExpressionParser): SessionNode {
   const { tokens } = parser;
   if (tokens.accept('NAMES') || tokens.accept('CHARACTER', 'SET') || tokens.accept('CHARSET')) {
     const { text } = tokens.take();
@@ -49,72 +106,4 @@ function parseIsolation({ tokens }: ExpressionParser): SessionNode {
       tokens.expect('READ', 'UNCOMMITTED');
   } while (tokens.accept(','));
   return { kind: 'nothing' };
-}
-
-/** Parses the `SHOW` statements that common clients send, such as `SHOW TABLES`. */
-export function parseShow(parser: ExpressionParser): ShowNode {
-  const { tokens } = parser;
-  const isFull = tokens.accept('FULL');
-  tokens.acceptOneOf('SESSION', 'GLOBAL', 'EXTENDED');
-  const { word, text } = tokens.take();
-  const base = { kind: 'show', isFull } as const;
-  switch (word) {
-    case 'DATABASES':
-    case 'SCHEMAS':
-      return { ...base, what: 'databases', ...parseFilter(parser) };
-    case 'TABLES':
-      return { ...base, what: 'tables', ...parseDatabase(parser), ...parseFilter(parser) };
-    case 'TABLE':
-      tokens.expect('STATUS');
-      return { ...base, what: 'tableStatus', ...parseDatabase(parser), ...parseFilter(parser) };
-    case 'COLUMNS':
-    case 'FIELDS':
-      return { ...base, what: 'columns', ...parseTableOf(parser), ...parseFilter(parser) };
-    case 'INDEX':
-    case 'INDEXES':
-    case 'KEYS':
-      return { ...base, what: 'indexes', ...parseTableOf(parser), ...parseFilter(parser) };
-    case 'CREATE':
-      if (tokens.acceptOneOf('DATABASE', 'SCHEMA')) return { ...base, what: 'createDatabase', database: tokens.name() };
-      tokens.expect('TABLE');
-      return { ...base, what: 'createTable', table: tokens.tableName() };
-    case 'VARIABLES':
-    case 'STATUS':
-      return {
-        ...base,
-        what: word === 'STATUS' ? 'nothing' : 'variables',
-        columns: ['Variable_name', 'Value'],
-        ...parseFilter(parser),
-      };
-    case 'WARNINGS':
-    case 'ERRORS':
-      return { ...base, what: 'nothing', columns: ['Level', 'Code', 'Message'], ...parseFilter(parser) };
-    case 'ENGINES':
-      return { ...base, what: 'engines' };
-    case 'PROCESSLIST':
-      return { ...base, what: 'processes' };
-    case 'COLLATION':
-      return { ...base, what: 'collations', ...parseFilter(parser) };
-    default:
-      throw unsupported(`SHOW ${text}`);
-  }
-}
-
-function parseDatabase({ tokens }: ExpressionParser): Pick<ShowNode, 'database'> {
-  return tokens.acceptOneOf('FROM', 'IN') ? { database: tokens.name() } : {};
-}
-
-function parseTableOf(parser: ExpressionParser): Pick<ShowNode, 'table'> {
-  const { tokens } = parser;
-  if (!tokens.acceptOneOf('FROM', 'IN')) throw tokens.error('expected FROM');
-  const table = tokens.tableName();
-  return { table: { ...table, ...parseDatabase(parser) } };
-}
-
-function parseFilter(parser: ExpressionParser): Pick<ShowNode, 'like' | 'where'> {
-  const { tokens } = parser;
-  if (tokens.accept('LIKE')) return { like: tokens.text() };
-  if (tokens.accept('WHERE')) return { where: parser.expression() };
-  if (tokens.accept('LIMIT')) while (tokens.next.kind !== 'end' && !tokens.isNext(';')) tokens.take();
-  return {};
 }

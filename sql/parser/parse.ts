@@ -1,12 +1,13 @@
-import { syntaxError, unsupported } from '#kit/sql/errors';
+import { SqlError, syntaxError, unsupported } from '#kit/sql/errors';
 
 import type { ExpressionNode, QueryNode, WriteNode } from './ast';
-import type { DefinitionNode, ParsedStatement, StatementNode } from './definition-nodes';
+import type { ParsedStatement, StatementNode } from './definition-nodes';
 import { ifExists, ifNotExists, parseAlterTable, parseCreateTable, parseIndexColumns } from './parse-definition';
 import type { ExpressionParser } from './expression-parser';
 import { parseCalculation, parseExpression } from './parse-expression';
 import { parseQuery } from './parse-query';
-import { parseSet, parseShow } from './parse-session';
+import { SESSION_STATEMENTS } from './parse-session';
+import { parseDescribe, parseShow } from './parse-show';
 import { parseDelete, parseInsert, parseUpdate } from './parse-write';
 import { TokenStream } from './token-stream';
 
@@ -37,14 +38,15 @@ class Parser implements ExpressionParser {
 }
 
 /**
- * Parses one statement. A semicolon may follow it.
- * @throws SqlError 1064 for a syntax error, 1235 for an unsupported feature
+ * Parses one statement. Semicolons may follow it. A text that has only comments is a statement that does nothing.
+ * @throws SqlError 1064 for a syntax error, 1065 for an empty text, 1235 for an unsupported feature
  */
-export function parse(sql: string): ParsedStatement {
-  const tokens = new TokenStream(sql);
-  if (tokens.isAtEnd) throw syntaxError('the statement is empty');
-  const node = parseStatement(new Parser(tokens));
-  tokens.accept(';');
+export function parse(source: string | TokenStream): ParsedStatement {
+  const tokens = typeof source === 'string' ? new TokenStream(source) : source;
+  const isEmpty = tokens.isAtEnd || tokens.isNext(';');
+  if (isEmpty && /^[\s;]*$/.test(tokens.sql)) throw new SqlError(1065, '42000', 'Query was empty');
+  const node: StatementNode = isEmpty ? { kind: 'nothing' } : parseStatement(new Parser(tokens));
+  while (tokens.accept(';'));
   if (!tokens.isAtEnd) throw tokens.error('unexpected text');
   return { node, parameters: tokens.parameters };
 }
@@ -59,7 +61,6 @@ function parseStatement(parser: Parser): StatementNode {
   const { word, text } = tokens.next;
   const statement = STATEMENTS[word] ?? (tokens.isNext('(') ? STATEMENTS['SELECT'] : undefined);
   if (statement !== undefined) return statement(parser);
-  if (word === 'LOCK') throw unsupported('LOCK TABLES: use a transaction, and SELECT … FOR UPDATE');
   throw /^[A-Z]+$/.test(word) && KNOWN_ELSEWHERE.has(word)
     ? unsupported(word)
     : tokens.error(`unknown statement ${text}`);
@@ -94,42 +95,7 @@ const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = 
     tokens.accept('TABLE');
     return { kind: 'truncate', table: tokens.tableName() };
   },
-  BEGIN: parseBegin,
-  START: parseBegin,
-  COMMIT({ tokens }) {
-    tokens.take();
-    tokens.accept('WORK');
-    if (tokens.isNext('AND')) throw unsupported('COMMIT AND CHAIN');
-    return { kind: 'commit' };
-  },
-  ROLLBACK({ tokens }) {
-    tokens.take();
-    tokens.accept('WORK');
-    if (!tokens.accept('TO')) return { kind: 'rollback' };
-    tokens.accept('SAVEPOINT');
-    return { kind: 'rollback', savepoint: tokens.name() };
-  },
-  SAVEPOINT({ tokens }) {
-    tokens.take();
-    return { kind: 'savepoint', name: tokens.name() };
-  },
-  RELEASE({ tokens }) {
-    tokens.expect('RELEASE', 'SAVEPOINT');
-    return { kind: 'release', name: tokens.name() };
-  },
-  /** UNLOCK TABLES has no effect, because LOCK TABLES is not supported. */
-  UNLOCK({ tokens }) {
-    tokens.expect('UNLOCK', 'TABLES');
-    return { kind: 'nothing' };
-  },
-  USE({ tokens }) {
-    tokens.take();
-    return { kind: 'use', database: tokens.name() };
-  },
-  SET(parser) {
-    parser.tokens.take();
-    return parseSet(parser);
-  },
+  ...SESSION_STATEMENTS,
   SHOW(parser) {
     parser.tokens.take();
     return parseShow(parser);
@@ -139,36 +105,22 @@ const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = 
   DESC: parseExplain,
 };
 
-function parseBegin({ tokens }: Parser): StatementNode {
-  if (tokens.take().word === 'BEGIN') tokens.accept('WORK');
-  else {
-    tokens.expect('TRANSACTION');
-    while (
-      tokens.accept('WITH', 'CONSISTENT', 'SNAPSHOT') ||
-      tokens.accept('READ', 'WRITE') ||
-      tokens.accept('READ', 'ONLY')
-    )
-      tokens.accept(',');
-  }
-  return { kind: 'begin' };
-}
-
 function parseExplain(parser: Parser): StatementNode {
   const { tokens } = parser;
   tokens.take();
   if (tokens.isNext('ANALYZE') || tokens.isNext('FORMAT')) throw unsupported(`EXPLAIN ${tokens.next.text}`);
   const { word } = tokens.next;
   if (!['SELECT', 'INSERT', 'REPLACE', 'UPDATE', 'DELETE'].includes(word) && !tokens.isNext('('))
-    return { kind: 'show', what: 'columns', isFull: false, table: tokens.tableName() };
+    return parseDescribe(parser);
   return { kind: 'explain', statement: parseStatement(parser) as QueryNode | WriteNode };
 }
 
-function parseCreate(parser: Parser): DefinitionNode {
+function parseCreate(parser: Parser): StatementNode {
   const { tokens } = parser;
   tokens.take();
   if (tokens.accept('TABLE')) return parseCreateTable(parser);
   if (tokens.acceptOneOf('DATABASE', 'SCHEMA')) {
-    const node: DefinitionNode = { kind: 'createDatabase', ifNotExists: ifNotExists(parser), name: tokens.name() };
+    const node: StatementNode = { kind: 'createDatabase', ifNotExists: ifNotExists(parser), name: tokens.name() };
     // Skip the options: all databases have the same character set.
     while (tokens.next.kind !== 'end' && !tokens.isNext(';')) tokens.take();
     return node;
@@ -184,11 +136,11 @@ function parseCreate(parser: Parser): DefinitionNode {
   return { kind: 'alterTable', table, changes: [{ kind: 'addIndex', index, ifNotExists: mayExist }] };
 }
 
-function parseDrop(parser: Parser): DefinitionNode {
+function parseDrop(parser: Parser): StatementNode {
   const { tokens } = parser;
   tokens.take();
   if (tokens.accept('TABLE')) {
-    const node: DefinitionNode = {
+    const node: StatementNode = {
       kind: 'dropTable',
       ifExists: ifExists(parser),
       tables: tokens.list(() => tokens.tableName()),

@@ -1,0 +1,61 @@
+/** The clauses that the parser accepts although they have no effect. Every other clause has its effect, or is refused. */
+import type { TokenStream } from './token-stream';
+
+/** Each group of clauses, with the reason why it is harmless to ignore. */
+export const IGNORED = {
+  storage: {
+    reason: 'All tables are stored in the same way, and have transactions.',
+    clauses: [
+      'ENGINE',
+      'ROW_FORMAT',
+      'KEY_BLOCK_SIZE',
+      'MAX_ROWS',
+      'MIN_ROWS',
+      'AVG_ROW_LENGTH',
+      'CHECKSUM',
+      'PACK_KEYS',
+      'DELAY_KEY_WRITE',
+      'PAGE_CHECKSUM',
+      'STATS_PERSISTENT',
+      'STATS_AUTO_RECALC',
+      'STATS_SAMPLE_PAGES',
+    ],
+  },
+  indexType: { reason: 'Every index is sorted.', clauses: ['USING BTREE', 'USING HASH'] },
+  indexDirection: { reason: 'Every index can be read in both directions.', clauses: ['ASC', 'DESC'] },
+  alterMethod: {
+    reason: 'The server chooses how it changes a table. The result is the same.',
+    clauses: ['ALGORITHM', 'LOCK', 'FORCE', 'DISABLE KEYS', 'ENABLE KEYS'],
+  },
+  dropBehavior: { reason: 'MySQL ignores them after DROP, too.', clauses: ['RESTRICT', 'CASCADE'] },
+  viewOptions: {
+    reason: 'There are no users, and the planner chooses how it reads a view.',
+    clauses: ['ALGORITHM', 'DEFINER', 'SQL SECURITY'],
+  },
+  queryHints: {
+    reason: 'They change only how MySQL computes a result.',
+    clauses: [
+      'HIGH_PRIORITY',
+      'STRAIGHT_JOIN',
+      'SQL_SMALL_RESULT',
+      'SQL_BIG_RESULT',
+      'SQL_BUFFER_RESULT',
+      'SQL_CACHE',
+      'SQL_NO_CACHE',
+    ],
+  },
+  indexHints: {
+    reason: 'The planner chooses the index. The result is the same.',
+    clauses: ['USE INDEX', 'USE KEY', 'FORCE INDEX', 'FORCE KEY', 'IGNORE INDEX', 'IGNORE KEY'],
+  },
+  writeHints: {
+    reason: 'InnoDB ignores them, too.',
+    clauses: ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'QUICK'],
+  },
+} as const;
+
+/** Takes the first words of a clause of the group, if one comes next, and returns them. */
+export function acceptIgnored(tokens: TokenStream, group: keyof typeof IGNORED): string | undefined {
+  const clauses: readonly string[] = IGNORED[group].clauses;
+  return clauses.find((clause) => tokens.accept(...clause.split(' ')));
+}
