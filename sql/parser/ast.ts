@@ -85,8 +85,19 @@ export interface OrderNode {
   readonly isDescending: boolean;
 }
 
+/** Where a node is in the text of its statement. */
+export interface Span {
+  readonly at: number;
+  readonly end: number;
+}
+
+export interface IndexHint {
+  readonly kind: 'USE' | 'FORCE' | 'IGNORE';
+  readonly names: readonly string[];
+}
+
 export type OutputNode =
-  | { readonly kind: 'all'; readonly table?: string }
+  | { readonly kind: 'all'; readonly table?: string; readonly span?: Span }
   /** `text` is the expression as written. It is the name of the output column if there is no alias. */
   | {
       readonly kind: 'expression';
@@ -96,7 +107,13 @@ export type OutputNode =
     };
 
 export type SourceNode =
-  | { readonly kind: 'table'; readonly table: TableName; readonly alias: string }
+  | {
+      readonly kind: 'table';
+      readonly table: TableName;
+      readonly alias: string;
+      readonly span?: Span;
+      readonly indexHints?: readonly IndexHint[];
+    }
   | {
       readonly kind: 'derived';
       readonly query: QueryNode;
@@ -110,6 +127,7 @@ export type SourceNode =
       readonly right: SourceNode;
       readonly on?: ExpressionNode;
       readonly using?: readonly string[];
+      readonly isNatural?: boolean;
       /**
        * Whether a `RIGHT JOIN` was rewritten as a `LEFT JOIN` by swapping its sides. The columns keep their written
        * order.
@@ -133,6 +151,7 @@ export interface SelectNode {
   readonly order: readonly OrderNode[];
   readonly limit?: LimitNode;
   readonly locks: boolean;
+  readonly maxExecutionMs?: number;
   readonly isInParentheses?: boolean;
 }
 
