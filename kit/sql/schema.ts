@@ -35,6 +35,16 @@ export interface View {
   readonly query: string;
 }
 
+/** A lock of `LOCK TABLES`. */
+export interface TableLock {
+  /** `database.table`, in lower case. */
+  readonly table: string;
+  readonly mode: 'read' | 'write';
+  /** The id of the node, and of its connection that holds the lock. */
+  readonly node: string;
+  readonly connection: number;
+}
+
 /** All definitions of a cluster. Every change makes a new version. */
 export interface Schema {
   readonly version: number;
@@ -43,6 +53,7 @@ export interface Schema {
   readonly views?: readonly View[];
   /** The collation of new tables, by the lower-case name of each database that has one. */
   readonly collations?: Readonly<Record<string, string>>;
+  readonly locks?: readonly TableLock[];
   readonly nextTableId: number;
   readonly jobs: readonly SchemaJob[];
   /**

@@ -93,6 +93,8 @@ export interface Table {
   /** The collation of new text columns that name none. */
   readonly collation?: string;
   readonly comment?: string;
+  /** Whether writes must wait, because a statement copies or checks the rows of this table or of a related one. */
+  readonly isBlocked?: boolean;
 }
 
 export function findColumn(table: Table, name: string): number | undefined {

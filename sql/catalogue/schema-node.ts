@@ -30,6 +30,8 @@ export class SchemaNode {
   readonly id: string;
   private schema: Schema = FIRST_SCHEMA;
   private readonly uses = new Set<TransactionUse>();
+  /** The commits in flight. */
+  private readonly commits = new Map<TransactionUse, Promise<CommitOutcome>>();
   /** When the schema lease expires, in milliseconds of the runtime's clock. 0 if the node has no lease. */
   private validUntilMs = 0;
   private published = '';
@@ -86,17 +88,28 @@ export class SchemaNode {
     }
   }
 
-  /** @throws SqlError 1412 if the transaction has used an old definition for too long */
-  async commit(use: TransactionUse): Promise<CommitOutcome> {
+  /**
+   * @param gate is asked right before the commit. If it returns a promise, the commit waits for it, and asks again
+   * @throws SqlError 1412 if the transaction has used an old definition for too long
+   */
+  async commit(use: TransactionUse, gate?: () => Promise<void> | undefined): Promise<CommitOutcome> {
     try {
-      if (this.profile === 'production') {
-        // Only writes need the lease. A refresh can take so long that the new lease has expired, too.
-        while (use.writesTables && this.hasExpired()) await this.refresh();
-      } else if (this.hasExpired()) await this.refresh();
+      for (;;) {
+        if (this.profile === 'production') {
+          // Only writes need the lease. A refresh can take so long that the new lease has expired, too.
+          while (use.writesTables && this.hasExpired()) await this.refresh();
+        } else if (this.hasExpired()) await this.refresh();
+        const closed = gate?.();
+        if (closed === undefined) break;
+        await closed;
+      }
       use.checkValid();
       use.isCommitting = true;
-      return await use.transaction.commit();
+      const outcome = use.transaction.commit();
+      this.commits.set(use, outcome);
+      return await outcome;
     } finally {
+      this.commits.delete(use);
       this.end(use);
     }
   }
@@ -136,8 +149,11 @@ export class SchemaNode {
     const startedAtMs = this.runtime.now();
     const transaction = await this.client.begin();
     const found = await readSchema(transaction);
-    if (found.version > this.schema.version) this.schema = found;
+    const isNew = found.version > this.schema.version;
+    if (isNew) this.schema = found;
     if (hadExpired && this.profile === 'production') this.revokeOutdated();
+    // A lease on this version promises that no commit in flight ignores its table locks.
+    if (isNew && found.locks !== undefined) await Promise.allSettled(this.commits.values());
     const state = { version: this.schema.version, older: this.olderUses() };
     const isDue = this.validUntilMs - startedAtMs < this.times.leaseMs / 2;
     if (!isDue && this.published === JSON.stringify(state)) return transaction.rollback();

@@ -1,7 +1,7 @@
 import { bytesOf } from '#kit/bytes';
 import { unknownTable } from '#kit/sql/errors';
 import { catalogueKey } from '#kit/sql/keys';
-import type { Schema } from '#kit/sql/schema';
+import type { Schema, View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 
 export const SCHEMA_KEY = catalogueKey('schema');
@@ -27,6 +27,16 @@ export function isSameName(left: string, right: string): boolean {
 
 export function findTable(schema: Schema, database: string, name: string): Table | undefined {
   return schema.tables.find((table) => isSameName(table.name, name) && isSameName(table.database, database));
+}
+
+export function findView({ views }: Schema, database: string, name: string): View | undefined {
+  return views?.find((view) => isSameName(view.name, name) && isSameName(view.database, database));
+}
+
+/** The collation of a database's new tables; `undefined` for the default. */
+export function collationOfDatabase({ collations = {} }: Schema, database: string): string | undefined {
+  const name = database.toLowerCase();
+  return Object.hasOwn(collations, name) ? collations[name] : undefined;
 }
 
 /** @throws SqlError 1146 if the table does not exist */

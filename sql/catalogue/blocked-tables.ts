@@ -1,0 +1,29 @@
+import { Backoff } from '#cluster/client/backoff';
+import { SqlError, tableChanged } from '#kit/sql/errors';
+import type { Table } from '#kit/sql/table';
+import type { Interruption } from '#sql/executor/interruption';
+
+import type { SchemaNode } from './schema-node';
+
+/** How often a waiting statement looks at the schema that its node knows, in milliseconds. */
+const POLL_MS_MAX = 50;
+
+/** A write has met a table with `isBlocked`. The table will have another definition when the block ends. */
+export class TableBlocked extends SqlError {
+  private readonly tableId: number;
+
+  constructor({ id, name }: Table) {
+    const { code, sqlState, message } = tableChanged(name);
+    super(code, sqlState, message);
+    this.tableId = id;
+  }
+
+  /** Waits until the block has ended. The caller must have ended its transaction. */
+  async untilOver(node: SchemaNode, interruption?: Interruption): Promise<void> {
+    const backoff = new Backoff(node.runtime, POLL_MS_MAX);
+    while (node.current.tables.some(({ id, isBlocked }) => id === this.tableId && isBlocked)) {
+      interruption?.throwIfAborted();
+      await backoff.wait();
+    }
+  }
+}
