@@ -1,5 +1,5 @@
 import { type ColumnType, type ColumnTypeName, kindOf } from '#kit/sql/column-type';
-import { type SqlType, decimalType } from '#sql/values/sql-type';
+import { Coercibility, type SqlType, decimalType } from '#sql/values/sql-type';
 
 /** The width of each integer type, in bits. */
 export const INTEGER_BITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
@@ -11,7 +11,9 @@ export const INTEGER_BITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
 };
 
 /** The minimum and the maximum value of an integer type. */
-export function integerRange({ name, isUnsigned }: ColumnType): readonly [bigint, bigint] {
+export function integerRange({ name, length = 1, isUnsigned }: ColumnType): readonly [bigint, bigint] {
+  if (name === 'year') return [0n, 2155n];
+  if (name === 'bit') return [0n, 2n ** BigInt(length) - 1n];
   const bits = BigInt(INTEGER_BITS[name]!);
   return isUnsigned ? [0n, 2n ** bits - 1n] : [-(2n ** (bits - 1n)), 2n ** (bits - 1n) - 1n];
 }
@@ -22,6 +24,7 @@ export const BYTES_MAX: Readonly<Partial<Record<ColumnTypeName, number>>> = {
   text: 65_535,
   mediumtext: 16_777_215,
   longtext: 4_294_967_295,
+  json: 4_294_967_295,
   tinyblob: 255,
   blob: 65_535,
   mediumblob: 16_777_215,
@@ -29,31 +32,48 @@ export const BYTES_MAX: Readonly<Partial<Record<ColumnTypeName, number>>> = {
 };
 
 /** The type that a column's values have in expressions. */
-export function valueTypeOf(type: ColumnType): SqlType {
-  const { scale = 0, isUnsigned = false } = type;
-  const kind = kindOf(type);
+export function valueTypeOf(declared: ColumnType): SqlType {
+  const { name, scale, collation } = declared;
+  const kind = kindOf(declared);
   switch (kind) {
     case 'integer':
-      return { kind, ...(isUnsigned && { isUnsigned }) };
+      return {
+        kind,
+        ...((declared.isUnsigned || name === 'bit' || name === 'year') && { isUnsigned: true }),
+        declared,
+      };
     case 'decimal':
-      return decimalType(scale);
+      return { ...decimalType(scale ?? 0), declared };
+    case 'double':
+      return { kind, ...(scale !== undefined && { scale }), declared };
     case 'datetime':
     case 'time':
-      return { kind, scale };
-    default:
-      return { kind };
+      return { kind, scale: scale ?? 0, declared };
+    case 'text':
+    case 'binary':
+      return { kind, ...(collation !== undefined && { collation }), coercibility: Coercibility.IMPLICIT, declared };
+    case 'date':
+      return { kind, declared };
   }
 }
 
-/** Prints a column type as `DESCRIBE` shows it: `int(11)`, `decimal(10,2) unsigned`. */
-export function printColumnType({ name, length, precision, scale = 0, isUnsigned = false }: ColumnType): string {
-  const size =
-    precision !== undefined
-      ? `(${precision},${scale})`
-      : length !== undefined
-        ? `(${length})`
-        : scale > 0
-          ? `(${scale})`
-          : '';
-  return `${name}${size}${isUnsigned ? ' unsigned' : ''}`;
+/** Prints a column type as `DESCRIBE` shows it: `int(11)`, `decimal(10,2) unsigned`, `enum('a','b')`. */
+export function printColumnType(type: ColumnType): string {
+  const size = sizeOf(type);
+  const isUnsigned = type.isUnsigned === true && type.name !== 'bit' && type.name !== 'year';
+  return `${type.name}${size === undefined ? '' : `(${size})`}${isUnsigned ? ' unsigned' : ''}`;
+}
+
+function sizeOf({ name, length, precision, scale = 0, members }: ColumnType): string | number | undefined {
+  if (members !== undefined) return members.map(quoteMember).join(',');
+  if (precision !== undefined) return `${precision},${scale}`;
+  if (name === 'year') return 4;
+  if (name === 'bit') return length ?? 1;
+  return length ?? (scale > 0 ? scale : undefined);
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { "'": "''", '\\': '\\\\', '\0': '\\0', '\n': '\\n', '\r': '\\r' };
+
+function quoteMember(member: string): string {
+  return `'${Array.from(member, (character) => ESCAPES[character] ?? character).join('')}'`;
 }

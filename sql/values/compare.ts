@@ -1,32 +1,52 @@
 import { compareBytes, toHex } from '#kit/bytes';
-import { Decimal } from '#kit/sql/decimal';
+import { Decimal, SCALE_MAX } from '#kit/sql/decimal';
 import { parseTime } from '#kit/sql/times';
 import type { Row, Value } from '#kit/sql/value';
 
+import { stringComparisonType } from './coercibility';
+import { collationOf } from './collations';
 import { compareText } from './compare-text';
-import { convert } from './convert';
-import { BINARY, DOUBLE, INTEGER, type SqlType, TEXT, decimalType, isExact, isTemporal } from './sql-type';
+import { convert, isMemberType, memberNumber, needsConversion } from './convert';
+import { BINARY, DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, isTemporal } from './sql-type';
 
-/** The type to which MySQL converts two values before it compares them. */
-export function comparisonType(left: SqlType, right: SqlType): SqlType {
+/**
+ * The type to which MariaDB converts two values before it compares them.
+ * @param operation its name, for the message
+ * @throws SqlError 1267 if the collations of two texts conflict
+ */
+export function comparisonType(left: SqlType, right: SqlType, operation = '='): SqlType {
   if (left.kind === 'null') return right;
   if (right.kind === 'null') return left;
-  if (left.kind === 'integer' && right.kind === 'integer') return INTEGER;
-  if (isExact(left) && isExact(right)) return decimalType(Math.max(left.scale ?? 0, right.scale ?? 0));
-  const temporal = [left, right].filter(isTemporal);
-  const others = [left, right].filter((type) => !isTemporal(type));
-  if (temporal.length > 0 && others.every(({ kind }) => kind === 'text')) return comparisonOfDates(temporal);
-  if (left.kind === 'text' && right.kind === 'text') return TEXT;
-  const isText = ({ kind }: SqlType): boolean => kind === 'text' || kind === 'binary';
-  return isText(left) && isText(right) ? BINARY : DOUBLE;
+  if (isTemporal(left) || isTemporal(right)) return comparisonOfDates([left, right]);
+  if (isString(left) && isString(right)) return comparisonOfStrings(left, right, operation);
+  if (left.kind === 'double' || right.kind === 'double') return comparisonOfDoubles(left, right);
+  const isInteger = (type: SqlType): boolean => type.kind === 'integer' || type.isHexLiteral === true;
+  if (isInteger(left) && isInteger(right)) return INTEGER;
+  // A double has only 53 bits, so a text is compared with an exact number as a decimal.
+  return decimalType(isExact(left) && isExact(right) ? Math.max(left.scale ?? 0, right.scale ?? 0) : SCALE_MAX);
 }
 
+/** A date or a time decides the type, whatever the other value is. */
 function comparisonOfDates(types: readonly SqlType[]): SqlType {
-  if (types.every(({ kind }) => kind === 'time')) return { kind: 'time', scale: 6 };
-  return types.every(({ kind }) => kind === 'date') && types.length === 2 ? types[0]! : { kind: 'datetime', scale: 6 };
+  if (types.every(({ kind }) => kind === 'date')) return { kind: 'date' };
+  const kind = types.filter(isTemporal).every((type) => type.kind === 'time') ? 'time' : 'datetime';
+  return { kind, scale: 6, isForComparison: true };
 }
 
-/** Compares two values of the same type. Neither is NULL. */
+function comparisonOfStrings(left: SqlType, right: SqlType, operation: string): SqlType {
+  const type = stringComparisonType([left, right], operation);
+  // Code points sort as their UTF-8 bytes do. As bytes, they can also be compared with bytes that are no text.
+  return left.kind !== right.kind && collationOf(type).isIdentity ? BINARY : type;
+}
+
+/** A `FLOAT(5,2)` stores 19.99 inexactly. It still equals 19.99, because only the fixed digits are compared. */
+function comparisonOfDoubles(left: SqlType, right: SqlType): SqlType {
+  const scales = [left, right].flatMap((type) => (type.kind === 'integer' ? 0 : (type.scale ?? [])));
+  if (scales.length < 2 || (left.declared?.name !== 'float' && right.declared?.name !== 'float')) return DOUBLE;
+  return { kind: 'double', scale: Math.max(...scales), isForComparison: true };
+}
+
+/** Compares two values of the same type, and texts by their code points. Neither is NULL. */
 export function compareValues(left: Value, right: Value): number {
   if (typeof left === 'string') return compareText(left, right as string);
   if (left instanceof Decimal) return left.compare(right as Decimal);
@@ -40,13 +60,33 @@ function compareTimes(left: Value, right: Value): number {
   return (parseTime(left as string) ?? 0) - (parseTime(right as string) ?? 0);
 }
 
-/** The order of two values of a type. NULL comes first. */
-export function orderOf({ kind }: SqlType): (left: Value, right: Value) => number {
-  const compare = kind === 'time' ? compareTimes : compareValues;
+type Order = (left: Value, right: Value) => number;
+
+function comparatorOf(type: SqlType): Order {
+  if (type.kind === 'time') return compareTimes;
+  if (type.kind !== 'text' || type.collation === undefined) return compareValues;
+  const { compare } = collationOf(type);
+  return (left, right) => compare(left as string, right as string);
+}
+
+function nullsFirst(compare: Order): Order {
   return (left, right) => {
     if (left === null || right === null) return left === right ? 0 : left === null ? -1 : 1;
     return compare(left, right);
   };
+}
+
+/** The order of two values of a type in comparisons, `MIN` and `MAX`. NULL comes first. */
+export function orderOf(type: SqlType): Order {
+  return nullsFirst(comparatorOf(type));
+}
+
+/** The order of `ORDER BY`. Unlike `orderOf`, it sorts `ENUM` and `SET` values in the order of their definition. */
+export function sortOrderOf(type: SqlType): Order {
+  if (!isMemberType(type)) return orderOf(type);
+  return nullsFirst((left, right) =>
+    compareValues(memberNumber(left as string, type), memberNumber(right as string, type)),
+  );
 }
 
 /** A value by which rows are sorted. */
@@ -61,7 +101,7 @@ export interface SortKey {
 export function orderOfRows(keys: readonly SortKey[]): (left: Row, right: Row) => number {
   const compares = keys.map(({ slot, type, isDescending }) => ({
     slot,
-    order: orderOf(type),
+    order: sortOrderOf(type),
     sign: isDescending ? -1 : 1,
   }));
   return (left, right) => {
@@ -73,16 +113,11 @@ export function orderOfRows(keys: readonly SortKey[]): (left: Row, right: Row) =
   };
 }
 
-/**
- * Returns a comparator for values of two types. It returns `undefined` if a value is NULL, or is not a valid date where
- * a date is expected.
- */
+/** Returns a comparator for values of two types. It returns `undefined` if a value is NULL. */
 export function comparison(left: SqlType, right: SqlType): (left: Value, right: Value) => number | undefined {
   const type = comparisonType(left, right);
-  const compare = type.kind === 'time' ? compareTimes : compareValues;
-  const isSame = (from: SqlType): boolean =>
-    from.kind === type.kind && (!isTemporal(type) || from.scale === type.scale);
-  const [keepsLeft, keepsRight] = [isSame(left), isSame(right)];
+  const compare = comparatorOf(type);
+  const [keepsLeft, keepsRight] = [!needsConversion(left, type), !needsConversion(right, type)];
   return (a, b) => {
     if (a === null || b === null) return undefined;
     const [first, second] = [keepsLeft ? a : convert(a, left, type), keepsRight ? b : convert(b, right, type)];
@@ -90,7 +125,14 @@ export function comparison(left: SqlType, right: SqlType): (left: Value, right: 
   };
 }
 
-/** A key for hash tables: two values of one type have the same key if they are equal. */
+/** Returns a function that computes keys for hash tables. Two values of the type have the same key if they are equal. */
+export function hashKeyOf(type: SqlType): (value: Value) => string {
+  if (type.kind !== 'text' || type.collation === undefined) return hashKey;
+  const { sortKey } = collationOf(type);
+  return (value) => hashKey(value === null ? null : sortKey(value as string));
+}
+
+/** A key for hash tables that ignores collations: see `hashKeyOf`. */
 export function hashKey(value: Value): string {
   if (value === null) return 'n';
   if (typeof value === 'string') return `${value.length}:${value}`;
@@ -103,7 +145,7 @@ export function hashKey(value: Value): string {
   return `${value === 0 ? 0 : value};`;
 }
 
-/** Whether two values of one type are the same. NULL is the same as NULL. */
+/** Whether two values of one type are identical, whatever their collation. NULL is the same as NULL. */
 export function equalValues(left: Value, right: Value): boolean {
   return left === null || right === null ? left === right : compareValues(left, right) === 0;
 }

@@ -1,56 +1,107 @@
 import { bytesOf } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
-import { formatTime, parseTime } from '#kit/sql/times';
+import { TIME_MAX_US, formatTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
-import { formatDate, formatDateTime, parseDateTime, toMilliseconds } from './dates';
-import type { SqlType } from './sql-type';
 
-const decoder = new TextDecoder();
+import { UTF8MB4, decodeLatin1, decodeOrThrow, printBytes } from './character-sets';
+import { collationOf } from './collations';
+import { type DateTime, ZERO_DATE, formatDate, formatDateTime } from './dates';
+import { formatDouble, formatFloat } from './format-double';
+import { dateOfNumber, dateOfText, timeOfText } from './parse-temporal';
+import { type SqlType, isTemporal } from './sql-type';
+
+type NotNull = Exclude<Value, null>;
 
 /**
  * Formats a value as the text that a client sees.
  * @param type decides how many fractional digits are printed. The result of a division has more digits internally
+ * @throws SqlError 1300 for bytes that are not UTF-8. For a message, use `printValue`
  */
-export function toText(value: Exclude<Value, null>, type?: SqlType): string {
+export function toText(value: NotNull, type?: SqlType): string {
   if (typeof value === 'string') return value;
-  if (typeof value === 'bigint') return value.toString();
-  if (typeof value === 'number') return formatDouble(value, type?.scale);
+  if (typeof value === 'bigint') return type?.declared?.name === 'year' ? `${value}`.padStart(4, '0') : `${value}`;
+  if (typeof value === 'number')
+    return type?.declared?.name === 'float' ? formatFloat(value, type.scale) : formatDouble(value, type?.scale);
   if (value instanceof Decimal) return value.round(type?.scale ?? value.scale).toString();
-  return decoder.decode(value);
+  return decodeOrThrow(value, UTF8MB4);
 }
 
-export function toBinary(value: Exclude<Value, null>, type?: SqlType): Uint8Array {
-  return value instanceof Uint8Array ? value : bytesOf(toText(value, type));
+/** Formats a value for a message. It never fails: bytes that are no text are shown as `\x89`. */
+export function printValue(value: Value, type?: SqlType): string {
+  if (value === null) return 'NULL';
+  return value instanceof Uint8Array ? (UTF8MB4.decode(value) ?? printBytes(value)) : toText(value, type);
 }
 
-const NUMBER_AT_START = /^\s*[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?/;
+/** The bytes of a value: a text in its character set, and a `BIT` with the highest byte first. */
+export function toBinary(value: NotNull, type?: SqlType): Uint8Array {
+  if (value instanceof Uint8Array) return value;
+  if (typeof value === 'bigint' && type?.declared?.name === 'bit') {
+    const length = Math.ceil((type.declared.length ?? 1) / 8);
+    return Uint8Array.from({ length }, (_, i) => Number((value >> BigInt(8 * (length - 1 - i))) & 0xffn));
+  }
+  const text = toText(value, type);
+  return type?.collation === undefined ? bytesOf(text) : collationOf(type).characterSet.encode(text);
+}
 
-/**
- * Converts a value to a double. A text is read as MySQL reads it in arithmetic: `12 apples` is 12, and `apples` is 0.
- */
-export function toDouble(value: Exclude<Value, null>, type?: SqlType): number {
+/** The text from which a number or a date is parsed. Digits are ASCII, so any bytes will do. */
+export function textToParse(value: NotNull): string {
+  return value instanceof Uint8Array ? decodeLatin1(value) : toText(value);
+}
+
+/** The unsigned integer of the last 8 bytes, with the highest byte first. */
+export function integerOfBytes(bytes: Uint8Array): bigint {
+  return bytes.subarray(-8).reduce((number, byte) => (number << 8n) | BigInt(byte), 0n);
+}
+
+/** Whether the values are those of an `ENUM` or `SET` column. */
+export function isMemberType(type: SqlType): boolean {
+  return type.kind === 'text' && type.declared?.members !== undefined;
+}
+
+/** The number of an `ENUM` value is its position, starting at 1. That of a `SET` value has one bit per member. */
+export function memberNumber(text: string, { declared }: SqlType): bigint {
+  const members = declared?.members ?? [];
+  if (declared?.name === 'enum') return BigInt(members.indexOf(text) + 1);
+  const present = text === '' ? [] : text.split(',');
+  return members.reduce((bits, member, i) => (present.includes(member) ? bits | (1n << BigInt(i)) : bits), 0n);
+}
+
+const NUMBER_AT_START = /^[ \t-\r]*([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)/;
+
+/** Splits a text into the number at its start, which may be empty, and the rest. */
+export function splitNumber(text: string): readonly [number: string, rest: string] {
+  const [all = '', number = ''] = NUMBER_AT_START.exec(text) ?? [];
+  return [number, text.slice(all.length)];
+}
+
+/** The number for which a string or a date stands in arithmetic. `12 apples` is 12, and 2024-02-29 is 20240229. */
+function numberIn(value: string | Uint8Array, type?: SqlType): string {
+  if (typeof value !== 'string' && type?.isHexLiteral === true) return `${integerOfBytes(value)}`;
+  const text = textToParse(value);
+  if (type !== undefined && isMemberType(type)) return `${memberNumber(text, type)}`;
+  return splitNumber(type !== undefined && isTemporal(type) ? text.replace(/(?!^)[-: ]/g, '') : text)[0] || '0';
+}
+
+export function toDouble(value: NotNull, type?: SqlType): number {
   if (typeof value === 'number') return value;
   if (typeof value === 'bigint') return Number(value);
   if (value instanceof Decimal) return value.toNumber();
-  return Number(NUMBER_AT_START.exec(digitsOf(toText(value), type))?.[0] ?? 0);
+  return Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, Number(numberIn(value, type))));
 }
 
-/** In arithmetic, a date counts as the number that its digits form: 2024-02-29 is 20240229. */
-function digitsOf(text: string, type?: SqlType): string {
-  return type?.kind === 'date' || type?.kind === 'datetime' || type?.kind === 'time'
-    ? text.replace(/(?!^)[-: ]/g, '')
-    : text;
-}
+/** A longer text has digits that no type keeps, and would be slow to parse exactly. */
+const EXACT_LENGTH_MAX = 400;
 
-export function toDecimal(value: Exclude<Value, null>, type?: SqlType): Decimal {
+export function toDecimal(value: NotNull, type?: SqlType): Decimal {
   if (value instanceof Decimal) return value;
   if (typeof value === 'bigint') return Decimal.of(value);
-  if (typeof value === 'number') return Decimal.parse(String(value)) ?? new Decimal(0n, 0);
-  return Decimal.parse(NUMBER_AT_START.exec(digitsOf(toText(value), type))?.[0].trim() ?? '0') ?? new Decimal(0n, 0);
+  const text = typeof value === 'number' ? String(value) : numberIn(value, type);
+  const exact = text.length > EXACT_LENGTH_MAX ? undefined : Decimal.parse(text);
+  return exact ?? Decimal.parse(String(toDouble(text))) ?? new Decimal(0n, 0);
 }
 
 /** Rounds a value to an integer, without a range check. */
-export function toInteger(value: Exclude<Value, null>, type?: SqlType): bigint {
+export function toInteger(value: NotNull, type?: SqlType): bigint {
   if (typeof value === 'bigint') return value;
   if (typeof value === 'number') return Number.isFinite(value) ? BigInt(roundHalfEven(value)) : 0n;
   return toDecimal(value, type).round(0).unscaled;
@@ -62,64 +113,67 @@ function roundHalfEven(value: number): number {
   return Math.abs(value % 1) === 0.5 && rounded % 2 !== 0 ? rounded - 1 : rounded;
 }
 
+function isNumber(value: NotNull): value is bigint | number | Decimal {
+  return typeof value !== 'string' && !(value instanceof Uint8Array);
+}
+
+/** Reads a value as a date. The month and the day may be 0. */
+export function toDateParts(value: NotNull): DateTime | undefined {
+  return isNumber(value) ? dateOfNumber(toDecimal(value)) : dateOfText(textToParse(value))?.value;
+}
+
 /** @returns `null` if the value is no date */
-export function toDateTime(value: Exclude<Value, null>, scale: number): string | null {
-  const parsed = parseDateTime(toText(value));
+export function toDateTime(value: NotNull, scale: number): string | null {
+  const parsed = toDateParts(value);
   return parsed === undefined ? null : formatDateTime(parsed, scale);
 }
 
-export function toDate(value: Exclude<Value, null>): string | null {
-  const parsed = parseDateTime(toText(value));
+export function toDate(value: NotNull): string | null {
+  const parsed = toDateParts(value);
   return parsed === undefined ? null : formatDate(parsed);
 }
 
-/** @returns `null` if the value is no time */
-export function toTime(value: Exclude<Value, null>, scale: number): string | null {
-  const text = toText(value);
-  const date = text.length > 8 ? parseDateTime(text) : undefined;
-  const us =
-    date === undefined ? parseTime(text) : (toMilliseconds(date) % 86_400_000) * 1_000 + (date.microsecond % 1_000);
-  return us === undefined ? null : formatTime(us, scale);
+/** @returns `null` if the value is no time. A time beyond the range becomes the nearest one in it */
+export function toTime(value: NotNull, scale: number): string | null {
+  const us = timeOfText(isNumber(value) ? toDecimal(value).toString() : textToParse(value))?.value;
+  if (us === undefined) return null;
+  const magnitude = Math.min(Math.abs(us), TIME_MAX_US + 999_999);
+  // The digits are cut off first, so that -0.4 seconds do not become -00:00:00.
+  return formatTime(Math.sign(us) * (magnitude - (magnitude % 10 ** (6 - scale))), scale);
 }
 
-/** Converts a value as MySQL does implicitly, for example in `CASE` and `UNION`. */
+/** Whether `convert` can change a value. */
+export function needsConversion(from: SqlType, to: SqlType): boolean {
+  if (to.kind === 'null') return false;
+  if (from.kind !== to.kind) return true;
+  return isTemporal(to) ? from.scale !== to.scale : to.kind === 'double' && to.isForComparison === true;
+}
+
+/**
+ * Converts a value as MySQL does implicitly, for example in `CASE` and `UNION`.
+ * @throws SqlError 1300 if bytes become a text, and are not valid in its character set
+ */
 export function convert(value: Value, from: SqlType, to: SqlType): Value {
   if (value === null) return null;
+  const scale = to.scale ?? 0;
   switch (to.kind) {
     case 'integer':
       return toInteger(value, from);
     case 'decimal':
       return toDecimal(value, from);
     case 'double':
-      return toDouble(value, from);
+      return to.isForComparison ? Number(toDouble(value, from).toFixed(scale)) : toDouble(value, from);
     case 'text':
-      return toText(value, from);
+      return value instanceof Uint8Array ? decodeOrThrow(value, collationOf(to).characterSet) : toText(value, from);
     case 'binary':
       return toBinary(value, from);
     case 'date':
       return toDate(value);
     case 'datetime':
-      return toDateTime(value, to.scale ?? 0);
+      return toDateTime(value, scale) ?? (to.isForComparison ? formatDateTime(ZERO_DATE, scale) : null);
     case 'time':
-      return toTime(value, to.scale ?? 0);
+      return toTime(value, scale) ?? (to.isForComparison ? formatTime(0, scale) : null);
     case 'null':
       return null;
   }
-}
-
-/**
- * Formats a double as MySQL does: with the fewest digits that parse back to the same number, and with an exponent like
- * `1e20` instead of `1e+20`.
- * @param scale a fixed number of digits after the point
- */
-function formatDouble(value: number, scale?: number): string {
-  if (scale !== undefined)
-    return Math.abs(value) < 1e21 ? value.toFixed(scale) : Decimal.parse(String(value))!.toString();
-  if (value === 0) return '0';
-  const [digits, exponent] = value.toExponential().split('e') as [string, string];
-  const power = Number(exponent);
-  if (power >= 15 || power < -15) return `${digits}e${power}`;
-  const text = String(value);
-  // JavaScript switches to exponent notation for small numbers sooner than MySQL does.
-  return text.includes('e') ? value.toFixed(Math.max(0, digits.replace(/^-?\d\.?/, '').length - power)) : text;
 }

@@ -9,6 +9,9 @@ export interface DateTime {
   readonly microsecond: number;
 }
 
+/** `0000-00-00 00:00:00`. A column can store it, but date arithmetic gives NULL for it. */
+export const ZERO_DATE: DateTime = { year: 0, month: 0, day: 0, hour: 0, minute: 0, second: 0, microsecond: 0 };
+
 const MS_PER_DAY = 86_400_000;
 
 const DELIMITED =

@@ -18,7 +18,32 @@ export interface SqlType {
   readonly collation?: string;
   /** The type of the column, if the values are those of a column, unchanged. */
   readonly declared?: ColumnType;
+  /** Text and bytes: see `Coercibility`. Missing: that of a literal. */
+  readonly coercibility?: number;
+  /** Bytes that were written as `0x41` or `b'1'`. Beside a number, they are an unsigned integer. */
+  readonly isHexLiteral?: boolean;
+  /**
+   * Set by `comparisonType` where a comparison converts differently: a value that is no date becomes the zero date, and
+   * a double is rounded to `scale`.
+   */
+  readonly isForComparison?: boolean;
 }
+
+/** If the operands of an operation have different collations, the one with the lowest coercibility is used. */
+export const Coercibility = {
+  /** `COLLATE` */
+  EXPLICIT: 0,
+  /** The result of operands whose collations conflict. */
+  NONE: 1,
+  /** Columns, user variables and `CAST`. */
+  IMPLICIT: 2,
+  /** `VERSION()` and similar functions. */
+  SYSCONST: 3,
+  /** Literals and parameters. */
+  COERCIBLE: 4,
+  NUMERIC: 5,
+  IGNORABLE: 6,
+} as const;
 
 export const NULL_TYPE: SqlType = { kind: 'null' };
 export const INTEGER: SqlType = { kind: 'integer' };
@@ -48,6 +73,10 @@ export function isTemporal({ kind }: SqlType): boolean {
 
 export function isExact({ kind }: SqlType): boolean {
   return kind === 'integer' || kind === 'decimal';
+}
+
+export function isString({ kind }: SqlType): boolean {
+  return kind === 'text' || kind === 'binary';
 }
 
 /** The type that can hold values of all these types, for example of the branches of a `CASE` or a `UNION`. */

@@ -1,0 +1,75 @@
+/** MySQL's rules for the collation of an operation whose operands have different collations. */
+import { SqlError } from '#kit/sql/errors';
+
+import { ASCII, type CharacterSet, LATIN1, UTF8MB3, UTF8MB4 } from './character-sets';
+import { BINARY_COLLATION, type Collation, collationField, collationNamed, collationOf } from './collations';
+import { Coercibility, type SqlType, TEXT } from './sql-type';
+
+interface Candidate {
+  readonly collation: Collation;
+  readonly coercibility: number;
+}
+
+/** Each character set has all characters of those before it. */
+const BY_REPERTOIRE: readonly CharacterSet[] = [ASCII, LATIN1, UTF8MB3, UTF8MB4];
+
+/** The result of `COERCIBILITY()`. */
+export function coercibilityOf({ kind, coercibility }: SqlType): number {
+  if (kind === 'text' || kind === 'binary') return coercibility ?? Coercibility.COERCIBLE;
+  return kind === 'null' ? Coercibility.IGNORABLE : Coercibility.NUMERIC;
+}
+
+/**
+ * The type of a string that is computed from operands of these types, as by `CONCAT`: text with a collation, or bytes.
+ * @param operation its name, for the message
+ * @throws SqlError 1267 if two operands have different explicit collations
+ */
+export function stringTypeOf(types: readonly SqlType[], operation = 'concat'): SqlType {
+  const strings = types.filter(({ kind }) => kind === 'text' || kind === 'binary');
+  if (strings.length === 0) return TEXT;
+  const { collation, coercibility } = strings.map(candidateOf).reduce((left, right) => merge(left, right, operation));
+  const strength = coercibility === Coercibility.COERCIBLE ? {} : { coercibility };
+  // Bytes that lose against a text are converted to its character set.
+  return collation === BINARY_COLLATION
+    ? { kind: 'binary', ...strength }
+    : { kind: 'text', ...collationField(collation), ...strength };
+}
+
+/**
+ * The type in which strings of these types are compared.
+ * @throws SqlError 1267 if no collation takes precedence
+ */
+export function stringComparisonType(types: readonly SqlType[], operation = '='): SqlType {
+  const type = stringTypeOf(types, operation);
+  if (type.kind === 'binary' || type.coercibility !== Coercibility.NONE) return type;
+  throw illegalMix(types.map(candidateOf), operation);
+}
+
+function candidateOf(type: SqlType): Candidate {
+  return {
+    collation: type.kind === 'binary' ? BINARY_COLLATION : collationOf(type),
+    coercibility: coercibilityOf(type),
+  };
+}
+
+function merge(left: Candidate, right: Candidate, operation: string): Candidate {
+  if (left.coercibility !== right.coercibility) return left.coercibility < right.coercibility ? left : right;
+  if (left.collation === right.collation || left.collation === BINARY_COLLATION) return left;
+  if (right.collation === BINARY_COLLATION) return right;
+  if (left.coercibility === Coercibility.EXPLICIT) throw illegalMix([left, right], operation);
+  const [leftSet, rightSet] = [left.collation.characterSet, right.collation.characterSet];
+  if (leftSet !== rightSet) return BY_REPERTOIRE.indexOf(leftSet) > BY_REPERTOIRE.indexOf(rightSet) ? left : right;
+  const binary = [left, right].filter(({ collation }) => collation.name.endsWith('_bin'));
+  if (binary.length === 1) return binary[0]!;
+  if (binary.length === 2) throw illegalMix([left, right], operation);
+  return { collation: collationNamed(`${leftSet.name}_bin`), coercibility: Coercibility.NONE };
+}
+
+function illegalMix(candidates: readonly Candidate[], operation: string): SqlError {
+  const names = Object.keys(Coercibility);
+  const shown = candidates
+    .slice(0, 3)
+    .map(({ collation, coercibility }) => `(${collation.name},${names[coercibility]})`);
+  const code = candidates.length <= 2 ? 1267 : candidates.length === 3 ? 1270 : 1271;
+  return new SqlError(code, 'HY000', `Illegal mix of collations ${shown.join(' and ')} for operation '${operation}'`);
+}

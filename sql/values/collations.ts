@@ -1,0 +1,165 @@
+/** Collations: the rules by which texts compare. The default compares code points, and needs no table. */
+import { SqlError, unsupported } from '#kit/sql/errors';
+
+import {
+  ASCII,
+  BINARY_CHARACTER_SET,
+  type CharacterSet,
+  LATIN1,
+  UTF8MB3,
+  UTF8MB4,
+  isCharacterSetName,
+} from './character-sets';
+import { compareText } from './compare-text';
+import * as tables from './weights/tables.generated';
+import { weigher } from './weights/weight-table';
+
+export interface Collation {
+  readonly name: string;
+  /** The name in MariaDB 10.11. It differs for MySQL's `0900` collations. TypeKV accepts both names. */
+  readonly mariadbName: string;
+  /** The number in the protocol. */
+  readonly id: number;
+  readonly characterSet: CharacterSet;
+  /** PAD SPACE: a text compares as if spaces followed it without end. So `'a'` equals `'a '`. */
+  readonly padsSpace: boolean;
+  readonly isCaseSensitive: boolean;
+  /** Whether `sortKey` returns the text itself. */
+  readonly isIdentity: boolean;
+  readonly compare: (left: string, right: string) => number;
+  /** A well-formed text whose code points, and so its UTF-8 bytes, compare as the collation compares the text. */
+  readonly sortKey: (text: string) => string;
+  /** The sort keys of all texts that match `LIKE 'prefix%'` begin with this text. */
+  readonly sortKeyPrefix: (prefix: string) => string;
+  /** The weights of a text, without padding. In `LIKE`, two characters match if their weights are equal. */
+  readonly weights: (text: string) => string;
+}
+
+type Weigh = (text: string) => string;
+
+const CODE_POINTS: Weigh = (text) => text;
+const GENERAL = weigher(tables.GENERAL);
+const UCA_400 = weigher(tables.UCA_400);
+const UCA_520 = weigher(tables.UCA_520);
+const UCA_1400 = weigher(tables.UCA_1400);
+const LATIN1_BIN = weigher(tables.LATIN1_BIN);
+const LATIN1_SWEDISH = weigher(tables.LATIN1_SWEDISH);
+
+/**
+ * Encodes weights for PAD SPACE, without the end. Padding sorts after a tab and before a letter, so it is not enough to
+ * drop the spaces at the end. Each space gets a mark: `0` if the next other weight is lower than a space, and `2` if it
+ * is higher. The end of the text is a space with the mark `1`.
+ */
+function markSpaces(weights: string, space: string): string {
+  let marked = '';
+  let start = 0;
+  for (let first = weights.indexOf(space); first >= 0; first = weights.indexOf(space, start)) {
+    marked += weights.slice(start, first);
+    start = first;
+    while (weights[start] === space) start++;
+    if (start < weights.length) marked += (space + (weights[start]! < space ? '0' : '2')).repeat(start - first);
+  }
+  return marked + weights.slice(start);
+}
+
+function define(characterSet: CharacterSet, name: string, id: number, weights: Weigh, mariadbName = name): Collation {
+  const padsSpace = name !== 'binary' && !mariadbName.includes('_nopad_');
+  const sortKeyPrefix: Weigh = padsSpace ? (text) => markSpaces(weights(text), weights(' ')) : weights;
+  const sortKey: Weigh = padsSpace ? (text) => `${sortKeyPrefix(text)}${weights(' ')}1` : weights;
+  const isIdentity = sortKey === CODE_POINTS;
+  return {
+    name,
+    mariadbName,
+    id,
+    characterSet,
+    padsSpace,
+    isCaseSensitive: !name.endsWith('_ci'),
+    isIdentity,
+    compare: isIdentity
+      ? compareText
+      : (left, right) => (left === right ? 0 : compareText(sortKey(left), sortKey(right))),
+    sortKey,
+    sortKeyPrefix,
+    weights,
+  };
+}
+
+export const DEFAULT_COLLATION = define(UTF8MB4, 'utf8mb4_0900_bin', 309, CODE_POINTS, 'utf8mb4_nopad_bin');
+export const BINARY_COLLATION = define(BINARY_CHARACTER_SET, 'binary', 63, CODE_POINTS);
+
+/** All collations. The first one of each character set is its default. */
+export const COLLATIONS: readonly Collation[] = [
+  DEFAULT_COLLATION,
+  define(UTF8MB4, 'utf8mb4_bin', 46, CODE_POINTS),
+  define(UTF8MB4, 'utf8mb4_general_ci', 45, GENERAL),
+  define(UTF8MB4, 'utf8mb4_unicode_ci', 224, UCA_400),
+  define(UTF8MB4, 'utf8mb4_unicode_520_ci', 246, UCA_520),
+  define(UTF8MB4, 'utf8mb4_uca1400_ai_ci', 2304, UCA_1400),
+  // MySQL uses the weights of Unicode 9. Those of Unicode 14 differ for characters that were added or moved since.
+  define(UTF8MB4, 'utf8mb4_0900_ai_ci', 255, UCA_1400, 'utf8mb4_uca1400_nopad_ai_ci'),
+  define(UTF8MB3, 'utf8mb3_nopad_bin', 1107, CODE_POINTS),
+  define(UTF8MB3, 'utf8mb3_bin', 83, CODE_POINTS),
+  define(UTF8MB3, 'utf8mb3_general_ci', 33, GENERAL),
+  define(UTF8MB3, 'utf8mb3_unicode_ci', 192, UCA_400),
+  define(UTF8MB3, 'utf8mb3_unicode_520_ci', 214, UCA_520),
+  define(UTF8MB3, 'utf8mb3_uca1400_ai_ci', 2048, UCA_1400),
+  define(LATIN1, 'latin1_nopad_bin', 1071, LATIN1_BIN),
+  define(LATIN1, 'latin1_bin', 47, LATIN1_BIN),
+  define(LATIN1, 'latin1_swedish_ci', 8, LATIN1_SWEDISH),
+  define(LATIN1, 'latin1_general_ci', 48, weigher(tables.LATIN1_GENERAL)),
+  define(ASCII, 'ascii_nopad_bin', 1089, CODE_POINTS),
+  define(ASCII, 'ascii_bin', 65, CODE_POINTS),
+  define(ASCII, 'ascii_general_ci', 11, (text) => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase())),
+  BINARY_COLLATION,
+];
+
+const BY_NAME = new Map(
+  COLLATIONS.flatMap((collation) => [
+    [collation.name, collation] as const,
+    [collation.mariadbName, collation] as const,
+  ]),
+);
+// Earlier releases accept this name, although MySQL does not have it.
+BY_NAME.set('utf8mb3_0900_bin', defaultCollationOf(UTF8MB3));
+
+/** Finds a collation by its name in MySQL or MariaDB, in any case. */
+export function findCollation(name: string): Collation | undefined {
+  return BY_NAME.get(name) ?? BY_NAME.get(name.toLowerCase().replace(/^utf8_/, 'utf8mb3_'));
+}
+
+const MARIADB_ID_OF_DEFAULT = 1070;
+
+export function findCollationById(id: number): Collation | undefined {
+  return id === MARIADB_ID_OF_DEFAULT ? DEFAULT_COLLATION : COLLATIONS.find((collation) => collation.id === id);
+}
+
+/**
+ * @param characterSet the character set that the collation must belong to
+ * @throws SqlError 1235 for another collation of MySQL, 1273 for an unknown name, 1253 for another character set
+ */
+export function collationNamed(name: string, characterSet?: CharacterSet): Collation {
+  const found = findCollation(name);
+  if (found === undefined) {
+    const prefix = /^([a-z0-9]+)_(?:\w+_)?(?:ci|cs|ks|bin|w2)$/i.exec(name)?.[1] ?? '';
+    if (!isCharacterSetName(prefix) && prefix !== 'uca1400')
+      throw new SqlError(1273, 'HY000', `Unknown collation: '${name}'`);
+    throw unsupported(`the collation ${name}: SHOW COLLATION lists the available ones`);
+  }
+  if (characterSet === undefined || found.characterSet === characterSet) return found;
+  throw new SqlError(1253, '42000', `COLLATION '${name}' is not valid for CHARACTER SET '${characterSet.name}'`);
+}
+
+/** The collation of a type, a table or a database. */
+export function collationOf({ collation }: { readonly collation?: string | undefined }): Collation {
+  return collation === undefined ? DEFAULT_COLLATION : collationNamed(collation);
+}
+
+/** The inverse of `collationOf`, to spread into a type. The default has no field, as in tables of earlier releases. */
+export function collationField(collation: Collation): { readonly collation?: string } {
+  return collation === DEFAULT_COLLATION ? {} : { collation: collation.name };
+}
+
+/** The collation of a character set that is named without one: binary, NO PAD. */
+export function defaultCollationOf(characterSet: CharacterSet): Collation {
+  return COLLATIONS.find((collation) => collation.characterSet === characterSet)!;
+}

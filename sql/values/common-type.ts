@@ -1,0 +1,84 @@
+import type { ColumnType, ColumnTypeName } from '#kit/sql/column-type';
+
+import { stringTypeOf } from './coercibility';
+import {
+  INTEGER,
+  NULL_TYPE,
+  type SqlType,
+  UNSIGNED,
+  decimalType,
+  doubleOf,
+  isExact,
+  isString,
+  isTemporal,
+} from './sql-type';
+
+/**
+ * The type that can hold values of all these types, for example of the branches of a `CASE` or a `UNION`.
+ * @param operation its name, for the message
+ * @throws SqlError 1267 if two texts have different explicit collations
+ */
+export function commonType(types: readonly SqlType[], operation = 'case'): SqlType {
+  const known = types.filter(({ kind }) => kind !== 'null');
+  if (known.length === 0) return NULL_TYPE;
+  const type = commonKind(known, operation);
+  const declared = commonColumnType(known, type);
+  return declared === undefined ? type : { ...type, declared };
+}
+
+function commonKind(types: readonly SqlType[], operation: string): SqlType {
+  const scale = types.reduce((max, type) => Math.max(max, type.scale ?? 0), 0);
+  const areAll = (kind: SqlType['kind']): boolean => types.every((type) => type.kind === kind);
+  if (areAll('integer')) return commonInteger(types);
+  if (types.every(isExact)) return decimalType(scale);
+  if (types.every((type) => isExact(type) || type.kind === 'double')) return doubleOf(types, () => scale);
+  if (areAll('date')) return { kind: 'date' };
+  if (areAll('time')) return { kind: 'time', scale };
+  if (types.every((type) => isTemporal(type) && type.kind !== 'time')) return { kind: 'datetime', scale };
+  return stringTypeOf(types, operation);
+}
+
+/** A mix of signed and unsigned integers needs a decimal if a value can exceed the signed range. */
+function commonInteger(types: readonly SqlType[]): SqlType {
+  const unsigned = types.filter(({ isUnsigned }) => isUnsigned === true);
+  if (unsigned.length === types.length) return UNSIGNED;
+  return unsigned.every(({ declared }) => rankOf(declared) < INTEGERS.indexOf('bigint')) ? INTEGER : decimalType(0);
+}
+
+const INTEGERS: readonly ColumnTypeName[] = ['tinyint', 'smallint', 'mediumint', 'int', 'bigint'];
+const TEXTS: readonly ColumnTypeName[] = ['tinytext', 'text', 'mediumtext', 'longtext'];
+const BLOBS: readonly ColumnTypeName[] = ['tinyblob', 'blob', 'mediumblob', 'longblob'];
+
+/** The position in `INTEGERS` of the narrowest type that holds the values. */
+function rankOf(declared: ColumnType | undefined): number {
+  const rank = declared === undefined ? -1 : INTEGERS.indexOf(declared.name === 'year' ? 'smallint' : declared.name);
+  return rank < 0 ? INTEGERS.length - 1 : rank;
+}
+
+/** The column type that a client sees. It also decides how a `FLOAT` is printed. */
+function commonColumnType(types: readonly SqlType[], common: SqlType): ColumnType | undefined {
+  const first = types[0]!.declared;
+  const isUniform = types.every(({ declared }) => JSON.stringify(declared) === JSON.stringify(first));
+  // The result of `ENUM` values is a plain text.
+  if (isUniform) return first?.members === undefined ? first : undefined;
+  if (isString(common)) {
+    const names = common.kind === 'text' ? TEXTS : BLOBS;
+    const rank = [0, 1, 2, 3].findLast((i) =>
+      types.some(({ declared }) => declared?.name === TEXTS[i] || declared?.name === BLOBS[i]),
+    );
+    return rank === undefined ? undefined : { name: names[rank]! };
+  }
+  if (common.kind === 'integer') {
+    // An unsigned type needs the next wider signed one.
+    const ranks = types.map(
+      ({ declared, isUnsigned }) => rankOf(declared) + (isUnsigned && !common.isUnsigned ? 1 : 0),
+    );
+    const name = INTEGERS[ranks.reduce((max, rank) => Math.max(max, rank))]!;
+    return { name, ...(common.isUnsigned && { isUnsigned: true }) };
+  }
+  const fitsFloat = ({ declared }: SqlType): boolean =>
+    declared?.name === 'float' || rankOf(declared) < INTEGERS.indexOf('int');
+  if (common.kind === 'double' && types.every(fitsFloat)) return { name: 'float' };
+  const isTimestamp = types.every(({ declared }) => declared?.name === 'timestamp');
+  return isTimestamp ? { name: 'timestamp', scale: common.scale ?? 0 } : undefined;
+}

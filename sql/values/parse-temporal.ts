@@ -1,0 +1,90 @@
+/** MariaDB's rules for reading texts and numbers as dates and times. Unlike `parseDateTime`, they allow zero dates. */
+import type { Decimal } from '#kit/sql/decimal';
+
+import { type DateTime, ZERO_DATE, daysInMonth } from './dates';
+
+export interface Parsed<T> {
+  readonly value: T;
+  /** Whether other characters follow the value. An expression ignores them, but a column rejects the text. */
+  readonly hasRest: boolean;
+}
+
+/** Any punctuation separates the parts of a date. */
+const MARK = '[!-/:-@[-`{-~]';
+const DELIMITED_DATE = new RegExp(
+  `^(\\d{1,4})${MARK}(\\d{1,2})${MARK}(\\d{1,2})(?!\\d)` +
+    `(?:(?:T|\\s+|${MARK})(?:(\\d{1,2})(?:${MARK}(\\d{1,2})(?:${MARK}(\\d{1,2})(?:\\.(\\d*))?)?)?Z?)?)?`,
+);
+const COMPACT_DATE = /^(\d{5,14})(?:T(\d{6}))?(?!\d)(?:\.(\d*))?/;
+const DELIMITED_TIME = /^(-?)(?:(\d+) +(?=\d))?(\d+)(?::(\d+)(?::(\d+))?)?(?:\.(\d*))?/;
+
+/** @returns `undefined` if the text does not begin with a date */
+export function dateOfText(given: string): Parsed<DateTime> | undefined {
+  const text = given.trim();
+  const delimited = DELIMITED_DATE.exec(text);
+  const found = delimited ?? COMPACT_DATE.exec(text);
+  if (found === null) return undefined;
+  const value = delimited === null ? dateOfDigits(found[1]! + (found[2] ?? ''), found[3]) : dateOfParts(found.slice(1));
+  return value === undefined ? undefined : { value, hasRest: found[0].length < text.length };
+}
+
+/** YYMMDD or YYYYMMDD, and then hhmmss. */
+function dateOfDigits(digits: string, fraction = ''): DateTime | undefined {
+  const yearLength = digits.length === 8 || digits.length >= 14 ? 4 : 2;
+  const [month, day, hour, minute, second, more] = digits.slice(yearLength).match(/\d\d?/g)!;
+  if (more !== undefined) return undefined;
+  return dateOfParts([digits.slice(0, yearLength), month, day, hour, minute, second, second && fraction]);
+}
+
+function dateOfParts(parts: readonly (string | undefined)[]): DateTime | undefined {
+  const [years = '', , , , , , fraction] = parts;
+  const [written = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.map((part) => Number(part ?? 0));
+  const isZero = written + month + day + hour + minute + second === 0;
+  const year = years.length !== 2 || isZero ? written : written + (written < 70 ? 2000 : 1900);
+  // Unlike in the proleptic Gregorian calendar, the year 0 is no leap year.
+  const dayMax = month === 0 ? 31 : daysInMonth(year || 1, month);
+  if (month > 12 || day > dayMax || hour > 23 || minute > 59 || second > 59) return undefined;
+  return { year, month, day, hour, minute, second, microsecond: microsecondsOf(fraction) };
+}
+
+function microsecondsOf(fraction = ''): number {
+  return Number(fraction.slice(0, 6).padEnd(6, '0'));
+}
+
+/** A number is a date if its digits, with zeros before them, are YYMMDD or YYYYMMDD, with or without hhmmss. */
+export function dateOfNumber(number: Decimal): DateTime | undefined {
+  if (number.unscaled < 0n) return undefined;
+  const [whole = '', fraction] = number.toString().split('.');
+  if (whole === '0') return ZERO_DATE;
+  const length = [6, 8, 12, 14].find((candidate) => whole.length <= candidate);
+  if (length === undefined || whole.length === 7) return undefined;
+  const digits = whole.padStart(length, '0');
+  // The numbers before the first of January of 2000 and of 1970 are no dates.
+  const isShort = length === 6 || length === 12;
+  if (isShort && /^[07]0(00|0100)/.test(digits)) return undefined;
+  return dateOfDigits(digits, fraction);
+}
+
+/**
+ * Reads `[days] hours:minutes[:seconds]`, hhmmss, or the time of a date.
+ * @returns microseconds, without a range check; `undefined` if the text does not begin with a time
+ */
+export function timeOfText(given: string): Parsed<number> | undefined {
+  const text = given.trim();
+  if (/^(\d{12}|\d{8}T|\d+[-/]\d+[-/]\d|\d+\D\d+\D\d+[ T]+\d)/.test(text)) {
+    const date = dateOfText(text);
+    if (date === undefined) return undefined;
+    const { hour, minute, second, microsecond } = date.value;
+    return { value: ((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond, hasRest: date.hasRest };
+  }
+  const [all, sign, days, first = '', minutes, seconds = 0, fraction] = DELIMITED_TIME.exec(text) ?? [];
+  if (all === undefined) return undefined;
+  const parts =
+    days === undefined && minutes === undefined
+      ? [first.slice(0, -4), first.slice(-4, -2), first.slice(-2)]
+      : [Number(days ?? 0) * 24 + Number(first), minutes ?? 0, seconds];
+  const [hour, minute, second] = parts.map(Number) as [number, number, number];
+  if (minute > 59 || second > 59) return undefined;
+  const us = ((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecondsOf(fraction);
+  return { value: sign === '-' ? -us : us, hasRest: all.length < text.length };
+}

@@ -1,0 +1,100 @@
+/**
+ * A weight table gives each code point a list of 16-bit weights. Texts compare by the weights of their characters.
+ * Stored keys consist of weights, so a table must never change, and must not depend on the Unicode version of Node.
+ *
+ * A table is a list of runs that covers all code points in order. A run is written as the weights of its first code
+ * point, in base 36, joined by `.`. Each is the difference to the latest weight at the same position of an earlier run.
+ * `_` stands for no weights. A suffix `=n` adds n code points with the same weights, and `+n` adds n code points whose
+ * last weight rises by one.
+ */
+interface Run {
+  readonly start: number;
+  readonly weights: readonly number[];
+  readonly step: number;
+}
+
+const RADIX = 36;
+
+function parseRuns(table: string): readonly Run[] {
+  const latest: number[] = [];
+  let next = 0;
+  return table
+    .trim()
+    .split(/\s+/)
+    .map((token) => {
+      const [differences = '', more = '0'] = token.split(/[+=]/);
+      const weights = (differences === '_' ? [] : differences.split('.')).map(
+        (difference, i) => (latest[i] = (latest[i] ?? 0) + parseInt(difference, RADIX)),
+      );
+      const start = next;
+      next += 1 + parseInt(more, RADIX);
+      return { start, weights, step: token.includes('+') ? 1 : 0 };
+    });
+}
+
+/** The inverse of `parseRuns`. @param all the weights of each code point */
+export function printRuns(all: readonly (readonly number[])[]): readonly string[] {
+  const tokens: string[] = [];
+  const latest: number[] = [];
+  for (let start = 0; start < all.length;) {
+    const weights = all[start]!;
+    const [same, rising] = [lengthOfRun(all, start, 0), lengthOfRun(all, start, 1)];
+    const more = Math.max(same, rising) - 1;
+    const differences = weights.map((weight, i) => (weight - (latest[i] ?? 0)).toString(RADIX));
+    latest.splice(0, weights.length, ...weights);
+    tokens.push(
+      (differences.join('.') || '_') + (more === 0 ? '' : (rising > same ? '+' : '=') + more.toString(RADIX)),
+    );
+    start += 1 + more;
+  }
+  return tokens;
+}
+
+function lengthOfRun(all: readonly (readonly number[])[], start: number, step: number): number {
+  const first = all[start]!;
+  let end = start + 1;
+  const continues = (weight: number, i: number): boolean =>
+    weight === first[i]! + (i === first.length - 1 ? step * (end - start) : 0);
+  while (all[end]?.length === first.length && all[end]!.every(continues)) end++;
+  return end - start;
+}
+
+function weightsIn({ start, weights, step }: Run, codePoint: number): readonly number[] {
+  return weights.map((weight, i) => (i === weights.length - 1 ? weight + step * (codePoint - start) : weight));
+}
+
+function findRun(runs: readonly Run[], codePoint: number): Run {
+  let [low, high] = [0, runs.length - 1];
+  while (low < high) {
+    const middle = (low + high + 1) >> 1;
+    if (runs[middle]!.start <= codePoint) low = middle;
+    else high = middle - 1;
+  }
+  return runs[low]!;
+}
+
+/** A weight as a character. Surrogates have no UTF-8 form, so higher weights skip them. */
+export function characterOfWeight(weight: number): string {
+  return String.fromCodePoint(weight < 0xd800 ? weight : weight + 0x800);
+}
+
+/** Returns a function that maps a text to its weights, one character per weight. It parses the table on first use. */
+export function weigher(table: string): (text: string) => string {
+  let runs: readonly Run[] | undefined;
+  const cache = new Map<number, string>();
+  const lookUp = (codePoint: number): string => {
+    runs ??= parseRuns(table);
+    const weights = weightsIn(findRun(runs, codePoint), codePoint).map(characterOfWeight).join('');
+    if (codePoint <= 0xffff) cache.set(codePoint, weights);
+    return weights;
+  };
+  return (text) => {
+    let weights = '';
+    for (let i = 0; i < text.length; i++) {
+      const codePoint = text.codePointAt(i)!;
+      if (codePoint > 0xffff) i++;
+      weights += cache.get(codePoint) ?? lookUp(codePoint);
+    }
+    return weights;
+  };
+}
