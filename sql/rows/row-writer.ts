@@ -5,36 +5,42 @@ import { duplicateEntry } from '#kit/sql/errors';
 import { rowKey } from '#kit/sql/keys';
 import type { RowChange, RowConflict, StoredRow } from '#kit/sql/row-change';
 import type { Index, Table } from '#kit/sql/table';
+import type { SqlTransaction } from '#kit/sql/transaction';
 import type { Row, Value } from '#kit/sql/value';
 import { entryOf, isUniqueEntry } from '#labs/lab6a/index-entries';
+import { encodeRow } from '#labs/lab6a/row-codec';
 import { deleteRow, insertRow, updateRow } from '#labs/lab6a/write-rows';
 import { entryChange } from '#labs/lab6b/index-states';
 import { toText } from '#sql/values/convert';
 
 import { conflictIn, writeEntries } from './incomplete-indexes';
+import { KeyTable } from './key-row';
 import { KnownKeys } from './known-keys';
 
 /** Writes rows of a table together with their index entries. */
 export class RowWriter {
-  private readonly known: KnownKeys;
-  /** The table with only its public indexes, that is, without those that are being added or dropped. */
+  private readonly keys: KeyTable;
+  /** The key table with only its public indexes, that is, without those that are being added or dropped. */
   private readonly complete: Table;
   private readonly incomplete: readonly Index[];
 
+  /** @param known the read cache. All writers of one statement must share it */
   constructor(
     private readonly transaction: ClientTransaction,
     private readonly table: Table,
+    private readonly known = new KnownKeys(transaction),
   ) {
-    this.known = new KnownKeys(transaction);
-    this.complete = { ...table, indexes: table.indexes.filter(({ state }) => state === 'public') };
-    this.incomplete = table.indexes.filter(({ state }) => state !== 'public');
+    this.keys = KeyTable.of(table);
+    const { indexes } = this.keys.table;
+    this.complete = { ...this.keys.table, indexes: indexes.filter(({ state }) => state === 'public') };
+    this.incomplete = indexes.filter(({ state }) => state !== 'public');
   }
 
   /**
    * Prefetches the keys that the changes will read, in one batch. Otherwise each change would wait for its own reads.
    */
   prepare(changes: readonly RowChange[]): Promise<void> {
-    return this.known.load(changes.flatMap((change) => this.keysToRead(change)));
+    return this.known.load(changes.flatMap((change) => this.keysToRead(this.withKeyRows(change))));
   }
 
   /**
@@ -55,15 +61,15 @@ export class RowWriter {
       next !== undefined && !(old && equalBytes(old.handle, next.handle)) ? [rowKey(this.table, next.handle)] : [];
     for (const index of this.complete.indexes) {
       if (next === undefined || !isUniqueEntry(index, next.row)) continue;
-      const { key } = entryOf(this.table, index, next);
-      if (old === undefined || !equalBytes(entryOf(this.table, index, old).key, key)) keys.push(key);
+      const { key } = entryOf(this.keys.table, index, next);
+      if (old === undefined || !equalBytes(entryOf(this.keys.table, index, old).key, key)) keys.push(key);
     }
     return [...keys, ...this.keysToReadInIncomplete(change)];
   }
 
   private keysToReadInIncomplete(change: RowChange): Uint8Array[] {
     return this.incomplete.flatMap((index) => {
-      const { deleted, added } = entryChange(this.table, index, change);
+      const { deleted, added } = entryChange(this.keys.table, index, change);
       return index.isUnique ? [deleted, added].flatMap((entry) => entry?.key ?? []) : [];
     });
   }
@@ -73,22 +79,39 @@ export class RowWriter {
    * @returns the first conflicting row, in which case nothing is written; otherwise `undefined`
    */
   async tryToWrite(change: RowChange): Promise<RowConflict | undefined> {
-    const conflict = (await this.conflictInIncomplete(change)) ?? (await this.writeComplete(change));
-    if (conflict === undefined)
-      for (const index of this.incomplete) await writeEntries(this.known, this.table, index, change);
-    return conflict;
+    const keyed = this.withKeyRows(change);
+    const conflict = (await this.conflictInIncomplete(keyed)) ?? (await this.writeComplete(this.known, keyed));
+    if (conflict !== undefined) return conflict;
+    for (const index of this.incomplete) await writeEntries(this.known, this.keys.table, index, keyed);
+    // The code of lab6a has stored the key row. Replace it, because the key values are needed only in the indexes.
+    if (this.keys.hasKeyColumns && change.next !== undefined)
+      this.known.put(rowKey(this.table, change.next.handle), encodeRow(this.withoutDropped(change.next.row)));
+    return undefined;
+  }
+
+  /** The row with which `tryToWrite` would conflict. Nothing is written. */
+  async findConflict(change: RowChange): Promise<RowConflict | undefined> {
+    const keyed = this.withKeyRows(change);
+    return (await this.conflictInIncomplete(keyed)) ?? this.writeComplete(withoutWrites(this.known), keyed);
+  }
+
+  private withKeyRows(change: RowChange): RowChange {
+    const { keys } = this;
+    const { old, next } = change;
+    if (!keys.hasKeyColumns) return change;
+    return { ...(old && { old: keys.keyRowOf(old) }), ...(next && { next: keys.keyRowOf(next) }) };
   }
 
   private async conflictInIncomplete(change: RowChange): Promise<RowConflict | undefined> {
     for (const index of this.incomplete) {
-      const otherRow = await conflictIn(this.known, this.table, index, change);
+      const otherRow = await conflictIn(this.known, this.keys.table, index, change);
       if (otherRow !== undefined) return otherRow;
     }
     return undefined;
   }
 
-  private async writeComplete({ old, next }: RowChange): Promise<RowConflict | undefined> {
-    const { known, complete } = this;
+  private async writeComplete(known: SqlTransaction, { old, next }: RowChange): Promise<RowConflict | undefined> {
+    const { complete } = this;
     const stored = next && { handle: next.handle, row: this.withoutDropped(next.row) };
     if (stored === undefined) return old && void (await deleteRow(known, complete, old));
     return old === undefined ? insertRow(known, complete, stored) : updateRow(known, complete, old, stored);
@@ -109,26 +132,43 @@ export class RowWriter {
   async addEntries(rows: readonly StoredRow[]): Promise<void> {
     // Treat each row as an insert, not as an update to the same values: for such an update, `entryChange` may return no
     // index entry to write.
-    const changes = rows.map((next) => ({ next }));
+    const changes = rows.map((next) => ({ next: this.keys.keyRowOf(next) }));
     await this.known.load(changes.flatMap((change) => this.keysToReadInIncomplete(change)));
     for (const change of changes) {
       const conflict = await this.conflictInIncomplete(change);
       if (conflict !== undefined) throw this.duplicate(conflict, change.next.row);
-      for (const index of this.incomplete) await writeEntries(this.known, this.table, index, change);
+      for (const index of this.incomplete) await writeEntries(this.known, this.keys.table, index, change);
     }
   }
 
   /** Clears the values of dropped columns, so that they are not stored again. */
   private withoutDropped(row: Row): Row {
-    const { columns } = this.table;
+    const { columns } = this.keys.table;
     return columns.some(({ state }) => state === 'dropped')
       ? (row.map((value, id) => (columns[id]!.state === 'dropped' ? undefined : value)) as Value[])
       : row;
   }
 
-  duplicate({ index }: RowConflict, row: Row): Error {
-    const ids = index?.columns ?? this.table.primaryKey;
-    const shown = ids.map((id) => (row[id] === null ? 'NULL' : toText(row[id]!))).join('-');
-    return duplicateEntry(shown, index?.name ?? 'PRIMARY');
+  duplicate(conflict: RowConflict, row: Row): Error {
+    return duplicateEntry(this.shownKey(conflict, row), conflict.index?.name ?? 'PRIMARY');
   }
+
+  /** The values of the violated key, for an error message. */
+  shownKey({ index }: RowConflict, row: Row): string {
+    const ids = this.table.indexes.find(({ id }) => id === index?.id)?.columns ?? this.table.primaryKey;
+    return ids.map((id) => shownValue(row[id]!)).join('-');
+  }
+}
+
+/** Bytes that are not printable ASCII are shown as `\xFF`, as in MariaDB. */
+function shownValue(value: Value): string {
+  if (!(value instanceof Uint8Array)) return value === null ? 'NULL' : toText(value);
+  return Array.from(value, (byte) =>
+    byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : `\\x${byte.toString(16).toUpperCase().padStart(2, '0')}`,
+  ).join('');
+}
+
+function withoutWrites(known: KnownKeys): SqlTransaction {
+  const drop = (): void => undefined;
+  return { get: (key) => known.get(key), scan: (range) => known.scan(range), put: drop, delete: drop, lock: drop };
 }

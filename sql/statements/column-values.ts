@@ -3,7 +3,7 @@ import { valueTypeOf } from '#sql/catalogue/column-type';
 import { storedValueOf } from '#sql/catalogue/stored-value';
 import type { Column, Table } from '#kit/sql/table';
 import { encodeUint64 } from '#kit/codec/uint64';
-import { encodeColumns } from '#labs/lab6a/key-codec';
+import { encodeKeyParts } from '#sql/rows/key-row';
 import { formatDate, formatDateTime, fromMilliseconds } from '#sql/values/dates';
 import type { Row, Value } from '#kit/sql/value';
 
@@ -33,5 +33,5 @@ export function checkNotNull(table: Table, row: Row): void {
  * @param rowId the generated id that is used instead if the table has no primary key
  */
 export function handleFor(table: Table, row: Row, rowId = 0n): Uint8Array {
-  return table.primaryKey.length > 0 ? encodeColumns(table, table.primaryKey, row) : encodeUint64(rowId);
+  return table.primaryKey.length > 0 ? encodeKeyParts(table, table.primaryKey, row) : encodeUint64(rowId);
 }

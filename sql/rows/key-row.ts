@@ -1,0 +1,85 @@
+/**
+ * Maps rows to the values that their keys have. The code of lab6a encodes a value as it is. But a key of a text with a
+ * collation must have the text's sort key, and a prefix index has only the beginning of a value.
+ */
+import { concatBytes } from '#kit/bytes';
+import type { ColumnType } from '#kit/sql/column-type';
+import type { StoredRow } from '#kit/sql/row-change';
+import type { Index, Table } from '#kit/sql/table';
+import type { Row, Value } from '#kit/sql/value';
+import { encodeKeyValue } from '#labs/lab6a/key-codec';
+
+/**
+ * Whether different values can have the same key value. Then the key does not tell the value, so the row must be read.
+ * @param prefixLength as in `Index.prefixLengths`
+ */
+export function isLossyKey(type: ColumnType, prefixLength = 0): boolean {
+  return prefixLength > 0 || type.collation !== undefined;
+}
+
+/** The value that a key has in place of `value`. Values that are equal in the column have the same key value. */
+export function keyValueOf(value: Value, type: ColumnType, prefixLength = 0): Value {
+  if (value instanceof Uint8Array) return prefixLength > 0 ? value.subarray(0, prefixLength) : value;
+  if (typeof value !== 'string' || !isLossyKey(type, prefixLength)) return value;
+  return prefixLength > 0 ? firstCharacters(value, prefixLength) : value;
+}
+
+function firstCharacters(text: string, count: number): string {
+  return text.length <= count ? text : [...text.slice(0, 2 * count)].slice(0, count).join('');
+}
+
+/** The bytes that a value of a column has in a key. */
+export function encodeKeyPart(value: Value, type: ColumnType, prefixLength = 0): Uint8Array {
+  return encodeKeyValue(keyValueOf(value, type, prefixLength), type);
+}
+
+/** The bytes that the whole values of some columns have in a key. */
+export function encodeKeyParts(table: Table, columns: readonly number[], row: Row): Uint8Array {
+  return concatBytes(...columns.map((id) => encodeKeyPart(row[id]!, table.columns[id]!.type)));
+}
+
+/**
+ * A table as the code of lab6 sees it. Each lossy part of an index becomes an additional column, which has the key
+ * value. A **key row** is a row with these columns.
+ */
+export class KeyTable {
+  private static readonly known = new WeakMap<Table, KeyTable>();
+  readonly table: Table;
+  private readonly parts: { readonly column: number; readonly prefixLength: number }[] = [];
+
+  static of(table: Table): KeyTable {
+    let found = KeyTable.known.get(table);
+    if (found === undefined) KeyTable.known.set(table, (found = new KeyTable(table)));
+    return found;
+  }
+
+  private constructor(private readonly original: Table) {
+    const indexes = original.indexes.map((index) => this.withKeyColumns(index));
+    const columns = [...original.columns, ...this.parts.map(({ column }) => original.columns[column]!)];
+    this.table = this.hasKeyColumns ? { ...original, columns, indexes } : original;
+  }
+
+  /** Whether a key row differs from its row. */
+  get hasKeyColumns(): boolean {
+    return this.parts.length > 0;
+  }
+
+  private withKeyColumns(index: Index): Index {
+    const { columns } = this.original;
+    const ids = index.columns.map((column, i) => {
+      const prefixLength = index.prefixLengths?.[i] ?? 0;
+      if (!isLossyKey(columns[column]!.type, prefixLength)) return column;
+      return columns.length + this.parts.push({ column, prefixLength }) - 1;
+    });
+    return { ...index, columns: ids };
+  }
+
+  keyRowOf(stored: StoredRow): StoredRow {
+    if (!this.hasKeyColumns) return stored;
+    const { columns } = this.original;
+    const row = stored.row.slice();
+    for (const [i, { column, prefixLength }] of this.parts.entries())
+      row[columns.length + i] = keyValueOf(row[column]!, columns[column]!.type, prefixLength);
+    return { handle: stored.handle, row };
+  }
+}
