@@ -10,12 +10,21 @@ export const INTEGER_BITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
   bigint: 64,
 };
 
+type Range = readonly [min: bigint, max: bigint];
+
+/** The signed and the unsigned range of each width up to 64 bits. Every insert needs them. */
+const RANGES = Array.from({ length: 65 }, (_, bits): readonly [Range, Range] => {
+  const count = 2n ** BigInt(bits);
+  return [
+    [-count / 2n, count / 2n - 1n],
+    [0n, count - 1n],
+  ];
+});
+
 /** The minimum and the maximum value of an integer type. */
-export function integerRange({ name, length = 1, isUnsigned }: ColumnType): readonly [bigint, bigint] {
+export function integerRange({ name, length = 1, isUnsigned }: ColumnType): Range {
   if (name === 'year') return [0n, 2155n];
-  if (name === 'bit') return [0n, 2n ** BigInt(length) - 1n];
-  const bits = BigInt(INTEGER_BITS[name]!);
-  return isUnsigned ? [0n, 2n ** bits - 1n] : [-(2n ** (bits - 1n)), 2n ** (bits - 1n) - 1n];
+  return name === 'bit' ? RANGES[length]![1] : RANGES[INTEGER_BITS[name]!]![isUnsigned ? 1 : 0];
 }
 
 /** The maximum length of text and binary types that have no length of their own. In bytes. */

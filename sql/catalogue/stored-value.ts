@@ -1,135 +1,219 @@
+/** Converts values to the types of columns. A value that does not fit is an error, as in MySQL's strict mode. */
+import { type ColumnType, kindOf } from '#kit/sql/column-type';
+import { Decimal, power } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
-import { toBinary, toDate, toDateTime, toDecimal, toDouble, toInteger, toText, toTime } from '#sql/values/convert';
-import { parseDateTime, roundFraction, formatDateTime } from '#sql/values/dates';
-import { power } from '#kit/sql/decimal';
-import { type SqlType, TEXT, isTemporal } from '#sql/values/sql-type';
-import type { Value } from '#kit/sql/value';
-import type { ColumnType } from '#kit/sql/column-type';
 import type { Column } from '#kit/sql/table';
+import { TIME_MAX_US, formatTime } from '#kit/sql/times';
+import type { Value } from '#kit/sql/value';
+import { decodeWithRawBytes, encodeWithRawBytes } from '#sql/parser/raw-bytes';
+import {
+  integerOfBytes,
+  isMemberType,
+  printValue,
+  splitNumber,
+  textToParse,
+  toDateParts,
+  toDecimal,
+  toDouble,
+  toInteger,
+  toText,
+  toTime,
+  toBinary,
+} from '#sql/values/convert';
+import { ZERO_DATE, formatDate, formatDateTime, parseDateTime, roundFraction } from '#sql/values/dates';
+import { dateOfText, timeOfText } from '#sql/values/parse-temporal';
+import { BINARY, INTEGER, type SqlType, TEXT, isString, isTemporal } from '#sql/values/sql-type';
 
-import { BYTES_MAX, INTEGER_BITS, integerRange, valueTypeOf } from './column-type';
+import { integerRange, valueTypeOf } from './column-type';
+import { type Place, incorrectValue, misfit, outOfRangeAt, tooLongAt, truncatedAt } from '#sql/values/misfit';
+import { toStoredString } from './stored-string';
 
-/** The column and row in which a value is stored, for error messages. */
-export interface Place {
-  readonly column: string;
-  /** The number of the row in the statement, starting at 1. */
-  readonly row: number;
-}
+export type { Place };
 
-/** Converts a text from a column definition, such as that of `DEFAULT '5'`, to the column's type. */
-export function storedValueOf(text: string, { name, type }: Pick<Column, 'name' | 'type'>): Value {
-  return toStored(text, TEXT, type, { column: name, row: 1 });
-}
+type NotNull = Exclude<Value, null>;
 
 /**
- * Converts a value to the type of a column, as MySQL does in its strict mode: a value that does not fit is an error,
- * and is never cut off.
- * @throws SqlError 1264, 1265, 1292, 1366, 1406
+ * Converts a value to the type of a column.
+ * @throws SqlError 1264, 1265, 1292, 1366, 1406, 4025
  */
 export function toStored(value: Value, from: SqlType, type: ColumnType, place: Place): Value {
   if (value === null) return null;
-  const { kind } = valueTypeOf(type);
-  switch (kind) {
+  switch (kindOf(type)) {
     case 'integer':
-      return toStoredInteger(value, from, type, place);
+      if (type.name === 'bit') return toStoredBits(value, from, type, place);
+      return type.name === 'year' ? toStoredYear(value, from, place) : toStoredInteger(value, from, type, place);
     case 'decimal':
       return toStoredDecimal(value, from, type, place);
     case 'double':
       return toStoredDouble(value, from, type, place);
     case 'text':
     case 'binary':
-      return toStoredText(value, from, type, place);
+      return toStoredString(value, from, type, place);
+    case 'time':
+      return toStoredTime(value, from, type, place);
     default:
-      return toStoredDate(value, type, place);
+      return toStoredDate(value, from, type, place);
   }
 }
 
-function at({ column, row }: Place): string {
-  return `for column '${column}' at row ${row}`;
+/** Whether a value is a string whose characters must be parsed. `ENUM` values and hex literals are numbers already. */
+function isParsed(from: SqlType): boolean {
+  return isString(from) && from.isHexLiteral !== true && !isMemberType(from);
 }
 
 /** Rejects a text that is not entirely a number, such as `12 apples`. */
-function checkNumber(value: Exclude<Value, null>, from: SqlType, type: ColumnType, place: Place): void {
-  if (from.kind !== 'text' && from.kind !== 'binary') return;
-  const text = toText(value).trim();
-  if (/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text)) return;
-  const name = INTEGER_BITS[type.name] === undefined ? type.name : 'integer';
-  if (/^[+-]?\.?\d/.test(text)) throw new SqlError(1265, '01000', `Data truncated ${at(place)}`);
-  throw new SqlError(1366, 'HY000', `Incorrect ${name} value: '${toText(value)}' ${at(place)}`);
+function checkNumber(value: NotNull, from: SqlType, name: string, place: Place): void {
+  if (from.isHexLiteral === true && toBinary(value).length > 8) misfit(outOfRangeAt(place), place);
+  if (!isParsed(from)) return;
+  const [number, rest] = splitNumber(textToParse(value));
+  if (number === '') misfit(incorrectValue(1366, name, printValue(value), place), place);
+  else if (/[^ \t-\r]/.test(rest)) misfit(truncatedAt(place), place);
 }
 
-function tooLarge(place: Place): SqlError {
-  return new SqlError(1264, '22003', `Out of range value ${at(place)}`);
+function clamp<T extends bigint | number>(number: T, min: T, max: T, place: Place): T {
+  if (number >= min && number <= max) return number;
+  misfit(outOfRangeAt(place), place);
+  return number < min ? min : max;
 }
 
-function toStoredInteger(value: Exclude<Value, null>, from: SqlType, type: ColumnType, place: Place): bigint {
-  checkNumber(value, from, type, place);
+function toStoredInteger(value: NotNull, from: SqlType, type: ColumnType, place: Place): bigint {
   const [min, max] = integerRange(type);
-  if (typeof value === 'number' && !Number.isFinite(value)) throw tooLarge(place);
-  const found = toInteger(value, from);
-  if (found < min || found > max) throw tooLarge(place);
-  return found;
+  // A negative decimal is out of an unsigned range even if it rounds to 0.
+  const isNegative = min === 0n && value instanceof Decimal && value.unscaled < 0n;
+  const number = clamp(isNegative ? -1n : toInteger(value, from), min, max, place);
+  checkNumber(value, from, 'integer', place);
+  return number;
 }
 
-function toStoredDecimal(value: Exclude<Value, null>, from: SqlType, type: ColumnType, place: Place): Value {
-  checkNumber(value, from, type, place);
-  const found = toDecimal(value, from).round(type.scale ?? 0);
-  const limit = power(type.precision!);
-  if (found.unscaled >= limit || found.unscaled <= -limit || (type.isUnsigned && found.unscaled < 0n))
-    throw tooLarge(place);
-  return found;
-}
-
-function toStoredDouble(value: Exclude<Value, null>, from: SqlType, type: ColumnType, place: Place): number {
-  checkNumber(value, from, type, place);
-  const exact = toDouble(value, from);
-  const found = type.name === 'float' ? Math.fround(exact) : exact;
-  if (!Number.isFinite(found) || (type.isUnsigned && found < 0)) throw tooLarge(place);
-  return found;
-}
-
-function toStoredText(value: Exclude<Value, null>, from: SqlType, type: ColumnType, place: Place): Value {
-  const isText = valueTypeOf(type).kind === 'text';
-  const found = isText ? toText(value, from) : toBinary(value, from);
-  const max = type.length ?? BYTES_MAX[type.name]!;
-  if (typeof found !== 'string') {
-    if (found.length > max) throw tooLong(place);
-    return type.name === 'binary' ? Uint8Array.from({ length: max }, (_, i) => found[i] ?? 0) : found;
+/** The years 1901 to 2155, and 0. One or two digits stand for 1970 to 2069, but the number 0 and `'0000'` stay 0. */
+function toStoredYear(value: NotNull, from: SqlType, place: Place): bigint {
+  const isDate = from.kind === 'date' || from.kind === 'datetime';
+  const given = typeof value === 'number' ? Math.trunc(value) : value;
+  const year = isDate ? BigInt(toDateParts(value)?.year ?? 0) : toInteger(given, from);
+  if (year < 0n || (year >= 100n && year <= 1900n) || year > 2155n || (typeof value === 'number' && value < 0)) {
+    misfit(outOfRangeAt(place), place);
+    return 0n;
   }
-  // As in MySQL, CHAR drops trailing spaces.
-  const text = type.name === 'char' ? found.replace(/ +$/, '') : found;
-  if (text.length <= max && type.length !== undefined) return text;
-  const length = type.length === undefined ? toBinary(text).length : [...text].length;
-  if (length <= max) return text;
-  // A text that is too long is truncated only if the excess is trailing spaces.
-  if (type.length !== undefined && /^ +$/.test([...text].slice(max).join(''))) return [...text].slice(0, max).join('');
-  throw tooLong(place);
+  checkNumber(value, from, 'integer', place);
+  if (isDate) misfit(truncatedAt(place), place);
+  const text = isParsed(from) ? textToParse(value) : '0000';
+  if (year >= 100n || (year === 0n && (text.length === 4 || splitNumber(text)[0] === ''))) return year;
+  return year + (year < 70n ? 2000n : 1900n);
 }
 
-function tooLong(place: Place): SqlError {
-  return new SqlError(1406, '22001', `Data too long ${at(place)}`);
+/** A string is stored as its bytes, so `'1'` is 49. */
+function toStoredBits(value: NotNull, from: SqlType, type: ColumnType, place: Place): bigint {
+  const [, max] = integerRange(type);
+  const bits = bitsOf(value, from);
+  if (bits !== undefined && bits <= max) return bits;
+  misfit(place.warn === undefined ? tooLongAt(place) : outOfRangeAt(place), place);
+  return max;
 }
 
-function toStoredDate(value: Exclude<Value, null>, type: ColumnType, place: Place): string {
-  const { kind, scale = 0 } = valueTypeOf(type);
-  const found =
-    kind === 'date' ? toDate(value) : kind === 'time' ? toTime(value, scale) : toRoundedDateTime(value, scale);
-  if (found !== null) return found;
-  throw new SqlError(
-    1292,
-    '22007',
-    `Incorrect ${type.name === 'timestamp' ? 'datetime' : type.name} value: '${toText(value)}' ${at(place)}`,
-  );
+/** @returns `undefined` if the value needs more than 64 bits */
+function bitsOf(value: NotNull, from: SqlType): bigint | undefined {
+  if ((isString(from) && !isMemberType(from)) || isTemporal(from)) {
+    const bytes = toBinary(value, from);
+    return bytes.subarray(0, -8).every((byte) => byte === 0) ? integerOfBytes(bytes) : undefined;
+  }
+  const number = toInteger(typeof value === 'number' ? Math.trunc(value) : value, from);
+  if (number >= 0n) return number;
+  return value instanceof Decimal || number < -(2n ** 63n) ? undefined : BigInt.asUintN(64, number);
 }
 
-function toRoundedDateTime(value: Exclude<Value, null>, scale: number): string | null {
-  const parsed = parseDateTime(toText(value));
-  return parsed === undefined ? toDateTime(value, scale) : formatDateTime(roundFraction(parsed, scale), scale);
+function toStoredDecimal(value: NotNull, from: SqlType, type: ColumnType, place: Place): Decimal {
+  checkNumber(value, from, 'decimal', place);
+  const { precision, scale = 0, isUnsigned = false } = type;
+  const exact = toDecimal(value, from);
+  const max = power(precision!) - 1n;
+  const unscaled = isUnsigned && exact.unscaled < 0n ? -1n : exact.round(scale).unscaled;
+  return new Decimal(clamp(unscaled, isUnsigned ? 0n : -max, max, place), scale);
 }
 
-/** MySQL's implicit default of a type: the value of a column that has neither a given value nor a `DEFAULT`. */
+const FLOAT_MAX = 3.4028234663852886e38;
+
+function toStoredDouble(value: NotNull, from: SqlType, type: ColumnType, place: Place): number {
+  checkNumber(value, from, 'double', place);
+  const { name, precision, scale = 0, isUnsigned = false } = type;
+  // `toDouble` limits a text such as `1e999` to the greatest double.
+  let number = isParsed(from) ? Number(splitNumber(textToParse(value))[0]) : toDouble(value, from);
+  let max = name === 'float' ? FLOAT_MAX : Number.MAX_VALUE;
+  if (precision !== undefined) {
+    max = Math.min(max, Number(`1e${precision - scale}`) - Number(`1e-${scale}`));
+    if (!isUnsigned || number >= 0) number = roundDouble(number, scale);
+  }
+  number = clamp(number, isUnsigned ? 0 : -max, max, place);
+  return name === 'float' ? Math.fround(number) : number;
+}
+
+/** Rounds only the fraction, as MariaDB does, so that the multiplication cannot overflow. */
+function roundDouble(number: number, scale: number): number {
+  if (!Number.isFinite(number)) return number;
+  const [whole, factor] = [Math.floor(number), Number(`1e${scale}`)];
+  return whole + Number(toInteger((number - whole) * factor)) / factor;
+}
+
+/** As in MariaDB, the digits of a second that the column does not have are cut off. */
+function toStoredDate(given: NotNull, from: SqlType, type: ColumnType, place: Place): string {
+  const value = from.kind === 'time' ? '' : given;
+  const parsed = isString(from) ? dateOfText(textToParse(value)) : { value: toDateParts(value), hasRest: false };
+  let date = parsed?.value;
+  if (date !== undefined && (date.month === 0 || date.day === 0)) {
+    const isZero = date.year + date.month + date.day === 0;
+    const isRejected = place.hasMode?.(isZero ? 'NO_ZERO_DATE' : 'NO_ZERO_IN_DATE') === true;
+    if (isRejected || (type.name === 'timestamp' && !isZero)) date = undefined;
+  }
+  if (date === undefined || parsed?.hasRest === true)
+    misfit(incorrectValue(1292, kindOf(type), printValue(given, from), place), place);
+  date ??= ZERO_DATE;
+  return type.name === 'date' ? formatDate(date) : formatDateTime(date, type.scale ?? 0);
+}
+
+function toStoredTime(value: NotNull, from: SqlType, { scale = 0 }: ColumnType, place: Place): string {
+  const parsed = timeOfText(isString(from) || isTemporal(from) ? textToParse(value) : toDecimal(value).toString());
+  if (parsed === undefined || parsed.hasRest || Math.abs(parsed.value) >= TIME_MAX_US + 1_000_000)
+    misfit(incorrectValue(1292, 'time', printValue(value, from), place), place);
+  return toTime(value, scale) ?? formatTime(0, scale);
+}
+
+type NamedType = Pick<Column, 'name' | 'type'>;
+
+/**
+ * The text with which a schema stores a default: see `storedValueOf`. Bytes that are not UTF-8 become lone surrogates,
+ * and a `BIT` becomes a decimal number.
+ * @throws SqlError 1067 if the value does not fit the column
+ */
+export function defaultTextOf(value: Value, from: SqlType, { name, type }: NamedType): string | null {
+  let stored: Value;
+  try {
+    stored = toStored(value, from, type, { column: name, row: 1 });
+  } catch (error) {
+    throw error instanceof SqlError ? new SqlError(1067, '42000', `Invalid default value for '${name}'`) : error;
+  }
+  if (stored === null) return null;
+  if (stored instanceof Uint8Array) return decodeWithRawBytes(stored);
+  const shown = toText(stored, valueTypeOf(type));
+  // A FLOAT is shown with 6 digits, which may be too few to identify it.
+  return typeof stored === 'number' && storedValueOf(shown, { name, type }) !== stored ? toText(stored) : shown;
+}
+
+/** The value of a text in the schema: of `Column.default` or `Column.original`. */
+export function storedValueOf(text: string, { name, type }: NamedType): Value {
+  const place = { column: name, row: 1 };
+  if (type.name === 'bit') return toStored(BigInt(text), INTEGER, type, place);
+  if (kindOf(type) === 'binary') return toStored(encodeWithRawBytes(text), BINARY, type, place);
+  // Earlier releases rounded the fraction of a second, and stored the text as it was written. Rows depend on that value.
+  const date = kindOf(type) === 'datetime' ? parseDateTime(text) : undefined;
+  if (date !== undefined) return formatDateTime(roundFraction(date, type.scale ?? 0), type.scale ?? 0);
+  return toStored(text, TEXT, type, place);
+}
+
+/** MySQL's implicit default of a type: the value of a `NOT NULL` column that has neither a value nor a `DEFAULT`. */
 export function implicitDefault(type: ColumnType): string {
-  const valueType = valueTypeOf(type);
-  if (isTemporal(valueType)) return valueType.kind === 'time' ? '00:00:00' : '1970-01-01';
-  return valueType.kind === 'text' || valueType.kind === 'binary' ? '' : '0';
+  if (type.name === 'enum') return type.members![0]!;
+  if (type.name === 'year') return '0000';
+  if (type.name === 'json') return 'null';
+  const kind = kindOf(type);
+  if (kind === 'date' || kind === 'datetime') return formatDate(ZERO_DATE);
+  return kind === 'time' ? '00:00:00' : kind === 'text' || kind === 'binary' ? '' : '0';
 }

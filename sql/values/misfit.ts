@@ -1,0 +1,40 @@
+/** The errors for a value that does not fit its column. */
+import { SqlError } from '#kit/sql/errors';
+
+/** The column and row in which a value is stored, and the settings of the statement. */
+export interface Place {
+  readonly column: string;
+  /** The number of the row in the statement, starting at 1. */
+  readonly row: number;
+  /** If it is given, as for `IGNORE`, a value that does not fit is a warning, and the nearest value is stored. */
+  readonly warn?: ((warning: SqlError) => void) | undefined;
+  /** Missing: zero dates are allowed. */
+  readonly hasMode?: ((mode: 'NO_ZERO_DATE' | 'NO_ZERO_IN_DATE') => boolean) | undefined;
+}
+
+/** Throws the error, or reports it as a warning. If it returns, the caller stores the nearest value that fits. */
+export function misfit(error: SqlError, { warn }: Place): void {
+  if (warn === undefined) throw error;
+  warn(error);
+}
+
+function at({ column, row }: Place): string {
+  return `for column '${column}' at row ${row}`;
+}
+
+export function outOfRangeAt(place: Place): SqlError {
+  return new SqlError(1264, '22003', `Out of range value ${at(place)}`);
+}
+
+export function truncatedAt(place: Place): SqlError {
+  return new SqlError(1265, '01000', `Data truncated ${at(place)}`);
+}
+
+export function tooLongAt(place: Place): SqlError {
+  return new SqlError(1406, '22001', `Data too long ${at(place)}`);
+}
+
+/** @param code 1292 for dates and times, otherwise 1366 */
+export function incorrectValue(code: 1292 | 1366, typeName: string, shown: string, place: Place): SqlError {
+  return new SqlError(code, '22007', `Incorrect ${typeName} value: '${shown.slice(0, 128)}' ${at(place)}`);
+}
