@@ -3,9 +3,11 @@ import { tableChanged } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 
+import { TableBlocked } from './blocked-tables';
+
 /** A transaction, the schema as of its start, and the tables that it writes. */
 export class TransactionUse {
-  /** The tables that the transaction writes, by id. */
+  /** The tables that the transaction writes, and those on which its foreign keys depend, by id. */
   private readonly written = new Map<number, Table>();
   /**
    * When the node first noticed that the transaction writes a table with an outdated definition. In milliseconds of the
@@ -18,6 +20,8 @@ export class TransactionUse {
    * lease.
    */
   isRevoked = false;
+  /** Called for each table whose rows a statement changes. If it throws, the statement fails. */
+  beforeWrite: ((table: Table) => void) | undefined;
 
   constructor(
     readonly transaction: ClientTransaction,
@@ -34,8 +38,19 @@ export class TransactionUse {
    * @throws SqlError 1412 if the table has changed since the transaction began
    */
   willWrite(table: Table, current: Schema): void {
+    this.beforeWrite?.(table);
+    this.willDependOn(table, current);
+  }
+
+  /**
+   * Must be called before a write reads a table to enforce a foreign key. Schema changes of the table then wait for
+   * this transaction, as for one that writes it.
+   * @throws SqlError 1412 if the table has changed since the transaction began
+   */
+  willDependOn(table: Table, current: Schema): void {
     if (this.written.has(table.id)) return;
     if (current.tables.find(({ id }) => id === table.id)?.version !== table.version) throw tableChanged(table.name);
+    if (table.isBlocked) throw new TableBlocked(table);
     this.written.set(table.id, table);
   }
 

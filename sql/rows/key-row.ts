@@ -8,23 +8,36 @@ import type { StoredRow } from '#kit/sql/row-change';
 import type { Index, Table } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { encodeKeyValue } from '#labs/lab6a/key-codec';
+import { collationOf } from '#sql/values/collations';
 
 /**
  * Whether different values can have the same key value. Then the key does not tell the value, so the row must be read.
  * @param prefixLength as in `Index.prefixLengths`
  */
 export function isLossyKey(type: ColumnType, prefixLength = 0): boolean {
-  return prefixLength > 0 || type.collation !== undefined;
+  return prefixLength > 0 || !collationOf(type).isIdentity;
 }
 
-/** The value that a key has in place of `value`. Values that are equal in the column have the same key value. */
+/**
+ * The value that a key has in place of `value`. Equal values have the same key value, and a greater value never has a
+ * smaller one.
+ */
 export function keyValueOf(value: Value, type: ColumnType, prefixLength = 0): Value {
   if (value instanceof Uint8Array) return prefixLength > 0 ? value.subarray(0, prefixLength) : value;
-  if (typeof value !== 'string' || !isLossyKey(type, prefixLength)) return value;
-  return prefixLength > 0 ? firstCharacters(value, prefixLength) : value;
+  if (typeof value !== 'string') return value;
+  const { sortKey, weights, padsSpace } = collationOf(type);
+  if (prefixLength === 0) return sortKey(value);
+  // A prefix counts weights, not characters. Otherwise the equal texts `ßa` and `ssa` would have different prefixes.
+  return firstCodePoints(weights(value) + (padsSpace ? weights(' ').repeat(prefixLength) : ''), prefixLength);
 }
 
-function firstCharacters(text: string, count: number): string {
+/** The key values of all texts that match `LIKE 'start%'` begin with the returned text. */
+export function keyStartOf(start: string, type: ColumnType, prefixLength = 0): string {
+  const { sortKeyPrefix, weights } = collationOf(type);
+  return prefixLength === 0 ? sortKeyPrefix(start) : firstCodePoints(weights(start), prefixLength);
+}
+
+function firstCodePoints(text: string, count: number): string {
   return text.length <= count ? text : [...text.slice(0, 2 * count)].slice(0, count).join('');
 }
 

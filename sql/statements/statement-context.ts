@@ -3,6 +3,14 @@ import type { IdAllocator } from '#sql/catalogue/id-allocator';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { Execution } from '#sql/executor/plan-node';
 import type { Planner } from '#sql/planner/planner';
+import type { SessionSettings } from '#sql/session/settings';
+
+/** Consecutive ids that a statement has allocated. */
+export interface AllocatedIds {
+  readonly tableId: number;
+  readonly first: bigint;
+  readonly count: bigint;
+}
 
 /** The context of a statement that reads or writes rows. */
 export interface StatementContext {
@@ -11,6 +19,9 @@ export interface StatementContext {
   readonly planner: Planner;
   readonly execution: Execution;
   readonly ids: IdAllocator;
+  readonly settings: SessionSettings;
+  /** Shared by all attempts of the statement, so that a retry gives its rows the same ids. */
+  readonly allocatedIds?: AllocatedIds[];
 }
 
 /** The result of a statement without rows. */
@@ -19,7 +30,9 @@ export interface WriteResult {
   readonly affectedRows: number;
   /** Rows that an UPDATE found, also those that it did not change. */
   readonly matchedRows?: number;
-  /** The first id that `AUTO_INCREMENT` generated for the statement. */
+  /** The first id that `AUTO_INCREMENT` generated for an inserted row. It sets `LAST_INSERT_ID()`. */
   readonly insertId?: bigint;
+  /** The id that the client gets if there is no `insertId`: that of the last row that was inserted or updated. */
+  readonly reportedId?: bigint;
   readonly info?: string;
 }
