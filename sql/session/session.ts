@@ -241,7 +241,14 @@ export class Session implements SessionFacts, SessionSettings {
   private contextFor(use: TransactionUse, parameters: readonly Expression[]): StatementContext {
     const execution = { transaction: use.transaction, memory: new MemoryBudget() };
     const { node, ids } = this.shared;
-    return { node, ids, use, execution, planner: this.planner(use.schema, parameters, () => execution) };
+    return {
+      node,
+      ids,
+      use,
+      execution,
+      settings: this,
+      planner: this.planner(use.schema, parameters, () => execution),
+    };
   }
 
   private async query(
