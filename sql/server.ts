@@ -5,7 +5,6 @@ import { SqlError } from '#kit/sql/errors';
 
 import { Connection } from './protocol/connection';
 import { SqlNode, type SqlNodeOptions } from './sql-node';
-import { IDLE_SECONDS_MAX } from './session/variables';
 
 export interface SqlServerOptions extends SqlNodeOptions {
   /** The password, shared by all users. If missing, no password is required. */
@@ -52,16 +51,18 @@ export class SqlServer {
 
   private accept(socket: Socket): void {
     this.addWaiting(socket);
-    socket.setNoDelay(true).setTimeout(IDLE_SECONDS_MAX * 1_000, () => socket.destroy());
+    socket.setNoDelay(true);
     socket.on('error', () => socket.destroy()).on('close', () => this.forget(socket));
     const { identity, password } = this.options;
     const secureContext = identity && createSecureContext({ cert: identity.certificate, key: identity.key });
+    const id = ++this.connections;
+    const client = { id, host: `${socket.remoteAddress}:${socket.remotePort}`, disconnect: () => this.close(socket) };
     const connection = new Connection(socket, {
-      connectionId: ++this.connections,
-      parse: (sql) => this.node.parse(sql),
+      connectionId: id,
+      parse: (sql, settings) => this.node.parse(sql, settings),
       startSession: ({ user, database }) => {
-        this.admit(socket);
-        return this.node.session(user, database);
+        if (!this.loggedIn.has(socket)) this.admit(socket);
+        return this.node.session(user, database, client);
       },
       ...(password !== undefined && { password }),
       ...(secureContext && {

@@ -5,7 +5,9 @@ import { SchemaNode, type SqlRuntime } from './catalogue/schema-node';
 import type { SchemaTimes } from './catalogue/schema-times';
 import { SchemaUpkeep } from './catalogue/schema-upkeep';
 import type { ParsedStatement } from './parser/definition-nodes';
+import { DEFAULT_TEXT_SETTINGS } from './parser/lexer';
 import { parse } from './parser/parse';
+import { TokenStream } from './parser/token-stream';
 import { Session } from './session/session';
 
 export interface SqlNodeOptions {
@@ -58,14 +60,15 @@ export class SqlNode {
   }
 
   /** Parses a statement, with a cache of recently parsed statements. */
-  parse(sql: string): ParsedStatement {
-    const known = this.parsed.get(sql);
+  parse(sql: string, settings = DEFAULT_TEXT_SETTINGS): ParsedStatement {
+    const key = `${settings.characterSet} ${settings.collation} ${sql}`;
+    const known = this.parsed.get(key);
     if (known !== undefined) return known;
-    const found = parse(sql);
+    const found = parse(new TokenStream(sql, settings));
     // Do not cache long statements. They are usually bulk inserts, which are not sent twice.
     if (sql.length > 2_000) return found;
     if (this.parsed.size >= PARSED_MAX) this.parsed.clear();
-    this.parsed.set(sql, found);
+    this.parsed.set(key, found);
     return found;
   }
 }

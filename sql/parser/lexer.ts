@@ -57,10 +57,17 @@ export class Lexer {
   private at = 0;
   private openComments = 0;
 
+  /** @param hasSeveral whether `sql` can have several statements. Then the tokens end with the first statement */
   constructor(
     readonly sql: string,
     readonly settings = DEFAULT_TEXT_SETTINGS,
+    private readonly hasSeveral = false,
   ) {}
+
+  /** The number of characters that were read. */
+  get length(): number {
+    return this.at;
+  }
 
   /** @throws SqlError 1064 for an unexpected character or an unclosed quote, 1300 for a name that is no text */
   tokens(): readonly Token[] {
@@ -82,6 +89,8 @@ export class Lexer {
   }
 
   private next(): Token {
+    const last = this.hasSeveral && this.openComments === 0 ? this.found[this.found.length - 1] : undefined;
+    if (last?.kind === 'symbol' && last.text === ';') return this.token('end', '', this.at);
     this.skipSpace();
     const start = this.at;
     const character = this.sql[start];

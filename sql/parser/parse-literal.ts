@@ -1,63 +1,111 @@
-import { SqlError } from '#kit/sql/errors';
-import { toDate, toDateTime, toTime } from '#sql/values/convert';
 import { Decimal } from '#kit/sql/decimal';
+import { SqlError } from '#kit/sql/errors';
+import {
+  type CharacterSet,
+  UTF8MB3,
+  UTF8MB4,
+  characterSetNamed,
+  decodeOrThrow,
+  isCharacterSetName,
+} from '#sql/values/character-sets';
+import {
+  BINARY_COLLATION,
+  type Collation,
+  DEFAULT_COLLATION,
+  collationOf,
+  defaultCollationOf,
+} from '#sql/values/collations';
+import { toDate, toDateTime, toTime } from '#sql/values/convert';
 import { BINARY, DOUBLE, INTEGER, NULL_TYPE, type SqlType, TEXT, UNSIGNED, decimalType } from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
 
 import type { ExpressionNode } from './ast';
+import type { TextSettings } from './lexer';
+import { bytesAsSent, hasRawBytes } from './raw-bytes';
 import type { TokenStream } from './token-stream';
 
-function literal(value: Value, type: SqlType): ExpressionNode {
+type Literal = Extract<ExpressionNode, { kind: 'literal' }>;
+
+const HEX_LITERAL: SqlType = { kind: 'binary', isHexLiteral: true };
+/** MariaDB takes an integer of at most 9 digits for an `INT`. The index is the number of digits. */
+const SHORT_INTEGERS = Array.from({ length: 10 }, (_, length): SqlType => ({
+  ...INTEGER,
+  declared: { name: 'int', length },
+}));
+
+function literal(value: Value, type: SqlType): Literal {
   return { kind: 'literal', value, type };
 }
 
 /** @returns `undefined` if no literal comes next */
 export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
-  const { kind, text, word } = tokens.next;
+  const { kind, word, end } = tokens.next;
   if (kind === 'number') return numberLiteral(tokens.take().text);
-  if (kind === 'text') return literal(adjacentTexts(tokens), TEXT);
-  if (kind === 'hex') return literal(bytesOfHex(tokens.take().text), BINARY);
+  if (kind === 'text') return textLiteral(tokens.rawText(), tokens.settings);
+  // In MariaDB, `x'41'` is only bytes. `0x41` and `b'1'` can also be numbers.
+  if (kind === 'hex')
+    return literal(bytesOfHex(tokens.next.text), /x/i.test(tokens.sql[tokens.take().at]!) ? BINARY : HEX_LITERAL);
   if (kind === 'parameter') {
     tokens.take();
     return { kind: 'parameter', index: tokens.parameters++ };
   }
   if (tokens.accept('NULL')) return literal(null, NULL_TYPE);
-  if (tokens.accept('TRUE')) return literal(1n, INTEGER);
-  if (tokens.accept('FALSE')) return literal(0n, INTEGER);
-  if (tokens.peek(1).kind !== 'text') return undefined;
-  if (word === 'DATE' || word === 'TIMESTAMP' || word === 'TIME') {
-    tokens.take();
-    return dateLiteral(word, tokens.text());
-  }
-  // A text with a character set prefix: _utf8mb4'text'.
-  if (/^_utf8(mb4|mb3)?$/i.test(text)) {
-    tokens.take();
-    return literal(adjacentTexts(tokens), TEXT);
-  }
-  return undefined;
+  if (tokens.accept('TRUE')) return numberLiteral('1');
+  if (tokens.accept('FALSE')) return numberLiteral('0');
+  const second = tokens.peek(1);
+  if (second.kind !== 'text' && second.kind !== 'hex') return undefined;
+  if (word.startsWith('_') && isCharacterSetName(word.slice(1)))
+    return introduced(tokens, characterSetNamed(word.slice(1).toLowerCase()));
+  if (word === 'N' && second.at === end) return introduced(tokens, UTF8MB3);
+  if (word !== 'DATE' && word !== 'TIMESTAMP' && word !== 'TIME') return undefined;
+  tokens.take();
+  return dateLiteral(word, tokens.text());
 }
 
-/** Adjacent text literals are concatenated: `'a' 'b'` is `'ab'`. */
-function adjacentTexts(tokens: TokenStream): string {
-  let text = '';
-  while (tokens.next.kind === 'text') text += tokens.take().text;
-  return text;
+/** A text of the client, as a literal or as a parameter. If it has bytes that are no characters, it stays bytes. */
+export function textLiteral(text: string, settings: TextSettings): Literal {
+  const collation = collationOf(settings);
+  if (collation === BINARY_COLLATION || hasRawBytes(text))
+    return literal(bytesAsSent(text, settings.characterSet), BINARY);
+  return textIn(text, collation);
 }
 
-function numberLiteral(text: string): ExpressionNode {
-  if (/e/i.test(text)) return literal(Number(text), DOUBLE);
-  if (/^\d+$/.test(text)) {
+/** A text with characters that its character set lacks is not cut down to that set: it gets the default. */
+function textIn(text: string, collation: Collation): Literal {
+  const isPlain = collation === DEFAULT_COLLATION || collation.characterSet.indexOfMissing(text) >= 0;
+  return literal(text, isPlain ? TEXT : { kind: 'text', collation: collation.name });
+}
+
+/** Parses a literal with an introducer, as in `_latin1'a'`. It names the character set of the bytes that were sent. */
+function introduced(tokens: TokenStream, characterSet: CharacterSet): Literal {
+  tokens.take();
+  const isHex = tokens.next.kind === 'hex';
+  const bytes = isHex ? bytesOfHex(tokens.take().text) : bytesAsSent(tokens.rawText(), tokens.settings.characterSet);
+  const collation = defaultCollationOf(characterSet);
+  if (collation === BINARY_COLLATION) return literal(bytes, BINARY);
+  return textIn(decodeOrThrow(bytes, characterSet === UTF8MB3 ? UTF8MB4 : characterSet), collation);
+}
+
+/** A number with more digits is a double. The limit also keeps the time for parsing it short. */
+const EXACT_DIGITS_MAX = 400;
+
+function numberLiteral(text: string): Literal {
+  if (text.length <= EXACT_DIGITS_MAX && /^\d+$/.test(text)) {
     const value = BigInt(text);
-    if (value < 2n ** 63n) return literal(value, INTEGER);
+    if (value < 2n ** 63n) return literal(value, SHORT_INTEGERS[text.length] ?? INTEGER);
     if (value < 2n ** 64n) return literal(value, UNSIGNED);
   }
-  const value = Decimal.parse(text)!;
-  return literal(value, decimalType(value.scale));
+  const exact = text.length > EXACT_DIGITS_MAX || /e/i.test(text) ? undefined : Decimal.parse(text);
+  if (exact !== undefined) return literal(exact, decimalType(exact.scale));
+  if (Number.isFinite(Number(text))) return literal(Number(text), DOUBLE);
+  throw new SqlError(1367, '22007', `Illegal double '${text.slice(0, 192)}' value found during parsing`);
 }
 
 function bytesOfHex(digits: string): Uint8Array {
-  const even = digits.length % 2 === 0 ? digits : `0${digits}`;
-  return Uint8Array.from({ length: even.length / 2 }, (_, i) => parseInt(even.slice(2 * i, 2 * i + 2), 16));
+  const digitAt = (at: number): number => (digits.charCodeAt(at) & 0xf) + 9 * (digits.charCodeAt(at) >> 6);
+  const bytes = new Uint8Array(digits.length / 2);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = 16 * digitAt(2 * i) + digitAt(2 * i + 1);
+  return bytes;
 }
 
 function dateLiteral(word: string, text: string): ExpressionNode {

@@ -3,6 +3,7 @@
  * is no character becomes a lone surrogate, U+DC80 to U+DCFF, as in Python's PEP 383. No valid text has those.
  */
 import { SqlError } from '#kit/sql/errors';
+import { LATIN1, decodeLatin1 } from '#sql/values/character-sets';
 
 const RAW_BYTE_BASE = 0xdc00;
 const RAW_BYTE = /[\udc80-\udcff]/u;
@@ -13,6 +14,11 @@ const CHUNK = 8_192;
 
 export function hasRawBytes(text: string): boolean {
   return RAW_BYTE.test(text);
+}
+
+/** Decodes what a client has sent, without loss. All supported character sets but latin1 are subsets of UTF-8. */
+export function decodeStatement(bytes: Uint8Array, characterSet: string): string {
+  return characterSet === LATIN1.name ? decodeLatin1(bytes) : decodeWithRawBytes(bytes);
 }
 
 /** Decodes UTF-8 without loss. */
@@ -52,6 +58,11 @@ function sequenceLength(bytes: Uint8Array, at: number): number {
   if (second > (first === 0xed ? 0x9f : first === 0xf4 ? 0x8f : 0xbf)) return 0;
   for (let i = 2; i < length; i++) if (((bytes[at + i] ?? 0) & 0xc0) !== 0x80) return 0;
   return length;
+}
+
+/** The inverse of `decodeStatement`. */
+export function bytesAsSent(text: string, characterSet: string): Uint8Array {
+  return characterSet === LATIN1.name ? LATIN1.encode(text) : encodeWithRawBytes(text);
 }
 
 /** The inverse of `decodeWithRawBytes`. */

@@ -1,9 +1,11 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
+import { SqlError } from '#kit/sql/errors';
 import { SERVER_VERSION } from '#sql/server-version';
 
 import { CAPABILITY, SERVER_CAPABILITIES, STATUS } from './capabilities';
 import { Payload, PayloadReader } from './payload';
+import { characterSetOfId, decodeName } from './wire-text';
 
 export const PASSWORD_PLUGIN = 'mysql_native_password';
 const SALT_BYTES = 20;
@@ -42,6 +44,7 @@ export interface Login {
   readonly proof: Buffer;
   readonly database: string | undefined;
   readonly plugin: string;
+  readonly characterSet: string;
 }
 
 /** The length of the packet with which a client requests TLS. The login packet begins with the same fields. */
@@ -51,17 +54,32 @@ export function isTlsRequest(payload: Buffer): boolean {
   return payload.length === TLS_REQUEST_BYTES && (payload.readUInt32LE(0) & CAPABILITY.tls) !== 0;
 }
 
-/** @throws RangeError if the packet is too short */
+/** @throws MalformedPacket if the packet is too short, SqlError if the character set is not supported */
 export function readLogin(payload: Buffer): Login {
   const reader = new PayloadReader(payload);
   const capabilities = reader.integer(4);
   const has = (bit: number): boolean => (capabilities & bit) !== 0;
-  reader.take(TLS_REQUEST_BYTES - 4);
-  const user = reader.terminated();
+  if (!has(CAPABILITY.protocol41)) throw new SqlError(1251, '08004', 'Client does not support the protocol 4.1');
+  const characterSet = characterSetOfId(reader.take(TLS_REQUEST_BYTES - 4)[4]!);
+  const user = decodeName(reader.terminated(), characterSet);
   const proof = has(CAPABILITY.longAuthentication) ? reader.text() : reader.take(reader.integer(1));
-  const database = has(CAPABILITY.connectWithDatabase) && !reader.isAtEnd ? reader.terminated() : '';
-  const plugin = has(CAPABILITY.authenticationPlugin) && !reader.isAtEnd ? reader.terminated() : PASSWORD_PLUGIN;
-  return { capabilities, user, proof, database: database === '' ? undefined : database, plugin };
+  const hasDatabase = has(CAPABILITY.connectWithDatabase) && !reader.isAtEnd;
+  const database = hasDatabase ? decodeName(reader.terminated(), characterSet) || undefined : undefined;
+  return { capabilities, user, proof, database, plugin: readPlugin(reader, capabilities), characterSet };
+}
+
+/** Reads `COM_CHANGE_USER`, which is a new login on a connection that had the login `before`. */
+export function readChangeOfUser(payload: Buffer, before: Login): Login {
+  const reader = new PayloadReader(payload, 1);
+  const [name, proof, databaseName] = [reader.terminated(), reader.take(reader.integer(1)), reader.terminated()];
+  const characterSet = reader.isAtEnd ? before.characterSet : characterSetOfId(reader.integer(2));
+  const [user, database] = [decodeName(name, characterSet), decodeName(databaseName, characterSet) || undefined];
+  return { ...before, user, proof, database, plugin: readPlugin(reader, before.capabilities), characterSet };
+}
+
+function readPlugin(reader: PayloadReader, capabilities: number): string {
+  const hasPlugin = (capabilities & CAPABILITY.authenticationPlugin) !== 0 && !reader.isAtEnd;
+  return hasPlugin ? reader.terminated().toString() : PASSWORD_PLUGIN;
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 
 /**
  * The maximum payload of one packet. A longer payload is split. Its last packet is shorter than this, and can be empty.
@@ -45,6 +46,10 @@ export class Packets {
 
   private untilWoken(): Promise<void> {
     return new Promise((resolve) => (this.wake = resolve));
+  }
+
+  get isClosed(): boolean {
+    return this.stream.destroyed;
   }
 
   /** Resets the sequence number, as a client must before each command. */
@@ -97,7 +102,10 @@ export class Packets {
       this.waitingBytes += HEADER_BYTES + piece.length;
       if (piece.length < PACKET_MAX) break;
     }
-    if (this.waitingBytes >= FLUSH_BYTES) await this.flush();
+    if (this.waitingBytes < FLUSH_BYTES) return;
+    await this.flush();
+    // A write to a fast client completes at once. Without this turn, a long result would stop all other connections.
+    await setImmediate();
   }
 
   /**

@@ -1,111 +1,128 @@
-import { SqlError } from '#kit/sql/errors';
-import { type Expression, constant } from '#sql/expressions/expression';
 import { Decimal } from '#kit/sql/decimal';
-import { type DateTime, formatDateTime } from '#sql/values/dates';
-import { BINARY, DOUBLE, INTEGER, NULL_TYPE, TEXT, UNSIGNED, decimalType } from '#sql/values/sql-type';
+import { SqlError } from '#kit/sql/errors';
 import { formatTime } from '#kit/sql/times';
+import { type Expression, constant } from '#sql/expressions/expression';
+import type { TextSettings } from '#sql/parser/lexer';
+import { textLiteral } from '#sql/parser/parse-literal';
+import { decodeStatement } from '#sql/parser/raw-bytes';
+import { PACKET_BYTES_MAX } from '#sql/session/variables';
+import { type DateTime, formatDate, formatDateTime } from '#sql/values/dates';
+import { BINARY, DATE, DOUBLE, INTEGER, NULL_TYPE, UNSIGNED, decimalType } from '#sql/values/sql-type';
 
 import { PayloadReader } from './payload';
-import { WIRE_TYPE } from './result-columns';
+import { INTEGER_BYTES, WIRE_TYPE } from './result-columns';
 
 const UNSIGNED_FLAG = 0x80;
+/** The offset of the parameters in the execute command. The id of the statement and flags precede them. */
+const PARAMETERS_AT = 10;
 
-export interface ParameterType {
+interface ParameterType {
   readonly type: number;
   readonly isUnsigned: boolean;
 }
 
-export interface SentParameters {
-  readonly values: readonly Expression[];
-  /**
-   * The types of the parameters. The caller must keep them, because the client sends them again only when they change.
-   */
-  readonly types: readonly ParameterType[];
-}
+/** The parameters of one prepared statement. */
+export class Parameters {
+  /** The client sends the types again only when they change. */
+  private types: readonly ParameterType[] = [];
+  /** The pieces of the long values that the client has sent in advance, by parameter index. */
+  private readonly long = new Map<number, Buffer[]>();
+  private longBytes = 0;
+  /** The command that sends a piece has no response, so its error waits for the execution. */
+  private error: SqlError | undefined;
 
-/**
- * Reads the parameters of a prepared statement.
- * @param payload the payload of the execute command
- * @param known the types that the client sent last time
- * @param long the long values that the client has sent in advance, by parameter index
- */
-export function readParameters(
-  payload: Buffer,
-  count: number,
-  known: readonly ParameterType[],
-  long: ReadonlyMap<number, Buffer>,
-): SentParameters {
-  if (count === 0) return { values: [], types: known };
-  const reader = new PayloadReader(payload, 10);
-  const nulls = reader.take((count + 7) >> 3);
-  const hasTypes = reader.integer(1) === 1;
-  const types = hasTypes
-    ? Array.from({ length: count }, () => ({
+  constructor(private readonly count: number) {}
+
+  addPiece(index: number, piece: Buffer): void {
+    this.longBytes += piece.length;
+    if (index >= this.count) this.error = incorrectArguments(`there is no parameter ${index + 1}`);
+    else if (this.longBytes > PACKET_BYTES_MAX)
+      this.error = new SqlError(1153, '08S01', "The parameters are longer than 'max_allowed_packet' bytes");
+    else if (this.long.has(index)) this.long.get(index)!.push(piece);
+    else this.long.set(index, [piece]);
+  }
+
+  reset(): void {
+    this.long.clear();
+    this.longBytes = 0;
+    this.error = undefined;
+  }
+
+  /** Reads the values from the payload of an execute command. The long values count for this execution only. */
+  read(payload: Buffer, settings: TextSettings): readonly Expression[] {
+    try {
+      if (this.error !== undefined) throw this.error;
+      return this.count === 0 ? [] : this.values(new PayloadReader(payload, PARAMETERS_AT), settings);
+    } finally {
+      this.reset();
+    }
+  }
+
+  private values(reader: PayloadReader, settings: TextSettings): readonly Expression[] {
+    const nulls = reader.take((this.count + 7) >> 3);
+    if (reader.integer(1) === 1)
+      this.types = Array.from({ length: this.count }, () => ({
         type: reader.integer(1),
-        isUnsigned: reader.integer(1) === UNSIGNED_FLAG,
-      }))
-    : known;
-  const values = Array.from({ length: count }, (_, i) => {
-    const piece = long.get(i);
-    if (piece !== undefined) return textParameter(piece);
-    if ((nulls[i >> 3]! & (1 << (i & 7))) !== 0) return constant(null, NULL_TYPE);
-    return parameter(reader, types[i]);
-  });
-  return { values, types };
+        isUnsigned: (reader.integer(1) & UNSIGNED_FLAG) !== 0,
+      }));
+    return Array.from({ length: this.count }, (_, i) => {
+      const [sent, pieces] = [this.types[i], this.long.get(i)];
+      if (pieces === undefined && (nulls[i >> 3]! & (1 << (i & 7))) !== 0) return constant(null, NULL_TYPE);
+      if (sent === undefined) throw incorrectArguments('the types of the parameters are missing');
+      if (pieces !== undefined) return stringParameter(Buffer.concat(pieces), sent, settings);
+      return parameter(reader, sent, settings);
+    });
+  }
 }
 
-function parameter(reader: PayloadReader, sent: ParameterType | undefined): Expression {
-  if (sent === undefined)
-    throw new SqlError(1210, 'HY000', 'Incorrect arguments to EXECUTE: the types of the parameters are missing');
-  const integer = (bytes: 1 | 2 | 4 | 8): Expression => {
-    const found = BigInt(`0x${Buffer.from(reader.take(bytes)).reverse().toString('hex')}`);
-    return sent.isUnsigned ? constant(found, UNSIGNED) : constant(BigInt.asIntN(bytes * 8, found), INTEGER);
-  };
+function incorrectArguments(reason: string): SqlError {
+  return new SqlError(1210, 'HY000', `Incorrect arguments to EXECUTE: ${reason}`);
+}
+
+function parameter(reader: PayloadReader, sent: ParameterType, settings: TextSettings): Expression {
+  const size = INTEGER_BYTES[sent.type];
+  if (size !== undefined) {
+    const found = size === 8 ? reader.take(8).readBigUInt64LE() : BigInt(reader.integer(size));
+    return sent.isUnsigned ? constant(found, UNSIGNED) : constant(BigInt.asIntN(size * 8, found), INTEGER);
+  }
   switch (sent.type) {
-    case WIRE_TYPE.tiny:
-      return integer(1);
-    case WIRE_TYPE.short:
-    case WIRE_TYPE.year:
-      return integer(2);
-    case WIRE_TYPE.long:
-    case WIRE_TYPE.int24:
-      return integer(4);
-    case WIRE_TYPE.longLong:
-      return integer(8);
     case WIRE_TYPE.float:
-      return constant(reader.take(4).readFloatLE(), DOUBLE);
+      return doubleParameter(reader.take(4).readFloatLE());
     case WIRE_TYPE.double:
-      return constant(reader.take(8).readDoubleLE(), DOUBLE);
+      return doubleParameter(reader.take(8).readDoubleLE());
     case WIRE_TYPE.null:
       return constant(null, NULL_TYPE);
     case WIRE_TYPE.date:
     case WIRE_TYPE.datetime:
     case WIRE_TYPE.timestamp:
-      return dateParameter(reader);
+      return dateParameter(reader, sent.type === WIRE_TYPE.date);
     case WIRE_TYPE.time:
       return timeParameter(reader);
-    case 0:
+    case WIRE_TYPE.oldDecimal:
     case WIRE_TYPE.decimal: {
-      const value = Decimal.parse(reader.text().toString());
-      return value === undefined ? constant(null, NULL_TYPE) : constant(value, decimalType(value.scale));
+      const text = reader.text().toString();
+      const value = Decimal.parse(text);
+      if (value === undefined) throw incorrectArguments(`'${text.slice(0, 80)}' is no decimal`);
+      return constant(value, decimalType(value.scale));
     }
     default:
-      return textParameter(reader.text());
+      return stringParameter(reader.text(), sent, settings);
   }
 }
 
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-
-/** Clients send text and binary parameters alike. A value that is not valid UTF-8 is treated as binary. */
-function textParameter(bytes: Buffer): Expression {
-  try {
-    return constant(decoder.decode(bytes), TEXT);
-  } catch {
-    return constant(new Uint8Array(bytes), BINARY);
-  }
+function doubleParameter(value: number): Expression {
+  if (!Number.isFinite(value)) throw incorrectArguments(`SQL has no number ${value}`);
+  return constant(value, DOUBLE);
 }
 
-function dateParameter(reader: PayloadReader): Expression {
+/** Some clients send bytes with the type of text. As in a literal, they stay bytes if they are no valid text. */
+function stringParameter(bytes: Buffer, sent: ParameterType, settings: TextSettings): Expression {
+  if (sent.type >= WIRE_TYPE.tinyBlob && sent.type <= WIRE_TYPE.blob) return constant(new Uint8Array(bytes), BINARY);
+  const { value, type } = textLiteral(decodeStatement(bytes, settings.characterSet), settings);
+  return constant(value, type);
+}
+
+function dateParameter(reader: PayloadReader, isDate: boolean): Expression {
   const bytes = Buffer.concat([reader.take(reader.length()), Buffer.alloc(11)]);
   const [month, day, hour, minute, second] = bytes.subarray(2) as unknown as [number, number, number, number, number];
   const date: DateTime = {
@@ -117,6 +134,7 @@ function dateParameter(reader: PayloadReader): Expression {
     second,
     microsecond: bytes.readUInt32LE(7),
   };
+  if (isDate) return constant(formatDate(date), DATE);
   const scale = date.microsecond > 0 ? 6 : 0;
   return constant(formatDateTime(date, scale), { kind: 'datetime', scale });
 }
@@ -125,5 +143,6 @@ function timeParameter(reader: PayloadReader): Expression {
   const bytes = Buffer.concat([reader.take(reader.length()), Buffer.alloc(12)]);
   const seconds = ((bytes.readUInt32LE(1) * 24 + bytes[5]!) * 60 + bytes[6]!) * 60 + bytes[7]!;
   const us = seconds * 1_000_000 + bytes.readUInt32LE(8);
-  return constant(formatTime(bytes[0] === 1 ? -us : us, 6), { kind: 'time', scale: 6 });
+  const scale = us % 1_000_000 > 0 ? 6 : 0;
+  return constant(formatTime(bytes[0] === 1 ? -us : us, scale), { kind: 'time', scale });
 }

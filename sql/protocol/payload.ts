@@ -53,6 +53,10 @@ export function encodeLength(value: number | bigint): Buffer {
   return encoded;
 }
 
+export class MalformedPacket extends Error {
+  override readonly name = 'MalformedPacket';
+}
+
 /** Reads a payload from its start to its end. */
 export class PayloadReader {
   constructor(
@@ -64,9 +68,9 @@ export class PayloadReader {
     return this.at >= this.payload.length;
   }
 
-  /** @throws RangeError if the payload is too short */
+  /** @throws MalformedPacket if the payload is too short */
   take(count: number): Buffer {
-    if (count > this.payload.length - this.at) throw new RangeError('the packet ends too early');
+    if (count > this.payload.length - this.at) throw new MalformedPacket('the packet ends too early');
     return this.payload.subarray(this.at, (this.at += count));
   }
 
@@ -91,9 +95,9 @@ export class PayloadReader {
     return undefined;
   }
 
-  terminated(): string {
+  terminated(): Buffer {
     const end = this.payload.indexOf(0, this.at);
-    const text = this.take((end < 0 ? this.payload.length : end) - this.at).toString();
+    const text = this.take((end < 0 ? this.payload.length : end) - this.at);
     this.at++;
     return text;
   }

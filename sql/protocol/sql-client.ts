@@ -2,12 +2,11 @@ import { type Socket, connect } from 'node:net';
 import { once } from 'node:events';
 import { connect as connectEncrypted } from 'node:tls';
 
-import { CAPABILITY } from './capabilities';
-import { COMMAND } from './connection';
+import { CAPABILITY, COMMAND } from './capabilities';
 import { PASSWORD_PLUGIN, UTF8, proofOf } from './handshake';
 import { Packets } from './packets';
 import { Payload, PayloadReader } from './payload';
-import { WIRE_TYPE } from './result-columns';
+import { INTEGER_BYTES, WIRE_TYPE } from './result-columns';
 
 /** The answer to a statement. Values are text, as the server sends them. */
 export interface Answer {
@@ -126,7 +125,7 @@ export class SqlClient {
       const nulls = reader.take((columns + 9) >> 3);
       const isNull = (i: number): boolean => (nulls[(i + 2) >> 3]! & (1 << ((i + 2) & 7))) !== 0;
       const valueOf = (type: number): string =>
-        (type === WIRE_TYPE.longLong ? reader.take(8).readBigInt64LE() : reader.text()).toString();
+        String(type in INTEGER_BYTES ? signedInteger(reader.take(INTEGER_BYTES[type]!)) : reader.text());
       rows.push(types.map((type, i) => (isNull(i) ? null : valueOf(type))));
     }
     return rows;
@@ -187,6 +186,10 @@ export class SqlClient {
     ];
     throw new AnswerError(payload.readUInt16LE(1), state, message);
   }
+}
+
+function signedInteger(bytes: Buffer): bigint | number {
+  return bytes.length === 8 ? bytes.readBigInt64LE() : bytes.readIntLE(0, bytes.length);
 }
 
 function columnDefinition(reader: PayloadReader): ColumnDefinition {

@@ -1,0 +1,189 @@
+import { setImmediate } from 'node:timers/promises';
+
+import { SqlError, syntaxError, unsupported } from '#kit/sql/errors';
+import { likePattern } from '#sql/expressions/like-pattern';
+import { quotedName } from '#sql/introspection/quote';
+import type { ParsedStatement } from '#sql/parser/definition-nodes';
+import { Lexer, type TextSettings } from '#sql/parser/lexer';
+import { parse } from '#sql/parser/parse';
+import { decodeStatement } from '#sql/parser/raw-bytes';
+import { TokenStream } from '#sql/parser/token-stream';
+import { errorForClient } from '#sql/session/error-for-client';
+import type { Session } from '#sql/session/session';
+
+import { CAPABILITY, COMMAND } from './capabilities';
+import type { Packets } from './packets';
+import { Parameters } from './parameters';
+import { PayloadReader } from './payload';
+import { Responses } from './responses';
+import { binaryRow, textRow } from './result-rows';
+import { decodeName, recode } from './wire-text';
+
+/** Parses a statement, perhaps with a cache. */
+export type Parse = (sql: string, settings: TextSettings) => ParsedStatement;
+
+/** After this many characters of a statement, the lexer lets the other connections work. */
+const SLICE_CHARACTERS = 32 * 1024;
+/** The prepared statements of one connection: MySQL's default of `max_prepared_stmt_count`. */
+const PREPARED_MAX = 16_382;
+/** The protocol counts the parameters in two bytes. */
+const PARAMETERS_MAX = 0xffff;
+
+interface PreparedStatement {
+  readonly sql: string;
+  readonly statement: ParsedStatement;
+  readonly parameters: Parameters;
+}
+
+/** Answers the commands of a client that has logged in. */
+export class Commands {
+  private readonly responses: Responses;
+  private readonly prepared = new Map<number, PreparedStatement>();
+  private lastStatementId = 0;
+  /** Whether a query can have several statements. Only a client that asks gets this: it makes SQL injection worse. */
+  private allowsSeveral: boolean;
+
+  constructor(
+    private readonly packets: Packets,
+    readonly session: Session,
+    capabilities: number,
+    private readonly parseShort: Parse,
+  ) {
+    this.responses = new Responses(packets, session, capabilities);
+    this.allowsSeveral = (capabilities & CAPABILITY.multipleStatements) !== 0;
+  }
+
+  acknowledge(): Promise<void> {
+    return this.responses.done();
+  }
+
+  /** @throws SqlError, MalformedPacket */
+  async answer(payload: Buffer): Promise<void> {
+    const { session, responses } = this;
+    const reader = new PayloadReader(payload);
+    const command = reader.integer(1);
+    switch (command) {
+      case COMMAND.query:
+        return this.query(reader.rest());
+      case COMMAND.prepare:
+        return this.prepare(decodeStatement(reader.rest(), session.characterSets.client));
+      case COMMAND.execute: {
+        const { sql, statement, parameters } = this.statement(reader);
+        const values = parameters.read(payload, this.settings);
+        return responses.result(await session.execute(statement, values, sql), binaryRow);
+      }
+      // The next two commands have no response, not even for an unknown statement.
+      case COMMAND.sendLongData:
+        return this.prepared.get(reader.integer(4))?.parameters.addPiece(reader.integer(2), reader.rest());
+      case COMMAND.closeStatement:
+        return void this.prepared.delete(reader.integer(4));
+      case COMMAND.resetStatement:
+        this.statement(reader).parameters.reset();
+        return responses.done();
+      case COMMAND.useDatabase:
+        return this.run(`USE ${quotedName(this.name(reader.rest()))}`);
+      case COMMAND.kill:
+        return this.run(`KILL ${reader.integer(4)}`);
+      case COMMAND.fieldList:
+        return this.listFields(this.name(reader.terminated()), this.name(reader.terminated()));
+      case COMMAND.statistics:
+        return this.packets.send(Buffer.from('TypeKV'));
+      case COMMAND.setOption:
+        return this.setOption(reader.integer(2));
+      case COMMAND.resetConnection:
+        await session.reset();
+        this.prepared.clear();
+        return responses.done();
+      case COMMAND.ping:
+        return responses.done();
+      default:
+        throw new SqlError(1047, '08S01', `Unknown command (${command})`);
+    }
+  }
+
+  private get settings(): TextSettings {
+    const { client, collation } = this.session.characterSets;
+    return { characterSet: client, collation };
+  }
+
+  private name(bytes: Buffer): string {
+    return decodeName(bytes, this.session.characterSets.client);
+  }
+
+  /** Runs the statements of a query, until one fails. Each is parsed after the one before it has run. */
+  private async query(bytes: Buffer): Promise<void> {
+    const { session } = this;
+    let characterSet = session.characterSets.client;
+    let rest = decodeStatement(withoutLastSemicolons(bytes), characterSet);
+    for (;;) {
+      const { statement, sql } = await this.parseFirst(rest, this.allowsSeveral);
+      if (statement.parameters > 0) throw syntaxError('? stands for a parameter only in a prepared statement');
+      rest = rest.slice(sql.length);
+      await this.responses.result(await session.execute(statement, [], sql), textRow, rest !== '');
+      if (rest === '' || this.packets.isClosed) return;
+      rest = recode(rest, characterSet, session.characterSets.client);
+      characterSet = session.characterSets.client;
+      await setImmediate();
+    }
+  }
+
+  private async run(sql: string): Promise<void> {
+    await this.responses.result(await this.session.execute(parse(sql), [], sql), textRow);
+  }
+
+  /** Parses the first statement of `text`, and returns it with its part of the text. */
+  private async parseFirst(text: string, hasSeveral: boolean): Promise<Omit<PreparedStatement, 'parameters'>> {
+    try {
+      if (text.length <= SLICE_CHARACTERS && !(hasSeveral && text.includes(';')))
+        return { statement: this.parseShort(text, this.settings), sql: text };
+      const lexer = new Lexer(text, this.settings, hasSeveral);
+      while (!lexer.advance(SLICE_CHARACTERS)) await setImmediate();
+      return { statement: parse(new TokenStream(lexer)), sql: text.slice(0, lexer.length) };
+    } catch (error) {
+      const found = errorForClient(error);
+      this.session.recordError(found);
+      throw found;
+    }
+  }
+
+  private async prepare(text: string): Promise<void> {
+    if (this.prepared.size >= PREPARED_MAX)
+      throw new SqlError(1461, '42000', `Can't create more than ${PREPARED_MAX} prepared statements: close some`);
+    const { statement, sql } = await this.parseFirst(text, false);
+    if (statement.parameters > PARAMETERS_MAX)
+      throw new SqlError(1390, 'HY000', 'Prepared statement contains too many placeholders');
+    const columns = this.session.describe(statement);
+    this.prepared.set(++this.lastStatementId, { sql, statement, parameters: new Parameters(statement.parameters) });
+    await this.responses.prepared(this.lastStatementId, statement.parameters, columns);
+  }
+
+  private statement(reader: PayloadReader): PreparedStatement {
+    const id = reader.integer(4);
+    const found = this.prepared.get(id);
+    if (found === undefined)
+      throw new SqlError(1243, 'HY000', `Unknown prepared statement handler (${id}) given to EXECUTE`);
+    return found;
+  }
+
+  private listFields(table: string, wildcard: string): Promise<void> {
+    const pattern = likePattern(wildcard.toLowerCase() || '%', '\\');
+    const columns = this.session.describe(parse(`SELECT * FROM ${quotedName(table)}`));
+    return this.responses.fields(columns.filter(({ name }) => pattern.test(name.toLowerCase())));
+  }
+
+  /** The option 0 allows several statements in one query, and 1 forbids them. */
+  private setOption(option: number): Promise<void> {
+    if (option > 1) throw unsupported(`the connection option ${option}`);
+    this.allowsSeveral = option === 0;
+    return this.responses.end();
+  }
+}
+
+const SEMICOLON = 0x3b;
+const BLANKS = new Set(Buffer.from(' \t\n\v\f\r'));
+
+function withoutLastSemicolons(bytes: Buffer): Buffer {
+  let end = bytes.length;
+  while (bytes[end - 1] === SEMICOLON || BLANKS.has(bytes[end - 1]!)) end--;
+  return bytes.subarray(0, end);
+}
