@@ -6,7 +6,7 @@ import type { Value } from '#kit/sql/value';
 import { decodeWithRawBytes } from '#sql/parser/raw-bytes';
 import { type CharacterSet, UTF8MB4, printBytes } from '#sql/values/character-sets';
 import { collationOf } from '#sql/values/collations';
-import { toBinary, toInteger, toText } from '#sql/values/convert';
+import { toBinary, toDecimal, toText } from '#sql/values/convert';
 import { type Place, incorrectValue, misfit, tooLongAt, truncatedAt } from '#sql/values/misfit';
 import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
@@ -17,7 +17,7 @@ type NotNull = Exclude<Value, null>;
 export function toStoredString(value: NotNull, from: SqlType, type: ColumnType, place: Place): string | Uint8Array {
   if (kindOf(type) === 'binary') return fitBytes(toBinary(value, from), type, place);
   if (type.members !== undefined && !isString(from) && !isTemporal(from))
-    return membersOfNumber(toInteger(typeof value === 'number' ? Math.trunc(value) : value, from), type, place);
+    return membersOfNumber(toDecimal(value, from).truncate(0).unscaled, type, place);
   const { characterSet } = collationOf(type);
   const given = from.declared?.name === 'bit' ? toBinary(value, from) : value;
   if (type.members !== undefined) {

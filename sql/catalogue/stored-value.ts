@@ -10,6 +10,7 @@ import {
   integerOfBytes,
   isMemberType,
   printValue,
+  rejectTimeAsDate,
   splitNumber,
   textToParse,
   toDateParts,
@@ -21,7 +22,7 @@ import {
   toBinary,
 } from '#sql/values/convert';
 import { ZERO_DATE, formatDate, formatDateTime, parseDateTime, roundFraction } from '#sql/values/dates';
-import { dateOfText, timeOfText } from '#sql/values/parse-temporal';
+import { dateOfText, isInMonth, timeOfText } from '#sql/values/parse-temporal';
 import { BINARY, INTEGER, type SqlType, TEXT, isString, isTemporal } from '#sql/values/sql-type';
 
 import { integerRange, valueTypeOf } from './column-type';
@@ -87,15 +88,14 @@ function toStoredInteger(value: NotNull, from: SqlType, type: ColumnType, place:
 
 /** The years 1901 to 2155, and 0. One or two digits stand for 1970 to 2069, but the number 0 and `'0000'` stay 0. */
 function toStoredYear(value: NotNull, from: SqlType, place: Place): bigint {
-  const isDate = from.kind === 'date' || from.kind === 'datetime';
+  if (isTemporal(from)) misfit(incorrectValue(1292, 'year', printValue(value), place), place);
   const given = typeof value === 'number' ? Math.trunc(value) : value;
-  const year = isDate ? BigInt(toDateParts(value)?.year ?? 0) : toInteger(given, from);
-  if (year < 0n || (year >= 100n && year <= 1900n) || year > 2155n || (typeof value === 'number' && value < 0)) {
+  const year = isTemporal(from) ? BigInt(toDateParts(value)?.year ?? 0) : toInteger(given, from);
+  if (toDouble(value, from) < 0 || (year >= 100n && year <= 1900n) || year > 2155n) {
     misfit(outOfRangeAt(place), place);
     return 0n;
   }
   checkNumber(value, from, 'integer', place);
-  if (isDate) misfit(truncatedAt(place), place);
   const text = isParsed(from) ? textToParse(value) : '0000';
   if (year >= 100n || (year === 0n && (text.length === 4 || splitNumber(text)[0] === ''))) return year;
   return year + (year < 70n ? 2000n : 1900n);
@@ -154,24 +154,25 @@ function roundDouble(number: number, scale: number): number {
 }
 
 /** As in MariaDB, the digits of a second that the column does not have are cut off. */
-function toStoredDate(given: NotNull, from: SqlType, type: ColumnType, place: Place): string {
-  const value = from.kind === 'time' ? '' : given;
+function toStoredDate(value: NotNull, from: SqlType, type: ColumnType, place: Place): string {
+  rejectTimeAsDate(from);
   const parsed = isString(from) ? dateOfText(textToParse(value)) : { value: toDateParts(value), hasRest: false };
-  let date = parsed?.value;
+  let date = parsed?.value !== undefined && isInMonth(parsed.value) ? parsed.value : undefined;
   if (date !== undefined && (date.month === 0 || date.day === 0)) {
     const isZero = date.year + date.month + date.day === 0;
     const isRejected = place.hasMode?.(isZero ? 'NO_ZERO_DATE' : 'NO_ZERO_IN_DATE') === true;
     if (isRejected || (type.name === 'timestamp' && !isZero)) date = undefined;
   }
   if (date === undefined || parsed?.hasRest === true)
-    misfit(incorrectValue(1292, kindOf(type), printValue(given, from), place), place);
+    misfit(incorrectValue(1292, kindOf(type), printValue(value, from), place), place);
   date ??= ZERO_DATE;
   return type.name === 'date' ? formatDate(date) : formatDateTime(date, type.scale ?? 0);
 }
 
 function toStoredTime(value: NotNull, from: SqlType, { scale = 0 }: ColumnType, place: Place): string {
   const parsed = timeOfText(isString(from) || isTemporal(from) ? textToParse(value) : toDecimal(value).toString());
-  if (parsed === undefined || parsed.hasRest || Math.abs(parsed.value) >= TIME_MAX_US + 1_000_000)
+  const isDateOnly = isString(from) && /^\s*\d+[-/]\d+[-/]\d+\s*$/.test(textToParse(value));
+  if (parsed === undefined || parsed.hasRest || isDateOnly || Math.abs(parsed.value) >= TIME_MAX_US + 1_000_000)
     misfit(incorrectValue(1292, 'time', printValue(value, from), place), place);
   return toTime(value, scale) ?? formatTime(0, scale);
 }

@@ -3,7 +3,7 @@ import { SqlError } from '#kit/sql/errors';
 
 import { ASCII, type CharacterSet, LATIN1, UTF8MB3, UTF8MB4 } from './character-sets';
 import { BINARY_COLLATION, type Collation, collationField, collationNamed, collationOf } from './collations';
-import { Coercibility, type SqlType, TEXT } from './sql-type';
+import { Coercibility, type SqlType, TEXT, isString } from './sql-type';
 
 interface Candidate {
   readonly collation: Collation;
@@ -25,7 +25,11 @@ export function coercibilityOf({ kind, coercibility }: SqlType): number {
  * @throws SqlError 1267 if two operands have different explicit collations
  */
 export function stringTypeOf(types: readonly SqlType[], operation = 'concat'): SqlType {
-  const strings = types.filter(({ kind }) => kind === 'text' || kind === 'binary');
+  const strings = types
+    .map((type): SqlType =>
+      type.declared?.name === 'bit' ? { kind: 'binary', coercibility: Coercibility.IMPLICIT } : type,
+    )
+    .filter(isString);
   if (strings.length === 0) return TEXT;
   const { collation, coercibility } = strings.map(candidateOf).reduce((left, right) => merge(left, right, operation));
   const strength = coercibility === Coercibility.COERCIBLE ? {} : { coercibility };

@@ -38,11 +38,11 @@ function commonKind(types: readonly SqlType[], operation: string): SqlType {
   return stringTypeOf(types, operation);
 }
 
-/** A mix of signed and unsigned integers needs a decimal if a value can exceed the signed range. */
+/** A mix of signed and unsigned integers needs a decimal, because no integer type holds both ranges. */
 function commonInteger(types: readonly SqlType[]): SqlType {
-  const unsigned = types.filter(({ isUnsigned }) => isUnsigned === true);
-  if (unsigned.length === types.length) return UNSIGNED;
-  return unsigned.every(({ declared }) => rankOf(declared) < INTEGERS.indexOf('bigint')) ? INTEGER : decimalType(0);
+  const unsigned = types.filter(({ isUnsigned }) => isUnsigned === true).length;
+  if (unsigned === 0) return INTEGER;
+  return unsigned === types.length ? UNSIGNED : decimalType(0);
 }
 
 const INTEGERS: readonly ColumnTypeName[] = ['tinyint', 'smallint', 'mediumint', 'int', 'bigint'];
@@ -59,21 +59,16 @@ function rankOf(declared: ColumnType | undefined): number {
 function commonColumnType(types: readonly SqlType[], common: SqlType): ColumnType | undefined {
   const first = types[0]!.declared;
   const isUniform = types.every(({ declared }) => JSON.stringify(declared) === JSON.stringify(first));
-  // The result of `ENUM` values is a plain text.
-  if (isUniform) return first?.members === undefined ? first : undefined;
+  if (isUniform && (!isString(common) || first?.name === 'json')) return first;
   if (isString(common)) {
     const names = common.kind === 'text' ? TEXTS : BLOBS;
     const rank = [0, 1, 2, 3].findLast((i) =>
       types.some(({ declared }) => declared?.name === TEXTS[i] || declared?.name === BLOBS[i]),
     );
-    return rank === undefined ? undefined : { name: names[rank]! };
+    return rank === undefined ? undefined : { name: names[common.kind === 'text' ? Math.max(1, rank) : rank]! };
   }
   if (common.kind === 'integer') {
-    // An unsigned type needs the next wider signed one.
-    const ranks = types.map(
-      ({ declared, isUnsigned }) => rankOf(declared) + (isUnsigned && !common.isUnsigned ? 1 : 0),
-    );
-    const name = INTEGERS[ranks.reduce((max, rank) => Math.max(max, rank))]!;
+    const name = INTEGERS[types.reduce((max, { declared }) => Math.max(max, rankOf(declared)), 0)]!;
     return { name, ...(common.isUnsigned && { isUnsigned: true }) };
   }
   const fitsFloat = ({ declared }: SqlType): boolean =>

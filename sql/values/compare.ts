@@ -6,13 +6,13 @@ import type { Row, Value } from '#kit/sql/value';
 import { stringComparisonType } from './coercibility';
 import { collationOf } from './collations';
 import { compareText } from './compare-text';
-import { convert, isMemberType, memberNumber, needsConversion } from './convert';
+import { convert, isMemberType, memberNumber, needsConversion, rejectTimeAsDate, toDouble } from './convert';
 import { BINARY, DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, isTemporal } from './sql-type';
 
 /**
  * The type to which MariaDB converts two values before it compares them.
  * @param operation its name, for the message
- * @throws SqlError 1267 if the collations of two texts conflict
+ * @throws SqlError 1267 if the collations of two texts conflict, and 1235 for a `TIME` and a date
  */
 export function comparisonType(left: SqlType, right: SqlType, operation = '='): SqlType {
   if (left.kind === 'null') return right;
@@ -30,6 +30,7 @@ export function comparisonType(left: SqlType, right: SqlType, operation = '='): 
 function comparisonOfDates(types: readonly SqlType[]): SqlType {
   if (types.every(({ kind }) => kind === 'date')) return { kind: 'date' };
   const kind = types.filter(isTemporal).every((type) => type.kind === 'time') ? 'time' : 'datetime';
+  if (kind === 'datetime') types.forEach(rejectTimeAsDate);
   return { kind, scale: 6, isForComparison: true };
 }
 
@@ -42,8 +43,21 @@ function comparisonOfStrings(left: SqlType, right: SqlType, operation: string): 
 /** A `FLOAT(5,2)` stores 19.99 inexactly. It still equals 19.99, because only the fixed digits are compared. */
 function comparisonOfDoubles(left: SqlType, right: SqlType): SqlType {
   const scales = [left, right].flatMap((type) => (type.kind === 'integer' ? 0 : (type.scale ?? [])));
-  if (scales.length < 2 || (left.declared?.name !== 'float' && right.declared?.name !== 'float')) return DOUBLE;
+  if (scales.length < 2 || ![left, right].some(({ kind, declared }) => kind === 'double' && declared !== undefined))
+    return DOUBLE;
   return { kind: 'double', scale: Math.max(...scales), isForComparison: true };
+}
+
+/**
+ * A constant that is compared with a `YEAR` column is read as the column would store it: 70 and `'70'` are 1970.
+ * @returns `undefined` if the constant keeps its value
+ */
+export function yearOfConstant(value: Value, type: SqlType): bigint | undefined {
+  if (value === null || isTemporal(type)) return undefined;
+  const number = toDouble(value, type);
+  const isYear2000 = typeof value === 'string' && /^00?$/.test(value);
+  if (!isYear2000 && !(Number.isInteger(number) && number >= 1 && number <= 99)) return undefined;
+  return BigInt(number + (number < 70 ? 2000 : 1900));
 }
 
 /** Compares two values of the same type, and texts by their code points. Neither is NULL. */

@@ -1,5 +1,6 @@
 import { bytesOf } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
+import { unsupported } from '#kit/sql/errors';
 import { TIME_MAX_US, formatTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
 
@@ -7,7 +8,7 @@ import { UTF8MB4, decodeLatin1, decodeOrThrow, printBytes } from './character-se
 import { collationOf } from './collations';
 import { type DateTime, ZERO_DATE, formatDate, formatDateTime } from './dates';
 import { formatDouble, formatFloat } from './format-double';
-import { dateOfNumber, dateOfText, timeOfText } from './parse-temporal';
+import { dateOfNumber, dateOfText, isInMonth, timeOfText } from './parse-temporal';
 import { type SqlType, isTemporal } from './sql-type';
 
 type NotNull = Exclude<Value, null>;
@@ -100,11 +101,12 @@ export function toDecimal(value: NotNull, type?: SqlType): Decimal {
   return exact ?? Decimal.parse(String(toDouble(text))) ?? new Decimal(0n, 0);
 }
 
-/** Rounds a value to an integer, without a range check. */
+/** Rounds a value to an integer, without a range check. The fraction of a second is cut off. */
 export function toInteger(value: NotNull, type?: SqlType): bigint {
   if (typeof value === 'bigint') return value;
   if (typeof value === 'number') return Number.isFinite(value) ? BigInt(roundHalfEven(value)) : 0n;
-  return toDecimal(value, type).round(0).unscaled;
+  const decimal = toDecimal(value, type);
+  return (type !== undefined && isTemporal(type) ? decimal.truncate(0) : decimal.round(0)).unscaled;
 }
 
 /** Rounds to the nearest integer. A tie goes to the even one. */
@@ -117,9 +119,19 @@ function isNumber(value: NotNull): value is bigint | number | Decimal {
   return typeof value !== 'string' && !(value instanceof Uint8Array);
 }
 
+function readDate(value: NotNull): DateTime | undefined {
+  return isNumber(value) ? dateOfNumber(toDecimal(value)) : dateOfText(textToParse(value))?.value;
+}
+
 /** Reads a value as a date. The month and the day may be 0. */
 export function toDateParts(value: NotNull): DateTime | undefined {
-  return isNumber(value) ? dateOfNumber(toDecimal(value)) : dateOfText(textToParse(value))?.value;
+  const date = readDate(value);
+  return date !== undefined && isInMonth(date) ? date : undefined;
+}
+
+/** MySQL adds the current date to a `TIME`. Conversions also run at the stores, which do not know that date. */
+export function rejectTimeAsDate(from: SqlType): void {
+  if (from.kind === 'time') throw unsupported('a TIME where a date is expected: add a date to it');
 }
 
 /** @returns `null` if the value is no date */
@@ -168,9 +180,11 @@ export function convert(value: Value, from: SqlType, to: SqlType): Value {
     case 'binary':
       return toBinary(value, from);
     case 'date':
+      rejectTimeAsDate(from);
       return toDate(value);
     case 'datetime':
-      return toDateTime(value, scale) ?? (to.isForComparison ? formatDateTime(ZERO_DATE, scale) : null);
+      rejectTimeAsDate(from);
+      return to.isForComparison ? formatDateTime(readDate(value) ?? ZERO_DATE, scale) : toDateTime(value, scale);
     case 'time':
       return toTime(value, scale) ?? (to.isForComparison ? formatTime(0, scale) : null);
     case 'null':

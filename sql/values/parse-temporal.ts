@@ -18,7 +18,10 @@ const DELIMITED_DATE = new RegExp(
 const COMPACT_DATE = /^(\d{5,14})(?:T(\d{6}))?(?!\d)(?:\.(\d*))?/;
 const DELIMITED_TIME = /^(-?)(?:(\d+) +(?=\d))?(\d+)(?::(\d+)(?::(\d+))?)?(?:\.(\d*))?/;
 
-/** @returns `undefined` if the text does not begin with a date */
+/**
+ * @returns `undefined` if the text does not begin with a date. Each month has 31 days here, because a comparison allows
+ * `2024-02-31` as a bound: see `isInMonth`
+ */
 export function dateOfText(given: string): Parsed<DateTime> | undefined {
   const text = given.trim();
   const delimited = DELIMITED_DATE.exec(text);
@@ -41,10 +44,13 @@ function dateOfParts(parts: readonly (string | undefined)[]): DateTime | undefin
   const [written = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.map((part) => Number(part ?? 0));
   const isZero = written + month + day + hour + minute + second === 0;
   const year = years.length !== 2 || isZero ? written : written + (written < 70 ? 2000 : 1900);
-  // Unlike in the proleptic Gregorian calendar, the year 0 is no leap year.
-  const dayMax = month === 0 ? 31 : daysInMonth(year || 1, month);
-  if (month > 12 || day > dayMax || hour > 23 || minute > 59 || second > 59) return undefined;
+  if (month > 12 || day > 31 || hour > 23 || minute > 59 || second > 59) return undefined;
   return { year, month, day, hour, minute, second, microsecond: microsecondsOf(fraction) };
+}
+
+/** Whether the month has the day. Unlike in the proleptic Gregorian calendar, the year 0 is no leap year. */
+export function isInMonth({ year, month, day }: DateTime): boolean {
+  return month === 0 || day <= 28 || day <= daysInMonth(year || 1, month);
 }
 
 function microsecondsOf(fraction = ''): number {
@@ -55,7 +61,7 @@ function microsecondsOf(fraction = ''): number {
 export function dateOfNumber(number: Decimal): DateTime | undefined {
   if (number.unscaled < 0n) return undefined;
   const [whole = '', fraction] = number.toString().split('.');
-  if (whole === '0') return ZERO_DATE;
+  if (whole === '0') return { ...ZERO_DATE, microsecond: microsecondsOf(fraction) };
   const length = [6, 8, 12, 14].find((candidate) => whole.length <= candidate);
   if (length === undefined || whole.length === 7) return undefined;
   const digits = whole.padStart(length, '0');
@@ -73,7 +79,7 @@ export function timeOfText(given: string): Parsed<number> | undefined {
   const text = given.trim();
   if (/^(\d{12}|\d{8}T|\d+[-/]\d+[-/]\d|\d+\D\d+\D\d+[ T]+\d)/.test(text)) {
     const date = dateOfText(text);
-    if (date === undefined) return undefined;
+    if (date === undefined || !isInMonth(date.value)) return undefined;
     const { hour, minute, second, microsecond } = date.value;
     return { value: ((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond, hasRest: date.hasRest };
   }

@@ -13,7 +13,7 @@ interface Run {
   readonly step: number;
 }
 
-const RADIX = 36;
+export const RADIX = 36;
 
 function parseRuns(table: string): readonly Run[] {
   const latest: number[] = [];
@@ -32,33 +32,6 @@ function parseRuns(table: string): readonly Run[] {
     });
 }
 
-/** The inverse of `parseRuns`. @param all the weights of each code point */
-export function printRuns(all: readonly (readonly number[])[]): readonly string[] {
-  const tokens: string[] = [];
-  const latest: number[] = [];
-  for (let start = 0; start < all.length;) {
-    const weights = all[start]!;
-    const [same, rising] = [lengthOfRun(all, start, 0), lengthOfRun(all, start, 1)];
-    const more = Math.max(same, rising) - 1;
-    const differences = weights.map((weight, i) => (weight - (latest[i] ?? 0)).toString(RADIX));
-    latest.splice(0, weights.length, ...weights);
-    tokens.push(
-      (differences.join('.') || '_') + (more === 0 ? '' : (rising > same ? '+' : '=') + more.toString(RADIX)),
-    );
-    start += 1 + more;
-  }
-  return tokens;
-}
-
-function lengthOfRun(all: readonly (readonly number[])[], start: number, step: number): number {
-  const first = all[start]!;
-  let end = start + 1;
-  const continues = (weight: number, i: number): boolean =>
-    weight === first[i]! + (i === first.length - 1 ? step * (end - start) : 0);
-  while (all[end]?.length === first.length && all[end]!.every(continues)) end++;
-  return end - start;
-}
-
 function weightsIn({ start, weights, step }: Run, codePoint: number): readonly number[] {
   return weights.map((weight, i) => (i === weights.length - 1 ? weight + step * (codePoint - start) : weight));
 }
@@ -74,7 +47,7 @@ function findRun(runs: readonly Run[], codePoint: number): Run {
 }
 
 /** A weight as a character. Surrogates have no UTF-8 form, so higher weights skip them. */
-export function characterOfWeight(weight: number): string {
+function characterOfWeight(weight: number): string {
   return String.fromCodePoint(weight < 0xd800 ? weight : weight + 0x800);
 }
 
