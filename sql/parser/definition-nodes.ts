@@ -35,8 +35,6 @@ export interface IndexNode {
 
 export interface ForeignKeyNode {
   readonly name?: string;
-  /** The name of the index that is added if the table has none for the key. */
-  readonly indexName?: string;
   readonly columns: readonly string[];
   /** Without a database, the parent is in the database of the child. */
   readonly parent: TableName;
@@ -162,7 +160,7 @@ export function isDefinition(node: { readonly kind: string }): node is Definitio
 export type StatementNode =
   | QueryNode
   | WriteNode
-  | Exclude<DefinitionNode, { kind: 'renameTables' | 'createView' | 'dropView' | 'alterDatabase' }>
+  | DefinitionNode
   | SessionNode;
 
 export interface ParsedStatement {

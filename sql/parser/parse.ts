@@ -2,7 +2,7 @@ import { SqlError, syntaxError, unsupported } from '#kit/sql/errors';
 
 import type { ExpressionNode, QueryNode, WriteNode } from './ast';
 import type { ParsedStatement, StatementNode } from './definition-nodes';
-import { ifExists, ifNotExists, parseAlterTable, parseCreateTable, parseIndexColumns } from './parse-definition';
+import { DEFINITION_STATEMENTS, NON_GOALS } from './definitions/parse-definition';
 import type { ExpressionParser } from './expression-parser';
 import { parseCalculation, parseExpression } from './parse-expression';
 import { parseQuery } from './parse-query';
@@ -61,7 +61,8 @@ function parseStatement(parser: Parser): StatementNode {
   const { word, text } = tokens.next;
   const statement = STATEMENTS[word] ?? (tokens.isNext('(') ? STATEMENTS['SELECT'] : undefined);
   if (statement !== undefined) return statement(parser);
-  throw /^[A-Z]+$/.test(word) && KNOWN_ELSEWHERE.has(word)
+  if (word in NON_GOALS) throw unsupported(`${word}: it has no ${NON_GOALS[word]}`);
+  throw KNOWN_ELSEWHERE.has(word)
     ? unsupported(word)
     : tokens.error(`unknown statement ${text}`);
 }
@@ -69,8 +70,8 @@ function parseStatement(parser: Parser): StatementNode {
 /** Statements of MySQL and MariaDB that are reported as unsupported instead of as a syntax error. */
 const KNOWN_ELSEWHERE = new Set(
   `
-  ANALYZE BACKUP CALL CHANGE CHECK CHECKSUM DEALLOCATE DECLARE DO EXECUTE FLUSH GRANT HANDLER HELP INSTALL KILL LOAD
-  OPTIMIZE PREPARE PURGE RENAME REPAIR RESET RETURN REVOKE SHUTDOWN SIGNAL UNINSTALL WITH XA
+  ANALYZE BACKUP CHANGE CHECK CHECKSUM DEALLOCATE DECLARE DO EXECUTE FLUSH HANDLER HELP INSTALL KILL LOAD
+  OPTIMIZE PREPARE PURGE REPAIR RESET RETURN SHUTDOWN SIGNAL UNINSTALL WITH XA
 `
     .trim()
     .split(/\s+/),
@@ -83,18 +84,7 @@ const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = 
   REPLACE: parseInsert,
   UPDATE: parseUpdate,
   DELETE: parseDelete,
-  CREATE: parseCreate,
-  ALTER(parser) {
-    parser.tokens.take();
-    if (!parser.tokens.accept('TABLE')) throw unsupported(`ALTER ${parser.tokens.next.text}`);
-    return parseAlterTable(parser);
-  },
-  DROP: parseDrop,
-  TRUNCATE({ tokens }) {
-    tokens.take();
-    tokens.accept('TABLE');
-    return { kind: 'truncate', table: tokens.tableName() };
-  },
+  ...DEFINITION_STATEMENTS,
   ...SESSION_STATEMENTS,
   SHOW(parser) {
     parser.tokens.take();
@@ -113,50 +103,4 @@ function parseExplain(parser: Parser): StatementNode {
   if (!['SELECT', 'INSERT', 'REPLACE', 'UPDATE', 'DELETE'].includes(word) && !tokens.isNext('('))
     return parseDescribe(parser);
   return { kind: 'explain', statement: parseStatement(parser) as QueryNode | WriteNode };
-}
-
-function parseCreate(parser: Parser): StatementNode {
-  const { tokens } = parser;
-  tokens.take();
-  if (tokens.accept('TABLE')) return parseCreateTable(parser);
-  if (tokens.acceptOneOf('DATABASE', 'SCHEMA')) {
-    const node: StatementNode = { kind: 'createDatabase', ifNotExists: ifNotExists(parser), name: tokens.name() };
-    // Skip the options: all databases have the same character set.
-    while (tokens.next.kind !== 'end' && !tokens.isNext(';')) tokens.take();
-    return node;
-  }
-  const isUnique = tokens.accept('UNIQUE');
-  if (!tokens.accept('INDEX')) throw unsupported(`CREATE ${tokens.next.text}`);
-  const mayExist = ifNotExists(parser);
-  const name = tokens.name('the name of the index');
-  if (tokens.accept('USING')) tokens.take();
-  tokens.expect('ON');
-  const table = tokens.tableName();
-  const index = { kind: isUnique ? 'unique' : 'plain', name, columns: parseIndexColumns(parser) } as const;
-  return { kind: 'alterTable', table, changes: [{ kind: 'addIndex', index, ifNotExists: mayExist }] };
-}
-
-function parseDrop(parser: Parser): StatementNode {
-  const { tokens } = parser;
-  tokens.take();
-  if (tokens.accept('TABLE')) {
-    const node: StatementNode = {
-      kind: 'dropTable',
-      ifExists: ifExists(parser),
-      tables: tokens.list(() => tokens.tableName()),
-    };
-    tokens.acceptOneOf('RESTRICT', 'CASCADE');
-    return node;
-  }
-  if (tokens.acceptOneOf('DATABASE', 'SCHEMA'))
-    return { kind: 'dropDatabase', ifExists: ifExists(parser), name: tokens.name() };
-  if (!tokens.accept('INDEX')) throw unsupported(`DROP ${tokens.next.text}`);
-  const mayBeMissing = ifExists(parser);
-  const name = tokens.name();
-  tokens.expect('ON');
-  return {
-    kind: 'alterTable',
-    table: tokens.tableName(),
-    changes: [{ kind: 'dropIndex', name, ifExists: mayBeMissing }],
-  };
 }
