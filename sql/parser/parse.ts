@@ -62,9 +62,7 @@ function parseStatement(parser: Parser): StatementNode {
   const statement = STATEMENTS[word] ?? (tokens.isNext('(') ? STATEMENTS['SELECT'] : undefined);
   if (statement !== undefined) return statement(parser);
   if (word in NON_GOALS) throw unsupported(`${word}: it has no ${NON_GOALS[word]}`);
-  throw KNOWN_ELSEWHERE.has(word)
-    ? unsupported(word)
-    : tokens.error(`unknown statement ${text}`);
+  throw KNOWN_ELSEWHERE.has(word) ? unsupported(word) : tokens.error(`unknown statement ${text}`);
 }
 
 /** Statements of MySQL and MariaDB that are reported as unsupported instead of as a syntax error. */

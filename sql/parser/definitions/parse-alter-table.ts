@@ -52,7 +52,9 @@ function parseChanges(parser: ExpressionParser, options: TableOptions): TableCha
   if (verb !== undefined) return [parseModification(parser, verb)];
   if (acceptAlterMethod(tokens)) return [];
   if (!options.accept())
-    throw tokens.next.kind === 'word' ? unsupported(`ALTER TABLE … ${tokens.next.word}`) : tokens.error('expected a change');
+    throw tokens.next.kind === 'word'
+      ? unsupported(`ALTER TABLE … ${tokens.next.word}`)
+      : tokens.error('expected a change');
   while (options.accept());
   return [];
 }

@@ -62,7 +62,8 @@ export function parseColumnType(tokens: TokenStream, column: string): ColumnType
   if (name === 'enum' || name === 'set')
     return { name, members: tokens.inParentheses(() => tokens.list(() => tokens.text())) };
   const kind = kindOf({ name });
-  if (kind === 'decimal' || kind === 'double') return { ...parseFractional(tokens, name, column), ...parseSign(tokens) };
+  if (kind === 'decimal' || kind === 'double')
+    return { ...parseFractional(tokens, name, column), ...parseSign(tokens) };
   const hasNoSize = /^(date|json|(tiny|medium|long)(text|blob))$/.test(name);
   const size = !hasNoSize && tokens.isNext('(') ? tokens.inParentheses(() => tokens.wholeNumber()) : undefined;
   if (size === undefined && (name === 'varchar' || name === 'varbinary'))
@@ -102,7 +103,7 @@ function withSize(name: ColumnTypeName, size: number | undefined, column: string
       return { name };
     case 'bit':
       if (size !== undefined && size > 64) throw tooWide(column, 64);
-      return { name, length: size || 1 };
+      return { name, length: size || 1, isUnsigned: true };
     case 'char':
     case 'binary':
       return { name, length: size ?? 1 };
@@ -132,7 +133,11 @@ function parseFractional(tokens: TokenStream, name: ColumnTypeName, column: stri
 function withDigits(name: ColumnTypeName, precision: number, scale: number, column: string): ColumnType {
   if (scale > SCALE_MAX) throw tooBig(1425, 'scale', column, SCALE_MAX);
   if (scale > precision)
-    throw new SqlError(1427, '42000', `For float(M,D), double(M,D) or decimal(M,D), M must be >= D (column '${column}')`);
+    throw new SqlError(
+      1427,
+      '42000',
+      `For float(M,D), double(M,D) or decimal(M,D), M must be >= D (column '${column}')`,
+    );
   return { name, precision, scale };
 }
 

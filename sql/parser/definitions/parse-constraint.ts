@@ -23,7 +23,9 @@ export function parseConstraintName(tokens: TokenStream): { readonly name?: stri
 }
 
 function parseNameBeforeConstraint(tokens: TokenStream): { readonly name?: string } {
-  return ['PRIMARY', 'UNIQUE', 'FOREIGN', 'REFERENCES', 'CHECK'].includes(tokens.next.word) ? {} : { name: tokens.name() };
+  return ['PRIMARY', 'UNIQUE', 'FOREIGN', 'REFERENCES', 'CHECK'].includes(tokens.next.word)
+    ? {}
+    : { name: tokens.name() };
 }
 
 /** Parses an index or a constraint of a table. Returns `undefined` if a column comes next instead. */

@@ -72,7 +72,12 @@ function parseCreate(parser: ExpressionParser): DefinitionNode {
   if (what === 'TABLE') return parseCreateTable(parser);
   if (what === 'UNIQUE') tokens.expect('INDEX');
   if (what === 'UNIQUE' || what === 'INDEX') return parseCreateIndex(tokens, what === 'UNIQUE' ? 'unique' : 'plain');
-  return { kind: 'createDatabase', ifNotExists: ifNotExists(tokens), name: tokens.name(), ...parseDatabaseOptions(tokens) };
+  return {
+    kind: 'createDatabase',
+    ifNotExists: ifNotExists(tokens),
+    name: tokens.name(),
+    ...parseDatabaseOptions(tokens),
+  };
 }
 
 function parseCreateIndex(tokens: TokenStream, kind: 'unique' | 'plain'): AlterTableNode {
@@ -121,7 +126,7 @@ function parseAlter(parser: ExpressionParser): DefinitionNode {
 /** Takes `VIEW` and the options before it. A dump also writes `DEFINER` before triggers and stored programs. */
 function acceptViewStart(tokens: TokenStream, verb: string): boolean {
   const { mark } = tokens;
-  for (let option; (option = acceptIgnored(tokens, 'viewOptions')) !== undefined; ) {
+  for (let option; (option = acceptIgnored(tokens, 'viewOptions')) !== undefined;) {
     if (option !== 'SQL SECURITY') tokens.expect('=');
     const values = option === 'ALGORITHM' ? ['UNDEFINED', 'MERGE', 'TEMPTABLE'] : ['DEFINER', 'INVOKER'];
     if (option === 'DEFINER') parseUser(tokens);

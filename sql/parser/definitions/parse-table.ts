@@ -19,7 +19,12 @@ interface Elements {
 export function parseCreateTable(parser: ExpressionParser): CreateTableNode {
   const { tokens } = parser;
   const elements: Elements = { columns: [], indexes: [], foreignKeys: [], checks: [] };
-  const node = { kind: 'createTable', ifNotExists: ifNotExists(tokens), table: tokens.tableName(), ...elements } as const;
+  const node = {
+    kind: 'createTable',
+    ifNotExists: ifNotExists(tokens),
+    table: tokens.tableName(),
+    ...elements,
+  } as const;
   if (tokens.accept('LIKE')) return { ...node, like: tokens.tableName() };
   if (tokens.accept('(', 'LIKE')) {
     const like = tokens.tableName();

@@ -1,0 +1,109 @@
+/** Builds and maintains `CHECK` constraints. A table stores their conditions as SQL. */
+import { SqlError } from '#kit/sql/errors';
+import { type Check, type Table, findColumn } from '#kit/sql/table';
+import { isSameName } from '#sql/catalogue/schema';
+import type { CheckNode } from '#sql/parser/definition-nodes';
+import { parseExpressionText } from '#sql/parser/parse';
+import { TokenStream } from '#sql/parser/token-stream';
+
+import { SUBQUERY, compileStored, findImpure, nodesIn } from './stored-expression';
+
+/**
+ * Returns the table with one more check. `checkChecks` tests its columns.
+ * @param column the id of the column in whose definition the check stands. With a name, it is a check of the table.
+ */
+export function withCheck(table: Table, node: CheckNode, column?: number): Table {
+  const checks = table.checks ?? [];
+  const isOfColumn = column !== undefined && node.name === undefined;
+  const isTaken = (name: string): boolean =>
+    checks.some((other) => other.column === undefined && isSameName(other.name, name));
+  let number = 1;
+  while (isTaken(`CONSTRAINT_${number}`)) number++;
+  const name = isOfColumn ? table.columns[column]!.name : (node.name ?? `CONSTRAINT_${number}`);
+  if (!isOfColumn && isTaken(name)) throw new SqlError(1826, 'HY000', `Duplicate CHECK constraint name '${name}'`);
+  const impure = findImpure(node.condition, { allowsColumns: true });
+  if (impure === SUBQUERY) throw new SqlError(1970, '42000', 'CHECK does not support subqueries or stored functions');
+  if (impure !== undefined) throw notAllowed(impure, name);
+  const check = { name, condition: withoutQualifiers(table, node), ...(isOfColumn && { column }) };
+  return { ...table, checks: [...checks, check] };
+}
+
+function notAllowed(what: string, name: string): SqlError {
+  return new SqlError(
+    1901,
+    'HY000',
+    `Function or expression '${what}' cannot be used in the CHECK clause of \`${name}\``,
+  );
+}
+
+/** Turns `t.a` into `a`, so that the condition stays valid when the table is renamed. */
+function withoutQualifiers(table: Table, { condition, text }: CheckNode): string {
+  for (const node of nodesIn(condition))
+    if (node.kind === 'column' && node.table !== undefined && !isSameName(node.table, table.name))
+      throw new SqlError(1054, '42S22', `Unknown column '${node.table}.${node.name}' in 'CHECK'`);
+  const tokens = new TokenStream(text);
+  let result = '';
+  let copied = 0;
+  while (!tokens.isAtEnd) {
+    const { at } = tokens.take();
+    if (!tokens.isNext('.')) continue;
+    result += text.slice(copied, at);
+    while (tokens.accept('.') && tokens.peek(1).kind === 'symbol' && tokens.peek(1).text === '.') tokens.take();
+    result += quoted(tokens.take().text);
+    copied = tokens.lastEnd;
+  }
+  return result + text.slice(copied);
+}
+
+function quoted(name: string): string {
+  return `\`${name.replaceAll('`', '``')}\``;
+}
+
+/** The names of the columns that a check uses, once for each use. */
+export function checkColumns({ condition }: Pick<Check, 'condition'>): string[] {
+  return nodesIn(parseExpressionText(condition)).flatMap((node) => (node.kind === 'column' ? node.name : []));
+}
+
+/** @throws SqlError if a check uses a missing column, an unknown function, or the `AUTO_INCREMENT` column */
+export function checkChecks(table: Table): void {
+  for (const check of table.checks ?? []) {
+    compileStored(parseExpressionText(check.condition), table);
+    const automatic = checkColumns(check).find((name) => table.columns[findColumn(table, name)!]!.isAutoIncrement);
+    if (automatic !== undefined) throw notAllowed('AUTO_INCREMENT', automatic);
+  }
+}
+
+/** Returns the table with the new name of a column in all of its checks. */
+export function withColumnRenamedInChecks(table: Table, from: string, to: string): Table {
+  if (table.checks === undefined) return table;
+  const checks = table.checks.map((check) => ({
+    ...check,
+    ...(check.column !== undefined && isSameName(check.name, from) && { name: to }),
+    condition: renamed(check.condition, from, to),
+  }));
+  return { ...table, checks };
+}
+
+/** A word like `day` can also be a function or a unit. The parser decides: we try each place, and see what changes. */
+function renamed(condition: string, from: string, to: string): string {
+  const uses = (text: string): number =>
+    checkColumns({ condition: text }).filter((name) => isSameName(name, from)).length;
+  const allUses = uses(condition);
+  const isColumn = (at: number, end: number): boolean => {
+    try {
+      return uses(condition.slice(0, at) + quoted(`${from}_`) + condition.slice(end)) < allUses;
+    } catch (error) {
+      if (error instanceof SqlError) return false;
+      throw error;
+    }
+  };
+  let result = '';
+  let copied = 0;
+  for (const tokens = new TokenStream(condition); !tokens.isAtEnd;) {
+    const { text, at, end } = tokens.take();
+    if (!isSameName(text, from) || !isColumn(at, end)) continue;
+    result += condition.slice(copied, at) + quoted(to);
+    copied = end;
+  }
+  return result + condition.slice(copied);
+}

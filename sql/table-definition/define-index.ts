@@ -1,0 +1,121 @@
+/** Builds the definitions of indexes and of the primary key. */
+import { kindOf } from '#kit/sql/column-type';
+import { SqlError, unsupported } from '#kit/sql/errors';
+import { type Column, type Index, type Table, findIndex } from '#kit/sql/table';
+import { isSameName } from '#sql/catalogue/schema';
+import type { IndexNode } from '#sql/parser/definition-nodes';
+import { collationOf } from '#sql/values/collations';
+
+/** The maximum total size of an index's columns, in bytes, as in MySQL. */
+const INDEX_BYTES_MAX = 3072;
+
+/** @throws SqlError 1072 for an unknown column, 1060 for a repeated one */
+export function keyColumnIds({ columns }: Table, names: readonly string[]): number[] {
+  return names.map((name, i) => {
+    const id = columns.findIndex((column) => column.state === 'public' && isSameName(column.name, name));
+    if (id < 0) throw new SqlError(1072, '42000', `Key column '${name}' doesn't exist in table`);
+    if (names.findIndex((other) => isSameName(other, name)) < i)
+      throw new SqlError(1060, '42S21', `Duplicate column name '${name}'`);
+    return id;
+  });
+}
+
+/** Returns the table with a primary key. Its columns become `NOT NULL`. */
+export function withPrimaryKey(table: Table, node: IndexNode): Table {
+  if (table.primaryKey.length > 0) throw new SqlError(1068, '42000', 'Multiple primary key defined');
+  const primaryKey = keyColumnIds(table, node.columns);
+  if (prefixLengthsOf(table, primaryKey, node) !== undefined)
+    throw unsupported('a prefix of a column in the primary key: use a UNIQUE index');
+  if (node.comment) throw unsupported('a comment for the primary key');
+  checkKeySize(table, { columns: primaryKey });
+  return {
+    ...table,
+    primaryKey,
+    columns: table.columns.map((old, id) => (primaryKey.includes(id) ? notNull(old) : old)),
+  };
+}
+
+function notNull({ default: value, ...column }: Column): Column {
+  return { ...column, isNullable: false, ...(typeof value === 'string' && { default: value }) };
+}
+
+/**
+ * Returns the table with one more index.
+ * @throws SqlError 1061 if the name of the index is taken
+ */
+export function withIndex(table: Table, node: IndexNode, state: Index['state']): Table {
+  const columns = keyColumnIds(table, node.columns);
+  const prefixLengths = prefixLengthsOf(table, columns, node);
+  const index: Index = {
+    id: table.nextIndexId,
+    name: node.name ?? freeName(table, table.columns[columns[0]!]!.name),
+    columns,
+    isUnique: node.kind === 'unique',
+    state,
+    ...(prefixLengths !== undefined && { prefixLengths }),
+    ...(node.comment !== undefined && { comment: node.comment }),
+  };
+  checkKeySize(table, index);
+  if (isSameName(index.name, 'PRIMARY')) throw new SqlError(1280, '42000', `Incorrect index name '${index.name}'`);
+  if (findIndex(table, index.name)) throw new SqlError(1061, '42000', `Duplicate key name '${index.name}'`);
+  return { ...table, indexes: [...table.indexes, index], nextIndexId: table.nextIndexId + 1 };
+}
+
+/** Chooses the name of an unnamed index: the name of its first column, with a number appended if that name is taken. */
+function freeName(table: Table, column: string): string {
+  for (let number = 2, name = column; ; name = `${column}_${number++}`)
+    if (!findIndex(table, name) && !isSameName(name, 'PRIMARY')) return name;
+}
+
+/** The bytes of one character or byte of a column; `undefined` if the column cannot have a prefix. */
+function unitBytes({ type }: Column): number | undefined {
+  if (kindOf(type) === 'binary') return 1;
+  const isText = kindOf(type) === 'text' && type.members === undefined;
+  return isText ? collationOf(type).characterSet.bytesPerCharacterMax : undefined;
+}
+
+function prefixLengthsOf(table: Table, ids: readonly number[], node: IndexNode): number[] | undefined {
+  const lengths = ids.map((id, i) => {
+    const column = table.columns[id]!;
+    const unit = unitBytes(column);
+    const whole = column.type.length ?? Infinity;
+    const prefix = node.prefixLengths?.[i] ?? 0;
+    if (prefix > 0 && (unit === undefined || prefix > whole))
+      throw new SqlError(
+        1089,
+        'HY000',
+        `Incorrect prefix key; column '${column.name}' isn't a string, or the prefix is longer than the column`,
+      );
+    if (unit === undefined) return 0;
+    // As in MariaDB, a plain index of one column that is too long gets the longest possible prefix.
+    const max = node.kind === 'plain' && ids.length === 1 ? Math.floor(INDEX_BYTES_MAX / unit) : Infinity;
+    const length = Math.min(prefix || whole, max);
+    return length === whole ? 0 : length;
+  });
+  return lengths.some((length) => length > 0) ? lengths : undefined;
+}
+
+/** @throws SqlError 1071 or 1170 if the values of a key can be too long */
+export function checkKeySize(table: Table, { columns, prefixLengths }: Pick<Index, 'columns' | 'prefixLengths'>): void {
+  let bytes = 0;
+  for (const [i, id] of columns.entries()) {
+    const column = table.columns[id]!;
+    const unit = unitBytes(column);
+    const length = prefixLengths?.[i] || column.type.length;
+    if (unit !== undefined && length === undefined)
+      throw new SqlError(
+        1170,
+        '42000',
+        `BLOB/TEXT column '${column.name}' used in key specification without a key length: add one, or use VARCHAR`,
+      );
+    bytes += unit === undefined ? 8 : unit * length!;
+  }
+  if (bytes > INDEX_BYTES_MAX)
+    throw new SqlError(1071, '42000', `Specified key was too long; max key length is ${INDEX_BYTES_MAX} bytes`);
+}
+
+/** Whether the primary key or an index begins with these columns, and has their whole values. */
+export function hasKeyOn({ primaryKey, indexes }: Table, ids: readonly number[]): boolean {
+  const keys: readonly Pick<Index, 'columns' | 'prefixLengths'>[] = [{ columns: primaryKey }, ...indexes];
+  return keys.some(({ columns, prefixLengths }) => ids.every((id, i) => columns[i] === id && !prefixLengths?.[i]));
+}

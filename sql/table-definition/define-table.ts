@@ -1,0 +1,83 @@
+/** Builds the definition of a new table, and tests the rules that hold for every table. */
+import { SqlError } from '#kit/sql/errors';
+import type { Table } from '#kit/sql/table';
+import type { CreateTableNode } from '#sql/parser/definition-nodes';
+
+import { checkChecks, withCheck } from './define-check';
+import { defineColumn, storedCollation } from './define-column';
+import { checkChildColumns, withForeignKey } from './define-foreign-key';
+import { checkKeySize, hasKeyOn, withIndex, withPrimaryKey } from './define-index';
+
+export { checkColumns, withCheck, withColumnRenamedInChecks } from './define-check';
+export { convertedColumn, defaultOfNode, defineColumn, storedCollation } from './define-column';
+export { checkForeignKeys, withForeignKey } from './define-foreign-key';
+export { hasKeyOn, withIndex, withPrimaryKey } from './define-index';
+
+/**
+ * Builds the definition of a new table. `checkForeignKeys` tests it against the other tables.
+ * @param place the table's id, database and version, and the collation of the database
+ */
+export function defineTable(
+  node: CreateTableNode,
+  place: Pick<Table, 'id' | 'database' | 'version'> & { readonly collation?: string | undefined },
+): Table {
+  checkName(node.table.name, 'table');
+  if (node.columns.length === 0) throw new SqlError(1113, '42000', 'A table must have at least 1 column');
+  const { collation: inherited, ...identity } = place;
+  const collation = storedCollation(node.collation ?? inherited);
+  let table: Table = {
+    ...identity,
+    name: node.table.name,
+    columns: node.columns.map((column) => defineColumn(column, collation)),
+    order: node.columns.map((_, id) => id),
+    primaryKey: [],
+    indexes: [],
+    nextIndexId: 1,
+    ...(collation !== undefined && { collation }),
+    ...(node.comment !== undefined && { comment: node.comment }),
+  };
+  checkColumnNames(table);
+  for (const index of node.indexes)
+    table = index.kind === 'primary' ? withPrimaryKey(table, index) : withIndex(table, index, 'public');
+  for (const key of node.foreignKeys) table = withForeignKey(table, key, 'public');
+  for (const [id, { check }] of node.columns.entries()) if (check !== undefined) table = withCheck(table, check, id);
+  for (const check of node.checks) table = withCheck(table, check);
+  checkTable(table);
+  return table;
+}
+
+const WRONG_NAME_CODES = { database: 1102, table: 1103, column: 1166 } as const;
+
+export function checkName(name: string, what: keyof typeof WRONG_NAME_CODES): void {
+  if (name === '' || name.endsWith(' '))
+    throw new SqlError(WRONG_NAME_CODES[what], '42000', `Incorrect ${what} name '${name}'`);
+}
+
+/** Tests the rules that connect the parts of a table. They must hold after all changes of a statement. */
+export function checkTable(table: Table): void {
+  checkColumnNames(table);
+  for (const key of [{ columns: table.primaryKey }, ...table.indexes]) checkKeySize(table, key);
+  checkAutoIncrement(table);
+  checkChildColumns(table);
+  checkChecks(table);
+}
+
+function checkColumnNames({ columns, order }: Table): void {
+  const names = new Set<string>();
+  for (const id of order) {
+    const { name } = columns[id]!;
+    checkName(name, 'column');
+    if (names.has(name.toLowerCase())) throw new SqlError(1060, '42S21', `Duplicate column name '${name}'`);
+    names.add(name.toLowerCase());
+  }
+}
+
+function checkAutoIncrement(table: Table): void {
+  const automatic = table.order.filter((id) => table.columns[id]!.isAutoIncrement);
+  if (automatic.length > 1 || !hasKeyOn(table, automatic))
+    throw new SqlError(
+      1075,
+      '42000',
+      'Incorrect table definition; there can be only one auto column and it must be defined as a key',
+    );
+}
