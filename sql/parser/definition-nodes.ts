@@ -157,7 +157,11 @@ export function isDefinition(node: { readonly kind: string }): node is Definitio
   return node.kind in DEFINITIONS;
 }
 
-export type StatementNode = QueryNode | WriteNode | DefinitionNode | SessionNode;
+export type StatementNode =
+  | QueryNode
+  | WriteNode
+  | Exclude<DefinitionNode, { kind: 'renameTables' | 'createView' | 'dropView' | 'alterDatabase' }>
+  | SessionNode;
 
 export interface ParsedStatement {
   readonly node: StatementNode;

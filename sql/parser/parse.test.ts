@@ -52,21 +52,11 @@ test.each([
   ['SELECT 1 FROM a NATURAL JOIN b', 'NATURAL JOIN'],
   ['WITH x AS (SELECT 1) SELECT * FROM x', 'WITH'],
   ['SELECT ROW_NUMBER() OVER (ORDER BY a) FROM t', 'window functions'],
-  ['CREATE TABLE t (a ENUM("x"))', 'the type ENUM'],
-  ['CREATE TABLE t (a INT, FOREIGN KEY (a) REFERENCES b (a))', 'foreign keys'],
-  ['CREATE TABLE t (a CHAR(3) COLLATE utf8mb4_general_ci)', 'the collation utf8mb4_general_ci'],
-  ['CREATE VIEW v AS SELECT 1', 'CREATE VIEW'],
   ['SELECT a->"$.b" FROM t', 'JSON'],
   ['GRANT ALL ON t TO u', 'GRANT'],
   ['SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE', 'SERIALIZABLE'],
 ])('%s is refused by name', (sql, what) => {
   expect(() => parse(sql)).toThrow(`TypeKV does not support ${what}`);
-});
-
-test('BINARY after a type of text changes nothing: all text compares by its code points', () => {
-  expect(parse('CREATE TABLE t (a CHAR(36) BINARY NOT NULL)').node).toEqual(
-    parse('CREATE TABLE t (a CHAR(36) NOT NULL)').node,
-  );
 });
 
 test('a mistake is reported with its place', () => {

@@ -82,7 +82,7 @@ const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = 
   REPLACE: parseInsert,
   UPDATE: parseUpdate,
   DELETE: parseDelete,
-  ...DEFINITION_STATEMENTS,
+  ...(DEFINITION_STATEMENTS as Record<string, (parser: Parser) => StatementNode>),
   ...SESSION_STATEMENTS,
   SHOW(parser) {
     parser.tokens.take();

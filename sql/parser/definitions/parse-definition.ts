@@ -11,7 +11,9 @@ import { ifExists, ifNotExists, parseIndexColumns, parseNames, refuseSpecialInde
 import { parseCreateTable } from './parse-table';
 
 /** The parsers of the statements, by their first word. That word is the next token. */
-export const DEFINITION_STATEMENTS: Readonly<Record<string, (parser: ExpressionParser) => StatementNode>> = {
+export const DEFINITION_STATEMENTS: Readonly<
+  Record<string, (parser: ExpressionParser) => StatementNode | DefinitionNode>
+> = {
   CREATE: parseCreate,
   ALTER: parseAlter,
   DROP: parseDrop,
@@ -159,7 +161,7 @@ function parseView(parser: ExpressionParser, mode: CreateViewNode['mode']): Crea
   return { kind: 'createView', view, mode, ...listed, query, text: tokens.textSince(mark) };
 }
 
-function parseDrop({ tokens }: ExpressionParser): StatementNode {
+function parseDrop({ tokens }: ExpressionParser): StatementNode | DefinitionNode {
   tokens.expect('DROP');
   if (tokens.acceptOneOf('DATABASE', 'SCHEMA'))
     return { kind: 'dropDatabase', ifExists: ifExists(tokens), name: tokens.name() };
