@@ -8,7 +8,8 @@ import type { ParsedStatement } from './parser/definition-nodes';
 import { DEFAULT_TEXT_SETTINGS } from './parser/lexer';
 import { parse } from './parser/parse';
 import { TokenStream } from './parser/token-stream';
-import { Session } from './session/session';
+import { Session, type SessionConnection } from './session/session';
+import { LockReleases, type SharedState } from './session/shared-state';
 
 export interface SqlNodeOptions {
   readonly client: TransactionClient;
@@ -25,38 +26,32 @@ const PARSED_MAX = 2_000;
 
 /** One of the nodes that serve SQL over a cluster: its schema, its sessions, and its work in the background. */
 export class SqlNode {
-  private readonly schema: SchemaNode;
-  private readonly ids: IdAllocator;
+  private readonly shared: SharedState;
   private readonly parsed = new Map<string, ParsedStatement>();
-  private readonly upkeep: SchemaUpkeep;
-  private sessions = 0;
+  private lastId = 0;
 
-  constructor(private readonly options: SqlNodeOptions) {
-    this.schema = new SchemaNode(options.client, options.runtime, options.times, 'production');
-    this.upkeep = new SchemaUpkeep(this.schema, options.log);
-    this.ids = new IdAllocator(options.client);
+  constructor({ client, runtime, times, now, log }: SqlNodeOptions) {
+    const node = new SchemaNode(client, runtime, times, 'production');
+    const [upkeep, ids] = [new SchemaUpkeep(node, log), new IdAllocator(client)];
+    this.shared = { node, upkeep, ids, now, sessions: new Map(), releases: new LockReleases(runtime) };
   }
 
   start(): Promise<void> {
-    return this.upkeep.start();
+    return this.shared.upkeep.start();
   }
 
-  stop(): Promise<void> {
-    return this.upkeep.stop();
+  /** Ends all sessions and their statements, and gives up the lease. */
+  async stop(): Promise<void> {
+    const { sessions, releases, upkeep } = this.shared;
+    const released = releases.stop();
+    for (const session of sessions.values()) session.close();
+    await released;
+    await upkeep.stop();
   }
 
-  session(
-    user = 'root',
-    database?: string,
-    connection?: { readonly id: number; readonly host?: string; disconnect(): void },
-  ): Session {
-    const { schema: node, upkeep, ids, options } = this;
-    const shared = { node, upkeep, ids, now: options.now };
-    return new Session(shared, {
-      user: `${user}@localhost`,
-      connectionId: connection?.id ?? ++this.sessions,
-      database,
-    });
+  /** @param connection default: one with the next id */
+  session(user = 'root', database?: string, connection?: SessionConnection): Session {
+    return new Session(this.shared, { user, database }, connection ?? { id: ++this.lastId });
   }
 
   /** Parses a statement, with a cache of recently parsed statements. */

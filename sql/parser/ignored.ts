@@ -52,6 +52,10 @@ export const IGNORED = {
     reason: 'InnoDB ignores them, too.',
     clauses: ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'QUICK'],
   },
+  flush: {
+    reason: 'There are no caches of tables, no logs and no rights. FLUSH only commits the open transaction.',
+    clauses: ['TABLES', 'TABLE', 'LOGS', 'BINARY LOGS', 'PRIVILEGES'],
+  },
 } as const;
 
 /** Takes the first words of a clause of the group, if one comes next, and returns them. */

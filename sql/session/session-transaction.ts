@@ -1,35 +1,89 @@
+import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TransactionUse } from '#sql/catalogue/transaction-use';
 import { conflict, SqlError } from '#kit/sql/errors';
 
 import { outcomeUnknown } from './error-for-client';
+import type { Variables } from './variables';
+
+export interface Characteristics {
+  readonly isReadOnly: boolean;
+  /** Whether each statement has its own snapshot, as in READ COMMITTED. That satisfies READ UNCOMMITTED, too. */
+  readonly renewsSnapshot: boolean;
+}
 
 /** The transaction that stays open between the statements of a session, and its savepoints. */
 export class SessionTransaction {
-  private use: TransactionUse | undefined;
-  /** The savepoints, by lower-case name. */
-  private readonly savepoints = new Map<string, number>();
+  /** What `SET TRANSACTION` has chosen for the next transaction only. */
+  private next: Partial<Characteristics> | undefined;
+  private open: { use: TransactionUse; readonly characteristics: Characteristics } | undefined;
+  /** The oldest is first. Names are in lower case. */
+  private savepoints: { readonly name: string; readonly position: number }[] = [];
 
-  constructor(private readonly node: SchemaNode) {}
+  constructor(
+    private readonly node: SchemaNode,
+    private readonly variables: Variables,
+    private readonly commitUse: (use: TransactionUse) => Promise<CommitOutcome>,
+  ) {}
 
   get isOpen(): boolean {
-    return this.use !== undefined;
+    return this.open !== undefined;
   }
 
-  /** Begins a transaction. If one is already open, it is committed first, as in MySQL. */
-  async begin(): Promise<void> {
-    await this.commit();
-    this.use = await this.node.begin();
+  /** Those of the open transaction, or else of the next one. */
+  get characteristics(): Characteristics {
+    return (
+      this.open?.characteristics ?? {
+        isReadOnly: this.next?.isReadOnly ?? this.variables.isOn('transaction_read_only'),
+        renewsSnapshot:
+          this.next?.renewsSnapshot ?? this.variables.value('transaction_isolation') !== 'REPEATABLE-READ',
+      }
+    );
   }
 
-  /**
-   * The transaction for the next statement. `undefined` if the statement runs in autocommit mode, outside of a
-   * transaction.
-   */
-  async forStatement(isAutocommit: boolean): Promise<TransactionUse | undefined> {
-    this.use?.checkValid();
-    if (this.use === undefined && !isAutocommit) this.use = await this.node.begin();
-    return this.use;
+  /** Has no effect while a transaction is open. */
+  chooseNext(chosen: Partial<Characteristics>): void {
+    this.next = { ...this.next, ...chosen };
+  }
+
+  forgetNext(): void {
+    this.next = undefined;
+  }
+
+  /** @throws SqlError 1792 in a read-only transaction */
+  checkWritable(): void {
+    if (this.characteristics.isReadOnly)
+      throw new SqlError(1792, '25006', 'Cannot execute statement in a READ ONLY transaction');
+  }
+
+  /** Begins a transaction. None may be open. */
+  async begin(chosen: Partial<Characteristics> = {}): Promise<TransactionUse> {
+    const characteristics = { ...this.characteristics, ...chosen };
+    this.open = { use: await this.node.begin(), characteristics };
+    this.forgetNext();
+    return this.open.use;
+  }
+
+  /** The transaction for a statement that uses tables. `undefined` if the statement runs in autocommit mode. */
+  async forStatement(): Promise<TransactionUse | undefined> {
+    const { open } = this;
+    if (open === undefined) return this.variables.isOn('autocommit') ? undefined : this.begin();
+    open.use.checkValid();
+    if (!open.characteristics.renewsSnapshot) return open.use;
+    const { transaction } = open.use;
+    if (!transaction.hasMutations) return this.restart();
+    await this.node.withSchema(() => transaction.renewSnapshot());
+    return open.use;
+  }
+
+  /** Replaces a transaction without writes by a new one. So it does not conflict with the commits before now. */
+  private async restart(): Promise<TransactionUse> {
+    const open = this.open!;
+    const use = await this.node.begin();
+    this.node.end(open.use);
+    open.use = use;
+    this.savepoints = this.savepoints.map(({ name }) => ({ name, position: use.transaction.savepoint() }));
+    return use;
   }
 
   /** Runs a statement that writes. If it fails, it has no effect, and the transaction continues. */
@@ -41,50 +95,55 @@ export class SessionTransaction {
       use.transaction.rollbackTo(savepoint);
       throw error;
     } finally {
-      if (this.savepoints.size === 0) use.transaction.releaseSavepoints();
+      if (this.savepoints.length === 0) use.transaction.releaseSavepoints();
     }
   }
 
-  /** Has no effect outside of a transaction. */
-  setSavepoint(name: string): void {
-    if (this.use !== undefined) this.savepoints.set(name.toLowerCase(), this.use.transaction.savepoint());
+  /** Replaces an older savepoint of the same name. Has no effect in autocommit mode, outside of a transaction. */
+  async setSavepoint(anyCase: string): Promise<void> {
+    const use = this.open?.use ?? (await this.forStatement());
+    if (use === undefined) return;
+    const name = anyCase.toLowerCase();
+    const others = this.savepoints.filter((savepoint) => savepoint.name !== name);
+    this.savepoints = [...others, { name, position: use.transaction.savepoint() }];
   }
 
-  /** @throws SqlError if the savepoint does not exist */
+  /** Removes the savepoint and all later ones. @throws SqlError if the savepoint does not exist */
   releaseSavepoint(name: string): void {
-    this.savepointNamed(name);
-    this.savepoints.delete(name.toLowerCase());
+    this.savepoints.length = this.indexOf(name);
   }
 
-  private savepointNamed(name: string): number {
-    const found = this.savepoints.get(name.toLowerCase());
-    if (found === undefined) throw new SqlError(1305, '42000', `SAVEPOINT ${name} does not exist`);
-    return found;
+  /** Keeps the savepoint, and removes all later ones. @throws SqlError if the savepoint does not exist */
+  rollbackTo(name: string): void {
+    this.savepoints.length = this.indexOf(name) + 1;
+    this.open!.use.transaction.rollbackTo(this.savepoints.at(-1)!.position);
+  }
+
+  private indexOf(name: string): number {
+    const index = this.savepoints.findIndex((savepoint) => savepoint.name === name.toLowerCase());
+    if (index < 0) throw new SqlError(1305, '42000', `SAVEPOINT ${name} does not exist`);
+    return index;
   }
 
   /** @throws SqlError if the transaction conflicts with another one, or if the outcome of the commit is unknown */
   async commit(): Promise<void> {
-    const { use } = this;
+    const use = this.take();
     if (use === undefined) return;
-    this.use = undefined;
-    this.savepoints.clear();
-    const outcome = await this.node.commit(use);
+    const outcome = await this.commitUse(use);
     if (outcome.kind === 'aborted') throw conflict(outcome.reason);
     if (outcome.kind === 'unknown') throw outcomeUnknown();
   }
 
-  /**
-   * Rolls back to a savepoint, or rolls back the whole transaction if no savepoint is given.
-   * @throws SqlError if the savepoint does not exist
-   */
-  rollback(savepoint?: string): void {
-    if (savepoint !== undefined) {
-      const position = this.savepointNamed(savepoint);
-      this.use?.transaction.rollbackTo(position);
-      return;
-    }
-    if (this.use !== undefined) this.node.end(this.use);
-    this.use = undefined;
-    this.savepoints.clear();
+  rollback(): void {
+    const use = this.take();
+    if (use !== undefined) this.node.end(use);
+  }
+
+  private take(): TransactionUse | undefined {
+    const use = this.open?.use;
+    this.open = undefined;
+    this.savepoints = [];
+    this.forgetNext();
+    return use;
   }
 }

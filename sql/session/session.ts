@@ -1,46 +1,18 @@
+import type { Timer } from '#kit/runtime';
 import { SqlError } from '#kit/sql/errors';
-import type { IdAllocator } from '#sql/catalogue/id-allocator';
-import { DEFAULT_DATABASE, isSameName } from '#sql/catalogue/schema';
-import type { SchemaNode } from '#sql/catalogue/schema-node';
-import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
-import type { TransactionUse } from '#sql/catalogue/transaction-use';
-import { MemoryBudget } from '#sql/executor/memory-budget';
-import { type Execution, collectRows, maxKeysOf } from '#sql/executor/plan-node';
-import { singleRead } from '#sql/executor/read-table';
-import type { SessionFacts } from '#sql/expressions/compile-context';
-import { compile } from '#sql/expressions/compile';
+import type { Row } from '#kit/sql/value';
 import type { Expression } from '#sql/expressions/expression';
-import { Scope } from '#sql/expressions/scope';
-import type { QueryNode, TableName, WriteNode } from '#sql/parser/ast';
-import type { DefinitionNode, ParsedStatement, SessionNode, SetNode } from '#sql/parser/definition-nodes';
-import type { PlannedQuery, Planner, ResultColumn } from '#sql/planner/planner';
-import { QueryPlanner } from '#sql/planner/query-planner';
-import { define } from '#sql/statements/definitions';
-import { deleteRows } from '#sql/statements/delete';
-import { planRowsToChange } from '#sql/statements/found-rows';
-import { INFORMATION_SCHEMA, informationTable } from '#sql/statements/information-schema';
-import { insert } from '#sql/statements/insert';
-import { planKnownTable } from '#sql/statements/known-table';
-import { explain, planShow } from '#sql/statements/show';
-import type { StatementContext, WriteResult } from '#sql/statements/statement-context';
-import { update } from '#sql/statements/update';
-import type { Row, Value } from '#kit/sql/value';
+import type { ParsedStatement, StatementNode } from '#sql/parser/definition-nodes';
+import type { ResultColumn } from '#sql/planner/planner';
+import type { WriteResult } from '#sql/statements/statement-context';
 
+import { columnsOf, dispatch, useDatabase } from './dispatch';
 import { errorForClient } from './error-for-client';
-import { SessionTransaction } from './session-transaction';
-import type { ConnectionCharacterSets, SessionSettings, SqlMode } from './settings';
-import { Variables } from './variables';
-import { writeAlone } from './write-alone';
-import { writeEarly } from './write-early';
-
-/** The state that all sessions of a server share. */
-export interface SharedState {
-  readonly node: SchemaNode;
-  readonly ids: IdAllocator;
-  /** Milliseconds since 1970. */
-  readonly now: () => number;
-  readonly upkeep: SchemaUpkeep;
-}
+import { SessionState } from './session-state';
+import { changesOfNames } from './set-variables';
+import type { ConnectionCharacterSets } from './settings';
+import type { OpenSession, SessionActivity, SharedState } from './shared-state';
+import { type QueryResult, StatementRun } from './statement-run';
 
 export type StatementResult =
   | (WriteResult & { readonly kind: 'done' })
@@ -49,156 +21,166 @@ export type StatementResult =
    */
   | { readonly kind: 'rows'; readonly columns: readonly ResultColumn[]; readonly rows: AsyncGenerator<readonly Row[]> };
 
-const DONE: StatementResult = { kind: 'done', affectedRows: 0 };
+/** The connection to which a session belongs. */
+export interface SessionConnection {
+  readonly id: number;
+  /** The address of the client. */
+  readonly host?: string;
+  /** Closes the connection, for `KILL`. */
+  disconnect?(): void;
+}
 
-/** One connection: its transaction, its variables, and the statements that it runs, one after the other. */
-export class Session implements SessionFacts, SessionSettings {
-  readonly user: string;
-  readonly connectionId: number;
-  database = DEFAULT_DATABASE;
-  lastInsertId = 0n;
-  rowCount = 0n;
-  warningCount = 0;
-  characterSets: ConnectionCharacterSets = { client: 'utf8mb4', results: 'utf8mb4', collation: 'utf8mb4_0900_bin' };
-  readonly checksConstraints = true;
-  startedAtMs = 0;
-  private readonly variables = new Variables();
-  private readonly transaction: SessionTransaction;
+const killed = (): SqlError => new SqlError(1927, '70100', 'Connection was killed');
+
+/** One connection. It runs its statements one after the other, and ends them after `KILL` or a timeout. */
+export class Session implements OpenSession {
+  private readonly state: SessionState;
+  private running: { readonly sql: string | undefined; readonly timer: Timer | undefined } | undefined;
+  /** When the last statement began or ended, in milliseconds since 1970. */
+  private sinceMs: number;
+  /** Whether a call of `execute` has not returned. It may be committing. */
+  private isExecuting = false;
+  private isClosed = false;
 
   constructor(
     private readonly shared: SharedState,
-    {
-      user,
-      connectionId,
-      database,
-    }: { readonly user: string; readonly connectionId: number; readonly database?: string | undefined },
+    private readonly login: { readonly user: string; readonly database?: string | undefined },
+    private readonly connection: SessionConnection,
   ) {
-    this.user = user;
-    this.connectionId = connectionId;
-    this.transaction = new SessionTransaction(shared.node);
-    if (database !== undefined) this.useDatabase(database);
+    this.state = new SessionState(shared, `${login.user}@localhost`, connection.id);
+    this.sinceMs = shared.now();
+    if (login.database !== undefined) useDatabase(this.state, login.database);
+    shared.sessions.set(connection.id, this);
+  }
+
+  get connectionId(): number {
+    return this.connection.id;
+  }
+
+  get database(): string {
+    return this.state.database;
+  }
+
+  get lastInsertId(): bigint {
+    return this.state.lastInsertId;
   }
 
   get isInTransaction(): boolean {
-    return this.transaction.isOpen;
+    return this.state.transaction.isOpen;
   }
 
   get isAutocommit(): boolean {
-    return this.variables.isAutocommit;
+    return this.state.variables.isOn('autocommit');
   }
 
-  get checksForeignKeys(): boolean {
-    return this.variables.get('foreign_key_checks', true) !== 0n;
+  get characterSets(): ConnectionCharacterSets {
+    return this.state.characterSets;
   }
 
-  hasMode(mode: SqlMode): boolean {
-    return String(this.variables.get('sql_mode', true)).toUpperCase().split(',').includes(mode);
+  /** The number of warnings of the last statement. */
+  get warningCount(): number {
+    return this.state.warnings.countOfStatement;
   }
 
-  warn(_: Pick<SqlError, 'code' | 'message'>, __?: 'Warning' | 'Note'): void {
-    this.warningCount++;
+  /** The connection is closed if nothing is sent on it for this time. */
+  get idleSecondsMax(): number {
+    return Number(this.state.variables.value('wait_timeout'));
   }
 
-  /** Sets the character sets that the client named at its login. */
-  setNames(characterSet: string, collation = 'utf8mb4_0900_bin'): void {
-    this.characterSets = { client: characterSet, results: characterSet, collation };
+  get activity(): SessionActivity {
+    const { id, host = 'localhost' } = this.connection;
+    const { running, database } = this;
+    const seconds = Math.floor((this.shared.now() - this.sinceMs) / 1_000);
+    const state = running === undefined ? '' : this.state.tableLocks.isWaiting ? 'Waiting for table lock' : 'Executing';
+    const command = running === undefined ? 'Sleep' : 'Query';
+    return { id, user: this.login.user, host, database, command, seconds, state, sql: running?.sql };
   }
 
-  /** Records an error that occurred before `execute`, such as a syntax error, for `SHOW WARNINGS`. */
-  recordError(_: SqlError): void {
-    this.warningCount = 1;
-  }
-
-  /** Returns to the state after the login, except for the current database. */
-  async reset(): Promise<void> {
-    this.rollback();
-  }
-
-  /** Ends the running statement, rolls back, and releases all locks. */
-  close(): void {
-    this.rollback();
-  }
-
-  variable(name: string, isSystem: boolean): Value | undefined {
-    return this.variables.get(name, isSystem);
+  /** Sets the character set that the client named at its login. */
+  setNames(characterSet: string, collation?: string): void {
+    this.state.variables.setAtLogin(changesOfNames(this.state, { scope: 'names', characterSet, collation }));
   }
 
   /**
    * Executes a statement. A failed statement has no effect, and its transaction continues. Only a conflict (1213) or a
    * schema change (1412) rolls the transaction back.
+   * @param sql the text of the statement, for `SHOW PROCESSLIST`
    * @throws SqlError
    */
   async execute(
     { node }: ParsedStatement,
     parameters: readonly Expression[] = [],
-    _text?: string,
+    sql?: string,
   ): Promise<StatementResult> {
-    this.warningCount = 0;
-    this.startedAtMs = this.shared.now();
+    if (this.isClosed) throw killed();
+    const { state } = this;
+    const run = new StatementRun(state, parameters, state.startStatement());
+    this.running?.timer?.cancel();
+    this.running = { sql, timer: this.startTimer(node, run) };
+    this.sinceMs = state.startedAtMs;
+    this.isExecuting = true;
     try {
-      const result = await this.run(node, parameters);
-      this.rowCount = result.kind === 'done' ? BigInt(result.affectedRows) : -1n;
-      if (result.kind === 'done' && result.insertId !== undefined) this.lastInsertId = result.insertId;
-      return result;
+      const result = await dispatch(state, run, node);
+      if ('rows' in result) return { kind: 'rows', columns: result.columns, rows: this.stream(result.rows) };
+      this.endStatement(BigInt(result.affectedRows));
+      const reportedId = state.assignedInsertId ?? result.reportedId;
+      if (result.insertId !== undefined) state.lastInsertId = result.insertId;
+      return { kind: 'done', ...result, reportedId };
     } catch (error) {
-      this.rowCount = -1n;
-      const found = errorForClient(error);
-      if (found.code === 1213 || found.code === 1412) this.rollback();
-      throw found;
+      this.endStatement(-1n);
+      throw this.failed(error);
+    } finally {
+      this.isExecuting = false;
+      if (this.isClosed) this.release();
     }
   }
 
-  private async run(node: ParsedStatement['node'], parameters: readonly Expression[]): Promise<StatementResult> {
-    switch (node.kind) {
-      case 'select':
-      case 'union':
-        return this.query(parameters, (planner) => planner.plan(node));
-      case 'insert':
-      case 'update':
-      case 'delete':
-        return { kind: 'done', ...(await this.write(node, parameters)) };
-      case 'createTable':
-      case 'alterTable':
-      case 'dropTable':
-      case 'truncate':
-      case 'createDatabase':
-      case 'dropDatabase':
-        return this.define(node);
-      default:
-        return this.runSession(node, parameters);
+  private async *stream(rows: QueryResult['rows']): AsyncGenerator<readonly Row[]> {
+    try {
+      yield* rows;
+    } catch (error) {
+      throw this.failed(error);
+    } finally {
+      this.endStatement(-1n);
     }
   }
 
-  private async runSession(node: SessionNode, parameters: readonly Expression[]): Promise<StatementResult> {
-    switch (node.kind) {
-      case 'begin':
-        await this.transaction.begin();
-        return DONE;
-      case 'commit':
-        await this.transaction.commit();
-        return DONE;
-      case 'rollback':
-        this.transaction.rollback(node.savepoint);
-        return DONE;
-      case 'savepoint':
-        this.transaction.setSavepoint(node.name);
-        return DONE;
-      case 'release':
-        this.transaction.releaseSavepoint(node.name);
-        return DONE;
-      case 'use':
-        this.useDatabase(node.database);
-        return DONE;
-      case 'set':
-        return this.set(node, parameters);
-      case 'show':
-        await this.shared.node.refresh();
-        return this.query(parameters, (planner) => planShow(planner, node, () => this.variables.all()));
-      case 'explain':
-        return this.query(parameters, (planner) => explainStatement({ planner }, node.statement));
-      case 'nothing':
-        return DONE;
-    }
+  /** `max_execution_time` is MySQL's limit, only for queries. `max_statement_time` is MariaDB's, for all statements. */
+  private startTimer(node: StatementNode, { interruption }: StatementRun): Timer | undefined {
+    const { variables } = this.state;
+    let first = node;
+    while (first.kind === 'union') first = first.left;
+    const queryMs = first.kind === 'select' ? first.maxExecutionMs || Number(variables.value('max_execution_time')) : 0;
+    const statementMs = Math.ceil(1_000 * Number(variables.value('max_statement_time')));
+    if (queryMs === 0 && statementMs === 0) return undefined;
+    const limitMs = Math.min(queryMs || Infinity, statementMs || Infinity);
+    return this.shared.node.runtime.setTimer(Math.min(limitMs, 2 ** 31 - 1), () =>
+      interruption.abort(
+        limitMs === queryMs
+          ? new SqlError(3024, 'HY000', 'Query execution was interrupted, maximum statement execution time exceeded')
+          : new SqlError(1969, '70100', 'Query execution was interrupted (max_statement_time exceeded)'),
+      ),
+    );
+  }
+
+  private endStatement(rowCount: bigint): void {
+    this.running?.timer?.cancel();
+    this.running = undefined;
+    this.sinceMs = this.shared.now();
+    this.state.rowCount = rowCount;
+  }
+
+  private failed(error: unknown): SqlError {
+    const found = errorForClient(error);
+    if (found.code === 1213 || found.code === 1412) this.rollback();
+    this.state.warnings.add(found, 'Error');
+    return found;
+  }
+
+  /** Records an error that occurred before `execute`, such as a syntax error, for `SHOW WARNINGS`. */
+  recordError(error: SqlError): void {
+    this.state.warnings.startStatement();
+    this.state.warnings.add(error, 'Error');
   }
 
   /**
@@ -207,149 +189,49 @@ export class Session implements SessionFacts, SessionSettings {
    */
   describe({ node }: ParsedStatement): readonly ResultColumn[] {
     try {
-      const planner = this.planner(this.shared.node.current, []);
-      if (node.kind === 'select' || node.kind === 'union') return planner.plan(node).columns;
-      if (node.kind === 'show') return planShow(planner, node, () => this.variables.all()).columns;
-      return node.kind === 'explain' ? explainStatement({ planner }, node.statement).columns : [];
+      return columnsOf(this.state, new StatementRun(this.state, [], this.state.startStatement()), node);
     } catch (error) {
       throw errorForClient(error);
     }
   }
 
-  private useDatabase(name: string): void {
-    const found = [...this.shared.node.current.databases, INFORMATION_SCHEMA].find((database) =>
-      isSameName(database, name),
-    );
-    if (found === undefined) throw new SqlError(1049, '42000', `Unknown database '${name}'`);
-    this.database = found;
+  /** A commit in flight is not interrupted: its statement succeeds. */
+  kill(target: 'query' | 'connection'): void {
+    if (target === 'query')
+      return this.state.interruption.abort(new SqlError(1317, '70100', 'Query execution was interrupted'));
+    this.close();
+    // A session that kills itself first sends its error.
+    this.shared.node.runtime.setTimer(0, () => this.connection.disconnect?.());
   }
 
-  private planner(
-    schema: TransactionUse['schema'],
-    parameters: readonly Expression[],
-    execution?: () => Execution,
-  ): QueryPlanner {
-    const virtualTable = (database: string, name: string): PlannedQuery | undefined => {
-      if (!isSameName(database, INFORMATION_SCHEMA)) return undefined;
-      const table = informationTable(schema, name);
-      if (table === undefined) throw new SqlError(1109, '42S02', `Unknown table '${name}' in information_schema`);
-      return planKnownTable(table);
-    };
-    return new QueryPlanner({ schema, session: this, parameters, virtualTable, execution: execution! });
-  }
-
-  private contextFor(use: TransactionUse, parameters: readonly Expression[]): StatementContext {
-    const execution = { transaction: use.transaction, memory: new MemoryBudget() };
-    const { node, ids } = this.shared;
-    return {
-      node,
-      ids,
-      use,
-      execution,
-      settings: this,
-      planner: this.planner(use.schema, parameters, () => execution),
-    };
-  }
-
-  private async query(
-    parameters: readonly Expression[],
-    plan: (planner: Planner) => PlannedQuery,
-  ): Promise<StatementResult> {
-    const open = await this.transaction.forStatement(this.isAutocommit);
-    if (open === undefined) return this.queryAlone(parameters, plan);
-    const { planner, execution } = this.contextFor(open, parameters);
-    const { columns, node } = plan(planner);
-    return { kind: 'rows', columns, rows: streamed(node.rows(execution)) };
-  }
-
-  /**
-   * Runs a query in autocommit mode. A query that reads at most one key needs no snapshot, so it skips fetching a
-   * timestamp from the scheduler.
-   */
-  private queryAlone(
-    parameters: readonly Expression[],
-    plan: (planner: Planner) => PlannedQuery,
-  ): Promise<StatementResult> {
-    const { node: schemaNode } = this.shared;
-    return schemaNode.withSchema(async (schema) => {
-      // The execution is created after planning. Subqueries need it only when the plan runs.
-      const started: { execution?: Execution } = {};
-      const planner = this.planner(schema, parameters, () => started.execution!);
-      const { columns, node } = plan(planner);
-      const memory = new MemoryBudget();
-      if (!planner.hasSubqueries && maxKeysOf(node) <= 1) {
-        // Read the rows now instead of streaming them, so that `withSchema` checks the schema after the read.
-        const found = await collectRows(node, { transaction: singleRead(schemaNode.client), memory });
-        return { kind: 'rows', columns, rows: inOneBatch(found) };
-      }
-      const transaction = await schemaNode.client.begin();
-      started.execution = { transaction, memory };
-      return { kind: 'rows', columns, rows: streamed(node.rows(started.execution), () => transaction.rollback()) };
-    });
-  }
-
-  private async write(node: WriteNode, parameters: readonly Expression[]): Promise<WriteResult> {
-    const run = (use: TransactionUse): Promise<WriteResult> => runWrite(this.contextFor(use, parameters), node);
-    const use = await this.transaction.forStatement(this.isAutocommit);
-    if (use !== undefined) return this.transaction.write(use, run);
-    return (await writeEarly(this.shared.node, node, run)) ?? writeAlone(this.shared, run);
-  }
-
-  private async define(node: DefinitionNode): Promise<StatementResult> {
-    await this.transaction.commit();
-    const { ids, upkeep, node: schemaNode } = this.shared;
-    const databaseOf = ({ database }: TableName): string => database ?? this.database;
-    await define({ node: schemaNode, ids, databaseOf, nowMs: this.startedAtMs, upkeep }, node);
-    return DONE;
-  }
-
-  private async set({ assignments }: SetNode, parameters: readonly Expression[]): Promise<StatementResult> {
-    for (const { name, isSystem, value } of assignments) {
-      const isWord = value.kind === 'column' && value.table === undefined;
-      const context = this.planner(this.shared.node.current, parameters).context(new Scope([]));
-      // In `SET sql_mode = ANSI`, the bare word is a text, not a column.
-      this.variables.set(name, isSystem, isWord ? value.name : compile(value, context).evaluate([]));
-    }
-    if (this.isAutocommit && assignments.some(({ name }) => name === 'autocommit')) await this.transaction.commit();
-    return DONE;
-  }
-
-  /** Rolls back the open transaction. Also called when the connection closes. */
+  /** Rolls back the open transaction. */
   rollback(): void {
-    this.transaction.rollback();
+    this.state.transaction.rollback();
   }
-}
 
-/** @param end is called after the last row, or when no more rows are needed */
-async function* streamed(
-  rows: AsyncGenerator<readonly Row[]>,
-  end = (): void => undefined,
-): AsyncGenerator<readonly Row[]> {
-  try {
-    yield* rows;
-  } catch (error) {
-    throw errorForClient(error);
-  } finally {
-    end();
+  /** Returns to the state after the login, except for the current database. */
+  async reset(): Promise<void> {
+    const { state } = this;
+    state.variables.reset();
+    state.userVariables.clear();
+    state.lastInsertId = 0n;
+    state.warnings.startStatement();
+    state.warnings.clearEarlier();
+    await state.release();
   }
-}
 
-async function* inOneBatch(rows: readonly Row[]): AsyncGenerator<readonly Row[]> {
-  if (rows.length > 0) yield rows;
-}
+  /** Ends the running statement, rolls back, and releases all locks. */
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.shared.sessions.delete(this.connection.id);
+    this.running?.timer?.cancel();
+    this.state.interruption.abort(killed());
+    if (!this.isExecuting) this.release();
+  }
 
-function runWrite(context: StatementContext, node: WriteNode): Promise<WriteResult> {
-  return node.kind === 'insert'
-    ? insert(context, node)
-    : node.kind === 'update'
-      ? update(context, node)
-      : deleteRows(context, node);
-}
-
-function explainStatement(context: Pick<StatementContext, 'planner'>, node: QueryNode | WriteNode): PlannedQuery {
-  if (node.kind === 'update' || node.kind === 'delete') return explain(planRowsToChange(context, node).node);
-  if (node.kind !== 'insert') return explain(context.planner.plan(node).node);
-  return node.query === undefined
-    ? planKnownTable({ columns: ['step', 'table', 'access'], rows: [['insert', node.table.name, null]] })
-    : explain(context.planner.plan(node.query).node);
+  private release(): void {
+    // A release that fails is repeated in the background.
+    this.state.release().catch(() => undefined);
+  }
 }

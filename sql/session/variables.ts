@@ -1,120 +1,110 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
-import { SERVER_VERSION } from '#sql/server-version';
-import { COLLATION } from '#sql/parser/parse-type';
-import { toText } from '#sql/values/convert';
 import type { Value } from '#kit/sql/value';
+import { characterSetNamed } from '#sql/values/character-sets';
+import { collationNamed, defaultCollationOf } from '#sql/values/collations';
+import { toText } from '#sql/values/convert';
 
-/** The maximum size of a statement or a row, in bytes. */
-export const PACKET_BYTES_MAX = 64 * 1024 * 1024;
+import type { ConnectionCharacterSets } from './settings';
+import { EFFECTIVE, FIXED, HARMLESS, READ_ONLY, SYNONYMS, type SystemVariable } from './system-variables';
+import { flag } from './variable-values';
 
-/** A connection on which nothing is sent for this time is closed. */
-export const IDLE_SECONDS_MAX = 28_800;
+export { IDLE_SECONDS_MAX, PACKET_BYTES_MAX } from './system-variables';
 
-/** The read-only system variables that clients query. */
-const FIXED: Readonly<Record<string, Value>> = {
-  version: SERVER_VERSION,
-  version_comment: 'TypeKV',
-  max_allowed_packet: BigInt(PACKET_BYTES_MAX),
-  tx_isolation: 'REPEATABLE-READ',
-  transaction_isolation: 'REPEATABLE-READ',
-  character_set_server: 'utf8mb4',
-  character_set_client: 'utf8mb4',
-  character_set_connection: 'utf8mb4',
-  character_set_results: 'utf8mb4',
-  character_set_database: 'utf8mb4',
-  collation_server: COLLATION,
-  collation_connection: COLLATION,
-  collation_database: COLLATION,
-  lower_case_table_names: 2n,
-  system_time_zone: 'UTC',
-  license: 'Apache-2.0',
-  auto_increment_increment: 1n,
-  interactive_timeout: BigInt(IDLE_SECONDS_MAX),
-  wait_timeout: BigInt(IDLE_SECONDS_MAX),
-  net_buffer_length: 16_384n,
-  net_write_timeout: 60n,
-  query_cache_size: 0n,
-  query_cache_type: 'OFF',
-  init_connect: '',
-  performance_schema: 0n,
-  have_ssl: 'DISABLED',
-};
+/** A checked value for a system variable. */
+export type VariableChange = readonly [name: string, value: Value];
 
-/** The system variables that a session can set, with their defaults. */
-const CHANGEABLE: Readonly<Record<string, Value>> = {
-  autocommit: 1n,
-  time_zone: 'SYSTEM',
-  sql_mode: 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION',
-  foreign_key_checks: 1n,
-  unique_checks: 1n,
-  sql_notes: 1n,
-  sql_warnings: 0n,
-  sql_quote_show_create: 1n,
-  sql_safe_updates: 0n,
-  sql_auto_is_null: 0n,
-  net_read_timeout: 30n,
-  lock_wait_timeout: 50n,
-  innodb_lock_wait_timeout: 50n,
-  group_concat_max_len: 16_777_216n,
-  max_execution_time: 0n,
-  warning_count: 0n,
-};
+const SETTABLE = new Map<string, SystemVariable>(Object.entries({ ...EFFECTIVE, ...HARMLESS, ...FIXED }));
 
-/**
- * The accepted SQL modes: those that this server implements or that have no effect here. Other modes would change the
- * meaning of statements.
- */
-const MODES = `
-  STRICT_TRANS_TABLES STRICT_ALL_TABLES NO_ENGINE_SUBSTITUTION ERROR_FOR_DIVISION_BY_ZERO NO_ZERO_DATE
-  NO_ZERO_IN_DATE NO_AUTO_CREATE_USER NO_AUTO_VALUE_ON_ZERO ONLY_FULL_GROUP_BY TRADITIONAL
-`
-  .trim()
-  .split(/\s+/);
+/** The global values. No statement changes them, because the servers of a cluster would then differ. */
+const INITIAL = new Map<string, Value>([
+  ...Object.entries(READ_ONLY),
+  ...[...SETTABLE].map(([name, { initial }]) => [name, initial] as const),
+]);
 
-/** The variables of a session. */
+/** The system variables of a session. */
 export class Variables {
-  /** A cached copy of the variable `autocommit`, because every statement reads it. */
-  isAutocommit = true;
   private readonly changed = new Map<string, Value>();
-  private readonly users = new Map<string, Value>();
+  private atLogin: readonly VariableChange[] = [];
+  private cached: { readonly modes: ReadonlySet<string>; readonly characterSets: ConnectionCharacterSets } | undefined;
 
-  get(name: string, isSystem: boolean): Value | undefined {
-    if (!isSystem) return this.users.get(name) ?? null;
-    return this.changed.get(name) ?? CHANGEABLE[name] ?? FIXED[name];
+  /** @param computed the read-only variables that follow from the state of the session */
+  constructor(private readonly computed: ReadonlyMap<string, (isGlobal: boolean) => Value>) {}
+
+  /** The value of a variable that the server obeys. */
+  value(name: keyof typeof EFFECTIVE): Value {
+    const changed = this.changed.get(name);
+    return changed === undefined ? EFFECTIVE[name].initial : changed;
   }
 
-  /** @throws SqlError if there is no such variable, or if the value would change what statements mean */
-  set(name: string, isSystem: boolean, value: Value): void {
-    if (!isSystem) return void this.users.set(name, value);
-    const old = CHANGEABLE[name];
-    if (old === undefined && FIXED[name] === undefined && !/^(character_set_|collation_)/.test(name))
-      throw new SqlError(1193, 'HY000', `Unknown system variable '${name}'`);
-    const text = value === null ? '' : toText(value).toUpperCase();
-    if (name === 'time_zone' && !['SYSTEM', 'UTC', '+00:00', 'DEFAULT'].includes(text))
-      throw unsupported(`the time zone ${text}: times are in UTC`);
-    if (name === 'sql_mode') checkModes(text);
-    if (old === undefined) return;
-    this.changed.set(name, text === 'DEFAULT' ? old : typeof old === 'bigint' ? numberOf(value, text) : value);
-    this.isAutocommit = this.get('autocommit', true) !== 0n;
+  isOn(name: keyof typeof EFFECTIVE): boolean {
+    return this.value(name) === 1n;
   }
 
-  all(): readonly (readonly [string, string])[] {
-    const names = [...new Set([...Object.keys(FIXED), ...Object.keys(CHANGEABLE)])].sort();
-    return names.map((name) => [name, toText(this.get(name, true) ?? '')]);
+  /** The values that statements need in a parsed form. */
+  get parsed(): NonNullable<Variables['cached']> {
+    return (this.cached ??= {
+      modes: new Set(String(this.value('sql_mode')).split(',')),
+      characterSets: {
+        client: this.value('character_set_client') as string,
+        results: (this.value('character_set_results') as string | null) ?? undefined,
+        collation: this.value('collation_connection') as string,
+      },
+    });
   }
-}
 
-function numberOf(value: Value, text: string): Value {
-  return text === 'ON' || text === 'TRUE'
-    ? 1n
-    : text === 'OFF' || text === 'FALSE'
-      ? 0n
-      : typeof value === 'string'
-        ? BigInt(Number.parseInt(text, 10) || 0)
-        : value;
-}
+  /** The value of `@@name`; `undefined` if there is no such variable. */
+  lookUp(anyName: string, isGlobal = false): Value | undefined {
+    const name = SYNONYMS.get(anyName) ?? anyName;
+    const compute = this.computed.get(name);
+    if (compute !== undefined) return compute(isGlobal);
+    return !isGlobal && this.changed.has(name) ? this.changed.get(name) : INITIAL.get(name);
+  }
 
-function checkModes(text: string): void {
-  const other = text.split(',').find((mode) => mode !== '' && mode !== 'DEFAULT' && !MODES.includes(mode.trim()));
-  if (other !== undefined) throw unsupported(`the SQL mode ${other}`);
+  /**
+   * Checks an assignment, and returns its changes for `apply`.
+   * @param given `undefined` for `DEFAULT`
+   * @throws SqlError if there is no such variable, or if it cannot have the value
+   */
+  check(anyName: string, given: Value | undefined, warn: (warning: SqlError) => void): readonly VariableChange[] {
+    const name = SYNONYMS.get(anyName) ?? anyName;
+    const variable = SETTABLE.get(name);
+    if (variable === undefined)
+      throw this.lookUp(name) === undefined
+        ? new SqlError(1193, 'HY000', `Unknown system variable '${name}'`)
+        : new SqlError(1238, 'HY000', `Variable '${name}' is a read only variable`);
+    const value = given === undefined ? variable.initial : variable.read(given, anyName, warn);
+    if (name in FIXED && value !== variable.initial)
+      throw unsupported(`${name} = ${toText(value!)}: it is always ${toText(variable.initial!)}`);
+    const change = [name, value] as const;
+    if (name === 'collation_connection')
+      return [change, ['character_set_connection', collationNamed(value as string).characterSet.name]];
+    if (name === 'character_set_connection')
+      return [change, ['collation_connection', defaultCollationOf(characterSetNamed(value as string)).name]];
+    return [change];
+  }
+
+  apply(changes: readonly VariableChange[]): void {
+    for (const [name, value] of changes) this.changed.set(name, value);
+    this.cached = undefined;
+  }
+
+  /** Sets values that `reset` restores. */
+  setAtLogin(changes: readonly VariableChange[]): void {
+    this.atLogin = changes;
+    this.apply(changes);
+  }
+
+  reset(): void {
+    this.changed.clear();
+    this.apply(this.atLogin);
+  }
+
+  /** The rows of `SHOW VARIABLES`. */
+  list(isGlobal: boolean): readonly (readonly [name: string, value: string])[] {
+    return [...INITIAL.keys(), ...SYNONYMS.keys(), ...this.computed.keys()].sort().map((name) => {
+      const value = this.lookUp(name, isGlobal) ?? '';
+      const isFlag = SETTABLE.get(SYNONYMS.get(name) ?? name)?.read === flag;
+      return [name, isFlag ? (value === 1n ? 'ON' : 'OFF') : toText(value)];
+    });
+  }
 }

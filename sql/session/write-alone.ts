@@ -1,4 +1,6 @@
 import { Backoff } from '#cluster/client/backoff';
+import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
+import { TableBlocked } from '#sql/catalogue/blocked-tables';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TransactionUse } from '#sql/catalogue/transaction-use';
 import { conflict, SqlError } from '#kit/sql/errors';
@@ -12,11 +14,12 @@ export interface WriteEnvironment {
   readonly node: SchemaNode;
   /** Milliseconds since 1970. */
   readonly now: () => number;
+  readonly commit: (use: TransactionUse) => Promise<CommitOutcome>;
 }
 
 /** Runs an autocommit statement in its own transaction. After a conflict, the statement is retried transparently. */
 export async function writeAlone<Result>(
-  { node, now }: WriteEnvironment,
+  { node, now, commit }: WriteEnvironment,
   work: (use: TransactionUse) => Promise<Result>,
 ): Promise<Result> {
   const deadline = now() + RETRY_MS;
@@ -25,13 +28,13 @@ export async function writeAlone<Result>(
     const use = await node.begin();
     try {
       const result = await work(use);
-      const outcome = await node.commit(use);
+      const outcome = await commit(use);
       if (outcome.kind === 'committed') return result;
       if (outcome.kind === 'unknown') throw outcomeUnknown();
       if (now() > deadline) throw conflict(outcome.reason);
     } catch (error) {
       const isRetryable = error instanceof SqlError && error.code === 1412 && now() <= deadline;
-      if (!isRetryable) throw error;
+      if (!isRetryable || error instanceof TableBlocked) throw error;
       await node.refresh();
     } finally {
       node.end(use);

@@ -1,12 +1,12 @@
 import { cover } from '#cluster/coverage';
 import { FreshTimestampNeeded } from '#cluster/client/transactions/prefetched-transaction';
 import { Unavailable } from '#kit/unavailable';
-import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TransactionUse } from '#sql/catalogue/transaction-use';
 import type { WriteNode } from '#sql/parser/ast';
 import type { WriteResult } from '#sql/statements/statement-context';
 
 import { outcomeUnknown } from './error-for-client';
+import type { WriteEnvironment } from './write-alone';
 
 /**
  * The statements that cannot run with a prefetched timestamp: they failed with `FreshTimestampNeeded`, because they
@@ -21,7 +21,7 @@ const tooEarly = new WeakSet<WriteNode>();
  * @throws SqlError 1105 if the outcome of the commit is unknown
  */
 export async function writeEarly(
-  node: SchemaNode,
+  { node, commit }: WriteEnvironment,
   statement: WriteNode,
   work: (use: TransactionUse) => Promise<WriteResult>,
 ): Promise<WriteResult | undefined> {
@@ -29,7 +29,7 @@ export async function writeEarly(
   if (use === undefined) return undefined;
   try {
     const result = await work(use);
-    const { kind } = await node.commit(use);
+    const { kind } = await commit(use);
     if (kind === 'committed') cover('a statement committed with a prefetched timestamp');
     if (kind === 'aborted') cover('a statement with a prefetched timestamp had a conflict, and was repeated');
     if (kind !== 'unknown') return kind === 'committed' ? result : undefined;

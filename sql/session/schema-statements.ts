@@ -1,0 +1,86 @@
+/** The statements that commit the open transaction and then write the schema: definitions, and `LOCK TABLES`. */
+import { SqlError } from '#kit/sql/errors';
+import type { Schema } from '#kit/sql/schema';
+import { isSameName } from '#sql/catalogue/schema';
+import type { QueryNode, TableName } from '#sql/parser/ast';
+import type { DefinitionNode } from '#sql/parser/definition-nodes';
+import { parse } from '#sql/parser/parse';
+import type { LockTablesNode } from '#sql/parser/session-nodes';
+import { define } from '#sql/statements/definitions';
+
+import type { SessionState } from './session-state';
+import type { StatementRun } from './statement-run';
+import type { TableAccess } from './table-locks';
+
+export async function runDefinition(state: SessionState, run: StatementRun, node: DefinitionNode): Promise<void> {
+  const { transaction, tableLocks, shared } = state;
+  state.warnings.clearEarlier();
+  await transaction.commit();
+  transaction.checkWritable();
+  if (tableLocks.isHolding && ['renameTables', 'dropDatabase', 'createDatabase'].includes(node.kind))
+    throw new SqlError(1192, 'HY000', "Can't execute the given command because you have active locked tables");
+  await run.whenUnlocked(() =>
+    shared.node.withSchema(async (schema) => {
+      for (const table of changedBy(node, schema))
+        tableLocks.check({ database: run.databaseOf(table), name: table.name, mode: 'write' });
+    }),
+  );
+  const context = {
+    node: shared.node,
+    ids: shared.ids,
+    upkeep: shared.upkeep,
+    databaseOf: (table: TableName) => run.databaseOf(table),
+    nowMs: state.startedAtMs,
+    interruption: run.interruption,
+    settings: state,
+    planner: (schema: Schema) => run.planner(schema),
+  };
+  await define(context, node);
+}
+
+/** The tables and views that a statement creates, changes or drops. */
+function changedBy(node: DefinitionNode, schema: Schema): readonly TableName[] {
+  switch (node.kind) {
+    case 'createTable':
+    case 'alterTable':
+    case 'truncate':
+      return [node.table];
+    case 'dropTable':
+      return node.tables;
+    case 'renameTables':
+      return node.renames.flatMap(({ from, to }) => [from, to]);
+    case 'createView':
+      return [node.view];
+    case 'dropView':
+      return node.views;
+    case 'dropDatabase':
+      return [...schema.tables, ...(schema.views ?? [])].filter(({ database }) => isSameName(database, node.name));
+    case 'createDatabase':
+    case 'alterDatabase':
+      return [];
+  }
+}
+
+/** Replaces the table locks of the session. The lock of a view includes the tables that the view reads. */
+export async function lockTables(state: SessionState, run: StatementRun, { tables }: LockTablesNode): Promise<void> {
+  const { transaction, tableLocks, shared } = state;
+  state.warnings.clearEarlier();
+  await transaction.commit();
+  await tableLocks.unlock();
+  if (tables.some(({ mode }) => mode === 'write')) transaction.checkWritable();
+  const accesses = await shared.node.withSchema(async (schema) =>
+    tables.flatMap(({ table, mode }) => {
+      const found: TableAccess[] = [];
+      const planner = run.planner(schema, (database, name) => found.push({ database, name, mode }));
+      planner.plan(selectFrom(run.databaseOf(table), table.name));
+      if (found.length > 0) return found;
+      throw new SqlError(1044, '42000', `The tables of ${run.databaseOf(table)} cannot be locked`);
+    }),
+  );
+  await tableLocks.lock(accesses);
+}
+
+function selectFrom(...names: readonly string[]): QueryNode {
+  const quoted = names.map((name) => `\`${name.replaceAll('`', '``')}\``);
+  return parse(`SELECT 1 FROM ${quoted.join('.')}`).node as QueryNode;
+}

@@ -1,0 +1,159 @@
+import { Decimal } from '#kit/sql/decimal';
+import type { SqlError } from '#kit/sql/errors';
+import type { Value } from '#kit/sql/value';
+import { DEFAULT_DATABASE } from '#sql/catalogue/schema';
+import { Interruption } from '#sql/executor/interruption';
+import type { SessionEffects, SessionFacts } from '#sql/expressions/compile-context';
+import { DEFAULT_COLLATION, collationNamed } from '#sql/values/collations';
+import { toText } from '#sql/values/convert';
+import { type SqlType, TEXT, decimalType, isTemporal } from '#sql/values/sql-type';
+
+import { NamedLocks } from './named-locks';
+import { SessionTransaction } from './session-transaction';
+import type { ConnectionCharacterSets, SessionSettings, SqlMode } from './settings';
+import type { SharedState } from './shared-state';
+import { TableLocks } from './table-locks';
+import { Variables } from './variables';
+import { Warnings } from './warnings';
+
+export interface TypedValue {
+  readonly value: Value;
+  readonly type: SqlType;
+}
+
+/** What the statements of one session read and change, besides tables. */
+export class SessionState implements SessionFacts, SessionSettings {
+  database = DEFAULT_DATABASE;
+  lastInsertId = 0n;
+  /** The argument of `LAST_INSERT_ID(id)` in the running statement. */
+  assignedInsertId: bigint | undefined;
+  rowCount = 0n;
+  startedAtMs = 0;
+  isStrict = false;
+  /** Ends the running statement. */
+  interruption: Interruption;
+  readonly warnings = new Warnings();
+  readonly userVariables = new Map<string, TypedValue>();
+  readonly variables: Variables;
+  readonly transaction: SessionTransaction;
+  readonly tableLocks: TableLocks;
+  readonly namedLocks: NamedLocks;
+  /** The user variables that the running statement has assigned, with their values before it. */
+  private readonly overwritten = new Map<string, TypedValue | undefined>();
+  private insertIdAtStart = 0n;
+
+  readonly effects: SessionEffects = {
+    setVariable: (name, value, type) => this.setUserVariable(name, { value, type }),
+    setLastInsertId: (id) => void (this.lastInsertId = this.assignedInsertId = id),
+    sleep: (ms) => this.interruption.sleep(ms),
+    getLock: (name, timeoutMs) => this.namedLocks.acquire(name, timeoutMs, this.interruption),
+    releaseLock: (name) => this.namedLocks.release(name),
+    releaseAllLocks: () => this.namedLocks.releaseAll(),
+    lockHolder: (name) => this.namedLocks.holderOf(name),
+  };
+
+  constructor(
+    readonly shared: SharedState,
+    readonly user: string,
+    readonly connectionId: number,
+  ) {
+    this.interruption = new Interruption(shared.node.runtime);
+    this.variables = new Variables(
+      new Map<string, (isGlobal: boolean) => Value>([
+        ['character_set_database', (isGlobal) => collationNamed(this.databaseCollation(isGlobal)).characterSet.name],
+        ['collation_database', (isGlobal) => this.databaseCollation(isGlobal)],
+        ['error_count', () => BigInt(this.warnings.list.filter(({ level }) => level === 'Error').length)],
+        ['identity', () => this.lastInsertId],
+        ['in_transaction', () => (this.transaction.isOpen ? 1n : 0n)],
+        ['last_insert_id', () => this.lastInsertId],
+        ['warning_count', () => BigInt(this.warnings.count)],
+      ]),
+    );
+    this.tableLocks = new TableLocks(shared, connectionId, () => ({
+      interruption: this.interruption,
+      timeoutMs: Number(this.variables.value('lock_wait_timeout')) * 1_000,
+    }));
+    this.namedLocks = new NamedLocks(shared, connectionId);
+    this.transaction = new SessionTransaction(shared.node, this.variables, (use) => this.tableLocks.commit(use));
+  }
+
+  get characterSets(): ConnectionCharacterSets {
+    return this.variables.parsed.characterSets;
+  }
+
+  get collation(): string | undefined {
+    const { collation } = this.characterSets;
+    return collation === DEFAULT_COLLATION.name ? undefined : collation;
+  }
+
+  get checksForeignKeys(): boolean {
+    return this.variables.isOn('foreign_key_checks');
+  }
+
+  get checksConstraints(): boolean {
+    return this.variables.isOn('check_constraint_checks');
+  }
+
+  hasMode(mode: SqlMode): boolean {
+    return this.variables.parsed.modes.has(mode);
+  }
+
+  databaseCollation(isGlobal = false): string {
+    const { collations = {} } = this.shared.node.current;
+    const name = this.database.toLowerCase();
+    return !isGlobal && Object.hasOwn(collations, name) ? collations[name]! : DEFAULT_COLLATION.name;
+  }
+
+  variable(name: string, isSystem: boolean, isGlobal = false): Value | undefined {
+    return isSystem ? this.variables.lookUp(name, isGlobal) : (this.userVariables.get(name)?.value ?? null);
+  }
+
+  variableType(name: string): SqlType | undefined {
+    return this.userVariables.get(name)?.type;
+  }
+
+  setUserVariable(name: string, typed: TypedValue): void {
+    if (!this.overwritten.has(name)) this.overwritten.set(name, this.userVariables.get(name));
+    this.userVariables.set(name, storedInVariable(typed));
+  }
+
+  warn(warning: Pick<SqlError, 'code' | 'message'>, level: 'Warning' | 'Note' = 'Warning'): void {
+    if (level === 'Warning' || this.variables.isOn('sql_notes')) this.warnings.add(warning, level);
+  }
+
+  startStatement(): Interruption {
+    this.startedAtMs = this.shared.now();
+    this.isStrict = false;
+    this.assignedInsertId = undefined;
+    this.insertIdAtStart = this.lastInsertId;
+    this.warnings.startStatement();
+    if (this.overwritten.size > 0) this.overwritten.clear();
+    return (this.interruption = new Interruption(this.shared.node.runtime));
+  }
+
+  /** Undoes the effects of earlier attempts of the statement. So `@n := @n + 1` counts only once after a conflict. */
+  startAttempt(): void {
+    this.interruption.throwIfAborted();
+    this.warnings.clearOwn();
+    this.lastInsertId = this.insertIdAtStart;
+    this.assignedInsertId = undefined;
+    for (const [name, old] of this.overwritten) {
+      if (old === undefined) this.userVariables.delete(name);
+      else this.userVariables.set(name, old);
+    }
+  }
+
+  /** Rolls back, and releases all locks. */
+  async release(): Promise<void> {
+    this.transaction.rollback();
+    await Promise.all([this.tableLocks.unlock(), this.namedLocks.releaseAll()]);
+  }
+}
+
+/** A user variable holds a number, a text or bytes. A time becomes a text. */
+function storedInVariable({ value, type }: TypedValue): TypedValue {
+  const { declared: _, scale, ...plain } = type;
+  if (isTemporal(type)) return { value: value === null ? null : toText(value, type), type: TEXT };
+  if (value instanceof Decimal) return { value, type: decimalType(value.scale) };
+  return { value, type: type.kind === 'decimal' ? decimalType(scale ?? 0) : plain };
+}

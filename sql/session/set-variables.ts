@@ -1,0 +1,66 @@
+import { SqlError, unsupported } from '#kit/sql/errors';
+import type { NamesAssignment, SetNode, VariableAssignment } from '#sql/parser/session-nodes';
+import { characterSetNamed } from '#sql/values/character-sets';
+import { collationNamed, defaultCollationOf } from '#sql/values/collations';
+
+import type { SessionState, TypedValue } from './session-state';
+import type { StatementRun } from './statement-run';
+import type { VariableChange } from './variables';
+
+/** Runs `SET`. All values are computed and checked before the first variable changes, so it has all effects or none. */
+export async function setVariables(state: SessionState, run: StatementRun, { assignments }: SetNode): Promise<void> {
+  const { variables, transaction } = state;
+  const nodes = assignments.flatMap((assignment) => ('value' in assignment && assignment.value) || []);
+  const values = (await run.evaluate(nodes)).values();
+  const steps = assignments.map((assignment) => {
+    if ('name' in assignment) return prepare(state, assignment, assignment.value && values.next().value);
+    const changes = changesOfNames(state, assignment);
+    return () => variables.apply(changes);
+  });
+  const wasAutocommit = variables.isOn('autocommit');
+  for (const step of steps) step();
+  if (!wasAutocommit && variables.isOn('autocommit')) await transaction.commit();
+}
+
+/** Checks an assignment, and returns the function that carries it out. */
+function prepare(state: SessionState, { name, scope }: VariableAssignment, given: TypedValue | undefined): () => void {
+  const { variables, transaction } = state;
+  if (scope === 'user') return () => state.setUserVariable(name, given!);
+  if (scope === 'global') throw unsupported(`SET GLOBAL ${name}: set the variable in each session`);
+  const changes = variables.check(name, given?.value, (warning) => state.warn(warning));
+  const [changed, value] = changes[0]!;
+  const chosen =
+    changed === 'transaction_isolation'
+      ? { renewsSnapshot: value !== 'REPEATABLE-READ' }
+      : changed === 'transaction_read_only'
+        ? { isReadOnly: value === 1n }
+        : undefined;
+  if (chosen === undefined) return () => variables.apply(changes);
+  if (scope === 'next' && transaction.isOpen)
+    throw new SqlError(
+      1568,
+      '25001',
+      "Transaction characteristics can't be changed while a transaction is in progress",
+    );
+  return () => {
+    if (scope === 'session') variables.apply(changes);
+    transaction.chooseNext(chosen);
+  };
+}
+
+/** A character set that is named without a collation gets its binary collation. */
+export function changesOfNames(state: SessionState, assignment: NamesAssignment): readonly VariableChange[] {
+  const characterSet = characterSetNamed(assignment.characterSet ?? 'utf8mb4');
+  const collation =
+    assignment.scope === 'characterSet'
+      ? collationNamed(state.databaseCollation())
+      : assignment.collation === undefined
+        ? defaultCollationOf(characterSet)
+        : collationNamed(assignment.collation, characterSet);
+  return [
+    ['character_set_client', characterSet.name],
+    ['character_set_results', characterSet.name],
+    ['character_set_connection', collation.characterSet.name],
+    ['collation_connection', collation.name],
+  ];
+}

@@ -1,0 +1,209 @@
+import { SqlError, tableChanged } from '#kit/sql/errors';
+import type { Schema } from '#kit/sql/schema';
+import type { Row } from '#kit/sql/value';
+import { TableBlocked } from '#sql/catalogue/blocked-tables';
+import { findTable, isSameName } from '#sql/catalogue/schema';
+import type { TransactionUse } from '#sql/catalogue/transaction-use';
+import type { Interruption } from '#sql/executor/interruption';
+import { MemoryBudget } from '#sql/executor/memory-budget';
+import { type Execution, type RowReader, collectRows, maxKeysOf } from '#sql/executor/plan-node';
+import { singleRead } from '#sql/executor/read-table';
+import { compile } from '#sql/expressions/compile';
+import { type Expression, evaluateWithQueries } from '#sql/expressions/expression';
+import { Scope } from '#sql/expressions/scope';
+import type { ExpressionNode, TableName, WriteNode } from '#sql/parser/ast';
+import type { PlannedQuery, Planner, ResultColumn } from '#sql/planner/planner';
+import { QueryPlanner } from '#sql/planner/query-planner';
+import { deleteRows } from '#sql/statements/delete';
+import { INFORMATION_SCHEMA, informationTable } from '#sql/statements/information-schema';
+import { insert } from '#sql/statements/insert';
+import { planKnownTable } from '#sql/statements/known-table';
+import type { AllocatedIds, StatementContext, WriteResult } from '#sql/statements/statement-context';
+import { update } from '#sql/statements/update';
+
+import type { SessionState, TypedValue } from './session-state';
+import { TableLocked } from './table-locks';
+import { writeAlone } from './write-alone';
+import { writeEarly } from './write-early';
+
+export interface QueryResult {
+  readonly columns: readonly ResultColumn[];
+  /** A row can have extra values after the result columns. */
+  readonly rows: AsyncIterable<readonly Row[]> | Iterable<readonly Row[]>;
+}
+
+/** Is told of each table or view that a plan reads. */
+export type TableObserver = (database: string, name: string, schema: Schema) => void;
+
+/** Runs one statement that reads or writes rows: chooses its transaction, and waits for table locks. */
+export class StatementRun {
+  constructor(
+    private readonly state: SessionState,
+    private readonly parameters: readonly Expression[],
+    readonly interruption: Interruption,
+  ) {}
+
+  /** @param execution is needed only if the plan runs */
+  planner(schema: Schema, observe?: TableObserver, execution?: () => Execution): QueryPlanner {
+    const virtualTable = (database: string, name: string): PlannedQuery | undefined => {
+      if (!isSameName(database, INFORMATION_SCHEMA)) return void observe?.(database, name, schema);
+      const table = informationTable(schema, name);
+      if (table === undefined) throw new SqlError(1109, '42S02', `Unknown table '${name}' in information_schema`);
+      return planKnownTable(table);
+    };
+    const { state: session, parameters } = this;
+    return new QueryPlanner({ schema, session, parameters, virtualTable, execution: execution! });
+  }
+
+  databaseOf({ database }: TableName): string {
+    return database ?? this.state.database;
+  }
+
+  private readonly beforeRead: TableObserver = (database, name, schema) => {
+    const { warnings, tableLocks, transaction, shared } = this.state;
+    warnings.clearEarlier();
+    tableLocks.check({ database, name, mode: 'read' });
+    const { current } = shared.node;
+    if (schema === current || !transaction.characteristics.renewsSnapshot) return;
+    // The snapshot is newer than the transaction's schema, so an index of that schema may be gone.
+    if (findTable(schema, database, name)?.version !== findTable(current, database, name)?.version)
+      throw tableChanged(name);
+  };
+
+  /** Calls `attempt` until it meets no table that another session has locked. */
+  async whenUnlocked<Result>(attempt: () => Promise<Result>): Promise<Result> {
+    const { transaction, tableLocks, shared } = this.state;
+    const wasOpen = transaction.isOpen;
+    for (;;) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof TableLocked || error instanceof TableBlocked)) throw error;
+        // A transaction that this statement has begun would miss what happens during the wait.
+        if (transaction.isOpen && (!wasOpen || error instanceof TableBlocked)) transaction.rollback();
+        if (error instanceof TableLocked) await tableLocks.untilReleased(error.lock);
+        else {
+          await error.untilOver(shared.node, this.interruption);
+          if (wasOpen) throw error;
+        }
+      }
+    }
+  }
+
+  query(plan: (planner: Planner) => PlannedQuery): Promise<QueryResult> {
+    const { transaction } = this.state;
+    return this.whenUnlocked(async () => {
+      const alone = transaction.isOpen ? undefined : await this.queryAlone(plan);
+      if (alone !== undefined) return alone;
+      const { planner, execution } = this.contextFor((await transaction.forStatement())!);
+      const { columns, node } = plan(planner);
+      return { columns, rows: node.rows(execution) };
+    });
+  }
+
+  /**
+   * Runs a query while no transaction is open. A query that reads at most one key needs no snapshot, so it skips
+   * fetching a timestamp from the scheduler.
+   * @returns `undefined` if the query must begin a transaction, because it reads tables and autocommit is off
+   */
+  private queryAlone(plan: (planner: Planner) => PlannedQuery): Promise<QueryResult | undefined> {
+    const { shared, variables, transaction } = this.state;
+    const { client } = shared.node;
+    return shared.node.withSchema(async (schema): Promise<QueryResult | undefined> => {
+      this.state.startAttempt();
+      // The execution is created after planning. Subqueries need it only when the plan runs.
+      let execution: Execution;
+      let readsTables = false;
+      const observe: TableObserver = (...table) => {
+        readsTables = true;
+        this.beforeRead(...table);
+      };
+      const planner = this.planner(schema, observe, () => execution);
+      const { columns, node } = plan(planner);
+      if (!readsTables) return { columns, rows: node.rows((execution = this.execution(singleRead(client)))) };
+      if (!variables.isOn('autocommit')) return undefined;
+      // The statement is the transaction for which `SET TRANSACTION` was meant.
+      transaction.forgetNext();
+      if (!planner.hasSubqueries && maxKeysOf(node) <= 1) {
+        // Read the rows now instead of streaming them, so that `withSchema` checks the schema after the read.
+        const found = await collectRows(node, (execution = this.execution(singleRead(client))));
+        return { columns, rows: found.length > 0 ? [found] : [] };
+      }
+      // Nothing is committed, so the transaction needs no end.
+      return { columns, rows: node.rows((execution = this.execution(await client.begin()))) };
+    });
+  }
+
+  /** Runs a query about the server or its schema. Its subqueries read outside of the session's transaction. */
+  async queryWithoutTables(plan: (planner: Planner) => PlannedQuery): Promise<QueryResult> {
+    const { node: schemaNode } = this.state.shared;
+    let execution: Execution;
+    const planner = this.planner(schemaNode.current, undefined, () => execution);
+    const { columns, node } = plan(planner);
+    execution = this.execution(planner.hasSubqueries ? await schemaNode.client.begin() : singleRead(schemaNode.client));
+    return { columns, rows: node.rows(execution) };
+  }
+
+  /** Computes expressions outside of a query, as for `SET`. They can have subqueries. */
+  async evaluate(nodes: readonly ExpressionNode[]): Promise<readonly TypedValue[]> {
+    if (nodes.every((node) => node.kind === 'literal')) return nodes;
+    const { columns, rows } = await this.query((planner) => planValues(planner, nodes));
+    const found: Row[] = [];
+    for await (const batch of rows) found.push(...batch);
+    return columns.map(({ type }, i) => ({ value: found[0]![i]!, type }));
+  }
+
+  write(node: WriteNode): Promise<WriteResult> {
+    const { state } = this;
+    const { transaction, tableLocks, shared } = state;
+    state.warnings.clearEarlier();
+    const ignoresErrors = node.kind === 'delete' || ('ignoresDuplicates' in node && node.ignoresDuplicates);
+    state.isStrict = !ignoresErrors && (state.hasMode('STRICT_TRANS_TABLES') || state.hasMode('STRICT_ALL_TABLES'));
+    const allocatedIds: AllocatedIds[] = [];
+    const run = (use: TransactionUse): Promise<WriteResult> => {
+      if (node.kind === 'insert')
+        tableLocks.check({ database: this.databaseOf(node.table), name: node.table.name, mode: 'write' });
+      tableLocks.watchWrites(use);
+      return runWrite(this.contextFor(use, allocatedIds), node);
+    };
+    return this.whenUnlocked(async () => {
+      transaction.checkWritable();
+      const use = await transaction.forStatement();
+      if (use !== undefined) return transaction.write(use, run);
+      transaction.forgetNext();
+      const environment = { node: shared.node, now: shared.now, commit: tableLocks.commit.bind(tableLocks) };
+      return (await writeEarly(environment, node, run)) ?? writeAlone(environment, run);
+    });
+  }
+
+  private execution(transaction: RowReader): Execution {
+    return { transaction, memory: new MemoryBudget(), interruption: this.interruption };
+  }
+
+  private contextFor(use: TransactionUse, allocatedIds: AllocatedIds[] = []): StatementContext {
+    this.state.startAttempt();
+    const { node, ids } = this.state.shared;
+    const execution = this.execution(use.transaction);
+    const planner = this.planner(use.schema, this.beforeRead, () => execution);
+    return { node, ids, use, execution, planner, settings: this.state, allocatedIds };
+  }
+}
+
+function runWrite(context: StatementContext, node: WriteNode): Promise<WriteResult> {
+  if (node.kind === 'insert') return insert(context, node);
+  return node.kind === 'update' ? update(context, node) : deleteRows(context, node);
+}
+
+/** A plan with one row. */
+function planValues(planner: Planner, nodes: readonly ExpressionNode[]): PlannedQuery {
+  const expressions = nodes.map((node) => compile(node, planner.context(new Scope([]))));
+  async function* rows(): AsyncGenerator<readonly Row[]> {
+    const row = [];
+    for (const expression of expressions) row.push(await evaluateWithQueries(expression, []));
+    yield [row];
+  }
+  return {
+    columns: expressions.map(({ type }) => ({ name: '', type })),
+    node: { line: { step: 'values' }, inputs: [], rows },
+  };
+}

@@ -1,0 +1,204 @@
+/**
+ * `LOCK TABLES` across servers. The locks are part of the schema, which every server has in memory. So a statement pays
+ * nothing for them while there are none.
+ *
+ * A transaction has no effect before its commit. So a lock does not wait for open transactions: their commits wait for
+ * the lock. `LOCK TABLES` returns when every server has loaded the lock, and a server reports that only after its
+ * commits in flight have ended (see `SchemaNode`). A lock is valid for as long as its server has a lease.
+ */
+import { Backoff } from '#cluster/client/backoff';
+import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
+import { SqlError } from '#kit/sql/errors';
+import type { Schema, TableLock } from '#kit/sql/schema';
+import type { Table } from '#kit/sql/table';
+import { changeSchema } from '#sql/catalogue/change-schema';
+import { nowOf, readLeases, readLiveLeases } from '#sql/catalogue/leases';
+import type { TransactionUse } from '#sql/catalogue/transaction-use';
+import type { Interruption } from '#sql/executor/interruption';
+
+import type { SharedState } from './shared-state';
+
+/** A table or view, and what a statement does with it. */
+export interface TableAccess {
+  readonly database: string;
+  readonly name: string;
+  readonly mode: TableLock['mode'];
+}
+
+/** Another session has locked a table that the statement needs. Wait with `untilReleased`, and repeat the statement. */
+export class TableLocked extends Error {
+  override readonly name = 'TableLocked';
+
+  constructor(readonly lock: TableLock) {
+    super(`${lock.table} is locked`);
+  }
+}
+
+/** The longest pause between two looks at a lock, in milliseconds. */
+const POLL_MS_MAX = 200;
+
+const nameOf = ({ database, name }: Omit<TableAccess, 'mode'>): string => `${database}.${name}`.toLowerCase();
+
+/** The table locks of one session, and its view of those of the others. */
+export class TableLocks {
+  isWaiting = false;
+  private held: readonly TableLock[] = [];
+  /** The tables whose rows each transaction has changed. */
+  private readonly written = new WeakMap<TransactionUse, Set<Table>>();
+
+  /** @param limits returns what ends a wait of the running statement */
+  constructor(
+    private readonly shared: SharedState,
+    private readonly connection: number,
+    private readonly limits: () => { readonly interruption: Interruption; readonly timeoutMs: number },
+  ) {}
+
+  get isHolding(): boolean {
+    return this.held.length > 0;
+  }
+
+  /** Takes all locks in one step, so that two sessions cannot deadlock. The session must hold none. */
+  async lock(accesses: readonly TableAccess[]): Promise<void> {
+    const { node, releases } = this.shared;
+    await this.limits().interruption.wait(releases.untilDone(this.connection));
+    const { connection } = this;
+    this.held = accesses.map((access) => ({ table: nameOf(access), mode: access.mode, node: node.id, connection }));
+    try {
+      for (let other = await this.tryToLock(); other !== undefined; other = await this.tryToLock())
+        await this.untilReleased(other);
+      await this.untilNoLateCommit(node.current.version);
+    } catch (error) {
+      this.unlock().catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** @returns the lock that is in the way, if any */
+  private async tryToLock(): Promise<TableLock | undefined> {
+    const { node } = this.shared;
+    let other: TableLock | undefined;
+    // Without a lease, others would take the new locks for those of a dead server.
+    await node.refresh();
+    await changeSchema(node, (schema) => {
+      other = this.held.map(({ table, mode }) => this.conflictOf(schema, table, mode)).find(Boolean);
+      return other === undefined ? { ...schema, locks: [...(schema.locks ?? []), ...this.held] } : schema;
+    });
+    return other;
+  }
+
+  /** A server whose lease has expired has not seen the locks, and its last commit may still be in flight. */
+  private untilNoLateCommit(version: number): Promise<void> {
+    const { client, times } = this.shared.node;
+    return this.until('a server does not answer', async () =>
+      client.run(async (transaction) =>
+        (await readLeases(transaction)).every(
+          (lease) => lease.version >= version || lease.expiresAtMs + times.commitMs < nowOf(transaction),
+        ),
+      ),
+    );
+  }
+
+  async unlock(): Promise<void> {
+    if (!this.isHolding) return;
+    this.held = [];
+    await this.shared.releases.run(this.connection, () => this.remove((lock) => this.isOwn(lock)));
+  }
+
+  private remove(isRemoved: (lock: TableLock) => boolean): Promise<void> {
+    return changeSchema(this.shared.node, (schema) => {
+      const { locks = [], ...rest } = schema;
+      const kept = locks.filter((lock) => !isRemoved(lock));
+      if (kept.length === locks.length) return schema;
+      return kept.length === 0 ? rest : { ...rest, locks: kept };
+    });
+  }
+
+  /**
+   * Checks that a statement may use a table.
+   * @param isNamed whether the statement names the table. A cascade may reach tables that the session has not locked
+   * @throws TableLocked; SqlError if the session has locks, but not the one that it needs
+   */
+  check(access: TableAccess, isNamed = true): void {
+    const { current } = this.shared.node;
+    if (current.locks === undefined && !this.isHolding) return;
+    const table = nameOf(access);
+    if (this.isHolding) {
+      this.checkNotLost();
+      const own = this.held.filter((lock) => lock.table === table);
+      if (own.length === 0 && isNamed)
+        throw new SqlError(1100, 'HY000', `Table '${access.name}' was not locked with LOCK TABLES`);
+      if (own.length > 0 && access.mode === 'write' && own.every(({ mode }) => mode === 'read'))
+        throw new SqlError(1099, 'HY000', `Table '${access.name}' was locked with a READ lock and can't be updated`);
+    }
+    const other = this.conflictOf(current, table, access.mode);
+    if (other !== undefined) throw new TableLocked(other);
+  }
+
+  private checkNotLost(): void {
+    if (this.shared.node.current.locks?.some((lock) => this.isOwn(lock)) === true) return;
+    const reason = 'The table locks were lost, because this server did not reach the cluster for too long';
+    throw new SqlError(1105, 'HY000', `${reason}. Run UNLOCK TABLES, and lock the tables again`);
+  }
+
+  /** Checks each table that the transaction is about to write, and notes it for `commit`. */
+  watchWrites(use: TransactionUse): void {
+    if (use.beforeWrite !== undefined) return;
+    const tables = new Set<Table>();
+    this.written.set(use, tables);
+    use.beforeWrite = (table) => {
+      this.check({ database: table.database, name: table.name, mode: 'write' }, false);
+      tables.add(table);
+    };
+  }
+
+  /** Commits as soon as no other session has locked a table that the transaction writes. */
+  commit(use: TransactionUse): Promise<CommitOutcome> {
+    const { node } = this.shared;
+    return node.commit(use, () => {
+      if (this.isHolding && use.writesTables) this.checkNotLost();
+      if (node.current.locks === undefined) return undefined;
+      const other = [...(this.written.get(use) ?? [])]
+        .map((table) => this.conflictOf(node.current, nameOf(table), 'write'))
+        .find(Boolean);
+      return other && this.untilReleased(other);
+    });
+  }
+
+  /** @throws SqlError 1205 after `lock_wait_timeout` */
+  untilReleased(lock: TableLock): Promise<void> {
+    const { node } = this.shared;
+    const isSame = (other: TableLock): boolean =>
+      other.node === lock.node && other.connection === lock.connection && other.table === lock.table;
+    return this.until(`connection ${lock.connection} has locked ${lock.table}`, async () => {
+      await node.refresh();
+      if (node.current.locks?.some(isSame) !== true) return true;
+      if ((await readLiveLeases(node)).some((lease) => lease.node === lock.node)) return false;
+      await this.remove((other) => other.node === lock.node);
+      return true;
+    });
+  }
+
+  private async until(reason: string, isOver: () => Promise<boolean>): Promise<void> {
+    const { runtime } = this.shared.node;
+    const { interruption, timeoutMs } = this.limits();
+    const deadline = runtime.now() + timeoutMs;
+    const backoff = new Backoff(
+      { random: (n) => runtime.random(n), sleep: (ms) => interruption.sleep(ms) },
+      POLL_MS_MAX,
+    );
+    while (!(await interruption.wait(isOver()))) {
+      if (runtime.now() >= deadline)
+        throw new SqlError(1205, 'HY000', `Lock wait timeout exceeded; try restarting transaction (${reason})`);
+      this.isWaiting = true;
+      await backoff.wait().finally(() => (this.isWaiting = false));
+    }
+  }
+
+  private conflictOf({ locks }: Schema, table: string, mode: TableLock['mode']): TableLock | undefined {
+    return locks?.find((lock) => lock.table === table && !this.isOwn(lock) && [mode, lock.mode].includes('write'));
+  }
+
+  private isOwn({ node, connection }: TableLock): boolean {
+    return node === this.shared.node.id && connection === this.connection;
+  }
+}
