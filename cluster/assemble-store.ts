@@ -192,6 +192,7 @@ export class AssembledStore {
       profile: config.profile,
       rawEnd,
       coprocessor,
+      runtime: this.environment.runtime,
       readsLocally,
       safePoint: this.safePointGuard(),
     });

@@ -3,6 +3,7 @@ import type { KeyRange, KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { nextUserKey } from '#kit/mvcc/keys';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
+import type { Runtime } from '#kit/runtime';
 import { type ComputeRequest, ComputeResponse } from '#kit/wire/coprocessor';
 import { type LockInfo, ScanResponse } from '#kit/wire/kvrpc';
 
@@ -15,7 +16,11 @@ export interface Computation {
   readonly maxRows: number;
   /** The entries, in batches and in the order of the request. The coprocessor may stop after any of them. */
   readonly entries: AsyncIterable<readonly KeyValue[]>;
+  /** With it, a long computation lets the store do its other work. */
+  readonly runtime?: ComputationRuntime | undefined;
 }
+
+export type ComputationRuntime = Pick<Runtime, 'now' | 'sleep' | 'setTimer'>;
 
 export interface Computed {
   readonly data: Uint8Array;
@@ -57,7 +62,12 @@ const KEYS_MAX = 16_384;
  * Passes the entries of the requested ranges, from one snapshot, to the coprocessor. If the scan meets a lock, the
  * response contains only that lock.
  */
-export function compute(store: MvccStore, request: ComputeRequest, coprocessor: Coprocessor): Promise<ComputeResponse> {
+export function compute(
+  store: MvccStore,
+  request: ComputeRequest,
+  coprocessor: Coprocessor,
+  runtime?: ComputationRuntime,
+): Promise<ComputeResponse> {
   const { data, startTs, pagingSize, isDescending } = request;
   const keys = new KeySpace(coprocessor.keyPrefix);
   const ranges = request.ranges.map(({ start, end }) => {
@@ -81,7 +91,8 @@ export function compute(store: MvccStore, request: ComputeRequest, coprocessor: 
         }
     }
     try {
-      const computed = await run({ data, maxRows: pagingSize === 0 ? Infinity : pagingSize, entries: entries() });
+      const maxRows = pagingSize === 0 ? Infinity : pagingSize;
+      const computed = await run({ data, maxRows, entries: entries(), runtime });
       const last = computed.last && keys.position(computed.last);
       const used = last === undefined || isDescending ? (last ?? end) : nextUserKey(last);
       const range = used && usedUntil(used, ranges, isDescending);

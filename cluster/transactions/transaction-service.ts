@@ -33,7 +33,7 @@ import type { RaftRequestHeader } from '#kit/wire/raft-command';
 import { kvCheckSecondaryLocks } from './check-secondary-locks';
 import { checkStart, checkedCommit, checkedResolveLock } from './check-timestamps';
 import { kvGC } from './collect-garbage';
-import { type Coprocessor, compute } from './coprocessor';
+import { type ComputationRuntime, type Coprocessor, compute } from './coprocessor';
 import { kvPrewriteWithTimestamp } from './prewrite-with-timestamp';
 import { LatchedStore, type OpenFor, type OpenRegion } from './latched-store';
 import { Latches } from './latches';
@@ -68,6 +68,8 @@ export interface TransactionServiceOptions {
   readonly readsLocally?: boolean;
   /** Handles the method `coprocessor`. Default: the store does not offer that method. */
   readonly coprocessor?: Coprocessor;
+  /** Lets the coprocessor pause, and limits its time. Default: it runs each request to its end. */
+  readonly runtime?: ComputationRuntime;
   /** Pass a barrier to share it with other readers of the store, such as change feeds. Default: a new one. */
   readonly barrier?: ReadBarrier;
   /** Refuses requests below the safe point, except those that begin among the raw keys. Default: none is refused. */
@@ -270,7 +272,7 @@ async function runCoprocessor(
   environment: RequestEnvironment,
 ): Promise<ComputeResponse> {
   await environment.barrier.passIn(request.ranges);
-  return compute(store, request, environment.storage.coprocessor!);
+  return compute(store, request, environment.storage.coprocessor!, environment.storage.runtime);
 }
 
 function prewrite(

@@ -7,11 +7,13 @@ import type { ClientTransaction } from '#cluster/client/transactions/client-tran
 import { EMPTY_BYTES, concatBytes } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 import { encodeKeyValue } from '#labs/lab6a/key-codec';
-import { indexPrefix, rowPrefix } from '#kit/sql/keys';
+import { encodeRow } from '#labs/lab6a/row-codec';
+import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession } from '#sql/testing/memory-sql';
 
 import { sqlCoprocessor } from './coprocessor';
+import { encodeScan } from './store-scan';
 
 const ROWS = 60;
 const TABLE = { id: 1 };
@@ -170,4 +172,21 @@ test('stores resolve the locks of a client that died, as for every read', async 
   };
   expect(await cluster.clock.run(run())).toBe(String(ROWS));
   expect(cluster.calls.some(({ method }) => method === 'kvResolveLock')).toBe(true);
+});
+
+test('a slow request lets the store do other work, and ends after a time', async () => {
+  const column = { name: 'v', type: { name: 'int' }, isNullable: true, state: 'public' } as const;
+  const data = encodeScan(
+    { source: { table: { id: 1, columns: [column], primaryKey: [] } }, filter: [], columns: [] },
+    0,
+  );
+  const all = Array.from({ length: 200 }, (_, i) => ({ key: rowKey(TABLE, Uint8Array.of(i)), value: encodeRow([1n]) }));
+  let [nowMs, pauses] = [0, 0];
+  const runtime = { now: () => (nowMs += 5), sleep: async () => void pauses++, setTimer: () => ({ cancel() {} }) };
+  async function* entries(): AsyncGenerator<typeof all> {
+    yield all;
+  }
+  const { last } = await sqlCoprocessor(EMPTY_BYTES).compute({ data, maxRows: Infinity, entries: entries(), runtime });
+  expect(last).toBeDefined();
+  expect(pauses).toBeGreaterThan(1);
 });

@@ -2,6 +2,7 @@ import type { Computation, Computed, Coprocessor } from '#cluster/transactions/c
 import type { KeyValue } from '#kit/engine';
 import { SqlError } from '#kit/sql/errors';
 import { GroupTable } from '#sql/executor/group-table';
+import { Interruption } from '#sql/executor/interruption';
 import { readEntry } from '#sql/executor/read-entry';
 import { truthOf } from '#sql/expressions/expression';
 import type { Row } from '#kit/sql/value';
@@ -15,6 +16,8 @@ import { type StoreScan, decodeScan } from './store-scan';
  */
 const ENTRIES_MAX = 8_192;
 const RESULT_BYTES_MAX = 1024 * 1024;
+/** A request also ends after this time. So the stores stop working for a statement soon after it has been aborted. */
+const REQUEST_MS_MAX = 200;
 
 /**
  * The coprocessor that runs on a store and executes the scans that SQL servers push down.
@@ -24,12 +27,19 @@ export function sqlCoprocessor(keyPrefix: Uint8Array): Coprocessor {
   return { keyPrefix, compute };
 }
 
-async function compute({ data, entries, maxRows }: Computation): Promise<Computed> {
+async function compute({ data, entries, maxRows, runtime }: Computation): Promise<Computed> {
   const run = new ScanRun(decodeScan(data), maxRows);
+  const interruption = runtime && new Interruption(runtime);
+  const endMs = (runtime?.now() ?? 0) + REQUEST_MS_MAX;
   try {
     for await (const batch of entries) {
-      const last = run.take(batch);
-      if (last !== undefined) return { data: run.results(), last };
+      if (interruption?.isDue === true) await interruption.pause();
+      for (const entry of batch) {
+        const isFull = run.take(entry);
+        const isDue = interruption?.isDue === true;
+        if (isFull || (isDue && runtime!.now() >= endMs)) return { data: run.results(), last: entry.key };
+        if (isDue) await interruption.pause();
+      }
     }
     return { data: run.results() };
   } catch (error) {
@@ -52,18 +62,14 @@ class ScanRun {
   }
 
   /**
-   * Decodes the key-value entries into rows, and adds the rows that pass the filter to the result.
-   * @returns the key of the last processed entry if a limit was reached, otherwise `undefined`
+   * Decodes a key-value entry into a row, and adds the row to the result if it passes the filter.
+   * @returns whether a limit was reached
    */
-  take(entries: readonly KeyValue[]): Uint8Array | undefined {
+  take(entry: KeyValue): boolean {
     const { source, filter } = this.scan;
-    for (const entry of entries) {
-      const row = readEntry(source, entry);
-      if (filter.every(({ evaluate }) => truthOf(evaluate(row)) === true)) this.add(row);
-      if (--this.entriesLeft === 0 || this.bytes >= RESULT_BYTES_MAX || this.rows.length >= this.maxRows)
-        return entry.key;
-    }
-    return undefined;
+    const row = readEntry(source, entry);
+    if (filter.every(({ evaluate }) => truthOf(evaluate(row)) === true)) this.add(row);
+    return --this.entriesLeft === 0 || this.bytes >= RESULT_BYTES_MAX || this.rows.length >= this.maxRows;
   }
 
   private add(row: Row): void {

@@ -34,12 +34,11 @@ export function encodeError({ code, sqlState, message }: SqlError): Uint8Array {
  * @param width the number of values in a row. Missing values become NULL
  * @throws SqlError if the result is an error
  */
-export function decodeResults(bytes: Uint8Array, width: number): Value[][] {
+export function* decodeResults(bytes: Uint8Array, width: number): Generator<Value[]> {
   if (bytes[0] === ERROR[0]) {
     const { code, sqlState, message } = JSON.parse(decoder.decode(bytes.subarray(1))) as SqlError;
     throw new SqlError(code, sqlState, message);
   }
-  const rows: Value[][] = [];
   const { buffer, byteOffset, byteLength } = bytes;
   const view = new DataView(buffer, byteOffset, byteLength);
   for (let at = ROWS.length; at < bytes.length;) {
@@ -47,7 +46,6 @@ export function decodeResults(bytes: Uint8Array, width: number): Value[][] {
     at = start + view.getUint32(at);
     const row = decodeRow(bytes.subarray(start, at));
     for (let i = 0; i < width; i++) row[i] ??= null;
-    rows.push(row as Value[]);
+    yield row as Value[];
   }
-  return rows;
 }

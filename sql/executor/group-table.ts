@@ -1,6 +1,6 @@
 import type { Accumulator, Aggregate } from '#sql/expressions/aggregates';
 import type { Expression } from '#sql/expressions/expression';
-import { hashKey } from '#sql/values/compare';
+import { hashKeyOf } from '#sql/values/compare';
 import type { Row, Value } from '#kit/sql/value';
 
 /** The grouping keys and the aggregates of a query. */
@@ -19,12 +19,18 @@ export interface Group {
 /** Hash aggregation: groups rows by the values of `GROUP BY`. The groups are in the order of their first rows. */
 export class GroupTable {
   private readonly groups = new Map<string, Group>();
+  private readonly keys: readonly ((row: Row) => string)[];
 
   /** @param started is called with the first row of each group */
   constructor(
     private readonly grouping: Grouping,
     private readonly started: (first: Row) => void = () => undefined,
-  ) {}
+  ) {
+    this.keys = grouping.keys.map(({ evaluate, type }) => {
+      const hash = hashKeyOf(type);
+      return (row) => hash(evaluate(row));
+    });
+  }
 
   add(row: Row): void {
     for (const accumulator of this.groupOf(row).accumulators) accumulator.add(row);
@@ -53,18 +59,16 @@ export class GroupTable {
    * exactly one group, even if there are no rows.
    * @param width the number of values in an input row
    */
-  results(width: number): Row[] {
+  *results(width: number): Generator<Row> {
     const isEmpty = this.groups.size === 0 && this.grouping.keys.length === 0;
-    const groups = isEmpty ? [this.start(new Array<null>(width).fill(null))] : this.all();
-    return groups.map(({ first, accumulators }) => [
-      ...first.slice(0, width),
-      ...accumulators.map((each) => each.result()),
-    ]);
+    const groups = isEmpty ? [this.start(new Array<null>(width).fill(null))] : this.groups.values();
+    for (const { first, accumulators } of groups)
+      yield [...first.slice(0, width), ...accumulators.map((each) => each.result())];
   }
 
   private groupOf(row: Row): Group {
     let key = '';
-    for (const { evaluate } of this.grouping.keys) key += hashKey(evaluate(row));
+    for (const keyOf of this.keys) key += keyOf(row);
     let group = this.groups.get(key);
     if (group === undefined) {
       this.started(row);

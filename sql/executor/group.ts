@@ -1,7 +1,7 @@
 import type { Row } from '#kit/sql/value';
 
 import { GroupTable, type Grouping } from './group-table';
-import type { Execution, PlanLine, PlanNode } from './plan-node';
+import { type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
 
 /** Executes `GROUP BY` and aggregates on the SQL server. The results of the aggregates are appended to the columns. */
 export class GroupRows implements PlanNode {
@@ -20,14 +20,16 @@ export class GroupRows implements PlanNode {
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     const { grouping, width } = this;
+    const { interruption } = execution;
     const { keys, aggregates } = grouping;
     const groups = new GroupTable(grouping, (first) => execution.memory.take([first]));
     const subqueries = [...keys, ...aggregates.flatMap(({ operands }) => operands)].flatMap((each) => each.subqueries);
     for await (const batch of this.input.rows(execution))
       for (const row of batch) {
+        if (interruption.isDue) await interruption.pause();
         for (const subquery of subqueries) await subquery.run(row);
         groups.add(row);
       }
-    yield groups.results(width);
+    yield* inBatches(groups.results(width), execution);
   }
 }

@@ -2,7 +2,7 @@ import type { Row } from '#kit/sql/value';
 
 import { GroupRows } from './group';
 import { GroupTable, type Grouping } from './group-table';
-import type { Execution, PlanLine, PlanNode } from './plan-node';
+import { type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
 import { TableScan } from './table-scan';
 
 /** Plans `GROUP BY` and aggregates. The aggregation is pushed down to the stores if they can compute it. */
@@ -32,11 +32,14 @@ class GroupedScan implements PlanNode {
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     const { grouping, width } = this;
     const groups = new GroupTable(grouping, (first) => execution.memory.take([first]));
-    for await (const part of this.scan.scan(execution, grouping)) {
-      if ('rows' in part) for (const row of part.rows) groups.add(row);
-      // The scan is the query's only source, so a row of the table has the same layout as a row of the query.
-      else for (const row of part.groups) groups.merge(row.slice(0, width), row.slice(width));
-    }
-    yield groups.results(width);
+    const { interruption } = execution;
+    for await (const part of this.scan.scan(execution, grouping))
+      for (const row of 'rows' in part ? part.rows : part.groups) {
+        if (interruption.isDue) await interruption.pause();
+        if ('rows' in part) groups.add(row);
+        // The scan is the query's only source, so a row of the table has the same layout as a row of the query.
+        else groups.merge(row.slice(0, width), row.slice(width));
+      }
+    yield* inBatches(groups.results(width), execution);
   }
 }

@@ -1,14 +1,16 @@
 import type { Expression } from '#sql/expressions/expression';
-import { hashKey } from '#sql/values/compare';
+import { hashKeyOf } from '#sql/values/compare';
+import type { SqlType } from '#sql/values/sql-type';
 import type { Row } from '#kit/sql/value';
 
-import { type Execution, type PlanLine, type PlanNode, collectRows } from './plan-node';
+import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode } from './plan-node';
 import { type RowFilter, filterRows } from './row-filter';
 
 /** Two expressions that must be equal: one of each side of the join, both converted to the type of the comparison. */
 export interface EqualPair {
   readonly before: Expression;
   readonly inner: Expression;
+  readonly type: SqlType;
 }
 
 export interface HashJoinOptions {
@@ -24,9 +26,6 @@ export interface HashJoinOptions {
   readonly isOuter: boolean;
 }
 
-/** How many rows are joined in one batch, without yielding to other connections. */
-const BATCH_ROWS = 1_000;
-
 /** Builds an in-memory hash table of the inner side, and probes it with each row of the other side. */
 export class HashJoin implements PlanNode {
   readonly inputs: readonly PlanNode[];
@@ -40,19 +39,20 @@ export class HashJoin implements PlanNode {
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
-    const { before, inner, pairs, isOuter, filter } = this.options;
-    const known = this.hashed(await collectRows(inner, execution));
+    const { before, pairs, isOuter, filter } = this.options;
+    const { interruption } = execution;
+    const keyOf = keyFunction(pairs, 'before');
+    const known = await this.hashed(execution);
     for await (const batch of before.rows(execution)) {
       let found: Row[] = [];
       for (const row of batch) {
-        const key = keyOf(
-          pairs.map((pair) => pair.before),
-          row,
-        );
+        if (interruption.isDue) await interruption.pause();
+        const key = keyOf(row);
         const candidates = (key === undefined ? undefined : known.get(key)) ?? [];
         let hasPartner = false;
         for (let i = 0; i < candidates.length; i += BATCH_ROWS) {
           const joined = await filterRows(
+            execution,
             filter,
             candidates.slice(i, i + BATCH_ROWS).map((other) => this.merged(row, other)),
           );
@@ -68,15 +68,20 @@ export class HashJoin implements PlanNode {
     }
   }
 
-  private hashed(rows: readonly Row[]): ReadonlyMap<string, readonly Row[]> {
+  private async hashed(execution: Execution): Promise<ReadonlyMap<string, readonly Row[]>> {
+    const { interruption, memory } = execution;
     const known = new Map<string, Row[]>();
-    const keys = this.options.pairs.map(({ inner }) => inner);
-    for (const row of rows) {
-      const key = keyOf(keys, row);
-      if (key === undefined) continue;
-      const same = known.get(key);
-      if (same === undefined) known.set(key, [row]);
-      else same.push(row);
+    const keyOf = keyFunction(this.options.pairs, 'inner');
+    for await (const batch of this.options.inner.rows(execution)) {
+      memory.take(batch);
+      for (const row of batch) {
+        if (interruption.isDue) await interruption.pause();
+        const key = keyOf(row);
+        if (key === undefined) continue;
+        const same = known.get(key);
+        if (same === undefined) known.set(key, [row]);
+        else same.push(row);
+      }
     }
     return known;
   }
@@ -88,13 +93,16 @@ export class HashJoin implements PlanNode {
   }
 }
 
-/** The hash key of a row. `undefined` if a value is NULL, because NULL equals nothing. */
-function keyOf(expressions: readonly Expression[], row: Row): string | undefined {
-  let key = '';
-  for (const { evaluate } of expressions) {
-    const value = evaluate(row);
-    if (value === null) return undefined;
-    key += hashKey(value);
-  }
-  return key;
+/** Computes the hash keys of one side's rows. A key is `undefined` if a value is NULL, because NULL equals nothing. */
+function keyFunction(pairs: readonly EqualPair[], side: 'before' | 'inner'): (row: Row) => string | undefined {
+  const parts = pairs.map((pair) => ({ evaluate: pair[side].evaluate, hash: hashKeyOf(pair.type) }));
+  return (row) => {
+    let key = '';
+    for (const { evaluate, hash } of parts) {
+      const value = evaluate(row);
+      if (value === null) return undefined;
+      key += hash(value);
+    }
+    return key;
+  };
 }

@@ -1,6 +1,6 @@
 import type { Row, Value } from '#kit/sql/value';
 
-import type { Execution, PlanLine, PlanNode } from './plan-node';
+import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode } from './plan-node';
 import { readRange } from './read-table';
 import { filterRows } from './row-filter';
 import { type TableScanOptions, placed } from './table-scan';
@@ -32,28 +32,43 @@ export class LookupJoin implements PlanNode {
     for await (const batch of this.before.rows(execution)) {
       for (let i = 0; i < batch.length; i += AT_ONCE) {
         const some = batch.slice(i, i + AT_ONCE);
-        const partners = await Promise.all(some.map((row) => this.partnersOf(execution, row)));
-        const found: Row[] = [];
-        for (const [j, row] of some.entries()) found.push(...(await this.join(row, partners[j]!)));
-        if (found.length > 0) yield found;
+        const lookups = { ...execution, memory: execution.memory.temporary() };
+        const partners = await Promise.all(some.map((row) => this.partnersOf(lookups, row)));
+        yield* this.joined(execution, some, partners);
       }
     }
   }
 
-  private async partnersOf({ transaction, memory }: Execution, row: Row): Promise<Value[][]> {
+  private async partnersOf(execution: Execution, row: Row): Promise<Value[][]> {
     const found: Value[][] = [];
     for (const range of this.options.keys(row))
-      for await (const batch of readRange(transaction, this.options.access, range)) {
-        memory.take(batch);
+      for await (const batch of readRange(execution, this.options.access, range)) {
+        execution.memory.take(batch);
         found.push(...batch);
       }
     return found;
   }
 
-  private async join(row: Row, partners: readonly Value[][]): Promise<readonly Row[]> {
+  /** @param partners for each of `rows`, the rows that its lookup has found */
+  private async *joined(
+    execution: Execution,
+    rows: readonly Row[],
+    partners: readonly (readonly Row[])[],
+  ): AsyncGenerator<readonly Row[]> {
     const { offset, width, filter } = this.options;
-    const joined = partners.map((values) => placed(values, offset, width, row));
-    const found = await filterRows(filter, joined);
-    return found.length === 0 && this.isOuter ? [row] : found;
+    let found: Row[] = [];
+    for (const [i, row] of rows.entries()) {
+      let hasPartner = false;
+      for (let at = 0; at < partners[i]!.length; at += BATCH_ROWS) {
+        const candidates = partners[i]!.slice(at, at + BATCH_ROWS).map((values) => placed(values, offset, width, row));
+        const joined = await filterRows(execution, filter, candidates);
+        hasPartner ||= joined.length > 0;
+        if (found.push(...joined) < BATCH_ROWS) continue;
+        yield found;
+        found = [];
+      }
+      if (!hasPartner && this.isOuter) found.push(row);
+    }
+    if (found.length > 0) yield found;
   }
 }

@@ -18,6 +18,13 @@ export class MemoryBudget {
     this.left = max;
   }
 
+  /** A budget for rows that are dropped before the statement continues. They do not count against this budget. */
+  temporary(): MemoryBudget {
+    const budget = new MemoryBudget(this.max);
+    budget.left = this.left;
+    return budget;
+  }
+
   /**
    * Adds the rows to the statement's memory use.
    * @throws SqlError 1038 if the limit is exceeded

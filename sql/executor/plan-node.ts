@@ -14,7 +14,7 @@ export type RowReader = Pick<
 export interface Execution {
   readonly transaction: RowReader;
   readonly memory: MemoryBudget;
-  readonly interruption?: Interruption;
+  readonly interruption: Interruption;
 }
 
 /** One line of `EXPLAIN`. */
@@ -45,6 +45,21 @@ export interface PlanNode {
 /** The maximum number of keys that a plan reads or locks, without those of subqueries in expressions. */
 export function maxKeysOf({ inputs, maxKeys = 0 }: PlanNode): number {
   return inputs.reduce((sum, input) => sum + maxKeysOf(input), maxKeys);
+}
+
+/** The usual maximum number of rows in a batch. A step that does little for each row pauses only between batches. */
+export const BATCH_ROWS = 1_000;
+
+/** Yields any number of rows in batches. */
+export async function* inBatches(rows: Iterable<Row>, { interruption }: Execution): AsyncGenerator<readonly Row[]> {
+  let batch: Row[] = [];
+  for (const row of rows) {
+    if (interruption.isDue) await interruption.pause();
+    if (batch.push(row) < BATCH_ROWS) continue;
+    yield batch;
+    batch = [];
+  }
+  if (batch.length > 0) yield batch;
 }
 
 /** All rows of a step, in memory. */

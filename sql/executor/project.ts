@@ -18,10 +18,18 @@ export class Project implements PlanNode {
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
+    const { interruption } = execution;
     for await (const batch of this.input.rows(execution)) {
-      const found: Row[] = [];
-      for (const row of batch)
+      let found: Row[] = [];
+      for (const row of batch) {
+        if (interruption.isDue) {
+          // Rows that take long to compute can be large, so the next step gets them now.
+          if (found.length > 0) yield found;
+          found = [];
+          await interruption.pause();
+        }
         found.push(this.isSimple ? this.expressions.map(({ evaluate }) => evaluate(row)) : await this.slowly(row));
+      }
       yield found;
     }
   }

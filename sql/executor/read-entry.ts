@@ -1,6 +1,7 @@
 import type { KeyValue } from '#kit/engine';
 import type { Index, Table } from '#kit/sql/table';
 import { decodeKeyValue } from '#labs/lab6a/key-codec';
+import { isLossyKey } from '#sql/rows/key-row';
 import { readRow } from '#sql/rows/read-row';
 import { handleOf, indexPrefix } from '#kit/sql/keys';
 import type { Value } from '#kit/sql/value';
@@ -16,13 +17,21 @@ export interface EntrySource {
 }
 
 /**
- * Decodes a key-value entry into a row, with the row's handle as the last value. An index entry yields only the indexed
- * columns and the primary key.
+ * Decodes a key-value entry into a row, with the row's handle as the last value. An index entry yields only the columns
+ * of `columnsInEntries`.
  */
 export function readEntry({ table, index }: EntrySource, entry: KeyValue): Value[] {
   return index === undefined
     ? withHandle(table, readRow(table, entry.value), handleOf(entry.key))
     : rowOfEntry(table, index, entry);
+}
+
+/** The columns whose values an index entry has: those of the index and of the primary key, unless the key is lossy. */
+export function columnsInEntries({ columns, primaryKey }: StoredTable, index: Index): readonly number[] {
+  return [
+    ...index.columns.filter((id, i) => !isLossyKey(columns[id]!.type, index.prefixLengths?.[i])),
+    ...primaryKey.filter((id) => !isLossyKey(columns[id]!.type)),
+  ];
 }
 
 export function withHandle({ columns }: StoredTable, row: Value[], handle: Uint8Array): Value[] {

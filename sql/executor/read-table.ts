@@ -3,7 +3,7 @@ import type { KeyRange, KeyValue } from '#kit/engine';
 import type { Table } from '#kit/sql/table';
 import { rowKey } from '#kit/sql/keys';
 import type { Value } from '#kit/sql/value';
-import type { RowReader } from './plan-node';
+import type { Execution, RowReader } from './plan-node';
 import { type EntrySource, readEntry } from './read-entry';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { AssertionError, assert } from '#kit/assert';
@@ -33,19 +33,21 @@ const PAGE_MAX = 256;
  * handle, which identifies the stored row.
  */
 export async function* readRange(
-  transaction: RowReader,
+  execution: Execution,
   access: TableAccess,
   keys: KeysToRead,
   isDescending = false,
 ): AsyncGenerator<Value[][]> {
-  if ('keys' in keys) return yield* readKeys(transaction, access, isDescending ? keys.keys.toReversed() : keys.keys);
-  if (isDescending) return yield* readBack(transaction, access, keys.range);
+  if ('keys' in keys) return yield* readKeys(execution, access, isDescending ? keys.keys.toReversed() : keys.keys);
+  if (isDescending) return yield* readBack(execution, access, keys.range);
+  const { transaction, interruption } = execution;
   const { start, end } = keys.range;
   let left = keys.maxRows ?? Infinity;
   let [next, limit]: [Uint8Array | undefined, number] = [start, Math.min(PAGE_MAX, keys.maxRows ?? FIRST_PAGE)];
   let page = transaction.scanPage({ start, end, limit });
   while (next !== undefined) {
     const { entries, next: after } = await page;
+    if (interruption.isDue) await interruption.pause();
     left -= entries.length;
     next = left > 0 ? after : undefined;
     limit = Math.min(PAGE_MAX, limit * 4, left);
@@ -58,24 +60,26 @@ export async function* readRange(
 }
 
 async function* readBack(
-  transaction: RowReader,
+  { transaction, interruption }: Execution,
   access: TableAccess,
   { start, end }: Required<KeyRange>,
 ): AsyncGenerator<Value[][]> {
   let next: Uint8Array | undefined = end;
   for (let limit = FIRST_PAGE; next !== undefined; limit = Math.min(PAGE_MAX, limit * 4)) {
     const page: TransactionPage = await transaction.scanPageBack({ start, end: next, limit });
+    if (interruption.isDue) await interruption.pause();
     if (page.entries.length > 0) yield rowsOf(transaction, access, page.entries);
     next = page.next;
   }
 }
 
 async function* readKeys(
-  transaction: RowReader,
+  { transaction, interruption }: Execution,
   access: TableAccess,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<Value[][]> {
   for (let i = 0; i < keys.length; i += PAGE_MAX) {
+    if (interruption.isDue) await interruption.pause();
     const some = keys.slice(i, i + PAGE_MAX);
     const values = await transaction.batchGet(some);
     const entries = some.flatMap((key, j) => (values[j] === undefined ? [] : [{ key, value: values[j] }]));

@@ -2,7 +2,7 @@ import { cover } from '#cluster/coverage';
 import { NotOffered } from '#cluster/client/request-refused';
 import type { BoundedRange, ComputedPart } from '#cluster/client/transactions/snapshot-reads';
 
-import type { RowReader } from './plan-node';
+import type { Execution } from './plan-node';
 
 export interface ComputationAtStores {
   /** The encoded scan, for the coprocessor of the stores. */
@@ -20,18 +20,19 @@ export type PartOfScan = { readonly data: Uint8Array } | { readonly unread: read
 /** How many regions are scanned concurrently if all rows are needed. */
 const REGIONS_AT_ONCE = 4;
 const PART_GROWTH = 4;
+const PART_ROWS_MAX = 1_000_000;
 
 /** Runs a scan on the coprocessors of all regions that it covers. Yields the parts of the result in key order. */
 export async function* scanAtStores(
-  transaction: RowReader,
+  execution: Execution,
   computation: ComputationAtStores,
 ): AsyncGenerator<PartOfScan> {
   const { ranges, firstRows, isDescending } = computation;
   if (ranges.length === 0) return;
-  if (firstRows !== undefined) return yield* scanRegions(transaction, computation);
-  const parts = await transaction.byRegion(ranges);
+  if (firstRows !== undefined) return yield* scanRegions(execution, computation);
+  const parts = await execution.transaction.byRegion(ranges);
   const regions = (isDescending ? parts.toReversed() : parts).map((some) =>
-    scanRegions(transaction, { ...computation, ranges: some }),
+    scanRegions(execution, { ...computation, ranges: some }),
   );
   const started: {
     readonly region: AsyncGenerator<PartOfScan>;
@@ -55,26 +56,27 @@ export async function* scanAtStores(
  * current one. With a limit there is no prefetch, and each request asks for more rows than the last.
  */
 async function* scanRegions(
-  transaction: RowReader,
+  { transaction, interruption }: Execution,
   { data, ranges, firstRows, isDescending }: ComputationAtStores,
 ): AsyncGenerator<PartOfScan> {
   // The stores cannot see the transaction's buffered writes, so the SQL server must read these ranges itself.
   if (transaction.hasWritten(ranges)) return yield { unread: ranges };
-  let [rest, maxRows] = [ranges, firstRows];
+  let [rest, maxRows] = [ranges, firstRows && Math.min(firstRows, PART_ROWS_MAX)];
   const compute = (): Promise<ComputedPart> =>
     reportedLater(transaction.compute({ data, ranges: rest, isDescending, ...(maxRows !== undefined && { maxRows }) }));
   let next: Promise<ComputedPart> | undefined = compute();
   while (rest.length > 0) {
     let part: ComputedPart;
     try {
-      part = await (next ?? compute());
+      part = await interruption.wait(next ?? compute());
     } catch (error) {
       if (!(error instanceof NotOffered)) throw error;
       return yield { unread: rest };
     }
+    if (interruption.isDue) await interruption.pause();
     cover('the coprocessor of a store ran a part of a query');
     rest = part.rest;
-    maxRows &&= maxRows * PART_GROWTH;
+    maxRows &&= Math.min(maxRows * PART_GROWTH, PART_ROWS_MAX);
     next = maxRows === undefined && rest.length > 0 ? compute() : undefined;
     yield { data: part.data };
   }

@@ -1,9 +1,9 @@
-import { hashKey } from '#sql/values/compare';
+import { hashKeyOf } from '#sql/values/compare';
 import { convert } from '#sql/values/convert';
 import type { SqlType } from '#sql/values/sql-type';
 import type { Row } from '#kit/sql/value';
 
-import type { Execution, PlanLine, PlanNode } from './plan-node';
+import { type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
 import { type RowFilter, filterRows } from './row-filter';
 
 /** Yields one empty row, as the input of a query without a table, such as `SELECT 1`. */
@@ -25,8 +25,8 @@ export class KnownRows implements PlanNode {
 
   constructor(private readonly known: readonly Row[]) {}
 
-  async *rows(): AsyncGenerator<readonly Row[]> {
-    if (this.known.length > 0) yield this.known;
+  rows(execution: Execution): AsyncGenerator<readonly Row[]> {
+    return inBatches(this.known, execution);
   }
 }
 
@@ -43,7 +43,7 @@ export class Filter implements PlanNode {
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     for await (const batch of this.input.rows(execution)) {
-      const found = await filterRows(this.filter, batch);
+      const found = await filterRows(execution, this.filter, batch);
       if (found.length > 0) yield found;
     }
   }
@@ -80,22 +80,26 @@ export class Distinct implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line = { step: 'distinct' };
 
-  /** @param width how many leading values of a row are compared */
+  /** @param types the types of the leading values of a row, which are compared */
   constructor(
     private readonly input: PlanNode,
-    private readonly width: number,
+    private readonly types: readonly SqlType[],
   ) {
     this.inputs = [input];
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
+    const { interruption, memory } = execution;
+    const hashes = this.types.map((type) => hashKeyOf(type));
     const known = new Set<string>();
     for await (const batch of this.input.rows(execution)) {
-      const found = batch.filter((row) => {
-        const key = row.slice(0, this.width).map(hashKey).join('');
-        return known.size < known.add(key).size;
-      });
-      execution.memory.take(found);
+      const found: Row[] = [];
+      for (const row of batch) {
+        if (interruption.isDue) await interruption.pause();
+        const key = hashes.map((hash, i) => hash(row[i]!)).join('');
+        if (known.size < known.add(key).size) found.push(row);
+      }
+      memory.take(found);
       if (found.length > 0) yield found;
     }
   }
@@ -103,23 +107,23 @@ export class Distinct implements PlanNode {
 
 /** Concatenates the rows of its inputs, and converts them to the union's column types. */
 export class Union implements PlanNode {
+  readonly inputs: readonly PlanNode[];
   readonly line = { step: 'union' };
 
   /**
-   * @param types the column types of each input
+   * @param operands each input with the types of its columns
    * @param common the column types of the union
    */
   constructor(
-    readonly inputs: readonly PlanNode[],
-    private readonly types: readonly (readonly SqlType[])[],
+    private readonly operands: readonly { readonly node: PlanNode; readonly types: readonly SqlType[] }[],
     private readonly common: readonly SqlType[],
-  ) {}
+  ) {
+    this.inputs = operands.map(({ node }) => node);
+  }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
-    for (const [i, input] of this.inputs.entries())
-      for await (const batch of input.rows(execution))
-        yield batch.map((row) =>
-          this.common.map((type, column) => convert(row[column]!, this.types[i]![column]!, type)),
-        );
+    for (const { node, types } of this.operands)
+      for await (const batch of node.rows(execution))
+        yield batch.map((row) => this.common.map((type, column) => convert(row[column]!, types[column]!, type)));
   }
 }

@@ -3,10 +3,11 @@ import { isPortable, slotsOf } from '#sql/coprocessor/portable-expression';
 import { decodeResults } from '#sql/coprocessor/results';
 import { encodeScan } from '#sql/coprocessor/store-scan';
 import type { Expression } from '#sql/expressions/expression';
-import type { Row, Value } from '#kit/sql/value';
+import type { Row } from '#kit/sql/value';
 
 import type { Grouping } from './group-table';
-import type { Execution, PlanLine, PlanNode } from './plan-node';
+import { type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
+import { columnsInEntries } from './read-entry';
 import { type KeysToRead, type TableAccess, readRange, readRows } from './read-table';
 import { type RowFilter, filterRows } from './row-filter';
 import { scanAtStores } from './scan-at-stores';
@@ -53,7 +54,8 @@ export class TableScan implements PlanNode {
   constructor(private readonly options: TableScanOptions) {
     const { filter } = options;
     this.atStores = filter.filter((condition) => this.isForStores(condition));
-    this.later = filter.filter((condition) => !this.atStores.includes(condition));
+    const pushed = new Set(this.atStores);
+    this.later = filter.filter((condition) => !pushed.has(condition));
   }
 
   get line(): PlanLine {
@@ -103,7 +105,7 @@ export class TableScan implements PlanNode {
     const { access, offset } = this.options;
     if (!isPortable(expression)) return false;
     if (access.index === undefined || this.isWhole) return true;
-    const known = [...access.index.columns, ...access.table.primaryKey].map((id) => offset + id);
+    const known = columnsInEntries(access.table, access.index).map((id) => offset + id);
     return slotsOf(expression).every((slot) => known.includes(slot));
   }
 
@@ -130,10 +132,11 @@ export class TableScan implements PlanNode {
       1 +
       (grouping?.aggregates.reduce((sum, { stateLength }) => sum + stateLength!, 0) ?? 0);
     const computation = { data, ranges, isDescending, ...(limit !== undefined && { firstRows: limit }) };
-    for await (const part of scanAtStores(execution.transaction, computation)) {
+    for await (const part of scanAtStores(execution, computation)) {
       if ('unread' in part) yield* this.readHere(execution, part.unread.map(rangeToRead));
-      else if (grouping !== undefined) yield { groups: decodeResults(part.data, width) };
-      else yield { rows: await this.completed(execution, decodeResults(part.data, width)) };
+      else
+        for await (const batch of inBatches(decodeResults(part.data, width), execution))
+          yield grouping === undefined ? { rows: await this.completed(execution, batch) } : { groups: batch };
     }
   }
 
@@ -150,23 +153,24 @@ export class TableScan implements PlanNode {
   /**
    * Fetches the full rows if the index does not cover the query, and applies the conditions that were not pushed down.
    */
-  private async completed({ transaction }: Execution, found: readonly Value[][]): Promise<readonly Row[]> {
+  private async completed(execution: Execution, found: readonly Row[]): Promise<readonly Row[]> {
     const { access, offset, width } = this.options;
     const handleAt = access.table.columns.length;
     const handles = this.isWhole ? [] : found.map((row) => row[handleAt] as Uint8Array);
-    const rows = this.isWhole ? found : await readRows(transaction, access.table, handles);
+    const rows = this.isWhole ? found : await readRows(execution.transaction, access.table, handles);
     return filterRows(
+      execution,
       this.later,
       rows.map((values) => placed(values, offset, width)),
     );
   }
 
-  private async *readHere({ transaction }: Execution, toRead: readonly KeysToRead[]): AsyncGenerator<ScannedPart> {
+  private async *readHere(execution: Execution, toRead: readonly KeysToRead[]): AsyncGenerator<ScannedPart> {
     const { access, offset, width, filter, isDescending = false } = this.options;
     for (const some of isDescending ? toRead.toReversed() : toRead)
-      for await (const batch of readRange(transaction, access, some, isDescending)) {
+      for await (const batch of readRange(execution, access, some, isDescending)) {
         const rows = batch.map((values) => placed(values, offset, width));
-        yield { rows: await filterRows(filter, rows) };
+        yield { rows: await filterRows(execution, filter, rows) };
       }
   }
 }

@@ -1,4 +1,6 @@
 import { SqlError, unknownColumn } from '#kit/sql/errors';
+import type { Table } from '#kit/sql/table';
+import type { AggregateNode } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
@@ -15,6 +17,15 @@ export interface ScopeColumn {
    * `table.column` still finds it.
    */
   readonly isMerged?: boolean;
+  readonly origin?: ColumnOrigin;
+  readonly isNotNull?: boolean;
+}
+
+/** A stored column. */
+export interface ColumnOrigin {
+  readonly table: Table;
+  /** The id of the column in `table`. */
+  readonly column: number;
 }
 
 /** A table or a derived table of a query. */
@@ -23,6 +34,11 @@ export interface ScopeSource {
   readonly columns: readonly ScopeColumn[];
   /** The source's bit in the mask `Expression.uses`. */
   readonly bit: number;
+}
+
+export interface SourceColumn {
+  readonly source: ScopeSource;
+  readonly column: ScopeColumn;
 }
 
 export interface ColumnReference {
@@ -38,17 +54,28 @@ export class Scope {
   usesOfParent = 0;
   /** The positions of the columns that expressions refer to. An index with all of these columns covers the query. */
   usedSlots = new Set<number>();
-  /** Whether this subquery refers to an enclosing query. An uncorrelated subquery runs only once. */
-  isCorrelated = false;
+  /** How often this subquery refers to an enclosing query. */
+  outerReferences = 0;
+  /** The tables in which a name is looked up first, as a bit mask. For `ON`, these are the two sides of its join. */
+  preferred = -1;
+  /** Adds an aggregate to this query. Missing while a clause is compiled that cannot have aggregates. */
+  aggregate: ((node: AggregateNode) => Expression) | undefined;
+  /** Resolves a name of the select list, for subqueries. Missing while a clause is compiled that cannot see them. */
+  alias: ((name: string) => Expression | undefined) | undefined;
 
   constructor(
     readonly sources: readonly ScopeSource[],
-    private readonly parent?: Scope,
+    readonly parent?: Scope,
   ) {}
+
+  /** Whether this subquery refers to an enclosing query. An uncorrelated subquery runs only once. */
+  get isCorrelated(): boolean {
+    return this.outerReferences > 0;
+  }
 
   /** @throws SqlError 1052 if several tables have the column, 1054 if none has */
   column(reference: ColumnReference, place?: string): Expression {
-    const found = this.find(reference);
+    const found = this.find(reference, place);
     if (found === undefined)
       throw unknownColumn(
         reference.table === undefined ? reference.name : `${reference.table}.${reference.name}`,
@@ -57,16 +84,26 @@ export class Scope {
     return found;
   }
 
-  find(reference: ColumnReference): Expression | undefined {
-    const own = this.findOwn(reference);
-    if (own !== undefined) {
-      const { slot, type } = own.column;
-      this.usedSlots.add(slot);
-      return { type, evaluate: (row) => row[slot]!, uses: own.source.bit, isConstant: false, subqueries: [], slot };
-    }
-    const outer = this.parent?.find(reference);
-    if (outer === undefined) return undefined;
-    this.isCorrelated = true;
+  find(reference: ColumnReference, place?: string): Expression | undefined {
+    const own = this.findOwn(reference, place);
+    if (own !== undefined) return this.read(own);
+    const outer = this.parent?.find(reference, place) ?? this.parent?.findAlias(reference);
+    return outer && this.fromParent(outer);
+  }
+
+  private findAlias({ name, table }: ColumnReference): Expression | undefined {
+    const found = table === undefined ? this.alias?.(name) : undefined;
+    return found?.subqueries.length === 0 ? found : undefined;
+  }
+
+  read({ source, column: { slot, type } }: SourceColumn): Expression {
+    this.usedSlots.add(slot);
+    return { type, evaluate: (row) => row[slot]!, uses: source.bit, isConstant: false, subqueries: [], slot };
+  }
+
+  /** An expression of the enclosing query, as this subquery sees it. */
+  fromParent(outer: Expression): Expression {
+    this.outerReferences++;
     this.usesOfParent |= outer.uses;
     const parent = this.parent!;
     const evaluate = (): Value => outer.evaluate(parent.current);
@@ -80,22 +117,31 @@ export class Scope {
     return used;
   }
 
-  private findOwn({
-    name,
-    table,
-  }: ColumnReference): { readonly source: ScopeSource; readonly column: ScopeColumn } | undefined {
+  /** Looks a column up in the tables of this query only. */
+  findOwn(reference: ColumnReference, place = 'field list'): SourceColumn | undefined {
+    const all = this.matches(reference);
+    const near = all.length > 1 ? all.filter(({ source }) => (source.bit & this.preferred) !== 0) : all;
+    if (all.length > 1 && near.length !== 1)
+      throw new SqlError(1052, '23000', `Column '${reference.name}' in ${place} is ambiguous`);
+    return near[0];
+  }
+
+  /** How many tables of this query have a column with this name. */
+  countOf(name: string): number {
+    return this.matches({ name }).length;
+  }
+
+  private matches({ name, table }: ColumnReference): readonly SourceColumn[] {
     const lower = name.toLowerCase();
     const sources =
       table === undefined
         ? this.sources
         : this.sources.filter(({ alias }) => alias.toLowerCase() === table.toLowerCase());
-    const found = sources.flatMap((source) =>
+    return sources.flatMap((source) =>
       source.columns
         .filter((column) => column.name.toLowerCase() === lower && !(table === undefined && column.isMerged === true))
         .map((column) => ({ source, column })),
     );
-    if (found.length > 1) throw new SqlError(1052, '23000', `Column '${name}' in field list is ambiguous`);
-    return found[0];
   }
 
   /** Sets the current row, which correlated subqueries read, for the duration of `work`. */

@@ -91,11 +91,6 @@ export interface Span {
   readonly end: number;
 }
 
-export interface IndexHint {
-  readonly kind: 'USE' | 'FORCE' | 'IGNORE';
-  readonly names: readonly string[];
-}
-
 export type OutputNode =
   | { readonly kind: 'all'; readonly table?: string; readonly span?: Span }
   /** `text` is the expression as written. It is the name of the output column if there is no alias. */
@@ -112,7 +107,6 @@ export type SourceNode =
       readonly table: TableName;
       readonly alias: string;
       readonly span?: Span;
-      readonly indexHints?: readonly IndexHint[];
     }
   | {
       readonly kind: 'derived';
@@ -127,7 +121,6 @@ export type SourceNode =
       readonly right: SourceNode;
       readonly on?: ExpressionNode;
       readonly using?: readonly string[];
-      readonly isNatural?: boolean;
       /**
        * Whether a `RIGHT JOIN` was rewritten as a `LEFT JOIN` by swapping its sides. The columns keep their written
        * order.

@@ -1,6 +1,8 @@
 import type { ExpressionNode, LimitNode, OutputNode, QueryNode, SelectNode, SourceNode } from './ast';
+import { acceptIgnored } from './ignored';
 import { parseOrder } from './parse-call';
 import type { ExpressionParser } from './expression-parser';
+import type { TokenStream } from './token-stream';
 
 /** Parses a query: a `SELECT` or a `UNION`, possibly in parentheses. */
 export function parseQuery(parser: ExpressionParser): QueryNode {
@@ -10,18 +12,27 @@ export function parseQuery(parser: ExpressionParser): QueryNode {
   for (;;) {
     const other = ['INTERSECT', 'EXCEPT'].find((word) => tokens.isNext(word));
     if (other !== undefined) throw tokens.unsupported(other);
-    if (!tokens.accept('UNION')) return left;
+    if (!tokens.accept('UNION')) return withOuterClauses(parser, left);
     const isAll = tokens.accept('ALL');
     if (!isAll) tokens.accept('DISTINCT');
-    const right = parseOperand(parser);
-    left = unionOf(left, right, isAll);
-    // An ORDER BY or LIMIT after the last SELECT applies to the whole union, unless it is inside parentheses.
-    const order = tokens.accept('ORDER', 'BY') ? parseOrder(parser) : left.order;
-    const limit = parseLimit(parser) ?? left.limit;
-    left = { ...left, order, ...(limit && { limit }) };
+    left = unionOf(left, parseOperand(parser), isAll);
   }
 }
 
+/** Parses the `ORDER BY` and `LIMIT` after a closing parenthesis. They apply to the whole query. */
+function withOuterClauses(parser: ExpressionParser, query: QueryNode): QueryNode {
+  const order = parser.tokens.accept('ORDER', 'BY') ? parseOrder(parser) : [];
+  const limit = parseLimit(parser);
+  if (order.length === 0 && limit === undefined) return query;
+  const clauses = { order: order.length > 0 ? order : query.order, ...(limit && { limit }) };
+  if (query.limit === undefined) return { ...query, ...clauses };
+  if (query.isInParentheses !== true) throw parser.tokens.error('LIMIT must be the last clause');
+  const from = { kind: 'derived', query, alias: 'result' } as const;
+  const all = { output: [{ kind: 'all' }], groupBy: [], isDistinct: false, locks: false } as const;
+  return { kind: 'select', from, ...all, order, ...(limit && { limit }) };
+}
+
+/** An `ORDER BY` or `LIMIT` after the last `SELECT` applies to the whole union, unless it is inside parentheses. */
 function unionOf(left: QueryNode, right: QueryNode, isAll: boolean): QueryNode {
   if (right.kind !== 'select' || right.isInParentheses) return { kind: 'union', left, right, isAll, order: [] };
   const { order, limit, ...last } = right;
@@ -37,6 +48,7 @@ function parseOperand(parser: ExpressionParser): QueryNode {
 function parseSelect(parser: ExpressionParser): SelectNode {
   const { tokens } = parser;
   tokens.expect('SELECT');
+  const maxExecutionMs = Number(/\bMAX_EXECUTION_TIME\s*\(\s*(\d+)\s*\)/i.exec(tokens.hint() ?? '')?.[1] ?? 0);
   const isDistinct = parseModifiers(parser);
   const output = tokens.list(() => parseOutput(parser));
   if (tokens.isNext('INTO')) throw tokens.unsupported('SELECT INTO');
@@ -44,10 +56,13 @@ function parseSelect(parser: ExpressionParser): SelectNode {
   const where = parseClause(parser, 'WHERE');
   const groupBy = tokens.accept('GROUP', 'BY') ? tokens.list(() => parser.expression()) : [];
   if (tokens.isNext('WITH')) throw tokens.unsupported('WITH ROLLUP');
+  if (tokens.isNext('ASC') || tokens.isNext('DESC')) throw tokens.unsupported('a direction in GROUP BY: use ORDER BY');
   const having = parseClause(parser, 'HAVING');
   if (tokens.isNext('WINDOW')) throw tokens.unsupported('window functions');
   const order = tokens.accept('ORDER', 'BY') ? parseOrder(parser) : [];
   const limit = parseLimit(parser);
+  const locks = parseLocks(parser);
+  if (tokens.isNext('INTO')) throw tokens.unsupported('SELECT INTO');
   return {
     kind: 'select',
     isDistinct,
@@ -60,23 +75,15 @@ function parseSelect(parser: ExpressionParser): SelectNode {
     ...(having && { having }),
     order,
     ...(limit && { limit }),
-    locks: parseLocks(parser),
+    locks,
+    ...(maxExecutionMs > 0 && { maxExecutionMs }),
   };
 }
 
 function parseModifiers({ tokens }: ExpressionParser): boolean {
   let isDistinct = false;
   for (;;) {
-    const word = tokens.acceptOneOf(
-      'DISTINCT',
-      'DISTINCTROW',
-      'ALL',
-      'SQL_NO_CACHE',
-      'SQL_CACHE',
-      'HIGH_PRIORITY',
-      'SQL_SMALL_RESULT',
-      'SQL_BIG_RESULT',
-    );
+    const word = tokens.acceptOneOf('DISTINCT', 'DISTINCTROW', 'ALL') ?? acceptIgnored(tokens, 'queryHints');
     if (word === undefined) break;
     isDistinct ||= word.startsWith('DISTINCT');
   }
@@ -86,13 +93,14 @@ function parseModifiers({ tokens }: ExpressionParser): boolean {
 
 function parseOutput(parser: ExpressionParser): OutputNode {
   const { tokens } = parser;
-  if (tokens.accept('*')) return { kind: 'all' };
-  if (tokens.peek(1).text === '.' && tokens.peek(2).text === '*') {
-    const table = tokens.name();
-    tokens.expect('.', '*');
-    return { kind: 'all', table };
-  }
   const start = tokens.next.at;
+  if (tokens.accept('*')) return { kind: 'all', span: { at: start, end: tokens.lastEnd } };
+  const isSymbol = (distance: number, text: string): boolean => isAt(tokens, distance, text);
+  if (isSymbol(1, '.') && (isSymbol(2, '*') || (isSymbol(3, '.') && isSymbol(4, '*')))) {
+    const table = isSymbol(2, '*') ? tokens.name() : tokens.tableName().name;
+    tokens.expect('.', '*');
+    return { kind: 'all', table, span: { at: start, end: tokens.lastEnd } };
+  }
   const expression = parser.expression();
   const isText =
     expression.kind === 'literal' && typeof expression.value === 'string' && expression.type.kind === 'text';
@@ -171,28 +179,49 @@ function parseSource(parser: ExpressionParser): SourceNode {
   const { tokens } = parser;
   if (tokens.accept('LATERAL')) throw tokens.unsupported('LATERAL');
   if (tokens.isNext('(')) {
-    const isQuery = tokens.isNext('(', 'SELECT') || tokens.isNext('(', '(');
-    if (!isQuery) return tokens.inParentheses(() => parseSources(parser));
+    if (!isQueryNext(tokens)) return tokens.inParentheses(() => parseSources(parser));
     const query = tokens.inParentheses(() => parser.query());
     const alias = tokens.alias();
     if (alias === undefined) throw tokens.error('every derived table needs an alias');
     const columns = tokens.isNext('(') ? tokens.inParentheses(() => tokens.list(() => tokens.name())) : undefined;
     return { kind: 'derived', query, alias, ...(columns && { columns }) };
   }
+  const { at } = tokens.next;
   const table = tokens.tableName();
+  const span = { at, end: tokens.lastEnd };
+  if (tokens.isNext('(')) throw tokens.unsupported(`the table function ${table.name}`);
   if (tokens.isNext('PARTITION')) throw tokens.unsupported('partitions');
   const alias = tokens.alias() ?? table.name;
   skipIndexHints(parser);
-  return { kind: 'table', table, alias };
+  return { kind: 'table', table, alias, span };
 }
 
-/** Skips index hints. They do not change results, and the planner ignores them. */
+/**
+ * Whether the next parentheses contain a query. In `((SELECT …) UNION …)` they do, and in `((SELECT …) a JOIN …)` they
+ * contain a join: the token after each inner pair decides.
+ */
+function isQueryNext(tokens: TokenStream): boolean {
+  let open = 0;
+  while (isAt(tokens, open, '(')) open++;
+  if (!isAt(tokens, open, 'SELECT') && !isAt(tokens, open, 'WITH')) return false;
+  for (let distance = open, depth = open; open > 1 && tokens.peek(distance).kind !== 'end'; distance++) {
+    if (isAt(tokens, distance, '(')) depth++;
+    if (!isAt(tokens, distance, ')') || --depth >= open) continue;
+    if (![')', 'UNION', 'INTERSECT', 'EXCEPT', 'ORDER', 'LIMIT'].some((word) => isAt(tokens, distance + 1, word)))
+      return false;
+    open--;
+  }
+  return true;
+}
+
+function isAt(tokens: TokenStream, distance: number, expected: string): boolean {
+  const { kind, text, word } = tokens.peek(distance);
+  return (kind === 'symbol' ? text : word) === expected;
+}
+
 function skipIndexHints({ tokens }: ExpressionParser): void {
-  while (tokens.acceptOneOf('USE', 'FORCE', 'IGNORE')) {
-    tokens.acceptOneOf('INDEX', 'KEY');
-    if (tokens.accept('FOR')) while (!tokens.isNext('(')) tokens.take();
-    tokens.inParentheses(() => {
-      while (!tokens.isNext(')')) tokens.take();
-    });
+  while (acceptIgnored(tokens, 'indexHints') !== undefined) {
+    if (tokens.accept('FOR') && !tokens.accept('ORDER', 'BY') && !tokens.accept('GROUP', 'BY')) tokens.expect('JOIN');
+    tokens.inParentheses(() => tokens.isNext(')') || tokens.list(() => tokens.accept('PRIMARY') || tokens.name()));
   }
 }

@@ -1,7 +1,10 @@
 import type { Index, Table } from '#kit/sql/table';
+import { kindOf } from '#kit/sql/column-type';
+import { columnsInEntries } from '#sql/executor/read-entry';
 import type { Expression } from '#sql/expressions/expression';
 
-import { type ColumnBound, boundsOf, isUsable } from './column-bound';
+import { isUsable } from './bound-value';
+import { type ColumnBound, boundsOf } from './column-bound';
 import type { QuerySource } from './query-source';
 
 /** A way to read a table: an index, and the bounds that the conditions put on its leading columns. */
@@ -14,6 +17,8 @@ export interface AccessPath {
   /** The bounds on the first column that has no equality condition. */
   readonly min?: Expression;
   readonly max?: Expression;
+  /** The beginning of that column's values, from `LIKE`. It takes the place of `min` and `max`. */
+  readonly start?: Expression;
   readonly isCovered: boolean;
   /** An estimate: how many rows are read, weighted by what reading one costs. */
   readonly cost: number;
@@ -28,6 +33,8 @@ const ROWS_PER_RANGE = 20;
 const ROWS_PER_SIDE = 10;
 /** The cost of reading a row by its key, relative to reading one row in a range scan. */
 const LOOKUP_COST = 5;
+/** The maximum number of combinations of the values of several `IN` lists that are looked up one by one. */
+const COMBINATIONS_MAX = 4_096;
 
 /** A column by which the query sorts. */
 export interface OrderColumn {
@@ -63,15 +70,13 @@ export function choosePath(
 }
 
 function isKnown(
-  { slot, values }: ColumnBound,
+  { slot, kind, values }: ColumnBound,
   { table, offset, width }: QuerySource,
   { known }: PathRequest,
 ): boolean {
   const type = slot >= offset && slot < offset + width ? table!.columns[slot - offset]?.type : undefined;
-  return (
-    type !== undefined &&
-    values.every((value) => (value.uses & ~known) === 0 && value.subqueries.length === 0 && isUsable(type, value.type))
-  );
+  if (type === undefined || (kind === 'start' && kindOf(type) !== 'text' && kindOf(type) !== 'binary')) return false;
+  return values.every((value) => (value.uses & ~known) === 0 && value.subqueries.length === 0 && isUsable(type, value));
 }
 
 function pathOf(
@@ -84,21 +89,28 @@ function pathOf(
   const find = (id: number | undefined, kind: ColumnBound['kind']): ColumnBound | undefined =>
     id === undefined ? undefined : bounds.find((bound) => bound.kind === kind && bound.slot === offset + id);
   const equal: ColumnBound[] = [];
-  for (let bound = find(columns[0], 'equal'); bound !== undefined; bound = find(columns[equal.length], 'equal'))
+  for (let combinations = 1; equal.length < columns.length;) {
+    const bound = find(columns[equal.length], 'equal');
+    const count = bound?.values.length ?? 0;
+    if (bound === undefined || (combinations > 1 && count > 1 && combinations * count > COMBINATIONS_MAX)) break;
+    combinations *= count;
     equal.push(bound);
+  }
   const next = columns[equal.length];
-  const [min, max] = [find(next, 'min')?.values[0], find(next, 'max')?.values[0]];
-  const available = new Set([...columns, ...table.primaryKey]);
+  const start = find(next, 'start')?.values[0];
+  const [min, max] = start ? [] : [find(next, 'min')?.values[0], find(next, 'max')?.values[0]];
+  const available = index && columnsInEntries(table, index);
   const isCovered =
-    index !== undefined && table.columns.every((_, id) => available.has(id) || !usedSlots.has(offset + id));
+    available !== undefined && table.columns.every((_, id) => available.includes(id) || !usedSlots.has(offset + id));
   const isUnique = index === undefined || index.isUnique;
   let rows = equal.reduce((count, { values }) => (count * values.length) / ROWS_PER_VALUE, ASSUMED_ROWS);
   if (isUnique && equal.length === columns.length && columns.length > 0)
     rows = equal.reduce((count, { values }) => count * values.length, 1);
+  else if (start !== undefined) rows /= ROWS_PER_RANGE;
   else if (min !== undefined || max !== undefined)
     rows /= min !== undefined && max !== undefined ? ROWS_PER_RANGE : ROWS_PER_SIDE;
   const cost = Math.max(1, rows) * (index === undefined || isCovered ? 1 : LOOKUP_COST);
-  return { index, columns, equal, ...(min && { min }), ...(max && { max }), isCovered, cost };
+  return { index, columns, equal, ...(min && { min }), ...(max && { max }), ...(start && { start }), isCovered, cost };
 }
 
 /**
@@ -125,7 +137,7 @@ export function directionOf(
   source: QuerySource,
   order: readonly OrderColumn[],
 ): 'ascending' | 'descending' | undefined {
-  const { columns, equal } = path;
+  const { index, columns, equal } = path;
   // Index entries with equal values are sorted by the primary key.
   const all = [...columns, ...source.table!.primaryKey.filter((id) => !columns.includes(id))];
   const isFixed = (id: number): boolean => {
@@ -135,8 +147,12 @@ export function directionOf(
   const free = order.filter(({ slot }) => !isFixed(slot - source.offset));
   const isDescending = free[0]?.isDescending ?? false;
   const rest = all.filter((id) => !isFixed(id));
+  // A prefix does not order the rest of a value. `ENUM` and `SET` sort by their numbers, but keys have their texts.
+  const sortsLikeKey = (id: number): boolean =>
+    !index?.prefixLengths?.[columns.indexOf(id)] && source.table!.columns[id]!.type.members === undefined;
   const isInOrder = free.every(
-    (column, i) => rest[i] === column.slot - source.offset && column.isDescending === isDescending,
+    (column, i) =>
+      rest[i] === column.slot - source.offset && column.isDescending === isDescending && sortsLikeKey(rest[i]),
   );
   return isInOrder ? (isDescending ? 'descending' : 'ascending') : undefined;
 }

@@ -3,13 +3,12 @@ import type { Schema } from '#kit/sql/schema';
 import { tableNamed } from '#sql/catalogue/schema';
 import { compared } from '#sql/expressions/conditions';
 import type { Expression } from '#sql/expressions/expression';
-import { Scope, type ScopeColumn, type ScopeSource } from '#sql/expressions/scope';
-import type { ExpressionNode, SourceNode, TableName } from '#sql/parser/ast';
-import type { Table } from '#kit/sql/table';
+import { Scope, type ScopeColumn, type SourceColumn } from '#sql/expressions/scope';
+import type { ExpressionNode, SourceNode } from '#sql/parser/ast';
 
-import { DerivedTable } from './derived-table';
+import { withConditions } from './derived-table';
 import type { PlannedQuery, Planner } from './planner';
-import { type JoinTree, type QuerySource, columnsOfTable } from './query-source';
+import { type JoinTree, type QuerySource, columnsOfTable, maskOf } from './query-source';
 
 /** The maximum number of tables in a join. Each table needs a bit in `Expression.uses`. */
 const SOURCES_MAX = 30;
@@ -22,12 +21,7 @@ export interface BuiltSources {
   /** The number of values in the rows of the query. */
   readonly width: number;
   /** The columns of `SELECT *`, in their order. */
-  readonly shown: readonly ShownColumn[];
-}
-
-export interface ShownColumn {
-  readonly source: ScopeSource;
-  readonly column: ScopeColumn;
+  readonly shown: readonly SourceColumn[];
 }
 
 /** Reads the `FROM` clause of one query. */
@@ -45,30 +39,35 @@ export class SourceBuilder {
 
   build(node: SourceNode): BuiltSources {
     const draft = this.add(node);
-    const sources = this.sources.map((source) => ({
-      ...source,
-      columns: source.columns.map((column) => (this.merged.has(column) ? { ...column, isMerged: true } : column)),
-    }));
-    // A derived table yields rows in the layout of the whole query, so it needs the final width.
-    const placed = sources.map((source) =>
-      source.derived instanceof DerivedTable ? { ...source, derived: source.derived.withWidth(this.width) } : source,
+    const nullable = nullableIn(draft);
+    const sources = this.sources.map((source, position) =>
+      this.merged.size === 0 && !nullable.includes(position)
+        ? source
+        : {
+            ...source,
+            columns: source.columns.map((column) => ({
+              ...column,
+              isMerged: this.merged.has(column),
+              isNotNull: column.isNotNull === true && !nullable.includes(position),
+            })),
+          },
     );
-    const scope = new Scope(placed, this.parent);
-    return {
-      tree: this.finish(draft, placed, scope),
-      sources: placed,
-      scope,
-      width: this.width,
-      shown: shownColumns(draft, placed),
-    };
+    const scope = new Scope(sources, this.parent);
+    const tree = this.finish(draft, sources, scope);
+    scope.preferred = -1;
+    return { tree, sources, scope, width: this.width, shown: shownColumns(draft, sources) };
   }
 
-  private add(node: SourceNode): Draft {
-    if (node.kind === 'table') return { kind: 'source', position: this.addTable(node.table, node.alias) };
+  private add(node: SourceNode, depth = 0): Draft {
+    if (depth === SOURCES_MAX) throw tooManySources();
+    if (node.kind === 'table') return { kind: 'source', position: this.addTable(node) };
     if (node.kind === 'derived')
-      return { kind: 'source', position: this.addQuery(this.planner.plan(node.query), node.alias, node.columns) };
+      return {
+        kind: 'source',
+        position: this.addQuery(this.planner.plan(node.query), node.alias, { names: node.columns }),
+      };
     const [first, second] = node.isSwapped ? [node.right, node.left] : [node.left, node.right];
-    const added = [this.add(first), this.add(second)] as const;
+    const added = [this.add(first, depth + 1), this.add(second, depth + 1)] as const;
     const [left, right] = node.isSwapped ? [added[1], added[0]] : added;
     const pairs = (node.using ?? []).map((name) => this.merge(name, added[0], added[1], node.isSwapped === true));
     return {
@@ -82,10 +81,17 @@ export class SourceBuilder {
     };
   }
 
-  private addTable(name: TableName, alias: string): number {
-    const virtual = this.planner.virtualTable(name);
-    if (virtual !== undefined) return this.addQuery(virtual, alias);
-    const table = tableNamed(this.schema, this.planner.databaseOf(name), name.name);
+  private addTable(node: SourceNode & { readonly kind: 'table' }): number {
+    const { planner } = this;
+    const { table: name, alias } = node;
+    const database = planner.databaseOf(name);
+    planner.names?.table(node, database);
+    const virtual = planner.virtualTable(name);
+    if (virtual !== undefined) return this.addQuery(virtual, alias, {});
+    const view = planner.findView(name);
+    if (view !== undefined) return this.addQuery(planner.planView(view), alias, { isView: true });
+    const table = tableNamed(this.schema, database, name.name);
+    planner.tables.add(table);
     return this.addSource(alias, {
       table,
       columns: columnsOfTable(table, this.width),
@@ -93,7 +99,11 @@ export class SourceBuilder {
     });
   }
 
-  private addQuery(query: PlannedQuery, alias: string, names?: readonly string[]): number {
+  private addQuery(
+    query: PlannedQuery,
+    alias: string,
+    { names, isView = false }: { readonly names?: readonly string[] | undefined; readonly isView?: boolean },
+  ): number {
     if (names !== undefined && names.length !== query.columns.length)
       throw new SqlError(
         1353,
@@ -101,23 +111,22 @@ export class SourceBuilder {
         'In definition of view, derived table or common table expression, SELECT list and column names list have ' +
           'different column counts',
       );
-    const columns = query.columns.map(({ name, type }, i) => ({
-      name: names?.[i] ?? name,
-      type,
-      slot: this.width + i,
+    const offset = this.width;
+    const columns = query.columns.map((column, i) => ({
+      ...column,
+      name: names?.[i] ?? column.name,
+      slot: offset + i,
     }));
     return this.addSource(alias, {
       columns,
       width: columns.length,
-      derived: new DerivedTable(query.node, alias, this.width, columns.length),
+      isView,
+      derived: (conditions) => withConditions(query, conditions, offset, this.planner.environment.session),
     });
   }
 
-  private addSource(
-    alias: string,
-    source: Pick<QuerySource, 'columns' | 'width'> & { table?: Table; derived?: DerivedTable },
-  ): number {
-    if (this.sources.length === SOURCES_MAX) throw unsupported(`more than ${SOURCES_MAX} tables in a join`);
+  private addSource(alias: string, source: Omit<QuerySource, 'alias' | 'offset' | 'bit'>): number {
+    if (this.sources.length === SOURCES_MAX) throw tooManySources();
     if (this.sources.some((other) => other.alias.toLowerCase() === alias.toLowerCase()))
       throw new SqlError(1066, '42000', `Not unique table/alias: '${alias}'`);
     this.sources.push({ alias, offset: this.width, bit: 1 << this.sources.length, ...source });
@@ -148,14 +157,12 @@ export class SourceBuilder {
     const equal = draft.pairs.map(([left, right]) =>
       compared('=', this.columnAt(left, sources, scope), this.columnAt(right, sources, scope)),
     );
+    const [left, right] = [this.finish(draft.left, sources, scope), this.finish(draft.right, sources, scope)];
+    scope.preferred = maskOf(left) | maskOf(right);
     const conditions = [...equal, ...this.planner.conditions(draft.on, scope, 'on clause')];
-    return {
-      kind: 'join',
-      isOuter: draft.isOuter,
-      left: this.finish(draft.left, sources, scope),
-      right: this.finish(draft.right, sources, scope),
-      conditions,
-    };
+    if (draft.isOuter && conditions.some(({ uses }) => (uses & ~scope.preferred) !== 0))
+      throw new SqlError(1054, '42S22', "Unknown column in 'on clause': its table is on neither side of the join");
+    return { kind: 'join', isOuter: draft.isOuter, left, right, conditions };
   }
 
   private columnAt({ slot, name }: ScopeColumn, sources: readonly QuerySource[], scope: Scope): Expression {
@@ -177,6 +184,16 @@ type Draft =
       readonly pairs: readonly (readonly [ScopeColumn, ScopeColumn])[];
     };
 
+function tooManySources(): SqlError {
+  return unsupported(`more than ${SOURCES_MAX} tables in a join`);
+}
+
+/** The sources whose columns an outer join can fill with NULL. */
+function nullableIn(draft: Draft): readonly number[] {
+  if (draft.kind === 'source') return [];
+  return [...nullableIn(draft.left), ...(draft.isOuter ? positionsOf(draft.right) : nullableIn(draft.right))];
+}
+
 function positionsOf(draft: Draft): readonly number[] {
   return draft.kind === 'source' ? [draft.position] : [...positionsOf(draft.left), ...positionsOf(draft.right)];
 }
@@ -185,12 +202,12 @@ function positionsOf(draft: Draft): readonly number[] {
  * Lists the columns of `SELECT *`. The columns named in `USING` come first. The others follow in the order in which
  * their tables appear in the query.
  */
-function shownColumns(draft: Draft, sources: readonly QuerySource[]): readonly ShownColumn[] {
+function shownColumns(draft: Draft, sources: readonly QuerySource[]): readonly SourceColumn[] {
   const all = sources.flatMap((source) =>
     source.columns.filter(({ isMerged }) => isMerged !== true).map((column) => ({ source, column })),
   );
   const names = usingNames(draft);
-  const isFirst = ({ column }: ShownColumn): boolean => names.includes(column.name.toLowerCase());
+  const isFirst = ({ column }: SourceColumn): boolean => names.includes(column.name.toLowerCase());
   return [...all.filter(isFirst), ...all.filter((shown) => !isFirst(shown))];
 }
 

@@ -1,6 +1,6 @@
 import type { PlanLine } from '#sql/executor/plan-node';
 import type { Expression } from '#sql/expressions/expression';
-import { toText } from '#sql/values/convert';
+import { printValue } from '#sql/values/convert';
 
 import type { AccessPath } from './access-path';
 import type { QuerySource } from './query-source';
@@ -8,7 +8,7 @@ import type { QuerySource } from './query-source';
 /** Builds the line that `EXPLAIN` prints for a table: the index that is used, and the range of it that is read. */
 export function describePath(
   source: QuerySource,
-  { index, columns, equal, min, max, isCovered }: AccessPath,
+  { index, columns, equal, min, max, start, isCovered }: AccessPath,
 ): PlanLine {
   const table = source.table!;
   const named = columns.map((id) => table.columns[id]!.name);
@@ -17,7 +17,7 @@ export function describePath(
   );
   const next = named[equal.length];
   const bounds = [...(min ? [`${next} >= ${printed(min)}`] : []), ...(max ? [`${next} <= ${printed(max)}`] : [])];
-  const part = [...fixed, ...bounds].join(', ');
+  const part = [...fixed, ...bounds, ...(start ? [`${next} starts with ${printed(start)}`] : [])].join(', ');
   const isOneRow = equal.length === columns.length && columns.length > 0 && (index === undefined || index.isUnique);
   const where = index === undefined ? 'primary key' : `index ${index.name}${isCovered ? ' only' : ''}`;
   return {
@@ -31,5 +31,5 @@ export function describePath(
 function printed({ isConstant, evaluate, type }: Expression): string {
   const value = isConstant ? evaluate([]) : undefined;
   if (value === undefined) return '...';
-  return value === null ? 'NULL' : typeof value === 'string' ? `'${value}'` : toText(value, type);
+  return typeof value === 'string' ? `'${value}'` : printValue(value, type);
 }

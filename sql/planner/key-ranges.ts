@@ -1,14 +1,23 @@
-import { compareBytes, concatBytes, toHex } from '#kit/bytes';
+import { compareBytes, concatBytes } from '#kit/bytes';
 import { rangeOfPrefix } from '#kit/store/key-range';
+import type { ColumnType } from '#kit/sql/column-type';
 import type { Table } from '#kit/sql/table';
 import type { KeysToRead } from '#sql/executor/read-table';
 import type { Expression } from '#sql/expressions/expression';
 import { encodeKeyValue } from '#labs/lab6a/key-codec';
+import { encodeKeyPart, keyStartOf, keyValueOf } from '#sql/rows/key-row';
 import { indexPrefix, rowPrefix } from '#kit/sql/keys';
 import type { Row } from '#kit/sql/value';
 
 import type { AccessPath } from './access-path';
-import { type ColumnBound, valueForColumn } from './column-bound';
+import { valueForColumn } from './bound-value';
+import type { ColumnBound } from './column-bound';
+
+/** One column of a key. */
+interface KeyPart {
+  readonly type: ColumnType;
+  readonly prefixLength: number;
+}
 
 /**
  * The keys or key ranges that an access path reads.
@@ -16,24 +25,28 @@ import { type ColumnBound, valueForColumn } from './column-bound';
  * @param isLimited whether the query may need only the first rows
  */
 export function keysOf(table: Table, path: AccessPath, row: Row, isLimited = false): readonly KeysToRead[] {
-  const { index, columns, equal, min, max } = path;
+  const { index, columns, equal, min, max, start: beginning } = path;
+  const parts = columns.map((id, i) => ({
+    type: table.columns[id]!.type,
+    prefixLength: index?.prefixLengths?.[i] ?? 0,
+  }));
   let prefixes = [index === undefined ? rowPrefix(table) : indexPrefix(table, index)];
   for (const [i, bound] of equal.entries()) {
-    const encoded = encodedValues(table, columns[i]!, bound, row);
+    const encoded = encodedValues(parts[i]!, bound, row);
     prefixes = prefixes.flatMap((prefix) => encoded.map((value) => concatBytes(prefix, value)));
   }
   if (findsSingleRows(path)) return [{ keys: prefixes }];
-  const next = columns[equal.length];
-  const readsAll = equal.length === 0 && min === undefined && max === undefined && !isLimited;
+  const next = parts[equal.length]!;
+  const [low, high] = beginning
+    ? encodedBeginning(next, beginning)
+    : [min && encodedBound(next, min, row), max && encodedBound(next, max, row)];
+  if (low === null || high === null) return [];
+  const readsAll = equal.length === 0 && low === undefined && high === undefined && !isLimited;
   const maxRows = readsAll ? Infinity : rowsBetween(table, path, row);
   return prefixes.flatMap((prefix) => {
     const range = rangeOfPrefix(prefix);
-    const low = min && next !== undefined ? encodedBound(table, next, min, row) : undefined;
-    const high = max && next !== undefined ? encodedBound(table, next, max, row) : undefined;
-    if (low === null || high === null) return [];
     // NULL sorts first and matches no comparison, so a range with only an upper bound starts after the NULL entries.
-    const afterNull = (): Uint8Array =>
-      rangeOfPrefix(concatBytes(prefix, encodeKeyValue(null, table.columns[next!]!.type))).end!;
+    const afterNull = (): Uint8Array => rangeOfPrefix(concatBytes(prefix, encodeKeyValue(null, next.type))).end!;
     const start = low !== undefined ? concatBytes(prefix, low) : high !== undefined ? afterNull() : prefix;
     const end = high !== undefined ? rangeOfPrefix(concatBytes(prefix, high)).end : range.end;
     return compareBytes(start, end!) < 0
@@ -58,24 +71,36 @@ export function readsOneKey(path: AccessPath): boolean {
 }
 
 /** Encodes the values of an equality or `IN` condition, deduplicated and in index order. */
-function encodedValues(table: Table, id: number, { values, findsNull = false }: ColumnBound, row: Row): Uint8Array[] {
-  const found = new Map<string, Uint8Array>();
-  for (const value of values) {
-    const evaluated = value.evaluate(row);
-    const encoded =
-      evaluated === null && findsNull
-        ? encodeKeyValue(null, table.columns[id]!.type)
-        : encodedBound(table, id, value, row);
-    if (encoded !== null) found.set(toHex(encoded), encoded);
-  }
-  return [...found.values()].sort(compareBytes);
+function encodedValues(part: KeyPart, { values, findsNull = false }: ColumnBound, row: Row): Uint8Array[] {
+  const found = values.flatMap((value) => {
+    const encoded = encodedBound(part, value, row);
+    return encoded ?? (findsNull ? encodeKeyValue(null, part.type) : []);
+  });
+  return found.sort(compareBytes).filter((bytes, i) => i === 0 || compareBytes(found[i - 1]!, bytes) !== 0);
 }
 
 /** Encodes a bound as a part of a key. Returns `null` if no row can match the bound. */
-function encodedBound(table: Table, id: number, bound: Expression, row: Row): Uint8Array | null {
-  const { type } = table.columns[id]!;
+function encodedBound({ type, prefixLength }: KeyPart, bound: Expression, row: Row): Uint8Array | null {
   const value = valueForColumn(bound.evaluate(row), bound.type, type);
-  return value === undefined ? null : encodeKeyValue(value, type);
+  return value === undefined ? null : encodeKeyPart(value, type, prefixLength);
+}
+
+/** Encodes a lower and, if there is one, an upper bound for all strings with a beginning. */
+function encodedBeginning({ type, prefixLength }: KeyPart, beginning: Expression): readonly Uint8Array[] {
+  const value = valueForColumn(beginning.evaluate([]), beginning.type, type) as string | Uint8Array;
+  const low = typeof value === 'string' ? keyStartOf(value, type, prefixLength) : keyValueOf(value, type, prefixLength);
+  const high = typeof low === 'string' ? textAfter(low) : rangeOfPrefix(low as Uint8Array).end;
+  return (high === undefined ? [low] : [low, high]).map((bound) => encodeKeyValue(bound, type));
+}
+
+/** The least text that is greater than all texts that begin with `start`. */
+function textAfter(start: string): string | undefined {
+  const characters = [...start];
+  const at = characters.findLastIndex((character) => character !== '\u{10ffff}');
+  if (at < 0) return undefined;
+  const last = characters[at]!.codePointAt(0)!;
+  // The code points from U+D800 to U+DFFF are no characters.
+  return characters.slice(0, at).join('') + String.fromCodePoint(last === 0xd7ff ? 0xe000 : last + 1);
 }
 
 /**

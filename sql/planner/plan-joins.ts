@@ -14,6 +14,7 @@ import {
   choosePath,
   directionOf,
 } from './access-path';
+import { DerivedTable } from './derived-table';
 import { describePath } from './describe-path';
 import { findsSingleRows, keysOf, readsOneKey } from './key-ranges';
 import { type JoinTree, type QuerySource, maskOf, sourcesOf } from './query-source';
@@ -75,11 +76,12 @@ class JoinPlanner {
     const rest = [...members];
     let [node, known]: [PlanNode | undefined, number] = [undefined, 0];
     while (rest.length > 0) {
-      const costs = rest.map((member) => this.costOf(member, open, known));
+      const costs = rest.length === 1 ? [0] : rest.map((member) => this.costOf(member, open, known));
       const next = rest.splice(costs.indexOf(Math.min(...costs)), 1)[0]!;
       const mask = known | maskOf(next);
-      const usable = open.filter(({ uses, subqueries }) => (uses & ~mask) === 0 && subqueries.length === 0);
-      open = open.filter((condition) => !usable.includes(condition));
+      const isUsable = ({ uses, subqueries }: Expression): boolean => (uses & ~mask) === 0 && subqueries.length === 0;
+      const usable = open.filter(isUsable);
+      open = open.filter((condition) => !isUsable(condition));
       node =
         node === undefined
           ? this.first(next, usable, { isOnly: members.length === 1, isLast: open.length === 0 })
@@ -116,7 +118,8 @@ class JoinPlanner {
   ): PlanNode {
     if (member.kind === 'join') return this.outerJoin(member, conditions);
     const { source } = member;
-    if (source.table === undefined) return withFilter(source.derived!, conditions);
+    if (source.derived !== undefined)
+      return withFilter(new DerivedTable(source.derived(conditions), source, this.request.width), conditions);
     const path = this.pathOf(source, conditions, 0);
     const { order, limit, resultSlots } = this.request;
     const direction = isOnly && order ? directionOf(path, source, order) : undefined;
@@ -227,6 +230,6 @@ function equalPair({ test }: Expression, known: number, inner: number): readonly
   const before = sides.find((side) => isOf(known, side));
   const found = sides.find((side) => isOf(inner, side));
   if (before === undefined || found === undefined) return [];
-  const type = comparisonType(before.type, found.type);
-  return type.kind === 'time' ? [] : [{ before: convertedTo(type, before), inner: convertedTo(type, found) }];
+  const type = comparisonType(test.left.type, test.right.type);
+  return type.kind === 'time' ? [] : [{ before: convertedTo(type, before), inner: convertedTo(type, found), type }];
 }

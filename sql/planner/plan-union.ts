@@ -1,52 +1,71 @@
 import { SqlError } from '#kit/sql/errors';
-import { Limit, Distinct, Union } from '#sql/executor/simple-steps';
 import type { PlanNode } from '#sql/executor/plan-node';
+import { Project } from '#sql/executor/project';
+import { Distinct, Limit, Union } from '#sql/executor/simple-steps';
 import { Sort } from '#sql/executor/sort';
-import type { OrderNode, UnionNode } from '#sql/parser/ast';
-import { commonType } from '#sql/values/sql-type';
+import { compile } from '#sql/expressions/compile';
+import { Scope } from '#sql/expressions/scope';
+import type { OrderNode, QueryNode, UnionNode } from '#sql/parser/ast';
+import { commonType } from '#sql/values/common-type';
 
 import type { PlannedQuery, Planner, ResultColumn } from './planner';
+import { positionIn } from './select-list';
 
-export function planUnion(planner: Planner, { left, right, isAll, order, limit }: UnionNode): PlannedQuery {
-  const queries = [planner.plan(left), planner.plan(right)] as const;
-  const [first, second] = queries;
-  if (first.columns.length !== second.columns.length)
-    throw new SqlError(1222, '21000', 'The used SELECT statements have a different number of columns');
-  const columns = first.columns.map(({ name, type }, i) => ({
-    name,
-    type: commonType([type, second.columns[i]!.type]),
-  }));
-  const types = queries.map((query) => query.columns.map(({ type }) => type));
-  let node: PlanNode = new Union(
-    queries.map((query) => query.node),
-    types,
-    columns.map(({ type }) => type),
-  );
-  if (!isAll) node = new Distinct(node, columns.length);
-  const limits = planner.limitOf(limit);
-  if (order.length > 0)
-    node = new Sort(
-      node,
-      order.map((each) => ({ ...columnOf(each, columns), isDescending: each.isDescending })),
-      limits === undefined ? Infinity : limits.count + limits.offset,
-    );
-  if (limits !== undefined) node = new Limit(node, limits.offset, limits.count);
-  return { columns, node };
+/** @param scope a scope without tables, through which the operands reach the enclosing query */
+export function planUnion(planner: Planner, union: UnionNode, scope: Scope): PlannedQuery {
+  const operands = operandsOf(union);
+  const queries = operands.map(({ query }) => planner.plan(query, scope));
+  const columns = commonColumns(queries);
+  const types = columns.map(({ type }) => type);
+  const planned = queries.map((query) => ({ node: query.node, types: query.columns.map(({ type }) => type) }));
+  // A `UNION` without `ALL` removes the duplicates of all operands before it.
+  const distinct = planned.splice(0, operands.findLastIndex(({ isDistinct }) => isDistinct) + 1);
+  if (distinct.length > 0) planned.unshift({ node: new Distinct(new Union(distinct, types), types), types });
+  let node = planned.length === 1 ? planned[0]!.node : new Union(planned, types);
+  const limit = planner.limitOf(union.limit);
+  if (union.order.length > 0)
+    node = sorted(planner, { columns, node }, union.order, limit === undefined ? Infinity : limit.count + limit.offset);
+  return { columns, node: limit === undefined ? node : new Limit(node, limit.offset, limit.count) };
 }
 
-/** Resolves a key of a union's `ORDER BY`, which must be the name or position of an output column. */
-function columnOf(
-  { expression }: OrderNode,
-  columns: readonly ResultColumn[],
-): { readonly slot: number; readonly type: ResultColumn['type'] } {
-  const slot =
-    expression.kind === 'literal' && typeof expression.value === 'bigint'
-      ? Number(expression.value) - 1
-      : expression.kind === 'column'
-        ? columns.findIndex(({ name }) => name.toLowerCase() === expression.name.toLowerCase())
-        : -1;
-  const column = columns[slot];
-  if (column === undefined)
-    throw new SqlError(1054, '42S22', 'Unknown column in the ORDER BY of a UNION: name one of its columns');
-  return { slot, type: column.type };
+/** Flattens a chain of unions. It can be very long, so this is a loop. */
+function operandsOf(union: UnionNode): readonly { readonly query: QueryNode; readonly isDistinct: boolean }[] {
+  const found = [];
+  let query: QueryNode = union;
+  do {
+    found.push({ query: query.right, isDistinct: !query.isAll });
+    query = query.left;
+  } while (query.kind === 'union' && query.order.length === 0 && query.limit === undefined);
+  return [{ query, isDistinct: false }, ...found.reverse()];
+}
+
+function commonColumns(queries: readonly PlannedQuery[]): readonly ResultColumn[] {
+  const { columns } = queries[0]!;
+  if (queries.some((query) => query.columns.length !== columns.length))
+    throw new SqlError(1222, '21000', 'The used SELECT statements have a different number of columns');
+  return columns.map(({ name }, i) => {
+    const all = queries.map((query) => query.columns[i]!);
+    return {
+      name,
+      type: commonType(all.map(({ type }) => type)),
+      isNotNull: all.every(({ isNotNull }) => isNotNull === true),
+    };
+  });
+}
+
+/** The `ORDER BY` of a union sees only the columns of the result. */
+function sorted(planner: Planner, query: PlannedQuery, order: readonly OrderNode[], maxRows: number): PlanNode {
+  const columns = query.columns.map((column, slot) => ({ ...column, slot }));
+  const source = { alias: '', bit: 1, columns };
+  const scope = new Scope([source]);
+  const values = columns.map((column) => scope.read({ source, column }));
+  const keys = order.map(
+    ({ expression }) =>
+      positionIn(expression, values, 'order clause') ?? compile(expression, planner.context(scope, 'order clause')),
+  );
+  return new Sort(
+    new Project(query.node, [...values, ...keys]),
+    keys.map(({ type }, i) => ({ slot: columns.length + i, type, isDescending: order[i]!.isDescending })),
+    maxRows,
+  );
 }

@@ -1,10 +1,10 @@
-import type { Schema } from '#kit/sql/schema';
+import type { Schema, View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import type { Execution, PlanNode } from '#sql/executor/plan-node';
 import type { CompileContext, SessionFacts } from '#sql/expressions/compile-context';
 import type { Expression } from '#sql/expressions/expression';
-import type { Scope } from '#sql/expressions/scope';
-import type { ExpressionNode, LimitNode, QueryNode, TableName } from '#sql/parser/ast';
+import type { ColumnOrigin, Scope, SourceColumn } from '#sql/expressions/scope';
+import type { ExpressionNode, LimitNode, OutputNode, QueryNode, SourceNode, TableName } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 
 /** A column of a result. */
@@ -19,16 +19,23 @@ export interface ResultColumn {
   readonly isNotNull?: boolean;
 }
 
-export interface ColumnOrigin {
-  readonly table: Table;
-  /** The id of the column in `table`. */
-  readonly column: number;
-}
-
 /** An executable query. Its rows can have extra values after the result columns, such as sort keys. */
 export interface PlannedQuery {
   readonly columns: readonly ResultColumn[];
   readonly node: PlanNode;
+  /**
+   * Plans the query again with more conditions. Missing if they would change the other rows, as with a limit.
+   * @param conditionsOn builds the conditions from the expressions of the columns
+   */
+  readonly filtered?: (conditionsOn: (outputs: readonly Expression[]) => readonly Expression[]) => PlanNode;
+}
+
+/** Learns what the names in the text of a query mean. */
+export interface NameObserver {
+  star(node: OutputNode & { readonly kind: 'all' }, columns: readonly SourceColumn[]): void;
+  table(node: SourceNode & { readonly kind: 'table' }, database: string): void;
+  /** Is called for each view that the query reads, also through other views. */
+  view(view: View): void;
 }
 
 /** What a query can use besides the tables of the schema. */
@@ -48,7 +55,15 @@ export interface PlannerEnvironment {
 /** The interface through which the sub-planners (for `SELECT`, `UNION` and `FROM`) call back into the query planner. */
 export interface Planner {
   readonly environment: PlannerEnvironment;
+  readonly names: NameObserver | undefined;
+  /** The tables that the planned queries read, also through views and subqueries. */
+  readonly tables: Set<Table>;
   databaseOf(table: TableName): string;
+  /** @throws SqlError 1146 if there is no such table, 1235 if it is a view */
+  tableToWrite(table: TableName): Table;
+  findView(table: TableName): View | undefined;
+  /** @throws SqlError 1356 if the view refers to a table or column that no longer exists */
+  planView(view: View): PlannedQuery;
   virtualTable(table: TableName): PlannedQuery | undefined;
   /** @param around the scope of the enclosing query, if this is a subquery in an expression */
   plan(query: QueryNode, around?: Scope): PlannedQuery;
@@ -58,3 +73,5 @@ export interface Planner {
   /** @returns `undefined` if there is no limit */
   limitOf(node: LimitNode | undefined): { readonly count: number; readonly offset: number } | undefined;
 }
+
+export type { ColumnOrigin };

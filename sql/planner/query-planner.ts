@@ -1,25 +1,81 @@
-import { unsupported } from '#kit/sql/errors';
+import { SqlError, unsupported } from '#kit/sql/errors';
+import type { View } from '#kit/sql/schema';
+import type { Table } from '#kit/sql/table';
+import { isSameName, tableNamed } from '#sql/catalogue/schema';
 import { collectRows } from '#sql/executor/plan-node';
 import type { CompileContext, PlannedSubquery } from '#sql/expressions/compile-context';
 import { compile } from '#sql/expressions/compile';
 import type { Expression } from '#sql/expressions/expression';
 import { Scope } from '#sql/expressions/scope';
-import type { ExpressionNode, LimitNode, QueryNode, TableName } from '#sql/parser/ast';
+import type { AggregateNode, ExpressionNode, LimitNode, QueryNode, TableName } from '#sql/parser/ast';
+import { parse } from '#sql/parser/parse';
 import { toInteger } from '#sql/values/convert';
 
-import type { PlannedQuery, Planner, PlannerEnvironment } from './planner';
+import type { NameObserver, PlannedQuery, Planner, PlannerEnvironment } from './planner';
 import { planSelect } from './plan-select';
 import { planUnion } from './plan-union';
+
+/** How deep views can be nested, and how many one statement can read. Planning does not pause, so it must be short. */
+const VIEW_DEPTH_MAX = 32;
+const VIEWS_MAX = 256;
+/** The errors for an unknown table, column and function. */
+const UNKNOWN_NAMES = [1146, 1054, 1109, 1305];
+
+const parsedViews = new WeakMap<View, QueryNode>();
 
 /** Plans the queries of one statement. */
 export class QueryPlanner implements Planner {
   /** Whether this planner has planned a subquery inside an expression. */
   hasSubqueries = false;
 
-  constructor(readonly environment: PlannerEnvironment) {}
+  readonly tables = new Set<Table>();
+  /** The views whose queries are being planned. The innermost is the last. */
+  private readonly openViews: View[] = [];
+  private viewsLeft = VIEWS_MAX;
+
+  constructor(
+    readonly environment: PlannerEnvironment,
+    private readonly observer?: NameObserver,
+  ) {}
+
+  get names(): NameObserver | undefined {
+    return this.openViews.length === 0 ? this.observer : undefined;
+  }
 
   databaseOf({ database }: TableName): string {
-    return database ?? this.environment.session.database;
+    return database ?? this.openViews.at(-1)?.database ?? this.environment.session.database;
+  }
+
+  tableToWrite(table: TableName): Table {
+    if (this.findView(table) !== undefined) throw unsupported(`writes to views: '${table.name}' is a view`);
+    return tableNamed(this.environment.schema, this.databaseOf(table), table.name);
+  }
+
+  findView(table: TableName): View | undefined {
+    return this.environment.schema.views?.find(
+      ({ database, name }) => isSameName(name, table.name) && isSameName(database, this.databaseOf(table)),
+    );
+  }
+
+  planView(view: View): PlannedQuery {
+    const { database, name, columns } = view;
+    this.observer?.view(view);
+    if (this.openViews.includes(view))
+      throw new SqlError(1462, 'HY000', `\`${database}\`.\`${name}\` contains view recursion`);
+    if (this.openViews.length === VIEW_DEPTH_MAX) throw unsupported(`more than ${VIEW_DEPTH_MAX} nested views`);
+    if (--this.viewsLeft < 0) throw unsupported(`more than ${VIEWS_MAX} views in a statement`);
+    if (!parsedViews.has(view)) parsedViews.set(view, parse(view.query).node as QueryNode);
+    this.openViews.push(view);
+    try {
+      const query = this.plan(parsedViews.get(view)!);
+      return { ...query, columns: query.columns.map((column, i) => ({ ...column, name: columns[i]! })) };
+    } catch (error) {
+      if (!(error instanceof SqlError) || !UNKNOWN_NAMES.includes(error.code)) throw error;
+      const message = `View '${database}.${name}' references invalid table(s) or column(s): ${error.message}`;
+      throw new SqlError(1356, 'HY000', message);
+    } finally {
+      this.openViews.pop();
+    }
   }
 
   virtualTable(table: TableName): PlannedQuery | undefined {
@@ -33,7 +89,8 @@ export class QueryPlanner implements Planner {
 
   private planIn(query: QueryNode, around: Scope | undefined): { readonly query: PlannedQuery; readonly scope: Scope } {
     if (query.kind === 'select') return planSelect(this, query, around);
-    return { query: planUnion(this, query), scope: new Scope([], around) };
+    const scope = new Scope([], around);
+    return { query: planUnion(this, query, scope), scope };
   }
 
   context(scope: Scope, place?: string): CompileContext {
@@ -43,15 +100,38 @@ export class QueryPlanner implements Planner {
       session,
       parameters,
       planQuery: (query, around) => this.subquery(query, around),
+      aggregate: (node) => this.aggregate(node, scope),
       ...(place !== undefined && { place }),
     };
+  }
+
+  /** An aggregate whose arguments have only columns of an enclosing query belongs to that query. */
+  private aggregate(node: AggregateNode, scope: Scope): Expression {
+    const { parent, aggregate } = scope;
+    if (parent?.aggregate !== undefined && this.isOuter(node, scope))
+      return scope.fromParent(this.aggregate(node, parent));
+    if (aggregate === undefined) throw new SqlError(1111, 'HY000', 'Invalid use of group function');
+    return aggregate(node);
+  }
+
+  private isOuter(node: AggregateNode, scope: Scope): boolean {
+    const trial = new Scope(scope.sources, scope.parent);
+    const alias = (name: string): Expression | undefined =>
+      scope.countOf(name) === 1 ? undefined : scope.alias?.(name);
+    const context = { ...this.context(trial), alias };
+    const uses = node.arguments.reduce((mask, argument) => mask | compile(argument, context).uses, 0);
+    return uses === 0 && trial.isCorrelated;
   }
 
   private subquery(query: QueryNode, around: Scope): PlannedSubquery {
     this.hasSubqueries = true;
     const { query: planned, scope } = this.planIn(query, around);
-    const rows = (maxRows: number): ReturnType<PlannedSubquery['rows']> =>
-      collectRows(planned.node, this.environment.execution(), maxRows);
+    const rows = (maxRows: number): ReturnType<PlannedSubquery['rows']> => {
+      const execution = this.environment.execution();
+      // The rows of a correlated subquery are dropped before it runs again.
+      const memory = scope.isCorrelated ? execution.memory.temporary() : execution.memory;
+      return collectRows(planned.node, { ...execution, memory }, maxRows);
+    };
     return { columns: planned.columns, scope, rows };
   }
 
@@ -60,7 +140,8 @@ export class QueryPlanner implements Planner {
     if (node === undefined) return [];
     if (node.kind === 'logical' && node.operator === 'AND')
       return [...this.conditions(node.left, scope, place), ...this.conditions(node.right, scope, place)];
-    return [compile(node, this.context(scope, place))];
+    const condition = compile(node, this.context(scope, place));
+    return condition.conjuncts ?? [condition];
   }
 
   /** @returns `undefined` if there is no limit */

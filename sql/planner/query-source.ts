@@ -4,12 +4,13 @@ import type { ScopeColumn, ScopeSource } from '#sql/expressions/scope';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 
-/** One source of a `FROM` clause: a table or a derived table. */
+/** One source of a `FROM` clause: a table, or a derived table. A view counts as a derived table. */
 export interface QuerySource extends ScopeSource {
   /** The table. Missing if the source is a derived table. */
   readonly table?: Table;
-  /** The plan of a derived table. It yields rows in the layout of the enclosing query. */
-  readonly derived?: PlanNode;
+  /** Plans a derived table, which can omit rows that fail `conditions`. */
+  readonly derived?: (conditions: readonly Expression[]) => PlanNode;
+  readonly isView?: boolean;
   /** The position of the source's first value in the rows of the query. */
   readonly offset: number;
   /** The number of values that the source adds to a row. For a table, these are its columns and the row's handle. */
@@ -41,5 +42,7 @@ export function columnsOfTable(table: Table, offset: number): readonly ScopeColu
     name: table.columns[id]!.name,
     type: valueTypeOf(table.columns[id]!.type),
     slot: offset + id,
+    origin: { table, column: id },
+    isNotNull: !table.columns[id]!.isNullable,
   }));
 }

@@ -1,9 +1,14 @@
 import { SqlError } from '#kit/sql/errors';
 import type { View } from '#kit/sql/schema';
-import type { QueryNode } from '#sql/parser/ast';
+import { isSameName } from '#sql/catalogue/schema';
+import type { QueryNode, Span } from '#sql/parser/ast';
 import { parse } from '#sql/parser/parse';
+import { TokenStream } from '#sql/parser/token-stream';
 
-import type { Planner, ResultColumn } from './planner';
+import type { NameObserver, Planner, ResultColumn } from './planner';
+import { QueryPlanner } from './query-planner';
+
+const NAME_LENGTH_MAX = 64;
 
 /** A view as `CREATE VIEW` states it. */
 export interface ViewDefinition extends Omit<View, 'columns'> {
@@ -11,18 +16,66 @@ export interface ViewDefinition extends Omit<View, 'columns'> {
 }
 
 /**
- * Checks the query of a new view against the planner's schema, and returns the view to store.
+ * Checks the query of a new view against the planner's schema, and returns the view to store. The stored query keeps
+ * its meaning: it has no `*`, and it names the database of each table that is not in the view's database.
  * @throws SqlError if the query is invalid
  */
-export function resolveView(planner: Planner, { database, name, columns, query }: ViewDefinition): View {
-  const found = planner.plan(parse(query).node as QueryNode).columns;
+export function resolveView({ environment }: Planner, { database, name, columns, query }: ViewDefinition): View {
+  for (const tokens = new TokenStream(query); !tokens.isAtEnd;)
+    if (['variable', 'parameter'].includes(tokens.take().kind))
+      throw new SqlError(1351, 'HY000', "View's SELECT contains a variable or parameter");
+  const names = new NameRewriter(database, name);
+  const found = new QueryPlanner(environment, names).plan(parse(query).node as QueryNode).columns;
   if (columns !== undefined && columns.length !== found.length)
     throw new SqlError(1353, 'HY000', "View's SELECT and view's field list have different column counts");
-  return { database, name, query, columns: columns ?? found.map((column) => column.name) };
+  const chosen = columns ?? found.map((column, i) => (isValidName(column.name) ? column.name : `Name_exp_${i + 1}`));
+  const twice = chosen.find((column, i) => chosen.findIndex((other) => isSameName(other, column)) < i);
+  if (twice !== undefined) throw new SqlError(1060, '42S21', `Duplicate column name '${twice}'`);
+  return { database, name, query: names.rewrite(query), columns: chosen };
 }
 
 /** @throws SqlError 1356 if the view refers to a table or column that no longer exists */
 export function columnsOfView(planner: Planner, view: View): readonly ResultColumn[] {
-  const { columns } = planner.plan(parse(view.query).node as QueryNode);
-  return columns.map((column, i) => ({ ...column, name: view.columns[i]! }));
+  return planner.planView(view).columns;
+}
+
+function isValidName(name: string): boolean {
+  return name.length > 0 && name.length <= NAME_LENGTH_MAX && !name.endsWith(' ');
+}
+
+function quoted(...names: readonly string[]): string {
+  return names.map((name) => `\`${name.replaceAll('`', '``')}\``).join('.');
+}
+
+/** Collects what the names of a view's query mean now, and writes that into its text. */
+class NameRewriter implements NameObserver {
+  /** The replacements by their offsets, because a node can be planned more than once. */
+  private readonly edits = new Map<number, Span & { readonly text: string }>();
+
+  constructor(
+    private readonly database: string,
+    private readonly name: string,
+  ) {}
+
+  readonly star: NameObserver['star'] = ({ span }, columns) => {
+    if (span === undefined) return;
+    const text = columns.map(({ source, column }) => quoted(source.alias, column.name)).join(', ');
+    this.edits.set(span.at, { ...span, text });
+  };
+
+  readonly table: NameObserver['table'] = ({ span, table: { name } }, database) => {
+    const text = isSameName(database, this.database) ? quoted(name) : quoted(database, name);
+    this.edits.set(span!.at, { ...span!, text });
+  };
+
+  view({ database, name }: View): void {
+    if (isSameName(database, this.database) && isSameName(name, this.name))
+      throw new SqlError(1462, 'HY000', `${quoted(database, name)} contains view recursion`);
+  }
+
+  rewrite(query: string): string {
+    return [...this.edits.values()]
+      .sort((left, right) => right.at - left.at)
+      .reduce((sql, { at, end, text }) => sql.slice(0, at) + text + sql.slice(end), query);
+  }
 }

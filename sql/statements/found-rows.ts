@@ -28,7 +28,7 @@ export function planRowsToChange(
   const { scope, width } = built;
   const conditions = planner.conditions(where, scope, 'where clause');
   const keys = order.map(({ expression, isDescending }) => ({
-    expression: compile(expression, planner.context(scope)),
+    expression: compile(expression, planner.context(scope, 'order clause')),
     isDescending,
   }));
   // Writing a row needs all of its columns, so mark them all as used.

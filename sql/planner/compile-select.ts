@@ -1,0 +1,134 @@
+import { SqlError } from '#kit/sql/errors';
+import { type Aggregate, type OrderedBy, makeAggregate } from '#sql/expressions/aggregates';
+import type { CompileContext } from '#sql/expressions/compile-context';
+import { compile } from '#sql/expressions/compile';
+import type { Expression } from '#sql/expressions/expression';
+import type { Scope } from '#sql/expressions/scope';
+import type { AggregateNode, ExpressionNode, SelectNode } from '#sql/parser/ast';
+
+import type { BuiltSources } from './build-sources';
+import type { Planner } from './planner';
+import { type Output, outputNamed, outputsOf, positionIn } from './select-list';
+
+/** The clauses of a `SELECT`, with their names resolved. */
+export interface CompiledSelect {
+  readonly node: SelectNode;
+  readonly built: BuiltSources;
+  readonly where: readonly Expression[];
+  readonly outputs: readonly Output[];
+  readonly groupBy: readonly Expression[];
+  readonly aggregates: readonly Aggregate[];
+  readonly isGrouped: boolean;
+  readonly having: Expression | undefined;
+  readonly order: readonly OrderedBy[];
+  readonly limit: ReturnType<Planner['limitOf']>;
+  /** The positions of the columns that `ON` and `WHERE` use. */
+  readonly conditionSlots: ReadonlySet<number>;
+  /** The positions of the columns that the other clauses use. */
+  readonly resultSlots: ReadonlySet<number>;
+}
+
+interface NamedOutput extends Output {
+  readonly hasAggregate: boolean;
+}
+
+/**
+ * Resolves the names of a `SELECT` by the rules of MySQL. A name can mean a column of a table, or of the select list.
+ * The table comes first, except for a key of `ORDER BY` that is only a name, and for a name in `HAVING` that is outside
+ * of aggregates and is not grouped.
+ */
+export class SelectCompiler {
+  private readonly scope: Scope;
+  private readonly aggregates: Aggregate[] = [];
+  private readonly outputs: NamedOutput[] = [];
+
+  constructor(
+    private readonly planner: Planner,
+    private readonly node: SelectNode,
+    private readonly built: BuiltSources,
+  ) {
+    this.scope = built.scope;
+  }
+
+  compile(): CompiledSelect {
+    const { node, planner, built, scope, outputs, aggregates } = this;
+    const where = planner.conditions(node.where, scope, 'where clause');
+    const conditionSlots = scope.takeUsedSlots();
+    scope.alias = (name) => outputNamed(outputs, name, 'field list')?.expression;
+    scope.aggregate = (aggregate) => this.aggregate(aggregate);
+    const context = planner.context(scope);
+    for (const output of node.output) {
+      const before = aggregates.length;
+      for (const found of outputsOf(planner, built, output, context))
+        outputs.push({ ...found, hasAggregate: aggregates.length > before });
+    }
+    const groupBy = this.withoutAggregates(() => node.groupBy.map((key) => this.groupKey(key)));
+    const having = node.having && this.having(node.having, groupBy);
+    const order = node.order.map((key) => ({ ...key, expression: this.orderKey(key.expression) }));
+    const isGrouped = groupBy.length > 0 || aggregates.length > 0;
+    const [limit, resultSlots] = [planner.limitOf(node.limit), scope.takeUsedSlots()];
+    const clauses = { where, outputs, groupBy, having, order, limit };
+    return { node, built, aggregates, isGrouped, conditionSlots, resultSlots, ...clauses };
+  }
+
+  /** Compiles an aggregate call. In a grouped row, its result follows the columns of the tables. */
+  private aggregate(node: AggregateNode): Expression {
+    const aggregate = this.withoutAggregates(() => {
+      const inside = this.columnsFirst('field list');
+      const operands = node.arguments.map((argument) => compile(argument, inside));
+      const order = node.order.map(({ expression, isDescending }) => ({
+        expression: positionIn(expression, operands, 'order clause') ?? compile(expression, inside),
+        isDescending,
+      }));
+      return makeAggregate(node, operands, order);
+    });
+    const slot = this.built.width + this.aggregates.length;
+    this.aggregates.push(aggregate);
+    return { type: aggregate.type, evaluate: (row) => row[slot]!, uses: 0, isConstant: false, subqueries: [] };
+  }
+
+  private withoutAggregates<Result>(work: () => Result): Result {
+    const { aggregate } = this.scope;
+    this.scope.aggregate = undefined;
+    const result = work();
+    this.scope.aggregate = aggregate;
+    return result;
+  }
+
+  /** A context in which a name means a column of the select list only if no table has such a column. */
+  private columnsFirst(place: string): CompileContext {
+    const alias = (name: string): Expression | undefined => {
+      const found = this.scope.countOf(name) === 1 ? undefined : outputNamed(this.outputs, name, place);
+      if (found?.hasAggregate === true && this.scope.aggregate === undefined) throw cannotGroup(found);
+      return found?.expression;
+    };
+    return { ...this.planner.context(this.scope, place), alias };
+  }
+
+  private groupKey(node: ExpressionNode): Expression {
+    const position = positionIn(node, this.outputs, 'group statement');
+    if (position?.hasAggregate === true) throw cannotGroup(position);
+    return position?.expression ?? compile(node, this.columnsFirst('group statement'));
+  }
+
+  private having(node: ExpressionNode, groupBy: readonly Expression[]): Expression {
+    const alias = (name: string): Expression | undefined => {
+      const slot = this.scope.countOf(name) === 1 ? this.scope.findOwn({ name })!.column.slot : undefined;
+      const grouped = slot === undefined ? undefined : groupBy.find((key) => key.slot === slot);
+      return grouped ?? outputNamed(this.outputs, name, 'having clause')?.expression;
+    };
+    return compile(node, { ...this.planner.context(this.scope, 'having clause'), alias });
+  }
+
+  private orderKey(node: ExpressionNode): Expression {
+    const output =
+      node.kind === 'column' && node.table === undefined
+        ? outputNamed(this.outputs, node.name, 'order clause')
+        : positionIn(node, this.outputs, 'order clause');
+    return output?.expression ?? compile(node, this.columnsFirst('order clause'));
+  }
+}
+
+function cannotGroup({ column }: Output): SqlError {
+  return new SqlError(1056, '42000', `Can't group on '${column.name}'`);
+}

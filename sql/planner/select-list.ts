@@ -1,0 +1,72 @@
+import { SqlError, unknownColumn } from '#kit/sql/errors';
+import type { CompileContext } from '#sql/expressions/compile-context';
+import { compile } from '#sql/expressions/compile';
+import type { Expression } from '#sql/expressions/expression';
+import type { SourceColumn } from '#sql/expressions/scope';
+import type { ExpressionNode, OutputNode } from '#sql/parser/ast';
+
+import type { BuiltSources } from './build-sources';
+import type { Planner, ResultColumn } from './planner';
+
+/** One column of a select list. */
+export interface Output {
+  readonly column: ResultColumn;
+  readonly expression: Expression;
+}
+
+/** Compiles one item of a select list. A `*` has several columns. */
+export function outputsOf(
+  planner: Planner,
+  built: BuiltSources,
+  output: OutputNode,
+  context: CompileContext,
+): readonly Output[] {
+  if (output.kind === 'all') {
+    const columns = columnsOfStar(built, output.table);
+    planner.names?.star(output, columns);
+    return columns.map((found) => ({ column: resultColumn(found), expression: built.scope.read(found) }));
+  }
+  const { expression: node, alias, text } = output;
+  const expression = compile(node, context);
+  const found = node.kind === 'column' ? built.scope.findOwn(node) : undefined;
+  const column = found ? resultColumn(found) : { isNotNull: isNeverNull(node) };
+  return [{ column: { ...column, name: alias ?? text, type: expression.type }, expression }];
+}
+
+function columnsOfStar({ shown, sources }: BuiltSources, table: string | undefined): readonly SourceColumn[] {
+  if (table === undefined && shown.length === 0) throw new SqlError(1096, 'HY000', 'No tables used');
+  if (table === undefined) return shown;
+  const source = sources.find(({ alias }) => alias.toLowerCase() === table.toLowerCase());
+  if (source === undefined) throw new SqlError(1051, '42S02', `Unknown table '${table}'`);
+  return source.columns.map((column) => ({ source, column }));
+}
+
+function resultColumn({ source, column: { name, type, origin, isNotNull = false } }: SourceColumn): ResultColumn {
+  return { name, type, table: source.alias, isNotNull, ...(origin && { origin }) };
+}
+
+function isNeverNull(node: ExpressionNode): boolean {
+  if (node.kind === 'literal') return node.value !== null;
+  return node.kind === 'is' || node.kind === 'exists' || (node.kind === 'aggregate' && node.aggregate.name === 'COUNT');
+}
+
+/** Resolves a position, as in `ORDER BY 2`. `undefined` if the node is something else. */
+export function positionIn<Item>(node: ExpressionNode, items: readonly Item[], place: string): Item | undefined {
+  if (node.kind !== 'literal' || typeof node.value !== 'bigint' || node.value < 0n) return undefined;
+  const found = items[Number(node.value) - 1];
+  if (found === undefined) throw unknownColumn(String(node.value), place);
+  return found;
+}
+
+/** @throws SqlError 1052 if two different columns of tables have this name in the select list */
+export function outputNamed<Item extends Output>(
+  outputs: readonly Item[],
+  name: string,
+  place: string,
+): Item | undefined {
+  const found = outputs.filter(({ column }) => column.name.toLowerCase() === name.toLowerCase());
+  const computed = found.find(({ expression }) => expression.slot === undefined);
+  if (computed === undefined && found.some(({ expression }) => expression.slot !== found[0]!.expression.slot))
+    throw new SqlError(1052, '23000', `Column '${name}' in ${place} is ambiguous`);
+  return computed ?? found[0];
+}
