@@ -24,7 +24,24 @@ export interface TableJob extends Job {
   readonly kind: 'deleteTable';
 }
 
-export type SchemaJob = IndexJob | ColumnJob | TableJob;
+/**
+ * Removes what a statement of several steps has prepared. The last step of the statement deletes this job, so it runs
+ * only if the statement fails or its node dies.
+ */
+export interface UndoJob extends Job {
+  readonly kind: 'undo';
+  /** Identifies the statement in the cluster. */
+  readonly statement: string;
+  /** The ids of the tables that no other statement may change meanwhile. The statement may block their writes. */
+  readonly tables: readonly number[];
+  /** The ids of the new columns and indexes of the table `tableId`. */
+  readonly columns: readonly number[];
+  readonly indexes: readonly number[];
+  /** The id under which the statement copies the table. */
+  readonly copyId?: number;
+}
+
+export type SchemaJob = IndexJob | ColumnJob | TableJob | UndoJob;
 
 /** A stored query. */
 export interface View {

@@ -52,6 +52,8 @@ export interface Index {
   /** For each column: how many characters or bytes of a value the index has, or 0 for all. Missing: all. */
   readonly prefixLengths?: readonly number[];
   readonly comment?: string;
+  /** Whether the index was added for a foreign key. It is dropped when another key begins with its columns. */
+  readonly isImplicit?: boolean;
 }
 
 export type ReferentialAction = 'restrict' | 'no action' | 'cascade' | 'set null';

@@ -1,5 +1,6 @@
 import { Backoff } from '#cluster/client/backoff';
 import { SqlError, tableChanged } from '#kit/sql/errors';
+import { type Schema, withTable } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import type { Interruption } from '#sql/executor/interruption';
 
@@ -26,4 +27,14 @@ export class TableBlocked extends SqlError {
       await backoff.wait();
     }
   }
+}
+
+/** Blocks the writes of the tables with these ids, or ends the block. */
+export function withBlock(schema: Schema, ids: readonly number[], isBlocked: boolean): Schema {
+  return schema.tables
+    .filter((table) => ids.includes(table.id) && (table.isBlocked ?? false) !== isBlocked)
+    .reduce(
+      (before, { isBlocked: _, ...table }) => withTable(before, isBlocked ? { ...table, isBlocked } : table),
+      schema,
+    );
 }

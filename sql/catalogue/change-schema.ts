@@ -1,14 +1,25 @@
 import { Backoff } from '#cluster/client/backoff';
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import { SqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { nodesBehind } from '#labs/lab6b/nodes-behind';
+import type { Interruption } from '#sql/executor/interruption';
 
 import { nowOf, readLeases, untilLoaded } from './leases';
 import { withFormat } from './row-format';
-import { SCHEMA_KEY, encodeSchema } from './schema';
+import { SCHEMA_KEY, encodeSchema, isSameValue } from './schema';
 import { type SchemaNode, readSchema } from './schema-node';
+
+export interface ChangeOptions {
+  /** Ends the wait for other nodes. */
+  readonly interruption?: Interruption;
+  /** Writes other keys in the transaction of the change. */
+  readonly write?: (transaction: ClientTransaction, edited: Schema) => Promise<void>;
+  /** Is called when the change has taken effect. An error after that does not undo it. */
+  readonly onCommit?: () => void;
+}
 
 /**
  * Makes the next version of the schema.
@@ -16,10 +27,35 @@ import { type SchemaNode, readSchema } from './schema-node';
  *   times
  * @throws what `edit` throws; SqlError 1205 if a node keeps an old definition for too long
  */
-export async function changeSchema(node: SchemaNode, edit: (schema: Schema) => Schema): Promise<void> {
+export function changeSchema(
+  node: SchemaNode,
+  edit: (schema: Schema) => Schema,
+  options: ChangeOptions = {},
+): Promise<void> {
+  return repeatUntil(node, () => attempt(node, edit, options), options.interruption);
+}
+
+/** Waits until no node can write the tables with an older definition. @throws SqlError 1205 if that takes too long */
+export function untilNoneBehind(node: SchemaNode, tables: readonly Table[], interruption: Interruption): Promise<void> {
+  const isReached = async (): Promise<boolean> => {
+    const transaction = await node.client.begin();
+    const leases = await readLeases(transaction);
+    transaction.rollback();
+    const now = { nowMs: nowOf(transaction), commitMs: node.times.commitMs };
+    return tables.every((table) => nodesBehind(table, leases, now).length === 0);
+  };
+  return repeatUntil(node, isReached, interruption);
+}
+
+/** Calls `isDone` until it returns `true`. @throws SqlError 1205 after the time `changeMs` */
+export async function repeatUntil(
+  node: SchemaNode,
+  isDone: () => Promise<boolean>,
+  interruption?: Interruption,
+): Promise<void> {
   const deadline = node.runtime.now() + node.times.changeMs;
   const backoff = new Backoff(node.runtime);
-  while (!(await attempt(node, edit))) {
+  while (!(await isDone())) {
     if (node.runtime.now() > deadline)
       throw new SqlError(
         1205,
@@ -28,6 +64,7 @@ export async function changeSchema(node: SchemaNode, edit: (schema: Schema) => S
       );
     await node.refresh();
     await backoff.wait();
+    interruption?.throwIfAborted();
   }
 }
 
@@ -35,7 +72,11 @@ export async function changeSchema(node: SchemaNode, edit: (schema: Schema) => S
  * @returns `false` if a node still uses an old definition of a changed table, or if a concurrent schema change
  *   committed first
  */
-async function attempt(node: SchemaNode, edit: (schema: Schema) => Schema): Promise<boolean> {
+async function attempt(
+  node: SchemaNode,
+  edit: (schema: Schema) => Schema,
+  { write, onCommit }: ChangeOptions,
+): Promise<boolean> {
   const transaction = await node.client.begin();
   const old = await readSchema(transaction);
   const edited = edit(old);
@@ -43,34 +84,22 @@ async function attempt(node: SchemaNode, edit: (schema: Schema) => Schema): Prom
     transaction.rollback();
     return true;
   }
-  const changed = old.tables.filter((table) => !edited.tables.some((other) => isSameDefinition(table, other)));
+  const tables = new Map(edited.tables.map((table) => [table.id, table]));
+  const changed = old.tables.filter((table) => !isSameValue(table, tables.get(table.id)));
   const leases = await readLeases(transaction);
   const now = { nowMs: nowOf(transaction), commitMs: node.times.commitMs };
   if (changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
     transaction.rollback();
     return false;
   }
+  if (write !== undefined) await write(transaction, edited);
   transaction.put(SCHEMA_KEY, encodeSchema(withFormat({ ...edited, version: old.version + 1 })));
   const outcome = await transaction.commit();
   if (outcome.kind === 'unknown')
     throw new OutcomeUnknown('the change of the schema has no answer: it may have taken effect');
   if (outcome.kind === 'aborted') return false;
+  onCommit?.();
   await node.refresh();
   await untilLoaded(node, old.version + 1);
   return true;
-}
-
-/**
- * Compares two table definitions by value, ignoring the order of fields. `edit` may return copies of tables that it did
- * not change.
- */
-function isSameDefinition(left: Table, right: Table): boolean {
-  return left === right || (left.id === right.id && sortedJson(left) === sortedJson(right));
-}
-
-function sortedJson(table: Table): string {
-  return JSON.stringify(table, (_, value: unknown) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-    return Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)));
-  });
 }

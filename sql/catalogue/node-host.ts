@@ -6,6 +6,7 @@ import type { Schema } from '#kit/sql/schema';
 import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
 import type { Index, Table } from '#kit/sql/table';
 import { Unavailable } from '#kit/unavailable';
+import type { Interruption } from '#sql/executor/interruption';
 import { readStoredRow } from '#sql/rows/read-row';
 import { RowWriter } from '#sql/rows/row-writer';
 
@@ -23,7 +24,11 @@ export class NodeHost implements SchemaHost {
   private conflicts = 0;
   private backoff: Backoff;
 
-  constructor(private readonly node: SchemaNode) {
+  /** @param interruption ends a backfill. Then the index is dropped again */
+  constructor(
+    private readonly node: SchemaNode,
+    private readonly interruption?: Interruption,
+  ) {
     this.backoff = new Backoff(node.runtime);
   }
 
@@ -45,6 +50,8 @@ export class NodeHost implements SchemaHost {
    * writes the table.
    */
   async beginBatch({ id, name }: Table): Promise<BackfillBatch> {
+    this.interruption?.throwIfAborted();
+    if (this.node.profile === 'production') await this.node.runtime.sleep(0);
     await this.node.refresh();
     const use = await this.node.begin();
     const table = use.schema.tables.find((other) => other.id === id);
@@ -107,7 +114,7 @@ export class NodeHost implements SchemaHost {
   }
 
   deleteEntries(table: Pick<Table, 'id'>, index: Pick<Index, 'id'>): Promise<void> {
-    return deleteRange(this.node.client, indexPrefix(table, index));
+    return deleteRange(this.node, indexPrefix(table, index));
   }
 
   async liveNodes(): Promise<readonly string[]> {

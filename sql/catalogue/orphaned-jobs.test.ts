@@ -4,7 +4,7 @@ import { transactionCalls } from '#cluster/transactions/transaction-service';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
 import { withTable } from '#kit/sql/schema';
-import { withIndex } from '#sql/statements/define-table';
+import { withIndex } from '#sql/table-definition/define-table';
 import { TestSession } from '#sql/testing/memory-sql';
 
 import { changeSchema } from './change-schema';

@@ -43,7 +43,7 @@ export class SchemaNode {
     readonly client: TransactionClient,
     readonly runtime: SqlRuntime,
     readonly times = SCHEMA_TIMES,
-    private readonly profile: Profile = 'course',
+    readonly profile: Profile = 'course',
   ) {
     this.id = Array.from({ length: 4 }, () => runtime.random(2 ** 16).toString(16)).join('');
   }

@@ -2,14 +2,21 @@ import type { SchemaJob } from '#kit/sql/schema';
 import { findJob } from '#kit/sql/schema';
 import { Unavailable } from '#kit/unavailable';
 import { adoptJob } from '#labs/lab6b/index-jobs';
+import type { Interruption } from '#sql/executor/interruption';
 
 import { NodeHost } from './node-host';
 import { runJob } from './run-jobs';
 import type { SchemaNode } from './schema-node';
 
+/** How soon a node looks again after it has found a new version, in milliseconds. The delay then grows by half. */
+const REFRESH_MS_MIN = 10;
+
 /** The background work of a node for the schema: it looks for new versions, renews the lease, and works on jobs. */
 export class SchemaUpkeep {
   private readonly running = new Map<SchemaJob, Promise<void>>();
+  /** The undo jobs of the statements that still run on this node. They must not begin. */
+  readonly suspended = new Set<SchemaJob>();
+  private statements = 0;
   private isStopping = false;
   private work: Promise<void> = Promise.resolve();
 
@@ -38,12 +45,17 @@ export class SchemaUpkeep {
   }
 
   /** Runs a job of this node to completion. If the job is already running, returns the promise of that run. */
-  run(job: SchemaJob): Promise<void> {
+  run(job: SchemaJob, interruption?: Interruption): Promise<void> {
     const same = findJob({ jobs: [...this.running.keys()] }, job);
     if (same !== undefined) return this.running.get(same)!;
-    const done = runJob(this.node, job).finally(() => this.running.delete(job));
+    const done = runJob(this.node, job, interruption).finally(() => this.running.delete(job));
     this.running.set(job, done);
     return done;
+  }
+
+  /** A number that no other statement of this node has. */
+  nextStatement(): number {
+    return ++this.statements;
   }
 
   runInBackground(job: SchemaJob): void {
@@ -53,11 +65,16 @@ export class SchemaUpkeep {
   private async refreshLoop(): Promise<void> {
     const { runtime, times } = this.node;
     let adoptAtMs = runtime.now() + times.adoptMs;
+    let [delayMs, known] = [times.refreshMs, this.node.current];
     while (!this.isStopping) {
-      await runtime.sleep(times.refreshMs);
+      await runtime.sleep(delayMs);
       if (this.isStopping) return;
+      delayMs = Math.min(times.refreshMs, Math.ceil(delayMs * 1.5));
       try {
         await this.node.refresh();
+        // Changes come in series, and each one waits until all nodes have loaded it.
+        if (this.node.profile === 'production' && this.node.current !== known) delayMs = REFRESH_MS_MIN;
+        known = this.node.current;
         if (runtime.now() < adoptAtMs) continue;
         adoptAtMs = runtime.now() + times.adoptMs;
         this.continueJobs().catch((error: Error) => this.logError(error));
@@ -74,6 +91,7 @@ export class SchemaUpkeep {
    */
   private async continueJobs(): Promise<void> {
     for (const job of this.node.current.jobs) {
+      if (findJob({ jobs: [...this.suspended] }, job) !== undefined) continue;
       const own = job.owner === this.node.id ? job : await adoptJob(new NodeHost(this.node), job);
       if (own !== undefined) this.runInBackground(own);
     }

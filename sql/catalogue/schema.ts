@@ -1,8 +1,10 @@
 import { bytesOf } from '#kit/bytes';
 import { unknownTable } from '#kit/sql/errors';
 import { catalogueKey } from '#kit/sql/keys';
-import type { Schema, View } from '#kit/sql/schema';
+import type { Schema, SchemaJob, View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
+
+import { withMark, withoutMark } from './later-features';
 
 export const SCHEMA_KEY = catalogueKey('schema');
 
@@ -11,13 +13,13 @@ export const DEFAULT_DATABASE = 'test';
 export const FIRST_SCHEMA: Schema = { version: 1, databases: [DEFAULT_DATABASE], tables: [], nextTableId: 1, jobs: [] };
 
 export function encodeSchema(schema: Schema): Uint8Array {
-  return bytesOf(JSON.stringify(schema));
+  return bytesOf(JSON.stringify(withMark(schema)));
 }
 
 const decoder = new TextDecoder();
 
 export function decodeSchema(bytes: Uint8Array | undefined): Schema {
-  return bytes === undefined ? FIRST_SCHEMA : (JSON.parse(decoder.decode(bytes)) as Schema);
+  return bytes === undefined ? FIRST_SCHEMA : withoutMark(JSON.parse(decoder.decode(bytes)) as Schema);
 }
 
 /** Names of tables and databases are case-insensitive. */
@@ -48,4 +50,20 @@ export function tableNamed(schema: Schema, database: string, name: string): Tabl
 
 export function withoutTable(schema: Schema, tableId: number): Schema {
   return { ...schema, tables: schema.tables.filter(({ id }) => id !== tableId) };
+}
+
+export function withJobs(schema: Schema, ...jobs: readonly SchemaJob[]): Schema {
+  return { ...schema, jobs: [...schema.jobs, ...jobs] };
+}
+
+/** Compares two parts of a schema by value, ignoring the order of fields. */
+export function isSameValue(left: unknown, right: unknown): boolean {
+  return left === right || sortedJson(left) === sortedJson(right);
+}
+
+function sortedJson(part: unknown): string {
+  return JSON.stringify(part, (_, value: unknown) => {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+    return Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)));
+  });
 }

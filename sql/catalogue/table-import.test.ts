@@ -4,7 +4,7 @@ import { transactionCalls } from '#cluster/transactions/transaction-service';
 import { type Schema, withTable } from '#kit/sql/schema';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
-import { withIndex } from '#sql/statements/define-table';
+import { withIndex } from '#sql/table-definition/define-table';
 import { TestSession } from '#sql/testing/memory-sql';
 
 import { SCHEMA_KEY, decodeSchema } from './schema';

@@ -4,10 +4,10 @@ import { decodeUint64, encodeUint64 } from '#kit/codec/uint64';
 import type { KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { catalogueKey, tablePrefix } from '#kit/sql/keys';
-import type { Schema } from '#kit/sql/schema';
+import type { Schema, SchemaJob } from '#kit/sql/schema';
 
 import { type CatalogueAccess, untilLoaded } from './leases';
-import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, isSameName } from './schema';
+import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, findView, isSameName } from './schema';
 
 const TABLE_PREFIX = tablePrefix({ id: 0 });
 
@@ -108,8 +108,10 @@ export class TableImport {
   }
 
   private checkFits(schema: Schema): void {
-    const { tables, rowFormat } = this.imported;
-    const taken = tables.filter(({ database, name }) => findTable(schema, database, name) !== undefined);
+    const { tables, views = [], rowFormat } = this.imported;
+    const taken = [...tables, ...views].filter(
+      ({ database, name }) => findTable(schema, database, name) ?? findView(schema, database, name),
+    );
     if (taken.length > 0) {
       const names = taken.map(({ database, name }) => JSON.stringify(`${database}.${name}`)).join(', ');
       throw refused(`the cluster already has tables of the export: ${names}. Drop or rename them first`);
@@ -126,19 +128,35 @@ export class TableImport {
     const version = schema.version + 1;
     const isNew = (name: string): boolean => !schema.databases.some((other) => isSameName(name, other));
     const databases = [...schema.databases, ...imported.databases.filter(isNew)];
-    const tables = imported.tables.map((table) => {
-      const database = databases.find((name) => isSameName(name, table.database)) ?? table.database;
-      return { ...table, id: table.id + offset, database, version };
-    });
+    const spelled = (database: string): string => databases.find((name) => isSameName(name, database)) ?? database;
+    const tables = imported.tables.map((table) => ({
+      ...table,
+      id: table.id + offset,
+      database: spelled(table.database),
+      version,
+    }));
+    const views = (imported.views ?? []).map((view) => ({ ...view, database: spelled(view.database) }));
+    // A database that the cluster already uses keeps its collation.
+    const isUnused = (name: string): boolean => !schema.tables.some(({ database }) => isSameName(name, database));
+    const collations = Object.entries(imported.collations ?? {}).filter(([name]) => isUnused(name));
     return {
       ...schema,
       version,
       databases,
       tables: [...schema.tables, ...tables],
-      jobs: [...schema.jobs, ...imported.jobs.map((job) => ({ ...job, tableId: job.tableId + offset }))],
+      ...(views.length > 0 && { views: [...(schema.views ?? []), ...views] }),
+      ...(collations.length > 0 && { collations: { ...Object.fromEntries(collations), ...schema.collations } }),
+      jobs: [...schema.jobs, ...imported.jobs.map((job) => movedJob(job, offset))],
       rowFormat: tables.length > 0 ? imported.rowFormat : schema.rowFormat,
     };
   }
+}
+
+function movedJob(job: SchemaJob, offset: number): SchemaJob {
+  const tableId = job.tableId + offset;
+  if (job.kind !== 'undo') return { ...job, tableId };
+  const tables = job.tables.map((id) => id + offset);
+  return { ...job, tableId, tables, ...(job.copyId !== undefined && { copyId: job.copyId + offset }) };
 }
 
 function refused(reason: string): TypeKVError {

@@ -6,7 +6,7 @@ import type { QueryNode, TableName } from '#sql/parser/ast';
 import type { DefinitionNode } from '#sql/parser/definition-nodes';
 import { parse } from '#sql/parser/parse';
 import type { LockTablesNode } from '#sql/parser/session-nodes';
-import { define } from '#sql/statements/definitions';
+import { define } from '#sql/definitions/define';
 
 import type { SessionState } from './session-state';
 import type { StatementRun } from './statement-run';

@@ -1,0 +1,83 @@
+/**
+ * The first servers would ignore foreign keys, collations and other later features, and so damage the data. They do
+ * refuse tables with an unknown row format. So a stored schema with such features has a mark in its row format.
+ */
+import type { Schema } from '#kit/sql/schema';
+import type { Column, Table } from '#kit/sql/table';
+import { hasRawBytes } from '#sql/parser/raw-bytes';
+
+const MARK = 'features 2;';
+
+/** The first servers check the row format only if there is a table. This one stands in if there is none. */
+const PLACEHOLDER: Table = {
+  id: 0,
+  database: '',
+  name: '',
+  version: 0,
+  columns: [],
+  order: [],
+  primaryKey: [],
+  indexes: [],
+  nextIndexId: 1,
+};
+
+/** What the first servers know, or may ignore. Never add to these lists. */
+const SCHEMA_FIELDS = words('version databases tables nextTableId jobs rowFormat locks');
+const JOB_KINDS = words('addIndex dropIndex addColumn dropColumn deleteTable');
+const TABLE_FIELDS = words('id database name version columns order primaryKey indexes nextIndexId comment');
+const INDEX_FIELDS = words('id name columns isUnique state comment isImplicit');
+const COLUMN_FIELDS = words(
+  'name type isNullable default defaultsToNow updatesToNow isAutoIncrement comment original state',
+);
+const TYPE_FIELDS = words('name length precision scale isUnsigned');
+const TYPE_NAMES = words(
+  'tinyint smallint mediumint int bigint decimal float double char varchar tinytext text mediumtext longtext ' +
+    'binary varbinary tinyblob blob mediumblob longblob date datetime timestamp time',
+);
+
+function words(text: string): ReadonlySet<string> {
+  return new Set(text.split(' '));
+}
+
+/** Whether all other fields are missing or empty. */
+function hasOnly(part: object, fields: ReadonlySet<string>): boolean {
+  const isEmpty = (value: unknown): boolean =>
+    value === undefined || value === false || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
+  return Object.entries(part).every(([name, value]) => fields.has(name) || isEmpty(value));
+}
+
+function isFirstColumn(column: Column): boolean {
+  const { type, state } = column;
+  if ([column.default, column.original].some((text) => hasRawBytes(text ?? ''))) return false;
+  return (
+    state === 'dropped' || (hasOnly(column, COLUMN_FIELDS) && hasOnly(type, TYPE_FIELDS) && TYPE_NAMES.has(type.name))
+  );
+}
+
+function isFirstTable(table: Table): boolean {
+  const { columns, indexes } = table;
+  return (
+    hasOnly(table, TABLE_FIELDS) &&
+    columns.every(isFirstColumn) &&
+    indexes.every((index) => hasOnly(index, INDEX_FIELDS))
+  );
+}
+
+/** The schema as it is stored. */
+export function withMark(schema: Schema): Schema {
+  const { tables, jobs, rowFormat = '' } = schema;
+  if (hasOnly(schema, SCHEMA_FIELDS) && jobs.every(({ kind }) => JOB_KINDS.has(kind)) && tables.every(isFirstTable))
+    return schema;
+  return { ...schema, tables: tables.length > 0 ? tables : [PLACEHOLDER], rowFormat: MARK + rowFormat };
+}
+
+/** The inverse of `withMark`. */
+export function withoutMark(stored: Schema): Schema {
+  const { rowFormat, tables, ...schema } = stored;
+  if (!rowFormat?.startsWith(MARK)) return stored;
+  return {
+    ...schema,
+    tables: tables.filter(({ id }) => id !== PLACEHOLDER.id),
+    ...(rowFormat !== MARK && { rowFormat: rowFormat.slice(MARK.length) }),
+  };
+}

@@ -1,0 +1,202 @@
+/**
+ * Plans `ALTER TABLE`: compares the old definition with the new one, and chooses the cheapest way between them. The
+ * rows stay where they are if they are valid under both definitions. Otherwise the table is copied.
+ */
+import { type Schema, type SchemaJob, withTable } from '#kit/sql/schema';
+import { type Index, type Table, autoIncrementColumn } from '#kit/sql/table';
+import { stateBefore } from '#labs/lab6b/index-states';
+import { findTable, isSameValue, withJobs } from '#sql/catalogue/schema';
+import type { AlterTableNode } from '#sql/parser/definition-nodes';
+import { checkForeignKeys, checkTable } from '#sql/table-definition/define-table';
+
+import { alteredTable } from './altered-table';
+import { keepsValues } from './column-changes';
+import { raiseCounter } from './counters';
+import type { DefinitionContext } from './definition-context';
+import { type Constraints, TableCopy, validateTable } from './existing-rows';
+import { Notes, alreadyExists, baseTableNamed, databaseNamed, isTaken } from './names';
+import { checkKeptForeignKeys, familyOf, withChildrenFollowing } from './related-tables';
+import { type Plan, requireIdle, runPlan, withNewIndex } from './run-plan';
+import { withRowsDeleted } from './tables';
+
+export async function alterTable(context: DefinitionContext, node: AlterTableNode): Promise<number> {
+  const { ids, databaseOf } = context;
+  const tableIn = (schema: Schema): Table => baseTableNamed(schema, databaseOf(node.table), node.table.name);
+  const next = node.changes.flatMap((change) => (change.kind === 'autoIncrement' ? [change.next] : [])).at(-1);
+  if (next !== undefined) await context.node.refresh();
+  const counter =
+    next === undefined ? undefined : { next, isLower: next < (await ids.peek(tableIn(context.node.current))) };
+  let change!: TableAlteration;
+  const affectedRows = await runPlan(context, (schema) =>
+    (change = new TableAlteration(context, schema, tableIn(schema), node, counter)).plan(),
+  );
+  // This node may have reserved ids below the new counter.
+  if (change.counter !== undefined && !change.needsCopy()) await ids.used(change.old, change.counter.next - 1n);
+  return affectedRows;
+}
+
+/** `AUTO_INCREMENT = next`. Nodes have reserved higher ids if it `isLower`: only a new table id makes them forget. */
+interface Counter {
+  readonly next: bigint;
+  readonly isLower: boolean;
+}
+
+class TableAlteration {
+  readonly counter: Counter | undefined;
+  private readonly next: Table;
+  private readonly notes = new Notes();
+  /** The ids of the table, and of its parents and children before and after the change. */
+  private readonly family: readonly number[];
+
+  constructor(
+    private readonly context: DefinitionContext,
+    private readonly schema: Schema,
+    readonly old: Table,
+    { changes }: AlterTableNode,
+    counter: Counter | undefined,
+  ) {
+    requireIdle(schema, familyOf(schema, old));
+    const to = changes.flatMap((change) => (change.kind === 'rename' ? [change.to] : [])).at(-1);
+    const place = to === undefined ? old : { database: databaseNamed(schema, context.databaseOf(to)), name: to.name };
+    this.next = alteredTable(old, { changes, place, nowMs: context.nowMs, notes: this.notes });
+    this.counter = autoIncrementColumn(this.next) === undefined ? undefined : counter;
+    this.family = [...new Set([...familyOf(schema, old), ...familyOf(schema, this.next)])];
+    requireIdle(schema, this.family);
+    checkKeptForeignKeys(schema, old, this.next);
+    checkTable(this.next);
+    this.withDefinition(schema, this.next);
+  }
+
+  plan(): Plan {
+    return { ...(this.needsCopy() ? this.byCopy() : this.inPlace()), notes: this.notes.errors };
+  }
+
+  needsCopy(): boolean {
+    const { old, next } = this;
+    const isKept = (id: number): boolean => id < old.columns.length && next.order.includes(id);
+    const changesValues = next.order.some((id) => {
+      const [from, to] = [old.columns[id], next.columns[id]!];
+      if (to.isAutoIncrement && !from?.isAutoIncrement) return true;
+      return from !== undefined && (!keepsValues(from.type, to.type) || (from.isNullable && !to.isNullable));
+    });
+    // Writers give no value to a hidden column, so they could not maintain an index on it.
+    const indexesHidden = [...old.indexes, ...next.indexes].some(({ columns }) => !columns.every(isKept));
+    const changesEntries = next.indexes.some(({ id, prefixLengths }) =>
+      old.indexes.some((index) => index.id === id && !isSameValue(index.prefixLengths, prefixLengths)),
+    );
+    return (
+      changesValues ||
+      indexesHidden ||
+      changesEntries ||
+      !isSameValue(old.primaryKey, next.primaryKey) ||
+      this.counter?.isLower === true
+    );
+  }
+
+  /** Puts the table into a schema, which may be newer than that of the plan. @throws SqlError if it does not fit */
+  private withDefinition(schema: Schema, table: Table): Schema {
+    const { old, context } = this;
+    const { database, name } = table;
+    databaseNamed(schema, database);
+    if (isTaken(schema, database, name) && findTable(schema, database, name)?.id !== old.id) throw alreadyExists(name);
+    const following = withChildrenFollowing(schema, old, table);
+    const changed = withTable(
+      table.id === old.id ? following : withRowsDeleted(following, old, context.node.id),
+      table,
+    );
+    const mayLackParents = !context.settings.checksForeignKeys || this.newConstraints().foreignKeys.length === 0;
+    checkForeignKeys(changed, table, { mayLackParents });
+    return changed;
+  }
+
+  private newConstraints(): Constraints {
+    const { old, next } = this;
+    return {
+      // A foreign key that stays keeps its list of columns, also if names change.
+      foreignKeys: (next.foreignKeys ?? []).filter(
+        (key) => !old.foreignKeys?.some(({ columns }) => columns === key.columns),
+      ),
+      checks: (next.checks ?? []).filter(
+        (check) => !old.checks?.some(({ condition }) => condition === check.condition),
+      ),
+    };
+  }
+
+  private byCopy(): Plan {
+    const { context, schema, old, next } = this;
+    const columns = next.columns.map(({ original: _, ...column }) =>
+      column.state === 'public' ? column : { ...column, state: 'dropped' as const },
+    );
+    const table = { ...next, id: schema.nextTableId, columns };
+    const copy = new TableCopy(context, old, { ...next, id: table.id }, this.counter?.next);
+    const work = async (checkOwner: () => void): Promise<void> => {
+      await copy.run(checkOwner);
+      const constraints = { ...this.newConstraints(), checks: table.checks ?? [] };
+      await validateTable(context, this.withDefinition(schema, table), table, constraints);
+    };
+    return {
+      preparation: { tables: this.family, blocksWrites: true, copyId: table.id, work },
+      publish: (newest) => this.withDefinition(newest, table),
+      write: (transaction) => raiseCounter(transaction, table, copy.nextId),
+      affectedRows: () => copy.rows,
+    };
+  }
+
+  private inPlace(): Plan {
+    const { context, schema, old, next, counter } = this;
+    const columns = next.columns.slice(old.columns.length);
+    const indexes = next.indexes.filter(({ id }) => id >= old.nextIndexId);
+    const sole = counter === undefined ? this.soleStep(indexes) : undefined;
+    if (sole !== undefined) return { publish: () => sole };
+    const constraints = this.newConstraints();
+    const blocksWrites = constraints.foreignKeys.length + constraints.checks.length > 0;
+    const work = (): Promise<void> => validateTable(context, this.withDefinition(schema, next), next, constraints);
+    const preparation = { tables: this.family, columns, indexes, blocksWrites, ...(blocksWrites && { work }) };
+    return {
+      preparation: blocksWrites || columns.length + indexes.length > 0 ? preparation : undefined,
+      publish: (newest) => this.withRemovals(newest),
+      write: async (transaction) => (counter === undefined ? undefined : raiseCounter(transaction, next, counter.next)),
+    };
+  }
+
+  /**
+   * If the statement changes nothing, or only adds one index or column, it needs no undo: one job does all of it.
+   * Servers of all releases know these jobs.
+   */
+  private soleStep([index]: readonly Index[]): Schema | undefined {
+    const { schema, old, next } = this;
+    if (isSameValue(old, next)) return schema;
+    const job = { owner: this.context.node.id, tableId: old.id };
+    if (index && isSameValue({ ...old, indexes: [...old.indexes, index], nextIndexId: index.id + 1 }, next))
+      return withNewIndex(schema, { kind: 'addIndex', ...job, indexId: index.id }, index);
+    const id = old.columns.length;
+    const column = next.columns[id];
+    const others = {
+      ...next,
+      columns: next.columns.filter((_, i) => i !== id),
+      order: next.order.filter((other) => other !== id),
+    };
+    if (column === undefined || !isSameValue(old, others)) return undefined;
+    const after = next.order[next.order.indexOf(id) - 1] ?? -1;
+    const hidden = { ...old, columns: [...old.columns, { ...column, state: 'hidden' as const }] };
+    return withJobs(withTable(schema, hidden), { kind: 'addColumn', ...job, column: id, after });
+  }
+
+  /** Publishes the new definition. Dropped indexes and columns take their first step, and jobs take the others. */
+  private withRemovals(schema: Schema): Schema {
+    const { old, next } = this;
+    const job = { owner: this.context.node.id, tableId: old.id };
+    const dropped = old.indexes.filter(({ id }) => !next.indexes.some((index) => index.id === id));
+    const leaving = dropped.flatMap((index) => {
+      const state = stateBefore('public');
+      return state === 'absent' ? [] : [{ ...index, state }];
+    });
+    const jobs: SchemaJob[] = [
+      ...dropped.map(({ id }) => ({ kind: 'dropIndex', ...job, indexId: id }) as const),
+      ...old.order
+        .filter((id) => !next.order.includes(id))
+        .map((column) => ({ kind: 'dropColumn', ...job, column }) as const),
+    ];
+    return withJobs(this.withDefinition(schema, { ...next, indexes: [...next.indexes, ...leaving] }), ...jobs);
+  }
+}

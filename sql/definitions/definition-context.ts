@@ -1,0 +1,22 @@
+import type { Schema } from '#kit/sql/schema';
+import type { IdAllocator } from '#sql/catalogue/id-allocator';
+import type { SchemaNode } from '#sql/catalogue/schema-node';
+import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
+import type { Interruption } from '#sql/executor/interruption';
+import type { TableName } from '#sql/parser/ast';
+import type { Planner } from '#sql/planner/planner';
+import type { SessionSettings } from '#sql/session/settings';
+
+/** The context of a statement that changes the schema. */
+export interface DefinitionContext {
+  readonly node: SchemaNode;
+  readonly ids: IdAllocator;
+  /** Resolves the database of a table name. An unqualified name is in the session's current database. */
+  readonly databaseOf: (name: TableName) => string;
+  readonly nowMs: number;
+  /** Runs the jobs of multi-step schema changes. */
+  readonly upkeep: SchemaUpkeep;
+  readonly interruption: Interruption;
+  readonly settings: SessionSettings;
+  readonly planner: (schema: Schema) => Planner;
+}

@@ -1,0 +1,147 @@
+/** Copies and checks the rows of a table. Its writes must be blocked, so that each batch can have its own snapshot. */
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import { SqlError, unsupported } from '#kit/sql/errors';
+import { rowPrefix } from '#kit/sql/keys';
+import type { StoredRow } from '#kit/sql/row-change';
+import type { Schema } from '#kit/sql/schema';
+import { type Check, type ForeignKey, type Table, autoIncrementColumn } from '#kit/sql/table';
+import type { Row, Value } from '#kit/sql/value';
+import { rangeOfPrefix } from '#kit/store/key-range';
+import { valueTypeOf } from '#sql/catalogue/column-type';
+import { storedValueOf, toStored } from '#sql/catalogue/stored-value';
+import { readStoredRow } from '#sql/rows/read-row';
+import { RowWriter } from '#sql/rows/row-writer';
+import { handleFor } from '#sql/statements/column-values';
+import { INTEGER } from '#sql/values/sql-type';
+
+import { keepsValues } from './column-changes';
+import type { DefinitionContext } from './definition-context';
+
+const BATCH_ROWS = 256;
+
+export interface Constraints {
+  readonly foreignKeys: readonly ForeignKey[];
+  readonly checks: readonly Check[];
+}
+
+async function forEachBatch(
+  { node, interruption }: DefinitionContext,
+  table: Table,
+  visit: (rows: readonly StoredRow[], transaction: ClientTransaction) => Promise<void>,
+): Promise<void> {
+  const range = rangeOfPrefix(rowPrefix(table));
+  for (let { start } = range; start !== undefined;) {
+    await interruption.pause();
+    const transaction = await node.client.begin();
+    try {
+      const { entries, next } = await transaction.scanPage({ ...range, start, limit: BATCH_ROWS });
+      if (entries.length > 0)
+        await visit(
+          entries.map((entry) => readStoredRow(table, entry)),
+          transaction,
+        );
+      start = next;
+    } finally {
+      transaction.rollback();
+    }
+  }
+}
+
+/** @throws SqlError 1452 or 4025 if a row violates one of the constraints that the session checks */
+export async function validateTable(
+  context: DefinitionContext,
+  _schema: Schema,
+  table: Table,
+  all: Constraints,
+): Promise<void> {
+  const { checksForeignKeys, checksConstraints } = context.settings;
+  const constraints = {
+    foreignKeys: checksForeignKeys ? all.foreignKeys : [],
+    checks: checksConstraints ? all.checks : [],
+  };
+  if (constraints.foreignKeys.length + constraints.checks.length === 0) return;
+  await forEachBatch(context, table, () => Promise.reject(unsupported('new constraints for existing rows')));
+}
+
+/** Writes the rows of a table, and their index entries, under the id and the definition of another one. */
+export class TableCopy {
+  /** The counter of the copy, after `run`. */
+  nextId = 1n;
+  rows = 0;
+
+  /** @param firstId the value of `AUTO_INCREMENT =`, if the statement has one */
+  constructor(
+    private readonly context: DefinitionContext,
+    private readonly old: Table,
+    private readonly copy: Table,
+    private readonly firstId: bigint | undefined,
+  ) {}
+
+  /** @throws SqlError if a value does not fit into its column, or if two rows have the same unique key */
+  async run(checkOwner: () => void): Promise<void> {
+    const { context, old, copy } = this;
+    const kept = autoIncrementColumn(old) === undefined ? 1n : await context.ids.peek(old);
+    this.nextId = this.firstId !== undefined && this.firstId > 0n ? this.firstId : kept;
+    await forEachBatch(context, old, async (rows) => {
+      const changes = rows.map(({ row }) => {
+        const converted = this.converted(row);
+        return { next: { row: converted, handle: handleFor(copy, converted, BigInt(this.rows)) } };
+      });
+      await context.node.client.run(async (transaction) => {
+        const writer = new RowWriter(transaction, copy);
+        await writer.prepare(changes);
+        for (const change of changes) await writer.write(change);
+        checkOwner();
+      });
+    });
+    if (copy.primaryKey.length === 0) this.markUsed(BigInt(this.rows));
+  }
+
+  private converted(old: Row): Row {
+    this.rows++;
+    const row = new Array<Value>(this.copy.columns.length);
+    for (const id of this.copy.order) {
+      const column = this.copy.columns[id]!;
+      const value = this.valueOf(old, id);
+      row[id] = column.isAutoIncrement ? this.numbered(value as bigint | null, id) : value;
+      if (row[id] === null && !column.isNullable) throw this.truncated(id);
+    }
+    return row;
+  }
+
+  private valueOf(old: Row, id: number): Value {
+    const [from, to] = [this.old.columns[id], this.copy.columns[id]!];
+    if (from === undefined) return typeof to.original === 'string' ? storedValueOf(to.original, to) : null;
+    if (keepsValues(from.type, to.type)) return old[id]!;
+    try {
+      return toStored(old[id]!, valueTypeOf(from.type), to.type, { column: to.name, row: this.rows });
+    } catch (error) {
+      throw error instanceof SqlError && error.code === 1406 && from.type.name === 'varchar'
+        ? this.truncated(id)
+        : error;
+    }
+  }
+
+  /** A column that becomes `AUTO_INCREMENT` gets ids in place of NULL and 0. */
+  private numbered(value: bigint | null, id: number): Value {
+    const from = this.old.columns[id];
+    const keepsZero =
+      from !== undefined && (from.isAutoIncrement || this.context.settings.hasMode('NO_AUTO_VALUE_ON_ZERO'));
+    const number = value === null || (value === 0n && !keepsZero) ? this.nextId : value;
+    this.markUsed(number);
+    const { name, type } = this.copy.columns[id]!;
+    return toStored(number, INTEGER, type, { column: name, row: this.rows });
+  }
+
+  private markUsed(id: bigint): void {
+    if (id >= this.nextId) this.nextId = id + 1n;
+  }
+
+  private truncated(id: number): SqlError {
+    return new SqlError(
+      1265,
+      '01000',
+      `Data truncated for column '${this.copy.columns[id]!.name}' at row ${this.rows}`,
+    );
+  }
+}

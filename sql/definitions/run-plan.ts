@@ -1,0 +1,250 @@
+/**
+ * Gives a statement all of its effects or none. All effects are published in one version of the schema. What must
+ * happen before that version is a preparation, and an `UndoJob` removes it after an error or a crash.
+ */
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
+import { SqlError } from '#kit/sql/errors';
+import {
+  type IndexJob,
+  type Schema,
+  type SchemaJob,
+  type UndoJob,
+  findJob,
+  indexOf,
+  replaceJob,
+  withTable,
+} from '#kit/sql/schema';
+import type { Column, Index } from '#kit/sql/table';
+import { stateAfter } from '#labs/lab6b/index-states';
+import { withBlock } from '#sql/catalogue/blocked-tables';
+import { changeSchema, repeatUntil, untilNoneBehind } from '#sql/catalogue/change-schema';
+import { withJobs } from '#sql/catalogue/schema';
+
+import type { DefinitionContext } from './definition-context';
+
+/** What a statement does. */
+export interface Plan {
+  readonly preparation?: Preparation | undefined;
+  /** Returns the newest schema with all effects of the statement. It may add jobs for the work that remains. */
+  publish(schema: Schema): Schema;
+  /** Writes counters in the transaction that publishes the effects. */
+  write?(transaction: ClientTransaction, published: Schema): Promise<void>;
+  /** Is called when the statement has taken effect. Default: 0. */
+  affectedRows?(): number;
+  /** The errors that `IF EXISTS` and `IF NOT EXISTS` have turned into notes. */
+  readonly notes?: readonly SqlError[];
+}
+
+export interface Preparation {
+  /** The ids of the tables that no other statement may change meanwhile. The first one gets the columns and indexes. */
+  readonly tables: readonly number[];
+  /** New columns. They stay hidden. */
+  readonly columns?: readonly Column[];
+  /** New indexes. They are built while others write. */
+  readonly indexes?: readonly Index[];
+  /** Whether the writes of all `tables` must then wait until the statement ends. */
+  readonly blocksWrites: boolean;
+  /** Reserves the next id for a copy of the table. */
+  readonly copyId?: number;
+  /** Runs while the writes wait. @param checkOwner throws if the statement has been undone */
+  work?(checkOwner: () => void): Promise<void>;
+}
+
+/** The plan of a statement that does nothing because of `IF [NOT] EXISTS`. @throws `error`, unless it `isExcused` */
+export function excused(error: SqlError, isExcused: boolean): Plan {
+  if (!isExcused) throw error;
+  return { publish: (schema) => schema, notes: [error] };
+}
+
+class TablesBusy extends Error {}
+
+/**
+ * Makes the statement wait, and then plan again, if one of the tables has an unfinished change.
+ * @param kinds the kinds of jobs to wait for; by default all
+ */
+export function requireIdle({ jobs }: Schema, ids: readonly number[], kinds?: readonly SchemaJob['kind'][]): void {
+  for (const job of jobs) {
+    const tables = job.kind === 'undo' ? job.tables : [job.tableId];
+    if ((kinds?.includes(job.kind) ?? true) && tables.some((id) => ids.includes(id))) throw new TablesBusy();
+  }
+}
+
+/** @param planFor gets the newest schema. It may be called several times */
+export function runPlan(context: DefinitionContext, planFor: (schema: Schema) => Plan): Promise<number> {
+  return new PlanRun(context).run(planFor);
+}
+
+class PlanRun {
+  private plan!: Plan;
+  private undo: UndoJob | undefined;
+  /** The jobs that the published version has added. */
+  private remaining: readonly SchemaJob[] = [];
+  private isPublished = false;
+
+  constructor(private readonly context: DefinitionContext) {}
+
+  async run(planFor: (schema: Schema) => Plan): Promise<number> {
+    const { node, interruption, settings } = this.context;
+    try {
+      await repeatUntil(node, () => this.begin(planFor), interruption);
+      if (this.undo !== undefined) {
+        await this.prepare(this.plan.preparation!);
+        await this.change(
+          (schema) => this.published(this.withoutUndo(schema)),
+          () => true,
+        );
+      }
+    } catch (error) {
+      if (this.isPublished) throw new OutcomeUnknown('the schema has changed, but not all servers may know it yet');
+      await this.rollBack();
+      throw error;
+    } finally {
+      this.setUndo(undefined);
+    }
+    for (const job of this.remaining) await this.finish(job);
+    for (const note of this.plan.notes ?? []) settings.warn(note, 'Note');
+    return this.plan.affectedRows?.() ?? 0;
+  }
+
+  /** Publishes the statement, or begins its preparation. @returns `false` if it must wait for another statement */
+  private async begin(planFor: (schema: Schema) => Plan): Promise<boolean> {
+    const edit = (schema: Schema): Schema => {
+      this.setUndo(undefined);
+      this.plan = planFor(schema);
+      const { preparation } = this.plan;
+      return preparation === undefined ? this.published(schema) : this.begun(schema, preparation);
+    };
+    try {
+      await this.change(edit, () => this.undo === undefined);
+      return true;
+    } catch (error) {
+      if (error instanceof TablesBusy) return false;
+      throw error;
+    }
+  }
+
+  private change(edit: (schema: Schema) => Schema, isLast = (): boolean => false): Promise<void> {
+    const { node, interruption } = this.context;
+    interruption.throwIfAborted();
+    return changeSchema(node, edit, {
+      interruption,
+      write: async (transaction, edited) => (isLast() ? this.plan.write?.(transaction, edited) : undefined),
+      onCommit: () => (this.isPublished = isLast()),
+    });
+  }
+
+  private setUndo(undo: UndoJob | undefined): void {
+    const { suspended } = this.context.upkeep;
+    if (this.undo !== undefined) suspended.delete(this.undo);
+    if (undo !== undefined) suspended.add(undo);
+    this.undo = undo;
+  }
+
+  private begun(schema: Schema, { tables, columns = [], indexes = [], blocksWrites, copyId }: Preparation): Schema {
+    const { node, upkeep } = this.context;
+    requireIdle(schema, tables);
+    const table = schema.tables.find(({ id }) => id === tables[0])!;
+    const undo: UndoJob = {
+      kind: 'undo',
+      owner: node.id,
+      tableId: table.id,
+      statement: `${node.id}/${upkeep.nextStatement()}`,
+      tables,
+      columns: columns.map((_, i) => table.columns.length + i),
+      indexes: indexes.map(({ id }) => id),
+      ...(copyId !== undefined && { copyId }),
+    };
+    this.setUndo(undo);
+    const begun = withTable(withJobs(schema, undo), {
+      ...table,
+      columns: [...table.columns, ...columns.map((column) => ({ ...column, state: 'hidden' as const }))],
+      nextIndexId: Math.max(table.nextIndexId, ...undo.indexes.map((id) => id + 1)),
+    });
+    const nextTableId = copyId === undefined ? schema.nextTableId : copyId + 1;
+    return { ...withBlock(begun, tables, blocksWrites && indexes.length === 0), nextTableId };
+  }
+
+  private async prepare({ tables, indexes = [], blocksWrites, work }: Preparation): Promise<void> {
+    const { node, interruption } = this.context;
+    for (const index of indexes) {
+      const job: IndexJob = { kind: 'addIndex', owner: node.id, tableId: tables[0]!, indexId: index.id };
+      await this.change((schema) => withNewIndex(this.owned(schema), job, index));
+      await this.buildIndex(job);
+    }
+    if (blocksWrites && indexes.length > 0) await this.change((schema) => withBlock(this.owned(schema), tables, true));
+    if (work === undefined) return;
+    await untilNoneBehind(
+      node,
+      node.current.tables.filter(({ id }) => tables.includes(id)),
+      interruption,
+    );
+    await work(() => this.owned(node.current));
+  }
+
+  private async buildIndex(job: IndexJob): Promise<void> {
+    const { node, upkeep, interruption } = this.context;
+    await upkeep.run(job, interruption);
+    // Another server may have run the job, so we do not know the exact reason.
+    if (indexOf(node.current, job)?.index.state !== 'public')
+      throw new SqlError(
+        1105,
+        'HY000',
+        'The index was not added: rows have the same values, or another client has dropped the table',
+      );
+  }
+
+  /** @throws SqlError if another node has taken this one for dead, and undoes the statement */
+  private owned(schema: Schema): Schema {
+    if (findJob(schema, this.undo!)?.owner === this.context.node.id) return schema;
+    throw new SqlError(
+      1205,
+      'HY000',
+      'The statement was undone, because this server lost contact with the cluster: repeat it',
+    );
+  }
+
+  private withoutUndo(schema: Schema): Schema {
+    return replaceJob(withBlock(this.owned(schema), this.undo!.tables, false), this.undo!);
+  }
+
+  private published(schema: Schema): Schema {
+    const published = this.plan.publish(schema);
+    this.remaining = published.jobs.filter((job) => !schema.jobs.includes(job));
+    return published;
+  }
+
+  private async rollBack(): Promise<void> {
+    const {
+      undo,
+      context: { upkeep },
+    } = this;
+    if (undo === undefined) return;
+    try {
+      await upkeep.run(undo);
+    } catch {
+      // The job is still in the schema, and the upkeep runs it when the cluster answers again.
+    }
+  }
+
+  private async finish(job: SchemaJob): Promise<void> {
+    const { node, upkeep } = this.context;
+    if (job.kind === 'deleteTable') return upkeep.runInBackground(job);
+    try {
+      await (job.kind === 'addIndex' ? this.buildIndex(job) : upkeep.run(job));
+    } catch (error) {
+      if (findJob(node.current, job) === undefined) throw error;
+      throw new OutcomeUnknown('the change of the schema is not finished: it continues in the background');
+    }
+  }
+}
+
+/** The schema with the first state of a new index, and with the job that builds it. */
+export function withNewIndex(schema: Schema, job: IndexJob, index: Index): Schema {
+  const table = schema.tables.find(({ id }) => id === job.tableId)!;
+  return withTable(withJobs(schema, job), {
+    ...table,
+    indexes: [...table.indexes, { ...index, state: stateAfter('absent')! }],
+    nextIndexId: Math.max(table.nextIndexId, index.id + 1),
+  });
+}

@@ -1,0 +1,179 @@
+/** The statements that create, drop, empty and rename whole tables. */
+import { SqlError } from '#kit/sql/errors';
+import { type Schema, type TableJob, type View, withTable } from '#kit/sql/schema';
+import type { Table } from '#kit/sql/table';
+import {
+  collationOfDatabase,
+  findTable,
+  findView,
+  isSameName,
+  tableNamed,
+  withJobs,
+  withoutTable,
+} from '#sql/catalogue/schema';
+import type { CreateTableNode, DefinitionNode } from '#sql/parser/definition-nodes';
+import { checkForeignKeys, checkName, defineTable } from '#sql/table-definition/define-table';
+
+import { raiseCounter } from './counters';
+import type { DefinitionContext } from './definition-context';
+import { Notes, alreadyExists, baseTableNamed, databaseNamed, isTaken } from './names';
+import { familyOf, parentsOf, referencesTo, renamedTable, withChildrenFollowing } from './related-tables';
+import { type Plan, type Preparation, excused, requireIdle } from './run-plan';
+
+type Node<Kind> = Extract<DefinitionNode, { kind: Kind }>;
+
+export function createTable(context: DefinitionContext, schema: Schema, node: CreateTableNode): Plan {
+  const { name } = node.table;
+  const isPresent = (newest: Schema): boolean => isTaken(newest, context.databaseOf(node.table), name);
+  if (isPresent(schema)) return excused(alreadyExists(name), node.ifNotExists);
+  const created = withNewTable(context, schema, node);
+  let table: Table | undefined;
+  return {
+    preparation: announcement(parentsOf(schema, created.tables.at(-1)!)),
+    publish(newest) {
+      table = undefined;
+      if (isPresent(newest)) return excused(alreadyExists(name), node.ifNotExists).publish(newest);
+      const published = newest === schema ? created : withNewTable(context, newest, node);
+      table = published.tables.at(-1);
+      return published;
+    },
+    async write(transaction) {
+      if (table !== undefined && node.autoIncrement !== undefined)
+        await raiseCounter(transaction, table, node.autoIncrement);
+    },
+  };
+}
+
+/**
+ * A node with the previous schema does not know a new child, and would delete its parent rows. So the writes of the
+ * parents are blocked in the version before.
+ */
+function announcement(tables: readonly number[]): Preparation | undefined {
+  return tables.length === 0 ? undefined : { tables, blocksWrites: true };
+}
+
+function withNewTable({ databaseOf, settings }: DefinitionContext, schema: Schema, node: CreateTableNode): Schema {
+  const database = databaseNamed(schema, databaseOf(node.table));
+  const place = { id: schema.nextTableId, database, version: schema.version + 1 };
+  const {
+    like,
+    table: { name },
+  } = node;
+  checkName(name, 'table');
+  const table =
+    like === undefined
+      ? defineTable(node, { ...place, collation: collationOfDatabase(schema, database) })
+      : { ...modelOf(schema, baseTableNamed(schema, databaseOf(like), like.name)), ...place, name };
+  const created = { ...withTable(schema, table), nextTableId: place.id + 1 };
+  checkForeignKeys(created, table, { mayLackParents: !settings.checksForeignKeys });
+  return created;
+}
+
+/** The definition that `CREATE TABLE … LIKE` copies. As in MySQL, it has no foreign keys. */
+function modelOf(schema: Schema, { foreignKeys: _, ...table }: Table): Table {
+  requireIdle(schema, [table.id]);
+  return table;
+}
+
+export function dropTables(
+  context: DefinitionContext,
+  schema: Schema,
+  { tables: names, ifExists }: Node<'dropTable'>,
+): Plan {
+  const notes = new Notes();
+  const tables: Table[] = [];
+  const missing: string[] = [];
+  for (const name of names) {
+    const database = context.databaseOf(name);
+    const table = findTable(schema, database, name.name);
+    if (table !== undefined && tables.includes(table))
+      throw new SqlError(1066, '42000', `Not unique table/alias: '${name.name}'`);
+    if (table !== undefined) tables.push(table);
+    else if (findView(schema, database, name.name) === undefined) missing.push(`${database}.${name.name}`);
+    else notes.raise(new SqlError(1965, '42S02', `'${database}.${name.name}' is a view`), ifExists);
+  }
+  if (missing.length > 0) notes.raise(new SqlError(1051, '42S02', `Unknown table '${missing.join(',')}'`), ifExists);
+  const left = withoutTables(context, schema, tables);
+  return { publish: () => left, notes: notes.errors };
+}
+
+/**
+ * Removes tables from the schema. Jobs delete their rows in the background.
+ * @throws SqlError 1451 if another table refers to one of them
+ */
+export function withoutTables({ node, settings }: DefinitionContext, schema: Schema, tables: readonly Table[]): Schema {
+  requireIdle(
+    schema,
+    tables.map(({ id }) => id),
+    ['undo'],
+  );
+  const left = tables.reduce((before, table) => withRowsDeleted(before, table, node.id), schema);
+  const [reference] = settings.checksForeignKeys ? tables.flatMap((table) => referencesTo(left, table)) : [];
+  if (reference === undefined) return left;
+  const { child, key } = reference;
+  throw new SqlError(
+    1451,
+    '23000',
+    `Cannot delete or update a parent row: a foreign key constraint fails ('${key.name}' of table '${child.database}.${child.name}')`,
+  );
+}
+
+export function withRowsDeleted(schema: Schema, { id }: Table, owner: string): Schema {
+  const job: TableJob = { kind: 'deleteTable', owner, tableId: id };
+  return withJobs(withoutTable(schema, id), job);
+}
+
+/** Replaces the table with an empty one that has another id. So the statement is fast even for a large table. */
+export function truncate(
+  { node, databaseOf, settings }: DefinitionContext,
+  schema: Schema,
+  { table: name }: Node<'truncate'>,
+): Plan {
+  const old = tableNamed(schema, databaseOf(name), name.name);
+  const [reference] = settings.checksForeignKeys ? referencesTo(schema, old) : [];
+  if (reference !== undefined) {
+    const { child, key } = reference;
+    throw new SqlError(
+      1701,
+      '42000',
+      `Cannot truncate a table referenced in a foreign key constraint ('${key.name}' of table '${child.database}.${child.name}')`,
+    );
+  }
+  const family = familyOf(schema, old);
+  requireIdle(schema, family);
+  return {
+    preparation: announcement(family.length > 1 ? family : []),
+    publish: (newest) => ({
+      ...withTable(withRowsDeleted(newest, old, node.id), { ...old, id: newest.nextTableId }),
+      nextTableId: newest.nextTableId + 1,
+    }),
+  };
+}
+
+export function renameTables(context: DefinitionContext, schema: Schema, { renames }: Node<'renameTables'>): Plan {
+  const renamed = renames.reduce((before, { from, to }) => {
+    const database = context.databaseOf(from);
+    const old = findView(before, database, from.name) ?? tableNamed(before, database, from.name);
+    const place = { database: databaseNamed(before, context.databaseOf(to)), name: to.name };
+    checkName(to.name, 'table');
+    const onlyChangesCase =
+      isSameName(old.database, place.database) && isSameName(old.name, to.name) && old.name !== to.name;
+    if (isTaken(before, place.database, to.name) && !onlyChangesCase) throw alreadyExists(to.name);
+    return 'query' in old ? withRenamedView(before, old, place) : withRenamedTable(before, old, place);
+  }, schema);
+  return { publish: () => renamed };
+}
+
+function withRenamedView(schema: Schema, old: View, place: Pick<View, 'database' | 'name'>): Schema {
+  if (!isSameName(old.database, place.database))
+    throw new SqlError(1450, 'HY000', `Changing schema from '${old.database}' to '${place.database}' is not allowed`);
+  return { ...schema, views: schema.views!.map((view) => (view === old ? { ...view, ...place } : view)) };
+}
+
+function withRenamedTable(schema: Schema, old: Table, place: Pick<Table, 'database' | 'name'>): Schema {
+  const table = renamedTable(old, place);
+  requireIdle(schema, [...familyOf(schema, old), ...familyOf(schema, table)]);
+  const renamed = withTable(withChildrenFollowing(schema, old, table), table);
+  checkForeignKeys(renamed, table, { mayLackParents: true });
+  return renamed;
+}
