@@ -157,11 +157,7 @@ export function isDefinition(node: { readonly kind: string }): node is Definitio
   return node.kind in DEFINITIONS;
 }
 
-export type StatementNode =
-  | QueryNode
-  | WriteNode
-  | Exclude<DefinitionNode, { kind: 'renameTables' | 'createView' | 'dropView' | 'alterDatabase' }>
-  | SessionNode;
+export type StatementNode = QueryNode | WriteNode | DefinitionNode | SessionNode;
 
 export interface ParsedStatement {
   readonly node: StatementNode;

@@ -1,4 +1,4 @@
-/** The clauses that the parser accepts although they have no effect. Every other clause has its effect, or is refused. */
+/** The clauses that the parser accepts although they have no effect. All others have their effect, or are refused. */
 import type { TokenStream } from './token-stream';
 
 /** Each group of clauses, with the reason why it is harmless to ignore. */

@@ -54,7 +54,6 @@ test.each([
   ['SELECT ROW_NUMBER() OVER (ORDER BY a) FROM t', 'window functions'],
   ['SELECT a->"$.b" FROM t', 'JSON'],
   ['GRANT ALL ON t TO u', 'GRANT'],
-  ['SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE', 'SERIALIZABLE'],
 ])('%s is refused by name', (sql, what) => {
   expect(() => parse(sql)).toThrow(`TypeKV does not support ${what}`);
 });

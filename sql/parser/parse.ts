@@ -68,8 +68,8 @@ function parseStatement(parser: Parser): StatementNode {
 /** Statements of MySQL and MariaDB that are reported as unsupported instead of as a syntax error. */
 const KNOWN_ELSEWHERE = new Set(
   `
-  ANALYZE BACKUP CHANGE CHECK CHECKSUM DEALLOCATE DECLARE DO EXECUTE FLUSH HANDLER HELP INSTALL KILL LOAD
-  OPTIMIZE PREPARE PURGE REPAIR RESET RETURN SHUTDOWN SIGNAL UNINSTALL WITH XA
+  ANALYZE BACKUP CHANGE CHECK CHECKSUM DEALLOCATE DECLARE EXECUTE HANDLER HELP INSTALL LOAD OPTIMIZE PREPARE
+  PURGE REPAIR RESET RETURN SHUTDOWN SIGNAL UNINSTALL WITH XA
 `
     .trim()
     .split(/\s+/),
@@ -82,7 +82,7 @@ const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = 
   REPLACE: parseInsert,
   UPDATE: parseUpdate,
   DELETE: parseDelete,
-  ...(DEFINITION_STATEMENTS as Record<string, (parser: Parser) => StatementNode>),
+  ...DEFINITION_STATEMENTS,
   ...SESSION_STATEMENTS,
   SHOW(parser) {
     parser.tokens.take();

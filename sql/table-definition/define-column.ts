@@ -37,7 +37,10 @@ function hasNullDefault({ default: node }: ColumnNode): boolean {
 }
 
 function defineType({ name, type, hasBinaryCollation }: ColumnNode, tableCollation: string | undefined): ColumnType {
-  if (type.name === 'json') return { name: 'json' };
+  if (type.name === 'json') {
+    if (type.collation === undefined || /^utf8mb4_(0900_)?bin$/.test(type.collation)) return { name: 'json' };
+    throw unsupported(`the collation ${type.collation} for JSON`);
+  }
   if (type.name === 'blob' && type.length !== undefined) return { name: typeForBytes('blob', type.length) };
   if (kindOf(type) !== 'text') return type;
   let collation = collationOf({ collation: type.collation ?? tableCollation });
@@ -83,7 +86,7 @@ function checkMembers(column: string, isSet: boolean, members: readonly string[]
   }
 }
 
-/** The column after `CONVERT TO CHARACTER SET`. A `TEXT` type grows, so that it can hold as many characters as before. */
+/** The column after `CONVERT TO CHARACTER SET`. A `TEXT` type grows, so that as many characters fit as before. */
 export function convertedColumn(column: Column, collationName: string): Column {
   const { name, type } = column;
   if (kindOf(type) !== 'text' || type.name === 'json') return column;
@@ -111,6 +114,8 @@ export function defaultOfNode(
       throw unsupported(`a default with fewer digits than column ${name} has: use CURRENT_TIMESTAMP(${type.scale})`);
     return { defaultsToNow: true };
   }
+  if (type.name === 'date' && node.kind === 'call' && ['CURDATE', 'CURRENT_DATE'].includes(node.name))
+    return { defaultsToNow: true };
   const impure = findImpure(node, { allowsColumns: false });
   if (impure !== undefined)
     throw unsupported(`${impure} in a default value: use a constant expression or CURRENT_TIMESTAMP`);

@@ -31,7 +31,7 @@ export function withForeignKey(table: Table, node: ForeignKeyNode, state: Index[
     onUpdate,
   };
   const index = { kind: 'plain', columns: node.columns, ...(node.name !== undefined && { name: node.name }) } as const;
-  const indexed = hasKeyOn(table, key.columns) ? table : withIndex(table, index, state);
+  const indexed = hasKeyOn(table, key.columns) ? table : withIndex(table, { ...index, isImplicit: true }, state);
   return { ...indexed, foreignKeys: [...(table.foreignKeys ?? []), key] };
 }
 

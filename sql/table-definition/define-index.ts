@@ -43,7 +43,7 @@ function notNull({ default: value, ...column }: Column): Column {
  * Returns the table with one more index.
  * @throws SqlError 1061 if the name of the index is taken
  */
-export function withIndex(table: Table, node: IndexNode, state: Index['state']): Table {
+export function withIndex(table: Table, node: IndexNode & Pick<Index, 'isImplicit'>, state: Index['state']): Table {
   const columns = keyColumnIds(table, node.columns);
   const prefixLengths = prefixLengthsOf(table, columns, node);
   const index: Index = {
@@ -54,6 +54,7 @@ export function withIndex(table: Table, node: IndexNode, state: Index['state']):
     state,
     ...(prefixLengths !== undefined && { prefixLengths }),
     ...(node.comment !== undefined && { comment: node.comment }),
+    ...(node.isImplicit && { isImplicit: true }),
   };
   checkKeySize(table, index);
   if (isSameName(index.name, 'PRIMARY')) throw new SqlError(1280, '42000', `Incorrect index name '${index.name}'`);

@@ -11,7 +11,7 @@ import { TableOptions } from './parse-table';
 
 /**
  * The changes of a statement are simultaneous in MySQL. These ranks put them in an order in which they can be applied
- * one by one: the table's collation before the columns that inherit it, and constraints after their columns and indexes.
+ * one by one: the table's collation before the columns that inherit it, and constraints after their columns and keys.
  */
 const RANKS: Readonly<Partial<Record<TableChange['kind'], number>>> = {
   dropForeignKey: -2,

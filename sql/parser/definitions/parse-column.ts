@@ -17,7 +17,8 @@ export function asNow(node: ExpressionNode): { readonly scale?: number } | undef
   if (node.kind !== 'call' || !NOW.includes(node.name)) return undefined;
   const [digits, ...others] = node.arguments;
   if (digits === undefined) return {};
-  const isNumber = others.length === 0 && digits.kind === 'literal' && typeof digits.value === 'bigint';
+  const isNumber =
+    others.length === 0 && digits.kind === 'literal' && typeof digits.value === 'bigint' && digits.value <= 6n;
   return isNumber ? { scale: Number(digits.value) } : undefined;
 }
 

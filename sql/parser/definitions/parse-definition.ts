@@ -11,9 +11,7 @@ import { ifExists, ifNotExists, parseIndexColumns, parseNames, refuseSpecialInde
 import { parseCreateTable } from './parse-table';
 
 /** The parsers of the statements, by their first word. That word is the next token. */
-export const DEFINITION_STATEMENTS: Readonly<
-  Record<string, (parser: ExpressionParser) => StatementNode | DefinitionNode>
-> = {
+export const DEFINITION_STATEMENTS: Readonly<Record<string, (parser: ExpressionParser) => StatementNode>> = {
   CREATE: parseCreate,
   ALTER: parseAlter,
   DROP: parseDrop,
@@ -161,7 +159,7 @@ function parseView(parser: ExpressionParser, mode: CreateViewNode['mode']): Crea
   return { kind: 'createView', view, mode, ...listed, query, text: tokens.textSince(mark) };
 }
 
-function parseDrop({ tokens }: ExpressionParser): StatementNode | DefinitionNode {
+function parseDrop({ tokens }: ExpressionParser): StatementNode {
   tokens.expect('DROP');
   if (tokens.acceptOneOf('DATABASE', 'SCHEMA'))
     return { kind: 'dropDatabase', ifExists: ifExists(tokens), name: tokens.name() };
