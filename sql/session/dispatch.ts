@@ -40,7 +40,8 @@ export function dispatch(
     case 'show':
       return show(state, run, node);
     default:
-      return (isDefinition(node) ? runDefinition(state, run, node) : control(state, run, node)).then(() => DONE);
+      if (isDefinition(node)) return runDefinition(state, run, node).then((affectedRows) => ({ affectedRows }));
+      return control(state, run, node).then(() => DONE);
   }
 }
 

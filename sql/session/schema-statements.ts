@@ -12,10 +12,13 @@ import type { SessionState } from './session-state';
 import type { StatementRun } from './statement-run';
 import type { TableAccess } from './table-locks';
 
-export async function runDefinition(state: SessionState, run: StatementRun, node: DefinitionNode): Promise<void> {
+/** @returns the number of affected rows */
+export async function runDefinition(state: SessionState, run: StatementRun, node: DefinitionNode): Promise<number> {
   const { transaction, tableLocks, shared } = state;
   state.warnings.clearEarlier();
+  transaction.checkWritable();
   await transaction.commit();
+  // The commit has ended a `READ WRITE` transaction in a read-only session.
   transaction.checkWritable();
   if (tableLocks.isHolding && ['renameTables', 'dropDatabase', 'createDatabase'].includes(node.kind))
     throw new SqlError(1192, 'HY000', "Can't execute the given command because you have active locked tables");
@@ -35,7 +38,7 @@ export async function runDefinition(state: SessionState, run: StatementRun, node
     settings: state,
     planner: (schema: Schema) => run.planner(schema),
   };
-  await define(context, node);
+  return define(context, node);
 }
 
 /** The tables and views that a statement creates, changes or drops. */

@@ -91,7 +91,7 @@ export const SQL_MODES: Readonly<Record<string, string | undefined>> = {
   NO_AUTO_VALUE_ON_ZERO: undefined,
   STRICT_TRANS_TABLES: undefined,
   STRICT_ALL_TABLES: undefined,
-  NO_ZERO_IN_DATE: 'A date with a zero month or day is always an error.',
+  NO_ZERO_IN_DATE: undefined,
   NO_ZERO_DATE: undefined,
   ALLOW_INVALID_DATES: 'A date that does not exist is always an error.',
   ERROR_FOR_DIVISION_BY_ZERO: undefined,
