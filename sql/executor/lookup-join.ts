@@ -5,8 +5,12 @@ import { readRange } from './read-table';
 import { filterRows } from './row-filter';
 import { type TableScanOptions, placed } from './table-scan';
 
-/** How many index lookups run concurrently. */
-const AT_ONCE = 64;
+/**
+ * How many index lookups run concurrently. Their answers can arrive together and are then decoded without a pause, so
+ * the number adapts to find about one batch of rows at a time.
+ */
+const AT_ONCE_MAX = 64;
+const FIRST_RANGES_AT_ONCE = 8;
 
 /** An index nested-loop join: for each row of the outer side, looks up the matching rows of a table in an index. */
 export class LookupJoin implements PlanNode {
@@ -29,11 +33,14 @@ export class LookupJoin implements PlanNode {
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
+    let atOnce = this.options.readsSingleRows ? AT_ONCE_MAX : FIRST_RANGES_AT_ONCE;
     for await (const batch of this.before.rows(execution)) {
-      for (let i = 0; i < batch.length; i += AT_ONCE) {
-        const some = batch.slice(i, i + AT_ONCE);
+      for (let i = 0; i < batch.length;) {
+        const some = batch.slice(i, (i += atOnce));
         const lookups = { ...execution, memory: execution.memory.temporary() };
         const partners = await Promise.all(some.map((row) => this.partnersOf(lookups, row)));
+        const count = partners.reduce((sum, { length }) => sum + length, 1);
+        atOnce = Math.min(AT_ONCE_MAX, Math.ceil((some.length * BATCH_ROWS) / count));
         yield* this.joined(execution, some, partners);
       }
     }

@@ -46,7 +46,7 @@ export async function* readRange(
   let [next, limit]: [Uint8Array | undefined, number] = [start, Math.min(PAGE_MAX, keys.maxRows ?? FIRST_PAGE)];
   let page = transaction.scanPage({ start, end, limit });
   while (next !== undefined) {
-    const { entries, next: after } = await page;
+    const { entries, next: after } = await interruption.wait(page);
     if (interruption.isDue) await interruption.pause();
     left -= entries.length;
     next = left > 0 ? after : undefined;
@@ -66,7 +66,7 @@ async function* readBack(
 ): AsyncGenerator<Value[][]> {
   let next: Uint8Array | undefined = end;
   for (let limit = FIRST_PAGE; next !== undefined; limit = Math.min(PAGE_MAX, limit * 4)) {
-    const page: TransactionPage = await transaction.scanPageBack({ start, end: next, limit });
+    const page: TransactionPage = await interruption.wait(transaction.scanPageBack({ start, end: next, limit }));
     if (interruption.isDue) await interruption.pause();
     if (page.entries.length > 0) yield rowsOf(transaction, access, page.entries);
     next = page.next;

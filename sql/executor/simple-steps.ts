@@ -1,7 +1,8 @@
 import { hashKeyOf } from '#sql/values/compare';
 import { convert } from '#sql/values/convert';
 import type { SqlType } from '#sql/values/sql-type';
-import type { Row } from '#kit/sql/value';
+import { Decimal } from '#kit/sql/decimal';
+import type { Row, Value } from '#kit/sql/value';
 
 import { type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
 import { type RowFilter, filterRows } from './row-filter';
@@ -124,6 +125,12 @@ export class Union implements PlanNode {
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     for (const { node, types } of this.operands)
       for await (const batch of node.rows(execution))
-        yield batch.map((row) => this.common.map((type, column) => convert(row[column]!, types[column]!, type)));
+        yield batch.map((row) => this.common.map((type, column) => unionValue(row[column]!, types[column]!, type)));
   }
+}
+
+/** A quotient has more digits than it shows. A union drops them, so that values that look the same are duplicates. */
+function unionValue(value: Value, from: SqlType, to: SqlType): Value {
+  const converted = convert(value, from, to);
+  return converted instanceof Decimal ? converted.round(to.scale ?? 0) : converted;
 }

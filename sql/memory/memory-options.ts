@@ -31,7 +31,7 @@ export async function memoryOptions(
   const store = await MemoryStore.started();
   const oracle = new TimestampOracle(new DurableBound<number>(0, async () => undefined), TIMESTAMPS_AHEAD_MS, now);
   const timestamp = async (): Promise<bigint> => composeTimestamp(await oracle.allocate());
-  const service = calls(store, { timestamp }, { coprocessor }) as unknown as Record<
+  const service = calls(store, { timestamp }, { coprocessor, runtime }) as unknown as Record<
     string,
     (request: unknown) => Promise<never>
   >;

@@ -55,7 +55,7 @@ function parseSelect(parser: ExpressionParser): SelectNode {
   const from = tokens.accept('FROM') ? parseSources(parser) : undefined;
   const where = parseClause(parser, 'WHERE');
   const groupBy = tokens.accept('GROUP', 'BY') ? tokens.list(() => parser.expression()) : [];
-  if (tokens.isNext('WITH')) throw tokens.unsupported('WITH ROLLUP');
+  if (tokens.isNext('WITH', 'ROLLUP')) throw tokens.unsupported('WITH ROLLUP');
   if (tokens.isNext('ASC') || tokens.isNext('DESC')) throw tokens.unsupported('a direction in GROUP BY: use ORDER BY');
   const having = parseClause(parser, 'HAVING');
   if (tokens.isNext('WINDOW')) throw tokens.unsupported('window functions');

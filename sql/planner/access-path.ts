@@ -76,7 +76,14 @@ function isKnown(
 ): boolean {
   const type = slot >= offset && slot < offset + width ? table!.columns[slot - offset]?.type : undefined;
   if (type === undefined || (kind === 'start' && kindOf(type) !== 'text' && kindOf(type) !== 'binary')) return false;
-  return values.every((value) => (value.uses & ~known) === 0 && value.subqueries.length === 0 && isUsable(type, value));
+  return values.every((value) => (value.uses & ~known) === 0 && isRepeatable(value) && isUsable(type, value));
+}
+
+/** Whether a second evaluation for the same row has the same result. That of `RAND()` has not. */
+function isRepeatable({ isConstant, isOfOuterRow = false, slot, origin, subqueries }: Expression): boolean {
+  if (isConstant || isOfOuterRow || slot !== undefined) return true;
+  if (origin === undefined || subqueries.length > 0) return false;
+  return origin.operands.some((operand) => !operand.isConstant) && origin.operands.every(isRepeatable);
 }
 
 function pathOf(

@@ -5,6 +5,7 @@ import { compared } from '#sql/expressions/conditions';
 import type { Expression } from '#sql/expressions/expression';
 import { Scope, type ScopeColumn, type SourceColumn } from '#sql/expressions/scope';
 import type { ExpressionNode, SourceNode } from '#sql/parser/ast';
+import { BINARY } from '#sql/values/sql-type';
 
 import { withConditions } from './derived-table';
 import type { PlannedQuery, Planner } from './planner';
@@ -115,6 +116,7 @@ export class SourceBuilder {
     const columns = query.columns.map((column, i) => ({
       ...column,
       name: names?.[i] ?? column.name,
+      type: column.type.isHexLiteral === true ? BINARY : column.type,
       slot: offset + i,
     }));
     return this.addSource(alias, {

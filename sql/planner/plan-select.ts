@@ -14,6 +14,7 @@ import type { SelectNode } from '#sql/parser/ast';
 import { type BuiltSources, SourceBuilder } from './build-sources';
 import { type CompiledSelect, SelectCompiler } from './compile-select';
 import { extremeOf } from './extreme';
+import { checkFullGroupBy } from './full-group-by';
 import { type PlannedSources, planSources } from './plan-joins';
 import type { PlannedQuery, Planner } from './planner';
 
@@ -33,6 +34,7 @@ export function planSelect(
     throw unsupported('FOR UPDATE on a view: select from its tables');
   const select = new SelectCompiler(planner, node, built).compile();
   const { outputs, isGrouped, limit, where } = select;
+  if (isGrouped && String(session.variable('sql_mode', true)).includes('ONLY_FULL_GROUP_BY')) checkFullGroupBy(select);
   const plan = (conditions: readonly Expression[]): PlanNode => operatorsOf({ ...select, where: conditions }, session);
   // Without groups, each row of the result is one row of the sources, so a condition can be tested on either.
   const canFilter = !isGrouped && !node.isDistinct && limit === undefined;

@@ -1,0 +1,67 @@
+/** The SQL mode `ONLY_FULL_GROUP_BY`, as in MySQL 8: each column of a result has only one value in a group. */
+import { SqlError } from '#kit/sql/errors';
+import { isPortable, slotsOf, toPortable } from '#sql/coprocessor/portable-expression';
+import type { Expression } from '#sql/expressions/expression';
+
+import type { CompiledSelect } from './compile-select';
+import type { JoinTree, QuerySource } from './query-source';
+
+/** @throws SqlError 1055, or 1140 without `GROUP BY`, if a column can have several values in a group */
+export function checkFullGroupBy(select: CompiledSelect): void {
+  const { outputs, having, order, groupBy, built } = select;
+  const fixed = fixedSlots(select);
+  const keys = new Set(groupBy.filter(isPortable).map(identityOf));
+  const looseSlots = (expression: Expression): readonly number[] => {
+    if (groupBy.includes(expression) || (isPortable(expression) && keys.has(identityOf(expression)))) return [];
+    const { slot, origin } = expression;
+    if (slot === undefined) return origin?.operands.flatMap(looseSlots) ?? [];
+    return fixed.has(slot) ? [] : [slot];
+  };
+  // Without `GROUP BY` there is one row, so its order does not matter.
+  const used = [...outputs, ...(groupBy.length > 0 ? order : [])].map(({ expression }) => expression);
+  const [loose] = [...used, ...(having ? [having] : [])].flatMap(looseSlots);
+  for (const { alias, columns } of built.sources)
+    for (const { name, slot } of columns)
+      if (slot === loose)
+        throw new SqlError(
+          groupBy.length > 0 ? 1055 : 1140,
+          '42000',
+          `'${alias}.${name}' isn't in GROUP BY, and sql_mode has ONLY_FULL_GROUP_BY. Group by it, or use ANY_VALUE`,
+        );
+}
+
+function identityOf(expression: Expression): string {
+  return JSON.stringify(toPortable(expression, 0));
+}
+
+/** The columns that depend functionally on the keys of `GROUP BY`, through equalities and unique keys. */
+function fixedSlots({ node, built, where, groupBy }: CompiledSelect): ReadonlySet<number> {
+  const fixed = new Set(groupBy.flatMap((key) => (isPortable(key) ? (key.slot ?? []) : slotsOf(key))));
+  const equalities = [...where, ...(node.from ? conditionsOf(built.tree) : [])].flatMap(({ test }) =>
+    test?.kind === 'compare' && test.operator === '=' ? [test] : [],
+  );
+  const isFixed = ({ isConstant, isOfOuterRow = false, slot = -1 }: Expression): boolean =>
+    isConstant || isOfOuterRow || fixed.has(slot);
+  for (let count = -1; count < fixed.size;) {
+    count = fixed.size;
+    for (const { left, right } of equalities)
+      if (isFixed(left) || isFixed(right))
+        for (const { slot } of [left, right]) if (slot !== undefined) fixed.add(slot);
+    for (const source of built.sources)
+      if (uniqueKeysOf(source).some((key) => key.every((id) => fixed.has(source.offset + id))))
+        for (const { slot } of source.columns) fixed.add(slot);
+  }
+  return fixed;
+}
+
+function conditionsOf(tree: JoinTree): readonly Expression[] {
+  return tree.kind === 'source' ? [] : [...conditionsOf(tree.left), ...conditionsOf(tree.right), ...tree.conditions];
+}
+
+function uniqueKeysOf({ table }: QuerySource): readonly (readonly number[])[] {
+  if (table === undefined) return [];
+  const unique = table.indexes.filter(({ isUnique, state }) => isUnique && state === 'public');
+  return [table.primaryKey, ...unique.map(({ columns }) => columns)].filter(
+    (key) => key.length > 0 && key.every((id) => !table.columns[id]!.isNullable),
+  );
+}
