@@ -45,7 +45,7 @@ const WORD = /[\w$\u0080-\uffff]+/y;
 const VARIABLE = /@@?[\w$.\u0080-\uffff]*/y;
 const HEX = /0x[\da-fA-F]+(?![\w$])|[xX]'[\da-fA-F]*'/y;
 const BITS = /0b[01]+(?![\w$])|[bB]'[01]*'/y;
-const SYMBOL = /<=>|<<|>>|<>|!=|<=|>=|:=|\|\||&&|->>|->|[-+*/%=<>!~^&|(),.;]/y;
+const SYMBOL = /<=>|<<|>>|<>|!=|<=|>=|:=|\|\||&&|->>|->|[-+*/%=<>!~^&|(),.;:]/y;
 /** The characters that end a run of plain characters inside each kind of quotes. */
 const SPECIAL: Readonly<Record<string, RegExp>> = { "'": /['\\]/g, '"': /["\\]/g, '`': /`/g };
 

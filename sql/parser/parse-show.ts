@@ -8,78 +8,95 @@ export interface ShowNode {
   readonly what:
     | 'databases'
     | 'tables'
+    | 'tableStatus'
     | 'columns'
     | 'indexes'
     | 'createTable'
+    | 'createView'
     | 'createDatabase'
     | 'variables'
-    | 'nothing'
+    | 'warnings'
+    | 'errors'
     | 'engines'
     | 'processes'
     | 'collations'
-    | 'tableStatus';
+    | 'characterSets'
+    | 'nothing';
   readonly isFull: boolean;
+  readonly isGlobal?: boolean;
+  readonly ifNotExists?: boolean;
   readonly table?: TableName;
   readonly database?: string;
   readonly like?: string;
   readonly where?: ExpressionNode;
+  readonly limit?: { readonly offset: number; readonly count: number };
   /** The column names of the result, for statements that always return no rows. */
   readonly columns?: readonly string[];
 }
 
-/** Parses what follows `DESCRIBE` if it is a table. */
+type Subject = Omit<ShowNode, 'kind' | 'isFull'>;
+
+/** Parses what follows `DESCRIBE` if it is a table. A pattern for the names of the columns can follow it. */
 export function parseDescribe({ tokens }: ExpressionParser): ShowNode {
-  return { kind: 'show', what: 'columns', isFull: false, table: tokens.tableName() };
+  const node: ShowNode = { kind: 'show', what: 'columns', isFull: false, table: tokens.tableName() };
+  if (tokens.isAtEnd || tokens.isNext(';')) return node;
+  return { ...node, like: tokens.next.kind === 'text' ? tokens.text() : tokens.name('a column') };
 }
 
-/** Parses the `SHOW` statements that common clients send, such as `SHOW TABLES`. */
+/** Parses what follows `SHOW`. */
 export function parseShow(parser: ExpressionParser): ShowNode {
   const { tokens } = parser;
+  // EXTENDED adds hidden tables, columns and indexes. There are none.
+  tokens.accept('EXTENDED');
   const isFull = tokens.accept('FULL');
-  tokens.acceptOneOf('SESSION', 'GLOBAL', 'EXTENDED');
-  const { word, text } = tokens.take();
-  const base = { kind: 'show', isFull } as const;
-  switch (word) {
-    case 'DATABASES':
-    case 'SCHEMAS':
-      return { ...base, what: 'databases', ...parseFilter(parser) };
-    case 'TABLES':
-      return { ...base, what: 'tables', ...parseDatabase(parser), ...parseFilter(parser) };
-    case 'TABLE':
-      tokens.expect('STATUS');
-      return { ...base, what: 'tableStatus', ...parseDatabase(parser), ...parseFilter(parser) };
-    case 'COLUMNS':
-    case 'FIELDS':
-      return { ...base, what: 'columns', ...parseTableOf(parser), ...parseFilter(parser) };
-    case 'INDEX':
-    case 'INDEXES':
-    case 'KEYS':
-      return { ...base, what: 'indexes', ...parseTableOf(parser), ...parseFilter(parser) };
-    case 'CREATE':
-      if (tokens.acceptOneOf('DATABASE', 'SCHEMA')) return { ...base, what: 'createDatabase', database: tokens.name() };
-      tokens.expect('TABLE');
-      return { ...base, what: 'createTable', table: tokens.tableName() };
-    case 'VARIABLES':
-    case 'STATUS':
-      return {
-        ...base,
-        what: word === 'STATUS' ? 'nothing' : 'variables',
-        columns: ['Variable_name', 'Value'],
-        ...parseFilter(parser),
-      };
-    case 'WARNINGS':
-    case 'ERRORS':
-      return { ...base, what: 'nothing', columns: ['Level', 'Code', 'Message'], ...parseFilter(parser) };
-    case 'ENGINES':
-      return { ...base, what: 'engines' };
-    case 'PROCESSLIST':
-      return { ...base, what: 'processes' };
-    case 'COLLATION':
-      return { ...base, what: 'collations', ...parseFilter(parser) };
-    default:
-      throw unsupported(`SHOW ${text}`);
-  }
+  const isGlobal = tokens.acceptOneOf('SESSION', 'LOCAL', 'GLOBAL') === 'GLOBAL';
+  const found = SUBJECTS.find(([names]) => names.some((name) => tokens.accept(...name.split(' '))));
+  if (found !== undefined) return { kind: 'show', isFull, isGlobal, ...found[1](parser) };
+  if (tokens.next.kind !== 'word') throw tokens.error('expected what to show');
+  throw unsupported(`SHOW ${tokens.isNext('CREATE') ? `CREATE ${tokens.peek(1).word}` : tokens.next.word}`);
 }
+
+const SETTINGS = 'character_set_client collation_connection';
+
+/** A list of what TypeKV does not have. It is empty instead of refused, because dumps and tools ask for it. */
+function nothing(parser: ExpressionParser, columns: string): Subject {
+  return { what: 'nothing', columns: columns.split(' '), ...parseDatabase(parser), ...parseFilter(parser) };
+}
+
+const SUBJECTS: readonly (readonly [names: readonly string[], parse: (parser: ExpressionParser) => Subject])[] = [
+  [['DATABASES', 'SCHEMAS'], (parser) => ({ what: 'databases', ...parseFilter(parser) })],
+  [['TABLES'], (parser) => ({ what: 'tables', ...parseDatabase(parser), ...parseFilter(parser) })],
+  [['TABLE STATUS'], (parser) => ({ what: 'tableStatus', ...parseDatabase(parser), ...parseFilter(parser) })],
+  [['COLUMNS', 'FIELDS'], (parser) => ({ what: 'columns', ...parseTableOf(parser), ...parseFilter(parser) })],
+  [['INDEX', 'INDEXES', 'KEYS'], (parser) => ({ what: 'indexes', ...parseTableOf(parser), ...parseFilter(parser) })],
+  [['CREATE TABLE'], ({ tokens }) => ({ what: 'createTable', table: tokens.tableName() })],
+  [['CREATE VIEW'], ({ tokens }) => ({ what: 'createView', table: tokens.tableName() })],
+  [
+    ['CREATE DATABASE', 'CREATE SCHEMA'],
+    ({ tokens }) => ({
+      what: 'createDatabase',
+      ifNotExists: tokens.accept('IF', 'NOT', 'EXISTS'),
+      database: tokens.name(),
+    }),
+  ],
+  [['VARIABLES'], (parser) => ({ what: 'variables', ...parseFilter(parser) })],
+  [['WARNINGS'], (parser) => ({ what: 'warnings', ...parseLimit(parser) })],
+  [['ERRORS'], (parser) => ({ what: 'errors', ...parseLimit(parser) })],
+  [['ENGINES', 'STORAGE ENGINES'], () => ({ what: 'engines' })],
+  [['PROCESSLIST'], () => ({ what: 'processes' })],
+  [['COLLATION'], (parser) => ({ what: 'collations', ...parseFilter(parser) })],
+  [['CHARACTER SET', 'CHARSET'], (parser) => ({ what: 'characterSets', ...parseFilter(parser) })],
+  [['STATUS'], (parser) => nothing(parser, 'Variable_name Value')],
+  [
+    ['TRIGGERS'],
+    (parser) => nothing(parser, `Trigger Event Table Statement Timing Created sql_mode Definer ${SETTINGS}`),
+  ],
+  [['EVENTS'], (parser) => nothing(parser, `Db Name Definer Type Starts Ends Status Originator ${SETTINGS}`)],
+  [
+    ['PROCEDURE STATUS', 'FUNCTION STATUS'],
+    (parser) => nothing(parser, `Db Name Type Definer Modified Created Security_type Comment ${SETTINGS}`),
+  ],
+];
 
 function parseDatabase({ tokens }: ExpressionParser): Pick<ShowNode, 'database'> {
   return tokens.acceptOneOf('FROM', 'IN') ? { database: tokens.name() } : {};
@@ -95,7 +112,12 @@ function parseTableOf(parser: ExpressionParser): Pick<ShowNode, 'table'> {
 function parseFilter(parser: ExpressionParser): Pick<ShowNode, 'like' | 'where'> {
   const { tokens } = parser;
   if (tokens.accept('LIKE')) return { like: tokens.text() };
-  if (tokens.accept('WHERE')) return { where: parser.expression() };
-  if (tokens.accept('LIMIT')) while (tokens.next.kind !== 'end' && !tokens.isNext(';')) tokens.take();
-  return {};
+  return tokens.accept('WHERE') ? { where: parser.expression() } : {};
+}
+
+function parseLimit({ tokens }: ExpressionParser): Pick<ShowNode, 'limit'> {
+  if (!tokens.accept('LIMIT')) return {};
+  const first = tokens.wholeNumber();
+  if (tokens.accept(',')) return { limit: { offset: first, count: tokens.wholeNumber() } };
+  return { limit: { count: first, offset: tokens.accept('OFFSET') ? tokens.wholeNumber() : 0 } };
 }

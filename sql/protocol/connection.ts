@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { SqlError } from '#kit/sql/errors';
 import { errorForClient } from '#sql/session/error-for-client';
 import type { Session } from '#sql/session/session';
-import { IDLE_SECONDS_MAX, PACKET_BYTES_MAX } from '#sql/session/variables';
+import { PACKET_BYTES_MAX } from '#sql/session/variables';
 
 import { COMMAND } from './capabilities';
 import { Commands, type Parse } from './commands';
@@ -113,7 +113,7 @@ export class Connection {
 
   /** Sends the response to the last command, and waits for the next. @returns `undefined` if the client has left */
   private async nextCommand(): Promise<Buffer | undefined> {
-    const idleMs = IDLE_SECONDS_MAX * 1_000;
+    const idleMs = this.commands!.session.idleSecondsMax * 1_000;
     if (this.socket.timeout !== idleMs) this.socket.setTimeout(idleMs);
     this.isIdle = true;
     await this.packets.flush();

@@ -1,14 +1,15 @@
 /** What each kind of statement does. */
 import { SqlError } from '#kit/sql/errors';
 import { isSameName } from '#sql/catalogue/schema';
+import { explain } from '#sql/introspection/explain';
+import { INFORMATION_SCHEMA } from '#sql/introspection/information-schema';
+import { planKnownTable } from '#sql/introspection/known-table';
+import { planShow } from '#sql/introspection/show';
 import type { QueryNode, WriteNode } from '#sql/parser/ast';
 import { type StatementNode, isDefinition } from '#sql/parser/definition-nodes';
 import type { SessionNode } from '#sql/parser/session-nodes';
 import type { PlannedQuery, Planner, ResultColumn } from '#sql/planner/planner';
 import { planRowsToChange } from '#sql/statements/found-rows';
-import { INFORMATION_SCHEMA } from '#sql/statements/information-schema';
-import { planKnownTable } from '#sql/statements/known-table';
-import { explain, planShow } from '#sql/statements/show';
 import type { WriteResult } from '#sql/statements/statement-context';
 import { toInteger } from '#sql/values/convert';
 import { UNSIGNED } from '#sql/values/sql-type';
@@ -49,7 +50,7 @@ export function dispatch(
 export function columnsOf(state: SessionState, run: StatementRun, node: StatementNode): readonly ResultColumn[] {
   const planner = run.planner(state.shared.node.current);
   if (node.kind === 'select' || node.kind === 'union') return planner.plan(node).columns;
-  if (node.kind === 'show') return planShow(planner, node, () => state.variables.list(false)).columns;
+  if (node.kind === 'show') return planShow(planner, node, state.serverFacts).columns;
   return node.kind === 'explain' ? planExplain(planner, node.statement).columns : [];
 }
 
@@ -60,7 +61,7 @@ async function show(
   node: SessionNode & { kind: 'show' },
 ): Promise<QueryResult> {
   await state.shared.node.refresh();
-  return run.queryWithoutTables((planner) => planShow(planner, node, () => state.variables.list(false)));
+  return run.queryWithoutTables((planner) => planShow(planner, node, state.serverFacts));
 }
 
 async function control(

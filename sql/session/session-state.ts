@@ -4,6 +4,7 @@ import type { Value } from '#kit/sql/value';
 import { DEFAULT_DATABASE } from '#sql/catalogue/schema';
 import { Interruption } from '#sql/executor/interruption';
 import type { SessionEffects, SessionFacts } from '#sql/expressions/compile-context';
+import type { ServerFacts } from '#sql/introspection/server-facts';
 import { DEFAULT_COLLATION, collationNamed } from '#sql/values/collations';
 import { toText } from '#sql/values/convert';
 import { type SqlType, TEXT, decimalType, isTemporal } from '#sql/values/sql-type';
@@ -50,6 +51,13 @@ export class SessionState implements SessionFacts, SessionSettings {
     releaseLock: (name) => this.namedLocks.release(name),
     releaseAllLocks: () => this.namedLocks.releaseAll(),
     lockHolder: (name) => this.namedLocks.holderOf(name),
+  };
+
+  readonly serverFacts: ServerFacts = {
+    variables: (isGlobal) => this.variables.list(isGlobal),
+    warnings: () => this.warnings.list,
+    processes: () => [...this.shared.sessions.values()].map(({ activity }) => activity),
+    nextId: (table) => this.shared.ids.peek(table),
   };
 
   constructor(

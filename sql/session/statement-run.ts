@@ -1,4 +1,4 @@
-import { SqlError, tableChanged } from '#kit/sql/errors';
+import { tableChanged } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import type { Row } from '#kit/sql/value';
 import { TableBlocked } from '#sql/catalogue/blocked-tables';
@@ -11,13 +11,12 @@ import { singleRead } from '#sql/executor/read-table';
 import { compile } from '#sql/expressions/compile';
 import { type Expression, evaluateWithQueries } from '#sql/expressions/expression';
 import { Scope } from '#sql/expressions/scope';
+import { INFORMATION_SCHEMA, planInformationTable } from '#sql/introspection/information-schema';
 import type { ExpressionNode, TableName, WriteNode } from '#sql/parser/ast';
 import type { PlannedQuery, Planner, ResultColumn } from '#sql/planner/planner';
 import { QueryPlanner } from '#sql/planner/query-planner';
 import { deleteRows } from '#sql/statements/delete';
-import { INFORMATION_SCHEMA, informationTable } from '#sql/statements/information-schema';
 import { insert } from '#sql/statements/insert';
-import { planKnownTable } from '#sql/statements/known-table';
 import type { AllocatedIds, StatementContext, WriteResult } from '#sql/statements/statement-context';
 import { update } from '#sql/statements/update';
 
@@ -47,12 +46,11 @@ export class StatementRun {
   planner(schema: Schema, observe?: TableObserver, execution?: () => Execution): QueryPlanner {
     const virtualTable = (database: string, name: string): PlannedQuery | undefined => {
       if (!isSameName(database, INFORMATION_SCHEMA)) return void observe?.(database, name, schema);
-      const table = informationTable(schema, name);
-      if (table === undefined) throw new SqlError(1109, '42S02', `Unknown table '${name}' in information_schema`);
-      return planKnownTable(table);
+      return planInformationTable(planner, name, this.state.serverFacts);
     };
     const { state: session, parameters } = this;
-    return new QueryPlanner({ schema, session, parameters, virtualTable, execution: execution! });
+    const planner = new QueryPlanner({ schema, session, parameters, virtualTable, execution: execution! });
+    return planner;
   }
 
   databaseOf({ database }: TableName): string {

@@ -1,0 +1,191 @@
+import { SqlError } from '#kit/sql/errors';
+import type { View } from '#kit/sql/schema';
+import type { Table } from '#kit/sql/table';
+import { collationOfDatabase, findView, isSameName, tableNamed } from '#sql/catalogue/schema';
+import { Filter } from '#sql/executor/simple-steps';
+import { Scope } from '#sql/expressions/scope';
+import type { ExpressionNode } from '#sql/parser/ast';
+import type { ShowNode } from '#sql/parser/parse-show';
+import type { PlannedQuery, Planner } from '#sql/planner/planner';
+import { columnsOfView } from '#sql/planner/views';
+import { TEXT } from '#sql/values/sql-type';
+
+import { INFORMATION_SCHEMA, informationTableNames, rowsOf, tablesAndViews } from './information-schema';
+import { type KnownTable, planKnownTable, words } from './known-table';
+import { printCreateDatabase, printCreateTable, printCreateView } from './print-definitions';
+import { type Fields, columnsOfQuery, columnsOfTable, nextIdOf, statisticsOf, viewFields } from './schema-rows';
+import type { ServerFacts } from './server-facts';
+import { characterSets, collations, engines, processes } from './server-rows';
+import { sortedByName } from './table-keys';
+
+/** Plans a `SHOW` or `DESCRIBE` statement. */
+export function planShow(planner: Planner, node: ShowNode, facts: ServerFacts): PlannedQuery {
+  const found = planKnownTable(SHOWN[node.what]({ planner, node, facts }));
+  const condition = node.like === undefined ? node.where : firstColumnLike(found, node.like);
+  if (condition === undefined) return found;
+  const scope = new Scope([
+    { alias: 'show', bit: 1, columns: found.columns.map((column, slot) => ({ ...column, slot })) },
+  ]);
+  return { ...found, node: new Filter(found.node, planner.conditions(condition, scope, 'where clause')) };
+}
+
+function firstColumnLike({ columns }: PlannedQuery, pattern: string): ExpressionNode {
+  const operand = { kind: 'column', name: columns[0]!.name } as const;
+  return { kind: 'like', operand, pattern: { kind: 'literal', value: pattern, type: TEXT }, escape: '\\' };
+}
+
+interface Request {
+  readonly planner: Planner;
+  readonly node: ShowNode;
+  readonly facts: ServerFacts;
+}
+
+/**
+ * A table whose columns are fields of `information_schema`.
+ * @param layout the columns. `Name=TABLE_NAME` shows a field under another name; `Engine` alone shows `ENGINE`
+ */
+function selection(layout: string, rows: () => readonly Fields[] | Promise<readonly Fields[]>): KnownTable {
+  const pairs = words(layout).map((pair) => pair.split('='));
+  const fields = pairs.map((pair) => pair.at(-1)!.toUpperCase());
+  return { columns: pairs.map(([name]) => name!), rows: async () => rowsOf(await rows(), fields) };
+}
+
+/** Without `FULL`, the process list shows only this many characters of a statement. */
+const SHORT_SQL_LENGTH = 100;
+
+const SHOWN: Readonly<Record<ShowNode['what'], (request: Request) => KnownTable>> = {
+  databases: ({ planner }) => ({
+    columns: ['Database'],
+    rows: [INFORMATION_SCHEMA, ...planner.environment.schema.databases].sort().map((name) => [name]),
+  }),
+  tables: showTables,
+  tableStatus(request) {
+    const all = contentsOf(request);
+    return selection(
+      `Name=TABLE_NAME Engine Version# Row_format Rows#=TABLE_ROWS Avg_row_length# Data_length# Max_data_length# Index_length#
+      Data_free# Auto_increment# Create_time Update_time Check_time Collation=TABLE_COLLATION Checksum# Create_options
+      Comment=TABLE_COMMENT`,
+      () => tablesAndViews(all, request.facts),
+    );
+  },
+  columns: showColumns,
+  indexes(request) {
+    const found = tableOrView(request);
+    return selection(
+      `Table=TABLE_NAME Non_unique# Key_name=INDEX_NAME Seq_in_index# Column_name Collation Cardinality# Sub_part#
+      Packed Null=NULLABLE Index_type Comment Index_comment Visible=IS_VISIBLE`,
+      () => ('query' in found ? [] : statisticsOf(found)),
+    );
+  },
+  createTable(request) {
+    const found = tableOrView(request);
+    if ('query' in found) return showView(found);
+    const rows = async (): Promise<string[][]> => [
+      [found.name, printCreateTable(found, await nextIdOf(found, request.facts))],
+    ];
+    return { columns: ['Table', 'Create Table'], rows };
+  },
+  createView(request) {
+    const found = tableOrView(request);
+    if ('query' in found) return showView(found);
+    throw new SqlError(1347, 'HY000', `'${found.database}.${found.name}' is not of type 'VIEW'`);
+  },
+  createDatabase(request) {
+    const name = databaseOf(request);
+    const collation = collationOfDatabase(request.planner.environment.schema, name);
+    const statement = printCreateDatabase(name, collation, request.node.ifNotExists === true);
+    return { columns: ['Database', 'Create Database'], rows: [[name, statement]] };
+  },
+  variables: ({ node, facts }) => ({
+    columns: ['Variable_name', 'Value'],
+    rows: facts.variables(node.isGlobal === true),
+  }),
+  warnings: showWarnings,
+  errors: showWarnings,
+  engines: () => selection('Engine Support Comment Transactions XA Savepoints', engines),
+  processes: ({ node, facts }) =>
+    selection('Id# User Host db Command Time# State Info', () =>
+      processes(facts, node.isFull ? Infinity : SHORT_SQL_LENGTH),
+    ),
+  collations: () =>
+    selection(
+      'Collation=COLLATION_NAME Charset=CHARACTER_SET_NAME Id# Default=IS_DEFAULT Compiled=IS_COMPILED Sortlen# Pad_attribute',
+      collations,
+    ),
+  characterSets: () => ({
+    columns: ['Charset', 'Description', 'Default collation', 'Maxlen#'],
+    rows: rowsOf(characterSets(), words('CHARACTER_SET_NAME DESCRIPTION DEFAULT_COLLATE_NAME MAXLEN')),
+  }),
+  nothing: ({ node }) => ({ columns: node.columns!, rows: [] }),
+};
+
+/** @throws SqlError 1049 if the database does not exist */
+function databaseOf({ planner, node }: Request): string {
+  const { schema, session } = planner.environment;
+  const name = node.database ?? session.database;
+  const found = [...schema.databases, INFORMATION_SCHEMA].find((database) => isSameName(database, name));
+  if (found === undefined) throw new SqlError(1049, '42000', `Unknown database '${name}'`);
+  return found;
+}
+
+function contentsOf(request: Request): readonly (Table | View)[] {
+  const { tables, views = [] } = request.planner.environment.schema;
+  const name = databaseOf(request);
+  return sortedByName([...tables, ...views].filter(({ database }) => isSameName(database, name)));
+}
+
+/** @throws SqlError 1146 if there is neither */
+function tableOrView({ planner, node }: Request): Table | View {
+  const { schema } = planner.environment;
+  const [database, name] = [planner.databaseOf(node.table!), node.table!.name];
+  return findView(schema, database, name) ?? tableNamed(schema, database, name);
+}
+
+function showTables(request: Request): KnownTable {
+  const { isFull } = request.node;
+  const database = databaseOf(request);
+  const rows =
+    database === INFORMATION_SCHEMA
+      ? informationTableNames().map((name) => [name, 'SYSTEM VIEW'])
+      : contentsOf(request).map((one) => [one.name, 'query' in one ? 'VIEW' : 'BASE TABLE']);
+  const first = `Tables_in_${database}`;
+  return isFull
+    ? { columns: [first, 'Table_type'], rows }
+    : { columns: [first], rows: rows.map((row) => row.slice(0, 1)) };
+}
+
+function showColumns(request: Request): KnownTable {
+  const { isFull } = request.node;
+  const columns = columnsOf(request);
+  return selection(
+    `Field=COLUMN_NAME Type=COLUMN_TYPE ${isFull ? 'Collation=COLLATION_NAME' : ''} Null=IS_NULLABLE Key=COLUMN_KEY
+    Default=COLUMN_DEFAULT Extra ${isFull ? 'Privileges Comment=COLUMN_COMMENT' : ''}`,
+    () => columns,
+  );
+}
+
+function columnsOf(request: Request): readonly Fields[] {
+  const { planner, node } = request;
+  const virtual = planner.virtualTable(node.table!);
+  if (virtual !== undefined)
+    return columnsOfQuery({ database: INFORMATION_SCHEMA, name: node.table!.name }, virtual.columns);
+  const found = tableOrView(request);
+  return 'query' in found ? columnsOfQuery(found, columnsOfView(planner, found)) : columnsOfTable(found);
+}
+
+function showView(view: View): KnownTable {
+  const settings = rowsOf([viewFields(view)], ['CHARACTER_SET_CLIENT', 'COLLATION_CONNECTION'])[0]!;
+  return {
+    columns: ['View', 'Create View', 'character_set_client', 'collation_connection'],
+    rows: [[view.name, printCreateView(view), ...settings]],
+  };
+}
+
+function showWarnings({ node, facts }: Request): KnownTable {
+  const { offset = 0, count = Infinity } = node.limit ?? {};
+  const all = facts.warnings().filter(({ level }) => node.what === 'warnings' || level === 'Error');
+  return {
+    columns: ['Level', 'Code#', 'Message'],
+    rows: all.slice(offset, offset + count).map(({ level, code, message }) => [level, code, message]),
+  };
+}
