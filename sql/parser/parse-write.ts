@@ -1,23 +1,32 @@
+import { unknownColumn } from '#kit/sql/errors';
+
 import type { Assignment, DeleteNode, ExpressionNode, InsertNode, SourceNode, UpdateNode } from './ast';
 import { parseOrder } from './parse-call';
 import type { ExpressionParser } from './expression-parser';
+import { acceptIgnored } from './ignored';
+import { parseLiteral } from './parse-literal';
 import { parseClause, parseLimit, parseSources } from './parse-query';
-
-const PRIORITIES = ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'QUICK'];
 
 /** Parses `INSERT` and `REPLACE`. */
 export function parseInsert(parser: ExpressionParser): InsertNode {
   const { tokens } = parser;
   const isReplace = tokens.take().word === 'REPLACE';
-  tokens.acceptOneOf(...PRIORITIES);
-  const ignoresDuplicates = tokens.accept('IGNORE');
+  while (acceptIgnored(tokens, 'writeHints'));
+  const ignoresDuplicates = !isReplace && tokens.accept('IGNORE');
   tokens.accept('INTO');
   const table = tokens.tableName();
   const base = { kind: 'insert', table, isReplace, ignoresDuplicates } as const;
   if (tokens.accept('SET')) {
     const assignments = tokens.list(() => parseAssignment(parser));
+    const other = assignments.find((given) => (given.table ?? table.name).toLowerCase() !== table.name.toLowerCase());
+    if (other !== undefined) throw unknownColumn(`${other.table}.${other.column}`);
     const columns = assignments.map(({ column }) => column);
-    return { ...base, columns, rows: [assignments.map(({ value }) => value)], onDuplicate: parseOnDuplicate(parser) };
+    return {
+      ...base,
+      columns,
+      rows: [assignments.map(({ value }) => value)],
+      onDuplicate: parseOnDuplicate(parser, isReplace),
+    };
   }
   const isList = tokens.isNext('(') && !tokens.isNext('(', 'SELECT');
   const columns = isList
@@ -25,10 +34,10 @@ export function parseInsert(parser: ExpressionParser): InsertNode {
     : undefined;
   const named = { ...base, ...(columns && { columns }) };
   if (!tokens.acceptOneOf('VALUES', 'VALUE'))
-    return { ...named, query: parser.query(), onDuplicate: parseOnDuplicate(parser) };
+    return { ...named, query: parser.query(), onDuplicate: parseOnDuplicate(parser, isReplace) };
   const rows = tokens.list(() => parseRow(parser));
   if (tokens.isNext('AS')) throw tokens.unsupported('an alias for new rows: use VALUES(column)');
-  return { ...named, rows, onDuplicate: parseOnDuplicate(parser) };
+  return { ...named, rows, onDuplicate: parseOnDuplicate(parser, isReplace) };
 }
 
 function parseRow(parser: ExpressionParser): ExpressionNode[] {
@@ -37,6 +46,10 @@ function parseRow(parser: ExpressionParser): ExpressionNode[] {
 }
 
 function parseNewValue(parser: ExpressionParser): ExpressionNode {
+  // Most values of a dump are literals. They need none of the levels of operators.
+  const { kind, text } = parser.tokens.peek(1);
+  const literal = kind === 'symbol' && (text === ',' || text === ')') ? parseLiteral(parser.tokens) : undefined;
+  if (literal !== undefined) return literal;
   const isDefault = parser.tokens.isNext('DEFAULT') && parser.tokens.peek(1).text !== '(';
   if (!isDefault) return parser.expression();
   parser.tokens.take();
@@ -52,9 +65,10 @@ function parseAssignment(parser: ExpressionParser): Assignment {
   return { column, ...(table !== undefined && { table }), value: parseNewValue(parser) };
 }
 
-function parseOnDuplicate(parser: ExpressionParser): readonly Assignment[] {
+function parseOnDuplicate(parser: ExpressionParser, isReplace: boolean): readonly Assignment[] {
   const { tokens } = parser;
-  const found = tokens.accept('ON', 'DUPLICATE', 'KEY', 'UPDATE') ? tokens.list(() => parseAssignment(parser)) : [];
+  const found =
+    !isReplace && tokens.accept('ON', 'DUPLICATE', 'KEY', 'UPDATE') ? tokens.list(() => parseAssignment(parser)) : [];
   if (tokens.isNext('RETURNING')) throw tokens.unsupported('RETURNING');
   return found;
 }
@@ -70,7 +84,7 @@ function parseRest(parser: ExpressionParser): Pick<UpdateNode, 'where' | 'order'
 export function parseUpdate(parser: ExpressionParser): UpdateNode {
   const { tokens } = parser;
   tokens.expect('UPDATE');
-  tokens.acceptOneOf(...PRIORITIES);
+  while (acceptIgnored(tokens, 'writeHints'));
   if (tokens.isNext('IGNORE')) throw tokens.unsupported('UPDATE IGNORE');
   const source = parseSources(parser);
   tokens.expect('SET');
@@ -81,7 +95,7 @@ export function parseUpdate(parser: ExpressionParser): UpdateNode {
 export function parseDelete(parser: ExpressionParser): DeleteNode {
   const { tokens } = parser;
   tokens.expect('DELETE');
-  tokens.acceptOneOf(...PRIORITIES);
+  while (acceptIgnored(tokens, 'writeHints'));
   if (tokens.isNext('IGNORE')) throw tokens.unsupported('DELETE IGNORE');
   const before = tokens.isNext('FROM') ? undefined : parseTargets(parser);
   tokens.expect('FROM');

@@ -51,6 +51,11 @@ export function encodeKeyParts(table: Table, columns: readonly number[], row: Ro
   return concatBytes(...columns.map((id) => encodeKeyPart(row[id]!, table.columns[id]!.type)));
 }
 
+/** A row after an update. Its handle follows its primary key. */
+export function changedRow(table: Table, old: StoredRow, row: Row): StoredRow {
+  return { row, handle: table.primaryKey.length > 0 ? encodeKeyParts(table, table.primaryKey, row) : old.handle };
+}
+
 /**
  * A table as the code of lab6 sees it. Each lossy part of an index becomes an additional column, which has the key
  * value. A **key row** is a row with these columns.

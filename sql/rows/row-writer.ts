@@ -11,7 +11,8 @@ import { entryOf, isUniqueEntry } from '#labs/lab6a/index-entries';
 import { encodeRow } from '#labs/lab6a/row-codec';
 import { deleteRow, insertRow, updateRow } from '#labs/lab6a/write-rows';
 import { entryChange } from '#labs/lab6b/index-states';
-import { toText } from '#sql/values/convert';
+import { valueTypeOf } from '#sql/catalogue/column-type';
+import { printValue } from '#sql/values/convert';
 
 import { conflictIn, writeEntries } from './incomplete-indexes';
 import { KeyTable } from './key-row';
@@ -32,7 +33,13 @@ export class RowWriter {
   ) {
     this.keys = KeyTable.of(table);
     const { indexes } = this.keys.table;
-    this.complete = { ...this.keys.table, indexes: indexes.filter(({ state }) => state === 'public') };
+    this.complete = {
+      ...this.keys.table,
+      indexes: inCheckOrder(
+        this.keys.table,
+        indexes.filter(({ state }) => state === 'public'),
+      ),
+    };
     this.incomplete = indexes.filter(({ state }) => state !== 'public');
   }
 
@@ -153,19 +160,23 @@ export class RowWriter {
     return duplicateEntry(this.shownKey(conflict, row), conflict.index?.name ?? 'PRIMARY');
   }
 
+  /** Whether no unique key is checked after the violated one. */
+  isLastUniqueKey({ index }: RowConflict): boolean {
+    return this.complete.indexes.findLast(({ isUnique }) => isUnique)?.id === index?.id;
+  }
+
   /** The values of the violated key, for an error message. */
   shownKey({ index }: RowConflict, row: Row): string {
     const ids = this.table.indexes.find(({ id }) => id === index?.id)?.columns ?? this.table.primaryKey;
-    return ids.map((id) => shownValue(row[id]!)).join('-');
+    return ids.map((id) => printValue(row[id]!, valueTypeOf(this.table.columns[id]!.type))).join('-');
   }
 }
 
-/** Bytes that are not printable ASCII are shown as `\xFF`, as in MariaDB. */
-function shownValue(value: Value): string {
-  if (!(value instanceof Uint8Array)) return value === null ? 'NULL' : toText(value);
-  return Array.from(value, (byte) =>
-    byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : `\\x${byte.toString(16).toUpperCase().padStart(2, '0')}`,
-  ).join('');
+/** As in MySQL, a row is checked against unique indexes without NULL first. That decides which row an upsert finds. */
+function inCheckOrder({ columns }: Table, indexes: Index[]): Index[] {
+  const rank = ({ isUnique, columns: ids, prefixLengths }: Index): number =>
+    isUnique ? 2 * Number(ids.some((id) => columns[id]!.isNullable)) + Number(prefixLengths?.some(Boolean) ?? 0) : 4;
+  return indexes.sort((left, right) => rank(left) - rank(right));
 }
 
 function withoutWrites(known: KnownKeys): SqlTransaction {

@@ -11,8 +11,22 @@ import type { Row, Value } from '#kit/sql/value';
 export function defaultOf(column: Column, nowMs: number): Value {
   if (column.defaultsToNow) return nowFor(column, nowMs);
   if (column.default !== undefined && column.default !== null) return storedValueOf(column.default, column);
-  if (column.isNullable || column.default === null) return null;
-  throw new SqlError(1364, 'HY000', `Field '${column.name}' doesn't have a default value`);
+  if (!hasDefault(column)) throw noDefault(column);
+  // The default of an `ENUM NOT NULL` is its first member.
+  return column.isNullable || column.default === null ? null : column.type.members![0]!;
+}
+
+export function hasDefault(column: Column): boolean {
+  const { defaultsToNow = false, isNullable, type } = column;
+  return defaultsToNow || column.default !== undefined || isNullable || type.name === 'enum';
+}
+
+export function noDefault({ name }: Column): SqlError {
+  return new SqlError(1364, 'HY000', `Field '${name}' doesn't have a default value`);
+}
+
+export function cannotBeNull({ name }: Column): SqlError {
+  return new SqlError(1048, '23000', `Column '${name}' cannot be null`);
 }
 
 /** The present time, in the type of the column. */
@@ -24,8 +38,7 @@ export function nowFor({ type }: Column, nowMs: number): string {
 /** @throws SqlError 1048 if a `NOT NULL` column is NULL */
 export function checkNotNull(table: Table, row: Row): void {
   for (const id of table.order)
-    if (row[id] === null && !table.columns[id]!.isNullable)
-      throw new SqlError(1048, '23000', `Column '${table.columns[id]!.name}' cannot be null`);
+    if (row[id] === null && !table.columns[id]!.isNullable) throw cannotBeNull(table.columns[id]!);
 }
 
 /**

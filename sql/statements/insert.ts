@@ -1,237 +1,267 @@
-import { SqlError, unknownColumn } from '#kit/sql/errors';
-import { valueTypeOf } from '#sql/catalogue/column-type';
-import { type Table, autoIncrementColumn, findColumn } from '#kit/sql/table';
-import { tableNamed } from '#sql/catalogue/schema';
-import { toStored } from '#sql/catalogue/stored-value';
-import { collectRows } from '#sql/executor/plan-node';
-import { compile } from '#sql/expressions/compile';
-import { type Expression, evaluateWithQueries } from '#sql/expressions/expression';
-import { Scope } from '#sql/expressions/scope';
-import type { ExpressionNode, InsertNode } from '#sql/parser/ast';
-import { columnsOfTable } from '#sql/planner/query-source';
-import { readRow } from '#sql/rows/read-row';
-import type { StoredRow } from '#kit/sql/row-change';
-import { RowWriter } from '#sql/rows/row-writer';
-import { rowKey } from '#kit/sql/keys';
-import { equalValues } from '#sql/values/compare';
-import type { SqlType } from '#sql/values/sql-type';
+import { compareBytes } from '#kit/bytes';
+import { SqlError } from '#kit/sql/errors';
+import type { RowConflict, StoredRow } from '#kit/sql/row-change';
+import { type Table, autoIncrementColumn } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
+import { toStored } from '#sql/catalogue/stored-value';
+import { BATCH_ROWS, ForeignKeyWriter } from '#sql/constraints/foreign-key-writer';
+import { referencesOf } from '#sql/constraints/references';
+import type { InsertNode } from '#sql/parser/ast';
+import { changedRow } from '#sql/rows/key-row';
+import { INTEGER } from '#sql/values/sql-type';
 
-import { checkNotNull, defaultOf, handleFor, nowFor } from './column-values';
+import { handleFor } from './column-values';
+import { listedRows, queriedRows } from './given-rows';
+import { type Given, RowValues } from './row-values';
 import type { StatementContext, WriteResult } from './statement-context';
+import { StatementIds } from './statement-ids';
+import { Upsert } from './upsert';
 
-/** A value that the statement gives for a column, with its type. `undefined` stands for the column's default. */
-type Given = { readonly value: Value; readonly type: SqlType } | undefined;
+/** From this number of rows with ascending keys on, one scan finds duplicates faster than a read per row. */
+const SEQUENCE_ROWS_MIN = 32;
 
-/** How many rows are checked for duplicate keys in one batch of reads. */
-const BATCH_ROWS = 256;
+/** The errors that make `IGNORE` skip a row: duplicates, foreign keys and checks. */
+const IGNORED_CODES = new Set([1062, 1451, 1452, 1761, 4025]);
 
 /** Executes `INSERT` and `REPLACE`. */
-export async function insert(context: StatementContext, node: InsertNode): Promise<WriteResult> {
+export function insert(context: StatementContext, node: InsertNode): Promise<WriteResult> {
   const { use, planner } = context;
-  const table = tableNamed(use.schema, planner.databaseOf(node.table), node.table.name);
+  const table = planner.tableToWrite(node.table);
   use.willWrite(table, context.node.current);
-  const inserter = new Inserter(context, node, table);
-  const rows = node.query === undefined ? await inserter.listedRows() : await inserter.queriedRows();
-  for (let i = 0; i < rows.length; i += BATCH_ROWS) await inserter.insertAll(rows.slice(i, i + BATCH_ROWS), i);
-  return inserter.result(rows.length);
+  return new Inserter(context, node, table).run();
 }
 
-interface NewRow extends StoredRow {
-  /** Whether the server generated the row's handle. The generated handles of one statement are usually consecutive. */
-  readonly isGenerated: boolean;
+/** A row whose values are stored ones. It has no handle yet. */
+interface NewRow {
+  readonly row: Row;
+  /** The number of the row in the statement, starting at 1. */
+  readonly number: number;
+  readonly needsId: boolean;
+  /** The values of the query that `ON DUPLICATE KEY UPDATE` reads. */
+  readonly source: Row;
 }
 
 class Inserter {
-  private readonly writer: RowWriter;
+  private writer: ForeignKeyWriter;
+  private readonly values: RowValues;
+  private readonly ids: StatementIds;
   private readonly columns: readonly number[];
-  private affectedRows = 0;
+  private readonly automatic: number | undefined;
+  private upsert: Upsert | undefined;
+  private readonly counts = { records: 0, inserted: 0, deleted: 0, updated: 0, unchanged: 0, warnings: 0 };
   private insertId: bigint | undefined;
+  /** The last row that the statement has tried to insert, or the row that an upsert has found for it. */
+  private lastRow: Row = [];
 
   constructor(
     private readonly context: StatementContext,
     private readonly node: InsertNode,
     private readonly table: Table,
   ) {
-    this.writer = new RowWriter(context.use.transaction, table);
-    this.columns = node.columns?.map((name) => this.columnNamed(name)) ?? table.order;
-    if (new Set(this.columns).size < this.columns.length)
-      throw new SqlError(1110, '42000', 'A column is specified twice');
+    this.writer = new ForeignKeyWriter(context);
+    this.values = new RowValues(context, table, node.ignoresDuplicates ? (warning) => this.warn(warning) : undefined);
+    this.ids = new StatementIds(context, table, node.rows?.length);
+    this.automatic = autoIncrementColumn(table);
+    this.columns = node.columns?.map((name) => this.values.columnNamed(name)) ?? table.order;
+    const twice = this.columns.find((id, i) => this.columns.indexOf(id) < i);
+    if (twice !== undefined)
+      throw new SqlError(1110, '42000', `Column '${table.columns[twice]!.name}' specified twice`);
   }
 
-  private columnNamed(name: string): number {
-    const found = findColumn(this.table, name);
-    if (found === undefined) throw unknownColumn(name);
-    return found;
-  }
-
-  async listedRows(): Promise<Given[][]> {
-    const context = this.context.planner.context(new Scope([]));
-    const found: Given[][] = [];
-    for (const [i, row] of this.node.rows!.entries()) {
-      // An empty row, `VALUES ()`, gives every column its default.
-      const isEmpty = row.length === 0 && this.node.columns === undefined;
-      if (row.length !== this.columns.length && !isEmpty)
-        throw new SqlError(1136, '21S01', `Column count doesn't match value count at row ${i + 1}`);
-      const values: Given[] = [];
-      for (const node of row) values.push(await this.given(node, (other) => compile(other, context)));
-      found.push(values);
+  async run(): Promise<WriteResult> {
+    const { context, node, table, columns, values } = this;
+    const { rows, sourceColumns } = await (node.query === undefined
+      ? listedRows(context, node, columns.length, values)
+      : queriedRows(context, node, columns.length, table));
+    if (node.onDuplicate.length > 0) this.upsert = new Upsert(context, node, table, values, sourceColumns);
+    const omitted = this.omittedValues();
+    const batch: NewRow[] = [];
+    for (const [i, given] of rows.entries()) {
+      let next: NewRow | undefined;
+      try {
+        next = this.newRow(omitted, given, i + 1);
+      } catch (error) {
+        // An error of an earlier row comes first.
+        await this.insertAll(batch);
+        throw error;
+      }
+      if (next === undefined) continue;
+      if (batch.length === BATCH_ROWS || batch[0]?.needsId === !next.needsId) await this.insertAll(batch.splice(0));
+      batch.push(next);
     }
-    return found;
+    await this.insertAll(batch);
+    return this.result(rows.length);
   }
 
-  private async given(
-    node: ExpressionNode,
-    compiled: (node: ExpressionNode) => Expression,
-    row: Row = [],
-  ): Promise<Given> {
-    if (node.kind === 'default' && node.column === undefined) return undefined;
-    const expression = compiled(node);
-    return { value: await evaluateWithQueries(expression, row), type: expression.type };
+  /** A row with the defaults of the columns that the statement omits. Hidden and dropped columns stay empty. */
+  private omittedValues(): Row {
+    const row = new Array<Value>(this.table.columns.length);
+    for (const id of this.table.order)
+      if (!this.columns.includes(id)) row[id] = id === this.automatic ? null : this.values.stored(id, undefined, 1);
+    return row;
   }
 
-  /**
-   * Reads all rows of the query in `INSERT … SELECT` before the first one is written, because the query may read the
-   * target table.
-   */
-  async queriedRows(): Promise<Given[][]> {
-    const { planner, execution } = this.context;
-    const query = planner.plan(this.node.query!);
-    if (query.columns.length !== this.columns.length)
-      throw new SqlError(1136, '21S01', "Column count doesn't match value count at row 1");
-    const rows = await collectRows(query.node, execution);
-    return rows.map((row) => query.columns.map(({ type }, i) => ({ value: row[i]!, type })));
+  /** @returns `undefined` if `IGNORE` skips the row */
+  private newRow(omitted: Row, given: readonly Given[], number: number): NewRow | undefined {
+    const { automatic, columns, values } = this;
+    const row = omitted.slice();
+    for (const [i, id] of columns.entries())
+      row[id] = id === automatic && (given[i]?.value ?? null) === null ? null : values.stored(id, given[i], number);
+    const violation = values.violationOf(row);
+    if (violation !== undefined) return this.fail(violation);
+    const id = automatic === undefined ? undefined : row[automatic];
+    // Dump tools set `NO_AUTO_VALUE_ON_ZERO`, so that a row with the id 0 keeps it.
+    const needsId = id === null || (id === 0n && !this.context.settings.hasMode('NO_AUTO_VALUE_ON_ZERO'));
+    return { row, number, needsId, source: given.slice(columns.length).map((value) => value!.value) };
   }
 
-  async insertAll(rows: readonly (readonly Given[])[], before: number): Promise<void> {
-    const news: NewRow[] = [];
-    for (const [i, values] of rows.entries()) news.push(await this.newRow(values, before + i + 1));
-    if (news.length > 1 && news.every(({ isGenerated }) => isGenerated)) await this.writer.prepareSequence(news);
-    else await this.writer.prepare(news.map((next) => ({ next })));
-    for (const next of news) await this.insertRow(next);
-  }
-
-  private async newRow(values: readonly Given[], rowNumber: number): Promise<NewRow> {
-    const { table, context } = this;
-    const nowMs = context.planner.environment.session.startedAtMs;
-    // Columns that are hidden or dropped stay empty, and are not stored.
-    const row = new Array<Value>(table.columns.length);
-    const automatic = autoIncrementColumn(table);
-    for (const [i, id] of this.columns.entries()) {
-      const given = values[i];
-      if (given !== undefined)
-        row[id] = toStored(given.value, given.type, table.columns[id]!.type, {
-          column: table.columns[id]!.name,
-          row: rowNumber,
-        });
-    }
-    for (const id of table.order)
-      if (row[id] === undefined) row[id] = id === automatic ? null : defaultOf(table.columns[id]!, nowMs);
-    const isGenerated =
-      automatic !== undefined && (row[automatic] === null || (row[automatic] === 0n && !this.keepsZero()));
-    if (isGenerated) await this.generate(row, automatic);
-    else if (automatic !== undefined) await context.ids.used(table, row[automatic] as bigint);
-    checkNotNull(table, row);
-    const hasKey = table.primaryKey.length > 0;
-    const handle = handleFor(table, row, hasKey ? 0n : await context.ids.next(table));
-    return { row, handle, isGenerated: hasKey ? isGenerated && table.primaryKey[0] === automatic : true };
-  }
-
-  /**
-   * Whether the SQL mode has `NO_AUTO_VALUE_ON_ZERO`: an inserted 0 is then stored instead of generating an id. Dump
-   * tools set this mode.
-   */
-  private keepsZero(): boolean {
-    return String(this.context.planner.environment.session.variable('sql_mode', true)).includes(
-      'NO_AUTO_VALUE_ON_ZERO',
+  /** @param rows either all of them need an id, or none */
+  private async insertAll(rows: readonly NewRow[]): Promise<void> {
+    if (rows.length === 0) return;
+    const { table, automatic } = this;
+    const { needsId } = rows[0]!;
+    const firstRowId = table.primaryKey.length > 0 ? 0n : await this.allocateRowIds(BigInt(rows.length));
+    // Prefetch with the ids that the rows get if all of them are inserted.
+    const firstId = needsId ? await this.ids.peek() : undefined;
+    const expected = rows.map(({ row }, i) =>
+      this.keyed(firstId === undefined ? row : row.with(automatic!, firstId + BigInt(i)), firstRowId + BigInt(i)),
     );
+    const isGenerated = table.primaryKey.length === 0 || (needsId && table.primaryKey[0] === automatic);
+    const isSequence = isGenerated ? rows.length > 1 : rows.length >= SEQUENCE_ROWS_MIN && isAscending(expected);
+    await this.writer.prepare(
+      table,
+      expected.map((next) => ({ next })),
+      isSequence,
+    );
+    for (const [i, row] of rows.entries()) {
+      this.counts.records++;
+      try {
+        await this.insertRow(row, expected[i]!, firstRowId + BigInt(i));
+      } catch (error) {
+        this.fail(error);
+      }
+      this.ids.endRow();
+    }
   }
 
-  private async generate(row: Value[], automatic: number): Promise<void> {
-    const { name, type } = this.table.columns[automatic]!;
-    const value = await this.context.ids.next(this.table);
-    row[automatic] = toStored(value, valueTypeOf(type), type, { column: name, row: 1 });
-    this.insertId ??= value;
+  private keyed(row: Row, rowId: bigint): StoredRow {
+    return { row, handle: handleFor(this.table, row, rowId) };
   }
 
-  private async insertRow(next: NewRow): Promise<void> {
-    for (;;) {
-      const conflict = await this.writer.tryToWrite({ next });
+  /**
+   * Allocates the numbers that identify rows without a primary key. If the table's counter serves an `AUTO_INCREMENT`
+   * column, they come from the counter 0, which no table has. Their first bit keeps them apart from the table's own.
+   */
+  private async allocateRowIds(count: bigint): Promise<bigint> {
+    const { ids } = this.context;
+    return this.automatic === undefined ? ids.next(this.table, count) : 2n ** 63n + (await ids.next({ id: 0 }, count));
+  }
+
+  private async insertRow(given: NewRow, expected: StoredRow, rowId: bigint): Promise<void> {
+    const { table, automatic, ids } = this;
+    let next = expected;
+    for (let skip = 1n; ;) {
+      if (given.needsId) {
+        const id = this.checkedId(await ids.peek(), given.number);
+        if (id !== next.row[automatic!]) next = this.keyed(next.row.with(automatic!, id), rowId);
+      }
+      this.lastRow = next.row;
+      const conflict = await this.writer.tryToWrite(table, { next });
       if (conflict === undefined) break;
-      // Another server has already inserted a row with an explicit id that equals the generated one. Retry with the
-      // next id.
-      if (next.isGenerated && conflict.index === undefined) return this.insertRow(await this.withNextNumber(next));
-      if (this.node.isReplace) await this.remove(conflict.handle);
-      else if (this.node.onDuplicate.length > 0) return this.updateInstead(next, conflict.handle);
-      else if (this.node.ignoresDuplicates) return;
-      else throw this.writer.duplicate(conflict, next.row);
+      if (conflict.index === undefined && table.primaryKey.length === 0) {
+        // Imported rows have these numbers. Skip more and more of them.
+        skip *= 2n;
+        next = this.keyed(next.row, (rowId = (await this.allocateRowIds(skip)) + skip - 1n));
+      } else if (conflict.index === undefined && given.needsId && table.primaryKey[0] === automatic) {
+        // Another server has inserted a row with an explicit id that equals the generated one.
+        await ids.use(next.row[automatic!] as bigint);
+      } else if (this.node.isReplace) await this.remove(conflict, next);
+      else if (this.upsert !== undefined) return this.updateInstead(conflict, next, given);
+      else throw this.writer.rows.writerOf(table).duplicate(conflict, next.row);
     }
-    this.affectedRows++;
+    this.counts.inserted++;
+    await this.useId(next.row);
+    if (given.needsId) this.insertId ??= next.row[automatic!] as bigint;
   }
 
-  private async withNextNumber(next: NewRow): Promise<NewRow> {
-    if (this.table.primaryKey.length === 0)
-      return { ...next, handle: handleFor(this.table, next.row, await this.context.ids.next(this.table)) };
-    const row = next.row.slice();
-    const automatic = autoIncrementColumn(this.table)!;
-    const isFirst = this.insertId === row[automatic];
-    if (isFirst) this.insertId = undefined;
-    await this.generate(row, automatic);
-    return { ...next, row, handle: handleFor(this.table, row) };
+  /** @throws SqlError 167 if the column cannot hold the id */
+  private checkedId(id: bigint, row: number): Value {
+    const { name: column, type } = this.table.columns[this.automatic!]!;
+    const warn = ({ message }: SqlError): never => {
+      throw new SqlError(167, '22003', message);
+    };
+    return toStored(id, INTEGER, type, { column, row, warn });
   }
 
-  private async stored(handle: Uint8Array): Promise<StoredRow> {
-    const value = await this.context.use.transaction.get(rowKey(this.table, handle));
-    return { handle, row: readRow(this.table, value!) };
+  private useId(row: Row): Promise<void> | undefined {
+    const id = this.automatic === undefined ? null : row[this.automatic];
+    return typeof id === 'bigint' ? this.ids.use(id) : undefined;
   }
 
-  private async remove(handle: Uint8Array): Promise<void> {
-    await this.writer.write({ old: await this.stored(handle) });
-    this.affectedRows++;
+  /** `REPLACE`: deletes the row that is in the way. */
+  private async remove(conflict: RowConflict, next: StoredRow): Promise<void> {
+    const { table, writer } = this;
+    const old = (await writer.rows.read(table, conflict.handle))!;
+    await writer.write(table, { old });
+    // MariaDB updates the row in place if it can, and then does not count a row that stays the same.
+    const isInPlace =
+      writer.rows.writerOf(table).isLastUniqueKey(conflict) &&
+      referencesOf(this.context.use.schema, table).fromChildren.length === 0;
+    if (!isInPlace || !this.values.isSame(old.row, next.row)) this.counts.deleted++;
   }
 
-  /** `ON DUPLICATE KEY UPDATE`: the assignments see the old row, and the new values with `VALUES(column)`. */
-  private async updateInstead(next: StoredRow, handle: Uint8Array): Promise<void> {
-    const { table, context } = this;
-    const old = await this.stored(handle);
-    const scope = new Scope([{ alias: table.name, columns: columnsOfTable(table, 0), bit: 1 }]);
-    const newValue = (name: string): Expression => ({
-      type: valueTypeOf(table.columns[this.columnNamed(name)]!.type),
-      evaluate: () => next.row[this.columnNamed(name)]!,
-      uses: 0,
-      isConstant: false,
-      subqueries: [],
-    });
-    const compileContext = { ...context.planner.context(scope), newValue };
-    const nowMs = context.planner.environment.session.startedAtMs;
-    const row = old.row.slice();
-    for (const { column, value } of this.node.onDuplicate) {
-      const id = this.columnNamed(column);
-      const given = await this.given(value, (node) => compile(node, compileContext), row);
-      row[id] =
-        given === undefined
-          ? defaultOf(table.columns[id]!, nowMs)
-          : toStored(given.value, given.type, table.columns[id]!.type, { column, row: 1 });
+  private async updateInstead({ handle }: RowConflict, next: StoredRow, { source, number }: NewRow): Promise<void> {
+    const { table } = this;
+    const old = (await this.writer.rows.read(table, handle))!;
+    const row = await this.upsert!.apply({ old: old.row, inserted: next.row, source }, number);
+    this.lastRow = row ?? old.row;
+    if (row === undefined) return void this.counts.unchanged++;
+    const violation = this.values.violationOf(row);
+    if (violation !== undefined) throw violation;
+    const { transaction } = this.context.use;
+    const mayCascade = this.node.ignoresDuplicates && this.writer.referencesOf(table).fromChildren.length > 0;
+    const savepoint = mayCascade ? transaction.savepoint() : undefined;
+    try {
+      await this.writer.write(table, { old, next: changedRow(table, old, row) });
+    } catch (error) {
+      if (savepoint === undefined) throw error;
+      // `IGNORE` continues the statement, so undo this row. The caches of the writer are outdated after that.
+      transaction.rollbackTo(savepoint);
+      this.writer = new ForeignKeyWriter(this.context);
+      throw error;
     }
-    if (table.order.every((id) => equalValues(row[id]!, old.row[id]!))) return;
-    const assigned = this.node.onDuplicate.map(({ column }) => this.columnNamed(column));
-    for (const id of table.order)
-      if (table.columns[id]!.updatesToNow && !assigned.includes(id)) row[id] = nowFor(table.columns[id]!, nowMs);
-    checkNotNull(table, row);
-    await this.writer.write({
-      old,
-      next: { row, handle: table.primaryKey.length > 0 ? handleFor(table, row) : handle },
-    });
-    this.affectedRows += 2;
+    this.counts.updated++;
+    await this.useId(row);
   }
 
-  result(rows: number): WriteResult {
-    const info =
-      rows > 1 ? { info: `Records: ${rows}  Duplicates: ${Math.max(0, rows - this.affectedRows)}  Warnings: 0` } : {};
+  /** Throws the error of a row, unless `IGNORE` makes it a warning. */
+  private fail(error: unknown): undefined {
+    if (!this.node.ignoresDuplicates || !(error instanceof SqlError) || !IGNORED_CODES.has(error.code)) throw error;
+    return void this.warn(error);
+  }
+
+  private warn(warning: SqlError): void {
+    this.counts.warnings++;
+    this.context.settings.warn(warning);
+  }
+
+  private result(rows: number): WriteResult {
+    const { insertId, automatic, node } = this;
+    const { records, inserted, deleted, updated, unchanged, warnings } = this.counts;
+    const affectedRows = inserted + deleted + 2 * updated;
+    const duplicates = node.ignoresDuplicates ? records - inserted - updated : deleted + updated;
+    const lastId = automatic === undefined || affectedRows === 0 ? null : this.lastRow[automatic];
+    const hasInfo = rows > 1 || node.query !== undefined;
     return {
-      affectedRows: this.affectedRows,
-      ...(this.insertId !== undefined && { insertId: this.insertId }),
-      ...info,
+      affectedRows,
+      matchedRows: affectedRows + unchanged,
+      ...(insertId !== undefined && { insertId }),
+      ...(typeof lastId === 'bigint' && { reportedId: BigInt.asUintN(64, lastId) }),
+      ...(hasInfo && { info: `Records: ${records}  Duplicates: ${duplicates}  Warnings: ${warnings}` }),
     };
   }
+}
+
+function isAscending(rows: readonly StoredRow[]): boolean {
+  return rows.every(({ handle }, i) => i === 0 || compareBytes(rows[i - 1]!.handle, handle) < 0);
 }

@@ -1,111 +1,144 @@
-import { unknownColumn, unsupported } from '#kit/sql/errors';
-import { type Table, findColumn } from '#kit/sql/table';
-import { toStored } from '#sql/catalogue/stored-value';
+import { SqlError, unsupported } from '#kit/sql/errors';
+import type { RowChange, StoredRow } from '#kit/sql/row-change';
+import { type Table, autoIncrementColumn } from '#kit/sql/table';
+import type { Row, Value } from '#kit/sql/value';
+import { BATCH_ROWS, ForeignKeyWriter } from '#sql/constraints/foreign-key-writer';
 import { compile } from '#sql/expressions/compile';
 import { type Expression, evaluateWithQueries } from '#sql/expressions/expression';
+import type { ColumnReference } from '#sql/expressions/scope';
 import type { Assignment, UpdateNode } from '#sql/parser/ast';
 import type { BuiltSources } from '#sql/planner/build-sources';
 import type { QuerySource } from '#sql/planner/query-source';
-import type { RowChange } from '#kit/sql/row-change';
-import { RowWriter } from '#sql/rows/row-writer';
-import { equalValues } from '#sql/values/compare';
-import type { Row, Value } from '#kit/sql/value';
+import { changedRow } from '#sql/rows/key-row';
 
-import { checkNotNull, defaultOf, handleFor, nowFor } from './column-values';
 import { SeenRows, findRows, planRowsToChange, storedRowOf } from './found-rows';
+import { RowValues } from './row-values';
 import type { StatementContext, WriteResult } from './statement-context';
 
-interface CompiledAssignment {
-  readonly source: QuerySource & { readonly table: Table };
-  readonly column: number;
-  /** The new value. `undefined` stands for `DEFAULT`. */
-  readonly value: Expression | undefined;
+/** A table that an `UPDATE` changes, with its assignments. */
+interface Target {
+  readonly source: QuerySource;
+  readonly table: Table;
+  readonly values: RowValues;
+  /** A `value` of `undefined` stands for `DEFAULT`. */
+  readonly assignments: { readonly id: number; readonly value: Expression | undefined }[];
 }
 
-const BATCH_ROWS = 256;
+type Update = Required<RowChange>;
 
 export async function update(context: StatementContext, node: UpdateNode): Promise<WriteResult> {
   const planned = planRowsToChange(context, node);
-  const assignments = node.assignments.map((assignment) => compileAssignment(context, planned.built, assignment));
-  const sources = [...new Set(assignments.map(({ source }) => source))];
-  for (const { table } of sources) context.use.willWrite(table, context.node.current);
+  const targets = compileAssignments(context, planned.built, node.assignments);
+  for (const { table } of targets) context.use.willWrite(table, context.node.current);
   const rows = await findRows(context, planned);
+  // Compute all rows before the first write, because subqueries in the assignments may read the tables.
+  const updates = targets.map((): Update[] => []);
   let [matchedRows, affectedRows] = [0, 0];
-  for (const source of sources) {
-    const own = assignments.filter((assignment) => assignment.source === source);
-    const changes: RowChange[] = [];
-    const seen = new SeenRows();
-    for (const row of rows) {
-      const old = storedRowOf(source, row);
-      if (old === undefined || !seen.isNew(old)) continue;
-      matchedRows++;
-      const next = await changedRow(context, source, own, row);
-      if (next !== undefined)
-        changes.push({
-          old,
-          next: { row: next, handle: source.table.primaryKey.length > 0 ? handleFor(source.table, next) : old.handle },
-        });
-    }
-    await writeAll(context, source.table, changes);
-    affectedRows += changes.length;
+  let failure: SqlError | undefined;
+  try {
+    for (const [i, target] of targets.entries()) matchedRows += await computeAll(context, target, rows, updates[i]!);
+  } catch (error) {
+    if (!(error instanceof SqlError)) throw error;
+    failure = error;
   }
+  // Write also after a failure, because an error of an earlier row comes first.
+  const writer = new ForeignKeyWriter(context);
+  for (const [i, target] of targets.entries()) affectedRows += await writeAll(context, writer, target, updates[i]!);
+  if (failure !== undefined) throw failure;
   return { affectedRows, matchedRows, info: `Rows matched: ${matchedRows}  Changed: ${affectedRows}  Warnings: 0` };
 }
 
-export async function writeAll({ use }: StatementContext, table: Table, changes: readonly RowChange[]): Promise<void> {
-  const writer = new RowWriter(use.transaction, table);
-  for (let i = 0; i < changes.length; i += BATCH_ROWS) {
-    const batch = changes.slice(i, i + BATCH_ROWS);
-    await writer.prepare(batch);
-    for (const change of batch) await writer.write(change);
-  }
-}
-
-function compileAssignment(
-  { planner }: StatementContext,
-  built: BuiltSources,
-  { column, table, value }: Assignment,
-): CompiledAssignment {
-  const { slot } = built.scope.column({ name: column, ...(table !== undefined && { table }) });
-  const source = built.sources.find(
-    ({ offset, width }) => slot !== undefined && slot >= offset && slot < offset + width,
-  );
-  if (source?.table === undefined) throw unsupported(`UPDATE of a derived table (column ${column})`);
-  const id = findColumn(source.table, column);
-  if (id === undefined) throw unknownColumn(column);
-  const isDefault = value.kind === 'default' && value.column === undefined;
-  return {
-    source: source as CompiledAssignment['source'],
-    column: id,
-    value: isDefault ? undefined : compile(value, planner.context(built.scope)),
+function compileAssignments(
+  context: StatementContext,
+  { scope, sources }: BuiltSources,
+  assignments: readonly Assignment[],
+): readonly Target[] {
+  const targets = new Map<QuerySource, Target>();
+  const targetOf = (column: ColumnReference): Target => {
+    const { slot } = scope.column(column);
+    const source = sources.find(({ offset, width }) => slot !== undefined && slot >= offset && slot < offset + width);
+    if (source?.table === undefined) throw unsupported(`UPDATE of a view or a derived table (column ${column.name})`);
+    const { table } = source;
+    return targets.get(source) ?? { source, table, values: new RowValues(context, table), assignments: [] };
   };
+  const defaultValue = (name: string): Expression => targetOf({ name }).values.defaultValue(name);
+  const compileContext = { ...context.planner.context(scope), defaultValue };
+  for (const { column: name, table, value } of assignments) {
+    const target = targetOf({ name, ...(table !== undefined && { table }) });
+    targets.set(target.source, target);
+    const isDefault = value.kind === 'default' && value.column === undefined;
+    const compiled = isDefault ? undefined : compile(value, compileContext);
+    target.assignments.push({ id: target.values.columnNamed(name), value: compiled });
+  }
+  return [...targets.values()];
 }
 
 /**
- * Applies the assignments of an `UPDATE` to a row. Each assignment sees the values that the earlier ones have set, as
- * in MySQL.
- * @returns `undefined` if the row stays the same
+ * Applies the assignments to the found rows, and adds those that change to `updates`. Each assignment sees the values
+ * that the earlier ones have set, as in MySQL.
+ * @returns the number of the table's rows that were found
  */
-async function changedRow(
-  { planner }: StatementContext,
-  { table, offset }: CompiledAssignment['source'],
-  assignments: readonly CompiledAssignment[],
-  found: Row,
-): Promise<Row | undefined> {
-  const nowMs = planner.environment.session.startedAtMs;
-  const all: Value[] = found.slice();
-  for (const { column: id, value } of assignments) {
-    const column = table.columns[id]!;
-    all[offset + id] =
-      value === undefined
-        ? defaultOf(column, nowMs)
-        : toStored(await evaluateWithQueries(value, all), value.type, column.type, { column: column.name, row: 1 });
+async function computeAll(
+  { execution: { interruption } }: StatementContext,
+  { source, table, values, assignments }: Target,
+  rows: readonly Row[],
+  updates: Update[],
+): Promise<number> {
+  const { offset } = source;
+  const assigned = assignments.map(({ id }) => id);
+  const seen = new SeenRows();
+  let matched = 0;
+  for (const found of rows) {
+    if (interruption.isDue) await interruption.pause();
+    const old = storedRowOf(source, found);
+    if (old === undefined || !seen.isNew(old)) continue;
+    matched++;
+    const all: Value[] = found.slice();
+    for (const { id, value } of assignments) {
+      const given = value && { value: await evaluateWithQueries(value, all), type: value.type };
+      all[offset + id] = values.stored(id, given, matched);
+    }
+    const row = all.slice(offset, offset + table.columns.length);
+    if (values.isSame(old.row, row)) continue;
+    values.touch(row, assigned);
+    updates.push({ old, next: changedRow(table, old, row) });
   }
-  if (assignments.every(({ column }) => equalValues(all[offset + column]!, found[offset + column]!))) return undefined;
-  const row = all.slice(offset, offset + table.columns.length);
-  const assigned = new Set(assignments.map(({ column }) => column));
-  for (const id of table.order)
-    if (table.columns[id]!.updatesToNow && !assigned.has(id)) row[id] = nowFor(table.columns[id]!, nowMs);
-  checkNotNull(table, row);
-  return row;
+  return matched;
+}
+
+/** @returns the number of changed rows */
+async function writeAll(
+  { ids }: StatementContext,
+  writer: ForeignKeyWriter,
+  target: Target,
+  updates: readonly Update[],
+): Promise<number> {
+  const { table, values } = target;
+  const automatic = autoIncrementColumn(table);
+  let written = 0;
+  for (let i = 0; i < updates.length; i += BATCH_ROWS) {
+    const batch = updates.slice(i, i + BATCH_ROWS);
+    await writer.prepare(table, batch);
+    for (const computed of batch) {
+      const old = writer.rows.current(table, computed.old);
+      if (old === undefined) continue;
+      const next = old === computed.old ? computed.next : rebased(target, computed.next, old);
+      const violation = values.violationOf(next.row);
+      if (violation !== undefined) throw violation;
+      await writer.write(table, { old, next });
+      written++;
+      const id = automatic === undefined ? null : next.row[automatic];
+      if (typeof id === 'bigint' && id !== old.row[automatic!]) await ids.used(table, id);
+    }
+  }
+  return written;
+}
+
+/** Applies the assigned values to a row that the statement has changed since it was found. */
+function rebased({ table, values, assignments }: Target, computed: StoredRow, current: StoredRow): StoredRow {
+  const row = current.row.slice();
+  const assigned = assignments.map(({ id }) => id);
+  for (const id of assigned) row[id] = computed.row[id]!;
+  values.touch(row, assigned);
+  return changedRow(table, current, row);
 }

@@ -1,0 +1,53 @@
+/** `CHECK` constraints. */
+import { SqlError, unsupported } from '#kit/sql/errors';
+import type { Check, Table } from '#kit/sql/table';
+import type { Row } from '#kit/sql/value';
+import { compile } from '#sql/expressions/compile';
+import type { CompileContext, SessionFacts } from '#sql/expressions/compile-context';
+import { truthOf } from '#sql/expressions/expression';
+import { Scope } from '#sql/expressions/scope';
+import type { ExpressionNode } from '#sql/parser/ast';
+import { parseExpressionText } from '#sql/parser/parse';
+import { columnsOfTable } from '#sql/planner/query-source';
+
+import { quoted } from './references';
+
+const parsed = new WeakMap<Check, ExpressionNode>();
+
+/**
+ * Compiles the checks of a table.
+ * @returns a function that gives the error 4025 for the first check that a row violates. A NULL result is no violation
+ */
+export function compileChecks(table: Table, session: SessionFacts): (row: Row) => SqlError | undefined {
+  const { checks = [] } = table;
+  if (checks.length === 0) return () => undefined;
+  const context = contextFor(table, session);
+  const compiled = checks.map((check) => {
+    if (!parsed.has(check)) parsed.set(check, parseExpressionText(check.condition));
+    return { check, condition: compile(parsed.get(check)!, context) };
+  });
+  return (row) => {
+    const failed = compiled.find(({ condition }) => truthOf(condition.evaluate(row)) === false);
+    return failed && violation(table, failed.check);
+  };
+}
+
+/** A check has no effects, and does not depend on the collation of the connection. */
+function contextFor(table: Table, session: SessionFacts): CompileContext {
+  const { database, user, connectionId, lastInsertId, rowCount, startedAtMs, isStrict = false } = session;
+  const facts = { database, user, connectionId, lastInsertId, rowCount, startedAtMs, isStrict };
+  return {
+    scope: new Scope([{ alias: table.name, columns: columnsOfTable(table, 0), bit: 1 }]),
+    session: { ...facts, variable: () => undefined },
+    parameters: [],
+    place: 'CHECK',
+    planQuery: () => {
+      throw unsupported('subqueries in CHECK');
+    },
+  };
+}
+
+function violation({ database, name: table, columns }: Table, { name, column }: Check): SqlError {
+  const shown = column === undefined ? name : `${table}.${columns[column]!.name}`;
+  return new SqlError(4025, '23000', `CONSTRAINT ${quoted(shown)} failed for ${quoted(database)}.${quoted(table)}`);
+}

@@ -1,0 +1,216 @@
+/**
+ * Writes rows, and enforces foreign keys row by row, as InnoDB does. `guard-keys.ts` explains why the result also holds
+ * beside other transactions.
+ */
+import { FreshTimestampNeeded, PrefetchedTransaction } from '#cluster/client/transactions/prefetched-transaction';
+import { equalBytes } from '#kit/bytes';
+import { SqlError } from '#kit/sql/errors';
+import type { RowChange, RowConflict } from '#kit/sql/row-change';
+import type { Table } from '#kit/sql/table';
+import type { Row } from '#kit/sql/value';
+import type { StatementContext } from '#sql/statements/statement-context';
+
+import {
+  type Cause,
+  changeOfChild,
+  checkCascade,
+  checkOwnReference,
+  gains,
+  isMatch,
+  loses,
+  restricts,
+} from './actions';
+import { lockExclusive, lockShared } from './guard-keys';
+import {
+  type Reference,
+  type References,
+  type TableColumns,
+  isReferenced,
+  missingParent,
+  referencesOf,
+} from './references';
+import { type RowFinder, encodeMatch, indexFor } from './row-finder';
+import { StatementRows } from './statement-rows';
+
+/** How many rows are prefetched in one batch of reads. */
+export const BATCH_ROWS = 256;
+
+const NO_REFERENCES: References = { toParents: [], fromChildren: [] };
+
+/** The writer of one statement. After an error, the caller must roll the statement back. */
+export class ForeignKeyWriter {
+  readonly rows: StatementRows;
+
+  constructor(private readonly context: StatementContext) {
+    this.rows = new StatementRows(context.use.transaction);
+  }
+
+  referencesOf(table: Table): References {
+    const { settings, use } = this.context;
+    return settings.checksForeignKeys ? referencesOf(use.schema, table) : NO_REFERENCES;
+  }
+
+  /**
+   * Prefetches the keys, parents and children that the changes will read.
+   * @param isSequence whether the changes insert rows with ascending handles
+   */
+  async prepare(table: Table, changes: readonly RowChange[], isSequence = false): Promise<void> {
+    const { toParents, fromChildren } = this.referencesOf(table);
+    const writer = this.rows.writerOf(table);
+    const own = (): Promise<void> =>
+      isSequence ? writer.prepareSequence(changes.map(({ next }) => next!)) : writer.prepare(changes);
+    if (toParents.length + fromChildren.length === 0) return own();
+    await Promise.all([
+      own(),
+      ...toParents.map((reference) => this.prepareParents(reference, changes)),
+      ...fromChildren.map((reference) => this.prepareChildren(reference, changes)),
+    ]);
+  }
+
+  private async prepareParents({ child, parent }: Reference, changes: readonly RowChange[]): Promise<void> {
+    if (parent === undefined) return;
+    const children = changes.filter((change) => gains(change, child));
+    const matches = children.flatMap(({ next }) => encodeMatch(next!.row, child, parent) ?? []);
+    if (matches.length > 0) await this.parentFinder(parent).findAll(matches);
+  }
+
+  private async prepareChildren(reference: Reference, changes: readonly RowChange[]): Promise<void> {
+    const { child, parent } = reference;
+    const parents = changes.filter((change) => loses(change, parent!));
+    if (parents.length === 0) return;
+    const matches = parents.flatMap(({ old }) => encodeMatch(old!.row, parent!, child) ?? []);
+    const handles = await this.childFinder(reference, parents[0]!).findAll(matches);
+    if (!restricts(reference, parents[0]!)) await this.rows.load(child.table, handles.slice(0, BATCH_ROWS));
+  }
+
+  /** One of the parents can be the old version of the written row itself, so two are needed. */
+  private parentFinder(parent: TableColumns): RowFinder {
+    return this.finder(parent, 2);
+  }
+
+  private childFinder(reference: Reference, change: RowChange): RowFinder {
+    return this.finder(reference.child, restricts(reference, change) ? 1 : Infinity);
+  }
+
+  private finder(target: TableColumns, limit: number): RowFinder {
+    const { use, node } = this.context;
+    // The commit would refuse the statement, because it reads keys that it does not write. Refuse it before the reads.
+    if (use.transaction instanceof PrefetchedTransaction) throw new FreshTimestampNeeded('a foreign key is checked');
+    use.willDependOn(target.table, node.current);
+    return this.rows.finderOf(target, limit);
+  }
+
+  /** @throws SqlError 1062 if another row has the same unique key, and what `tryToWrite` throws */
+  async write(table: Table, change: RowChange): Promise<void> {
+    const conflict = await this.tryToWrite(table, change);
+    if (conflict !== undefined) throw this.rows.writerOf(table).duplicate(conflict, change.next!.row);
+  }
+
+  /**
+   * Writes a change with its cascades, unless it would duplicate a unique key.
+   * @param causes the chain of cascades that led to this change
+   * @returns the first conflicting row, in which case nothing is written
+   * @throws SqlError 1451, 1452, 1761 or 1296. If the change is an insert, nothing is written
+   */
+  async tryToWrite(table: Table, change: RowChange, causes: readonly Cause[] = []): Promise<RowConflict | undefined> {
+    const { interruption } = this.context.execution;
+    if (interruption.isDue) await interruption.pause();
+    const { toParents, fromChildren } = this.referencesOf(table);
+    if (toParents.length + fromChildren.length === 0) return this.rows.tryToWrite(table, change);
+    const losing = fromChildren.filter(({ parent }) => loses(change, parent!));
+    for (const reference of losing) checkOwnReference(reference, change);
+    const gaining = toParents.filter(({ key, child }) => key !== causes.at(-1)?.reference.key && gains(change, child));
+    const violated: Reference[] = [];
+    for (const reference of gaining) if (!(await this.hasParent(reference, change))) violated.push(reference);
+    const conflict = await (violated.length === 0
+      ? this.rows.tryToWrite(table, change)
+      : this.rows.writerOf(table).findConflict(change));
+    if (conflict !== undefined || violated.length > 0) return this.firstFailure(change, { losing, violated, conflict });
+    for (const reference of gaining) this.guardParent(reference, change.next!.row);
+    for (const reference of losing) await this.applyAction({ reference, change }, causes);
+    return undefined;
+  }
+
+  /** A change can fail for several reasons. InnoDB goes from index to index, and checks references before duplicates. */
+  private async firstFailure(
+    change: RowChange,
+    found: { losing: readonly Reference[]; violated: readonly Reference[]; conflict: RowConflict | undefined },
+  ): Promise<RowConflict> {
+    const { losing, violated, conflict } = found;
+    const isEarlier = (columns: TableColumns): boolean => {
+      const index = indexFor(columns);
+      return conflict === undefined || index === undefined || index.id === conflict.index?.id;
+    };
+    for (const reference of losing) {
+      if (!restricts(reference, change) || !isEarlier(reference.parent!)) continue;
+      if ((await this.childrenOf({ reference, change })).length > 0) throw isReferenced(reference);
+    }
+    const first = violated.find(({ child }) => isEarlier(child));
+    if (first !== undefined) throw missingParent(first);
+    return conflict!;
+  }
+
+  private async hasParent({ child, parent }: Reference, { old, next }: RowChange): Promise<boolean> {
+    const match = parent && encodeMatch(next!.row, child, parent);
+    if (parent === undefined || match === undefined) return false;
+    const isOwnTable = parent.table.id === child.table.id;
+    if (isOwnTable && isMatch(next!.row, parent, match)) return true;
+    const handles = await this.parentFinder(parent).find(match);
+    return handles.some((handle) => !(isOwnTable && old !== undefined && equalBytes(handle, old.handle)));
+  }
+
+  private guardParent({ child, parent }: Reference, row: Row): void {
+    const { use, node, planner } = this.context;
+    const choice = planner.environment.session.connectionId + parseInt(node.id.slice(-2), 16);
+    lockShared(use.transaction, parent!, encodeMatch(row, child, parent)!, choice);
+  }
+
+  private async childrenOf({ reference, change }: Cause): Promise<readonly Uint8Array[]> {
+    const match = encodeMatch(change.old!.row, reference.parent!, reference.child);
+    return match === undefined ? [] : this.childFinder(reference, change).find(match);
+  }
+
+  /** Applies `ON DELETE` or `ON UPDATE` to the children, after the parent was written. */
+  private async applyAction(cause: Cause, earlier: readonly Cause[]): Promise<void> {
+    const { use, node } = this.context;
+    const { reference, change } = cause;
+    const { child, parent } = reference;
+    lockExclusive(use.transaction, parent!, encodeMatch(change.old!.row, parent!)!);
+    const handles = await this.childrenOf(cause);
+    if (handles.length === 0) return;
+    const causes = [...earlier, cause];
+    checkCascade(causes);
+    use.willWrite(child.table, node.current);
+    for (let i = 0; i < handles.length; i += BATCH_ROWS) await this.cascade(causes, handles.slice(i, i + BATCH_ROWS));
+  }
+
+  private async cascade(causes: readonly Cause[], handles: readonly Uint8Array[]): Promise<void> {
+    const cause = causes.at(-1)!;
+    const { child, parent } = cause.reference;
+    const { table } = child;
+    const match = encodeMatch(cause.change.old!.row, parent!, child)!;
+    await this.rows.load(table, handles);
+    const found = (await Promise.all(handles.map((handle) => this.rows.read(table, handle)))).flatMap(
+      (old) => old ?? [],
+    );
+    await this.prepare(
+      table,
+      found.map((old) => changeOfChild(cause, old)),
+    );
+    for (const handle of handles) {
+      // The cascade of an earlier child may have changed or deleted this one.
+      const old = await this.rows.read(table, handle);
+      if (old === undefined || !isMatch(old.row, child, match)) continue;
+      const change = changeOfChild(cause, old);
+      const conflict = await this.tryToWrite(table, change, causes);
+      if (conflict === undefined) continue;
+      const shown = this.rows.writerOf(table).shownKey(conflict, change.next!.row);
+      throw new SqlError(
+        1761,
+        '23000',
+        `Foreign key constraint for table '${parent!.table.name}', record '${shown}' would lead to a duplicate entry ` +
+          `in table '${table.name}', key '${conflict.index?.name ?? 'PRIMARY'}'`,
+      );
+    }
+  }
+}

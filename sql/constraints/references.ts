@@ -1,0 +1,90 @@
+/** Resolves the foreign keys of a schema, in both directions, and describes their violations. */
+import { SqlError } from '#kit/sql/errors';
+import type { Schema } from '#kit/sql/schema';
+import { type ForeignKey, type Table, findColumn } from '#kit/sql/table';
+import { findTable, isSameName } from '#sql/catalogue/schema';
+
+/** Columns of a table, by their ids. */
+export interface TableColumns {
+  readonly table: Table;
+  readonly columns: readonly number[];
+}
+
+/** A foreign key with its tables. */
+export interface Reference {
+  readonly key: ForeignKey;
+  readonly child: TableColumns;
+  /** Missing if the parent does not exist, which is possible after statements with `foreign_key_checks = 0`. */
+  readonly parent: TableColumns | undefined;
+}
+
+export interface References {
+  /** The table's own foreign keys. */
+  readonly toParents: readonly Reference[];
+  /** The foreign keys that name the table. They are sorted by name, which is the order in which InnoDB applies them. */
+  readonly fromChildren: readonly Reference[];
+}
+
+const known = new WeakMap<Schema, Map<Table, References>>();
+
+export function referencesOf(schema: Schema, table: Table): References {
+  let ofSchema = known.get(schema);
+  if (ofSchema === undefined) known.set(schema, (ofSchema = new Map()));
+  let found = ofSchema.get(table);
+  if (found === undefined) ofSchema.set(table, (found = findReferences(schema, table)));
+  return found;
+}
+
+function findReferences(schema: Schema, table: Table): References {
+  const fromChildren = schema.tables.flatMap((child) =>
+    (child.foreignKeys ?? []).filter((key) => isParent(table, key)).map((key) => resolve(schema, child, key)),
+  );
+  const nameOf = ({ child, key }: Reference): string => `${child.table.database}/${key.name}`;
+  return {
+    toParents: (table.foreignKeys ?? []).map((key) => resolve(schema, table, key)),
+    fromChildren: fromChildren
+      .filter(({ parent }) => parent !== undefined)
+      .sort((left, right) => (nameOf(left) < nameOf(right) ? -1 : 1)),
+  };
+}
+
+function isParent({ database, name }: Table, { parent }: ForeignKey): boolean {
+  return isSameName(parent.name, name) && isSameName(parent.database, database);
+}
+
+export function resolve(schema: Schema, child: Table, key: ForeignKey): Reference {
+  const table = isParent(child, key) ? child : findTable(schema, key.parent.database, key.parent.name);
+  const columns = key.parent.columns.flatMap((name) => (table && findColumn(table, name)) ?? []);
+  const parent = table !== undefined && columns.length === key.columns.length ? { table, columns } : undefined;
+  return { key, child: { table: child, columns: key.columns }, parent };
+}
+
+export function missingParent(reference: Reference): SqlError {
+  const message = `Cannot add or update a child row: a foreign key constraint fails (${describe(reference)})`;
+  return new SqlError(1452, '23000', message);
+}
+
+export function isReferenced(reference: Reference): SqlError {
+  const message = `Cannot delete or update a parent row: a foreign key constraint fails (${describe(reference)})`;
+  return new SqlError(1451, '23000', message);
+}
+
+/** Describes a foreign key as MariaDB's messages do. Some libraries parse this text. */
+export function describe({ key, child: { table, columns } }: Reference): string {
+  const { database, name, columns: parentColumns } = key.parent;
+  const list = (names: readonly string[]): string => `(${names.map(quoted).join(', ')})`;
+  const action = (event: string, taken: string): string[] =>
+    taken === 'restrict' ? [] : [`ON ${event} ${taken.toUpperCase()}`];
+  return [
+    `${quoted(table.database)}.${quoted(table.name)}, CONSTRAINT ${quoted(key.name)}`,
+    `FOREIGN KEY ${list(columns.map((id) => table.columns[id]!.name))}`,
+    `REFERENCES ${isSameName(database, table.database) ? '' : `${quoted(database)}.`}${quoted(name)}`,
+    list(parentColumns),
+    ...action('DELETE', key.onDelete),
+    ...action('UPDATE', key.onUpdate),
+  ].join(' ');
+}
+
+export function quoted(name: string): string {
+  return `\`${name.replaceAll('`', '``')}\``;
+}

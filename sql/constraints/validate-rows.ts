@@ -1,0 +1,47 @@
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import type { StoredRow } from '#kit/sql/row-change';
+import type { Schema } from '#kit/sql/schema';
+import type { Table } from '#kit/sql/table';
+import type { SessionFacts } from '#sql/expressions/compile-context';
+import { KnownKeys } from '#sql/rows/known-keys';
+
+import { compileChecks } from './checks';
+import { missingParent, resolve } from './references';
+import { RowFinder, encodeMatch } from './row-finder';
+
+export interface Validation {
+  readonly transaction: ClientTransaction;
+  /** The schema in which the parents are found. */
+  readonly schema: Schema;
+  readonly session: SessionFacts;
+}
+
+/**
+ * Checks a batch of existing rows against constraints that a table is about to get. It locks nothing, so the caller
+ * must keep writers away from the table and its parents.
+ * @throws SqlError 4025 or 1452
+ */
+export async function validateRows(
+  { transaction, schema, session }: Validation,
+  table: Table,
+  { foreignKeys = [], checks = [] }: Pick<Table, 'foreignKeys' | 'checks'>,
+  rows: readonly Pick<StoredRow, 'row'>[],
+): Promise<void> {
+  const violationOf = compileChecks({ ...table, checks }, session);
+  for (const { row } of rows) {
+    const violation = violationOf(row);
+    if (violation !== undefined) throw violation;
+  }
+  for (const key of foreignKeys) {
+    const reference = resolve(schema, table, key);
+    const { child, parent } = reference;
+    const children = rows.filter(({ row }) => child.columns.every((id) => row[id] !== null));
+    if (children.length === 0) continue;
+    if (parent === undefined) throw missingParent(reference);
+    const finder = new RowFinder(transaction, new KnownKeys(transaction), parent, 1);
+    const matches = children.map(({ row }) => encodeMatch(row, child, parent));
+    await finder.findAll(matches.filter((match) => match !== undefined));
+    for (const match of matches)
+      if (match === undefined || (await finder.find(match)).length === 0) throw missingParent(reference);
+  }
+}
