@@ -1,8 +1,8 @@
 import { collationOf } from '#sql/values/collations';
 import { type SortKey, orderOfRows } from '#sql/values/compare';
 import { isMemberType } from '#sql/values/convert';
-import { TEXT } from '#sql/values/sql-type';
-import type { Row } from '#kit/sql/value';
+import { type SqlType, TEXT } from '#sql/values/sql-type';
+import type { Row, Value } from '#kit/sql/value';
 
 import type { Interruption } from './interruption';
 import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
@@ -10,17 +10,20 @@ import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode, inBatches } f
 /** How many rows are sorted without a pause. */
 const RUN_ROWS = 256;
 
+/** A row with the values by which it is sorted. A text is replaced by its sort key, to compute that only once. */
+interface Entry {
+  readonly row: Row;
+  readonly keys: Row;
+}
+
 /** Sorts all rows. With a limit, it keeps only the first ones in memory. Equal rows keep their order. */
 export class Sort implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine;
-  private readonly compare: (left: Row, right: Row) => number;
-  private readonly collated: readonly SortKey[];
+  private readonly compare: (left: Entry, right: Entry) => number;
+  private readonly values: readonly ((row: Row) => Value)[];
 
-  /**
-   * @param keys values that only the sort needs. It replaces a text by its sort key, to compute that only once
-   * @param maxRows the maximum number of rows that the caller needs
-   */
+  /** @param maxRows the maximum number of rows that the caller needs */
   constructor(
     private readonly input: PlanNode,
     keys: readonly SortKey[],
@@ -28,41 +31,41 @@ export class Sort implements PlanNode {
   ) {
     this.inputs = [input];
     this.line = { step: `sort${Number.isFinite(maxRows) ? `, first ${maxRows}` : ''}` };
-    this.collated = keys.filter(({ type }) => type.kind === 'text' && type.collation && !isMemberType(type));
-    this.compare = orderOfRows(keys.map((key) => (this.collated.includes(key) ? { ...key, type: TEXT } : key)));
+    this.values = keys.map(({ slot, type }) => {
+      if (!hasSortKey(type)) return (row) => row[slot]!;
+      const { sortKey } = collationOf(type);
+      return (row) => (typeof row[slot] === 'string' ? sortKey(row[slot]) : null);
+    });
+    const order = orderOfRows(
+      keys.map((key, slot) => ({ ...key, slot, type: hasSortKey(key.type) ? TEXT : key.type })),
+    );
+    this.compare = (left, right) => order(left.keys, right.keys);
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     const { interruption, memory } = execution;
-    let found: Row[] = [];
+    let found: Entry[] = [];
     const enough = this.maxRows * 2 + BATCH_ROWS;
     for await (const batch of this.input.rows(execution)) {
       if (found.length < this.maxRows) memory.take(batch);
       for (const row of batch) {
         if (interruption.isDue) await interruption.pause();
-        found.push(this.collated.length > 0 ? this.withSortKeys(row) : row);
+        found.push({ row, keys: this.values.map((valueOf) => valueOf(row)) });
       }
       if (found.length > enough) found = await this.sorted(found, interruption);
     }
-    yield* inBatches(await this.sorted(found, interruption), execution);
-  }
-
-  private withSortKeys(row: Row): Row {
-    const values = row.slice();
-    for (const { slot, type } of this.collated)
-      if (typeof row[slot] === 'string') values[slot] = collationOf(type).sortKey(row[slot]);
-    return values;
+    yield* inBatches(rowsOf(await this.sorted(found, interruption)), execution);
   }
 
   /** A merge sort, because the built-in sort cannot pause. It returns the first `maxRows` rows. */
-  private async sorted(rows: readonly Row[], interruption: Interruption): Promise<Row[]> {
+  private async sorted(rows: readonly Entry[], interruption: Interruption): Promise<Entry[]> {
     if (interruption.isDue) await interruption.pause();
     if (rows.length <= RUN_ROWS) return rows.toSorted(this.compare).slice(0, this.maxRows);
     const middle = rows.length >>> 1;
     const left = await this.sorted(rows.slice(0, middle), interruption);
     const right = await this.sorted(rows.slice(middle), interruption);
     const count = Math.min(left.length + right.length, this.maxRows);
-    const merged: Row[] = [];
+    const merged: Entry[] = [];
     for (let i = 0, j = 0; i + j < count;) {
       if ((i + j) % RUN_ROWS === 0 && interruption.isDue) await interruption.pause();
       const isLeft = j === right.length || (i < left.length && this.compare(left[i]!, right[j]!) <= 0);
@@ -70,4 +73,12 @@ export class Sort implements PlanNode {
     }
     return merged;
   }
+}
+
+function hasSortKey(type: SqlType): boolean {
+  return type.kind === 'text' && type.collation !== undefined && !isMemberType(type);
+}
+
+function* rowsOf(entries: readonly Entry[]): Generator<Row> {
+  for (const { row } of entries) yield row;
 }

@@ -65,10 +65,12 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
   let found = node.locks && locksFirst ? new LockRows(sources.node, handles) : sources.node;
   if (isGrouped) found = planGroups(found, { keys: select.groupBy.map(shown), aggregates }, built.width);
   if (having !== undefined) found = new Filter(found, [having], { step: 'having' });
-  const expressions = [
-    ...outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression)),
-    ...order.map(({ expression }) => expression),
-  ];
+  const expressions = outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression));
+  // A key that is a column of the result is computed only once: `RAND()` would have another value the second time.
+  const keys = order.map(({ expression, isDescending }) => {
+    const position = outputs.findIndex((output) => output.expression === expression);
+    return { slot: position >= 0 ? position : expressions.push(expression) - 1, type: expression.type, isDescending };
+  });
   const carried = locksFirst ? [] : handles;
   found = new Project(found, [...expressions, ...carried.map(({ slot }) => handleAt(slot))]);
   if (node.isDistinct)
@@ -76,14 +78,8 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
       found,
       outputs.map(({ expression }) => expression.type),
     );
-  if (order.length > 0 && !sources.isSorted) {
-    const keys = order.map(({ expression, isDescending }, i) => ({
-      slot: outputs.length + i,
-      type: expression.type,
-      isDescending,
-    }));
+  if (order.length > 0 && !sources.isSorted)
     found = new Sort(found, keys, limit === undefined ? Infinity : limit.count + limit.offset);
-  }
   if (limit !== undefined) found = new Limit(found, limit.offset, limit.count);
   const projected = carried.map(({ table }, i) => ({ table, slot: expressions.length + i }));
   return projected.length > 0 ? new LockRows(found, projected) : found;

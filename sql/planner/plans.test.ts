@@ -42,6 +42,11 @@ test('a random value is no bound of an index, because each row gets its own', as
   expect(await session.run('EXPLAIN SELECT * FROM t WHERE id = FLOOR(RAND() * 40)')).toContain('full scan');
 });
 
+test('rows are sorted by the random values that they show', async () => {
+  const found = (await session.rows('SELECT RAND() AS r FROM t ORDER BY r')).map(Number);
+  expect(found).toEqual(found.toSorted((left, right) => left - right));
+});
+
 test('rows that look the same are one row for DISTINCT and GROUP BY', async () => {
   expect(await session.run('SELECT DISTINCT 1 / (id + 2000) FROM t')).toBe('0.0005');
   expect(await session.run('SELECT COUNT(*) FROM t GROUP BY 1 / (id + 2000)')).toBe('40');
