@@ -95,6 +95,8 @@ export interface Table {
   /** The collation of new text columns that name none. */
   readonly collation?: string;
   readonly comment?: string;
+  /** If `ALTER TABLE` has copied the table: the id that it had before its first copy. */
+  readonly firstId?: number;
   /** Whether writes must wait, because a statement copies or checks the rows of this table or of a related one. */
   readonly isBlocked?: boolean;
 }

@@ -1,10 +1,15 @@
 import { Backoff } from '#cluster/client/backoff';
+import type { Runtime } from '#kit/runtime';
 import { SqlError, tableChanged } from '#kit/sql/errors';
 import { type Schema, withTable } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import type { Interruption } from '#sql/executor/interruption';
 
-import type { SchemaNode } from './schema-node';
+/** The part of `SchemaNode` that a waiting statement needs. */
+interface SchemaView {
+  readonly current: Schema;
+  readonly runtime: Pick<Runtime, 'sleep' | 'random'>;
+}
 
 /** How often a waiting statement looks at the schema that its node knows, in milliseconds. */
 const POLL_MS_MAX = 50;
@@ -20,7 +25,7 @@ export class TableBlocked extends SqlError {
   }
 
   /** Waits until the block has ended. The caller must have ended its transaction. */
-  async untilOver(node: SchemaNode, interruption?: Interruption): Promise<void> {
+  async untilOver(node: SchemaView, interruption?: Interruption): Promise<void> {
     const backoff = new Backoff(node.runtime, POLL_MS_MAX);
     while (node.current.tables.some(({ id, isBlocked }) => id === this.tableId && isBlocked)) {
       interruption?.throwIfAborted();

@@ -24,7 +24,7 @@ const PLACEHOLDER: Table = {
 /** What the first servers know, or may ignore. Never add to these lists. */
 const SCHEMA_FIELDS = words('version databases tables nextTableId jobs rowFormat locks');
 const JOB_KINDS = words('addIndex dropIndex addColumn dropColumn deleteTable');
-const TABLE_FIELDS = words('id database name version columns order primaryKey indexes nextIndexId comment');
+const TABLE_FIELDS = words('id database name version columns order primaryKey indexes nextIndexId comment firstId');
 const INDEX_FIELDS = words('id name columns isUnique state comment isImplicit');
 const COLUMN_FIELDS = words(
   'name type isNullable default defaultsToNow updatesToNow isAutoIncrement comment original state',

@@ -37,9 +37,12 @@ export function nowOf({ startTimestamp }: ClientTransaction): number {
   return decomposeTimestamp(startTimestamp).physicalMs;
 }
 
-/** Waits until every node has loaded the schema version. After that, a client sees the change on any server. */
-export async function untilLoaded(access: CatalogueAccess, version: number): Promise<void> {
-  const backoff = new Backoff(access.runtime);
+/**
+ * Waits until every node has loaded the schema version. After that, a client sees the change on any server.
+ * @param pollMsMax the longest pause between two reads of the leases
+ */
+export async function untilLoaded(access: CatalogueAccess, version: number, pollMsMax?: number): Promise<void> {
+  const backoff = new Backoff(access.runtime, pollMsMax);
   for (;;) {
     const leases = await readLiveLeases(access);
     if (leases.every((lease) => lease.version >= version)) return;

@@ -8,7 +8,7 @@ import { NodeHost } from './node-host';
 import { runJob } from './run-jobs';
 import type { SchemaNode } from './schema-node';
 
-/** How soon a node looks again after it has found a new version, in milliseconds. The delay then grows by half. */
+/** How soon a node looks again after it has found a new version, in milliseconds. The delay then grows by a quarter. */
 const REFRESH_MS_MIN = 10;
 
 /** The background work of a node for the schema: it looks for new versions, renews the lease, and works on jobs. */
@@ -69,7 +69,7 @@ export class SchemaUpkeep {
     while (!this.isStopping) {
       await runtime.sleep(delayMs);
       if (this.isStopping) return;
-      delayMs = Math.min(times.refreshMs, Math.ceil(delayMs * 1.5));
+      delayMs = Math.min(times.refreshMs, Math.ceil(delayMs * 1.25));
       try {
         await this.node.refresh();
         // Changes come in series, and each one waits until all nodes have loaded it.

@@ -132,6 +132,7 @@ export class TableImport {
     const tables = imported.tables.map((table) => ({
       ...table,
       id: table.id + offset,
+      firstId: undefined,
       database: spelled(table.database),
       version,
     }));

@@ -127,7 +127,7 @@ class TableAlteration {
     const columns = next.columns.map(({ original: _, ...column }) =>
       column.state === 'public' ? column : { ...column, state: 'dropped' as const },
     );
-    const table = { ...next, id: schema.nextTableId, columns };
+    const table = { ...next, id: schema.nextTableId, firstId: old.firstId ?? old.id, columns };
     const copy = new TableCopy(context, old, { ...next, id: table.id }, this.counter?.next);
     const work = async (checkOwner: () => void): Promise<void> => {
       await copy.run(checkOwner);

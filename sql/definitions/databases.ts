@@ -39,7 +39,10 @@ export function dropDatabase(
     databases: schema.databases.filter((other) => !isSameName(other, name)),
     views: schema.views?.filter(({ database }) => !isSameName(database, name)),
   };
-  return { publish: () => left, affectedRows: () => tables.length };
+  return {
+    publish: () => left,
+    affectedRows: () => tables.length + (schema.views?.length ?? 0) - (left.views?.length ?? 0),
+  };
 }
 
 function withCollation({ collations = {}, ...schema }: Schema, database: string, name: string | undefined): Schema {

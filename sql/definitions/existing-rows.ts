@@ -17,7 +17,7 @@ import { INTEGER } from '#sql/values/sql-type';
 import { keepsValues } from './column-changes';
 import type { DefinitionContext } from './definition-context';
 
-const BATCH_ROWS = 256;
+const BATCH_ROWS = 1_000;
 
 export interface Constraints {
   readonly foreignKeys: readonly ForeignKey[];
@@ -89,7 +89,7 @@ export class TableCopy {
       });
       await context.node.client.run(async (transaction) => {
         const writer = new RowWriter(transaction, copy);
-        await writer.prepare(changes);
+        await writer.prepareSequence(changes.map(({ next }) => next));
         for (const change of changes) await writer.write(change);
         checkOwner();
       });

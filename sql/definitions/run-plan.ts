@@ -80,6 +80,8 @@ class PlanRun {
   private undo: UndoJob | undefined;
   /** The jobs that the published version has added. */
   private remaining: readonly SchemaJob[] = [];
+  /** Whether the first version of the preparation is committed. Only then does the statement own `copyId`. */
+  private hasBegun = false;
   private isPublished = false;
 
   constructor(private readonly context: DefinitionContext) {}
@@ -89,6 +91,7 @@ class PlanRun {
     try {
       await repeatUntil(node, () => this.begin(planFor), interruption);
       if (this.undo !== undefined) {
+        this.hasBegun = true;
         await this.prepare(this.plan.preparation!);
         await this.change(
           (schema) => this.published(this.withoutUndo(schema)),
@@ -215,13 +218,17 @@ class PlanRun {
   }
 
   private async rollBack(): Promise<void> {
-    const {
-      undo,
-      context: { upkeep },
-    } = this;
-    if (undo === undefined) return;
+    const { node, upkeep } = this.context;
+    if (this.undo === undefined) return;
+    const { copyId } = this.undo;
     try {
-      await upkeep.run(undo);
+      await upkeep.run(this.undo);
+      if (copyId === undefined || !this.hasBegun) return;
+      // If another node has undone the statement, this one may have written more rows of the copy afterwards. But the
+      // copy must stay if a commit without an answer has published it.
+      await node.refresh();
+      if (node.current.tables.every(({ id }) => id !== copyId))
+        upkeep.runInBackground({ kind: 'deleteTable', owner: node.id, tableId: copyId });
     } catch {
       // The job is still in the schema, and the upkeep runs it when the cluster answers again.
     }

@@ -70,7 +70,7 @@ function withNewTable({ databaseOf, settings }: DefinitionContext, schema: Schem
 }
 
 /** The definition that `CREATE TABLE … LIKE` copies. As in MySQL, it has no foreign keys. */
-function modelOf(schema: Schema, { foreignKeys: _, ...table }: Table): Table {
+function modelOf(schema: Schema, { foreignKeys: _, firstId: __, ...table }: Table): Table {
   requireIdle(schema, [table.id]);
   return table;
 }
@@ -144,7 +144,7 @@ export function truncate(
   return {
     preparation: announcement(family.length > 1 ? family : []),
     publish: (newest) => ({
-      ...withTable(withRowsDeleted(newest, old, node.id), { ...old, id: newest.nextTableId }),
+      ...withTable(withRowsDeleted(newest, old, node.id), { ...old, id: newest.nextTableId, firstId: undefined }),
       nextTableId: newest.nextTableId + 1,
     }),
   };
