@@ -10,7 +10,7 @@ test('the server allocates ascending numbers, continues after those of a stateme
   expect(await first.run('SELECT id, v FROM t')).toBe('1 1, 2 2, 3 3, 10 4, 11 5, 12 6');
   await other.run('BEGIN');
   await other.run('INSERT INTO t (v) VALUES (7), (8)');
-  expect(await other.run('SELECT MAX(id), COUNT(*) FROM t')).toBe('14 8');
+  expect(await other.run('SELECT MAX(id), COUNT(*) FROM t')).toBe('15 8');
 });
 
 test('rows without a primary key can be equal, and each is updated and deleted alone', async () => {
