@@ -1,6 +1,6 @@
 /** Copies and checks the rows of a table. Its writes must be blocked, so that each batch can have its own snapshot. */
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
-import { SqlError, unsupported } from '#kit/sql/errors';
+import { SqlError } from '#kit/sql/errors';
 import { rowPrefix } from '#kit/sql/keys';
 import type { StoredRow } from '#kit/sql/row-change';
 import type { Schema } from '#kit/sql/schema';
@@ -9,6 +9,7 @@ import type { Row, Value } from '#kit/sql/value';
 import { rangeOfPrefix } from '#kit/store/key-range';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 import { storedValueOf, toStored } from '#sql/catalogue/stored-value';
+import { validateRows } from '#sql/constraints/validate-rows';
 import { readStoredRow } from '#sql/rows/read-row';
 import { RowWriter } from '#sql/rows/row-writer';
 import { handleFor } from '#sql/statements/column-values';
@@ -50,7 +51,7 @@ async function forEachBatch(
 /** @throws SqlError 1452 or 4025 if a row violates one of the constraints that the session checks */
 export async function validateTable(
   context: DefinitionContext,
-  _schema: Schema,
+  schema: Schema,
   table: Table,
   all: Constraints,
 ): Promise<void> {
@@ -60,7 +61,8 @@ export async function validateTable(
     checks: checksConstraints ? all.checks : [],
   };
   if (constraints.foreignKeys.length + constraints.checks.length === 0) return;
-  await forEachBatch(context, table, () => Promise.reject(unsupported('new constraints for existing rows')));
+  const { session } = context.planner(schema).environment;
+  await forEachBatch(context, table, (rows, transaction) => validateRows({ transaction, schema, session }, table, constraints, rows));
 }
 
 /** Writes the rows of a table, and their index entries, under the id and the definition of another one. */
