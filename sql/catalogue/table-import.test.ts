@@ -7,6 +7,7 @@ import { SqlNode } from '#sql/sql-node';
 import { withIndex } from '#sql/table-definition/define-table';
 import { TestSession } from '#sql/testing/memory-sql';
 
+import { withBlock } from './blocked-tables';
 import { SCHEMA_KEY, decodeSchema } from './schema';
 import { TableImport, belongsToTable } from './table-import';
 
@@ -93,3 +94,30 @@ test(
     await expect(newImport().begin(false)).rejects.toThrow('"test.orders"');
   }),
 );
+
+test('views, collations and constraints come with the tables, and a statement that was under way is undone', async () => {
+  const clock = new VirtualClock();
+  const run = async (): Promise<void> => {
+    const source = await cluster(clock, [
+      'CREATE DATABASE d COLLATE utf8mb4_general_ci',
+      'CREATE TABLE d.t (id INT PRIMARY KEY CHECK (id > 0), up INT REFERENCES t (id))',
+      'CREATE VIEW d.v AS SELECT COUNT(*) FROM d.t',
+    ]);
+    const schema = decodeSchema(await source.client.getNewest(SCHEMA_KEY));
+    const undo = { kind: 'undo', owner: 'other', statement: 's', tableId: 1, tables: [1], columns: [], indexes: [], copyId: 2 } as const;
+    const snapshot = { ...withBlock(schema, [1], true), jobs: [undo], nextTableId: 3 };
+    const own = ['CREATE TABLE a (v INT)', 'CREATE TABLE b (v INT)', 'INSERT INTO b VALUES (1)'];
+    const { client, session } = await cluster(clock, own);
+    const tables = new TableImport({ client, runtime: clock }, snapshot, 'snapshot');
+    await tables.begin(false);
+    await tables.publish();
+    await session.run('INSERT INTO d.t VALUES (1, NULL)');
+    await expect(session.run('INSERT INTO d.t VALUES (0, NULL)')).rejects.toMatchObject({ code: 4025 });
+    await expect(session.run('INSERT INTO d.t VALUES (2, 9)')).rejects.toMatchObject({ code: 1452 });
+    await session.run('CREATE TABLE d.u (name VARCHAR(3) UNIQUE)');
+    await expect(session.run("INSERT INTO d.u VALUES ('a'), ('A')")).rejects.toMatchObject({ code: 1062 });
+    await clock.sleep(20_000);
+    expect([await session.run('SELECT * FROM d.v'), await session.run('SELECT * FROM b')]).toEqual(['1', '1']);
+  };
+  await clock.run(run());
+});
