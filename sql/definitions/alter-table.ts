@@ -138,8 +138,19 @@ class TableAlteration {
       preparation: { tables: this.family, blocksWrites: true, copyId: table.id, work },
       publish: (newest) => this.withDefinition(newest, table),
       write: (transaction) => raiseCounter(transaction, table, copy.nextId),
-      affectedRows: () => copy.rows,
+      affectedRows: () => (this.countsRows() ? copy.rows : 0),
     };
+  }
+
+  /** MariaDB reports the rows of a copy as affected only if it has converted or checked them, or dropped their key. */
+  private countsRows(): boolean {
+    const { old, next } = this;
+    const { foreignKeys, checks } = this.newConstraints();
+    const converts = old.order.some((id) => {
+      const [from, to] = [old.columns[id]!, next.columns[id]!];
+      return !keepsValues(from.type, to.type) || (to.isAutoIncrement && !from.isAutoIncrement);
+    });
+    return converts || foreignKeys.length + checks.length > 0 || (old.primaryKey.length > 0 && next.primaryKey.length === 0);
   }
 
   private inPlace(): Plan {
@@ -150,11 +161,15 @@ class TableAlteration {
     if (sole !== undefined) return { publish: () => sole };
     const constraints = this.newConstraints();
     const blocksWrites = constraints.foreignKeys.length + constraints.checks.length > 0;
-    const work = (): Promise<void> => validateTable(context, this.withDefinition(schema, next), next, constraints);
+    let checked = 0;
+    const work = async (): Promise<void> => {
+ checked = await validateTable(context, this.withDefinition(schema, next), next, constraints);
+};
     const preparation = { tables: this.family, columns, indexes, blocksWrites, ...(blocksWrites && { work }) };
     return {
       preparation: blocksWrites || columns.length + indexes.length > 0 ? preparation : undefined,
       publish: (newest) => this.withRemovals(newest),
+      affectedRows: () => checked,
       write: async (transaction) => (counter === undefined ? undefined : raiseCounter(transaction, next, counter.next)),
     };
   }

@@ -48,21 +48,29 @@ async function forEachBatch(
   }
 }
 
-/** @throws SqlError 1452 or 4025 if a row violates one of the constraints that the session checks */
+/**
+ * @returns the number of checked rows
+ * @throws SqlError 1452 or 4025 if a row violates one of the constraints that the session checks
+ */
 export async function validateTable(
   context: DefinitionContext,
   schema: Schema,
   table: Table,
   all: Constraints,
-): Promise<void> {
+): Promise<number> {
   const { checksForeignKeys, checksConstraints } = context.settings;
   const constraints = {
     foreignKeys: checksForeignKeys ? all.foreignKeys : [],
     checks: checksConstraints ? all.checks : [],
   };
-  if (constraints.foreignKeys.length + constraints.checks.length === 0) return;
+  if (constraints.foreignKeys.length + constraints.checks.length === 0) return 0;
+  let count = 0;
   const { session } = context.planner(schema).environment;
-  await forEachBatch(context, table, (rows, transaction) => validateRows({ transaction, schema, session }, table, constraints, rows));
+  await forEachBatch(context, table, (rows, transaction) => {
+ count += rows.length;
+ return validateRows({ transaction, schema, session }, table, constraints, rows);
+});
+  return count;
 }
 
 /** Writes the rows of a table, and their index entries, under the id and the definition of another one. */
