@@ -3,11 +3,11 @@
  * rows stay where they are if they are valid under both definitions. Otherwise the table is copied.
  */
 import { type Schema, type SchemaJob, withTable } from '#kit/sql/schema';
-import { type Index, type Table, autoIncrementColumn } from '#kit/sql/table';
+import { type Check, type Index, type Table, autoIncrementColumn, findColumn } from '#kit/sql/table';
 import { stateBefore } from '#labs/lab6b/index-states';
 import { findTable, isSameValue, withJobs } from '#sql/catalogue/schema';
 import type { AlterTableNode } from '#sql/parser/definition-nodes';
-import { checkForeignKeys, checkTable } from '#sql/table-definition/define-table';
+import { checkColumns, checkForeignKeys, checkTable, withColumnRenamedInChecks } from '#sql/table-definition/define-table';
 
 import { alteredTable } from './altered-table';
 import { keepsValues } from './column-changes';
@@ -117,7 +117,7 @@ class TableAlteration {
         (key) => !old.foreignKeys?.some(({ columns }) => columns === key.columns),
       ),
       checks: (next.checks ?? []).filter(
-        (check) => !old.checks?.some(({ condition }) => condition === check.condition),
+        (check) => !old.checks?.some((other) => conditionByIds(old, other) === conditionByIds(next, check)),
       ),
     };
   }
@@ -214,4 +214,11 @@ class TableAlteration {
     ];
     return withJobs(this.withDefinition(schema, { ...next, indexes: [...next.indexes, ...leaving] }), ...jobs);
   }
+}
+
+/** A check's condition with the ids of its columns in place of their names. */
+function conditionByIds(table: Table, check: Check): string {
+  let renamed: Table = { ...table, checks: [check] };
+  for (const name of checkColumns(check)) renamed = withColumnRenamedInChecks(renamed, name, `${findColumn(table, name)} `);
+  return renamed.checks![0]!.condition;
 }
