@@ -104,7 +104,16 @@ test('views, collations and constraints come with the tables, and a statement th
       'CREATE VIEW d.v AS SELECT COUNT(*) FROM d.t',
     ]);
     const schema = decodeSchema(await source.client.getNewest(SCHEMA_KEY));
-    const undo = { kind: 'undo', owner: 'other', statement: 's', tableId: 1, tables: [1], columns: [], indexes: [], copyId: 2 } as const;
+    const undo = {
+      kind: 'undo',
+      owner: 'other',
+      statement: 's',
+      tableId: 1,
+      tables: [1],
+      columns: [],
+      indexes: [],
+      copyId: 2,
+    } as const;
     const snapshot = { ...withBlock(schema, [1], true), jobs: [undo], nextTableId: 3 };
     const own = ['CREATE TABLE a (v INT)', 'CREATE TABLE b (v INT)', 'INSERT INTO b VALUES (1)'];
     const { client, session } = await cluster(clock, own);

@@ -7,7 +7,12 @@ import { type Check, type Index, type Table, autoIncrementColumn, findColumn } f
 import { stateBefore } from '#labs/lab6b/index-states';
 import { findTable, isSameValue, withJobs } from '#sql/catalogue/schema';
 import type { AlterTableNode } from '#sql/parser/definition-nodes';
-import { checkColumns, checkForeignKeys, checkTable, withColumnRenamedInChecks } from '#sql/table-definition/define-table';
+import {
+  checkColumns,
+  checkForeignKeys,
+  checkTable,
+  withColumnRenamedInChecks,
+} from '#sql/table-definition/define-table';
 
 import { alteredTable } from './altered-table';
 import { keepsValues } from './column-changes';
@@ -150,7 +155,9 @@ class TableAlteration {
       const [from, to] = [old.columns[id]!, next.columns[id]!];
       return !keepsValues(from.type, to.type) || (to.isAutoIncrement && !from.isAutoIncrement);
     });
-    return converts || foreignKeys.length + checks.length > 0 || (old.primaryKey.length > 0 && next.primaryKey.length === 0);
+    return (
+      converts || foreignKeys.length + checks.length > 0 || (old.primaryKey.length > 0 && next.primaryKey.length === 0)
+    );
   }
 
   private inPlace(): Plan {
@@ -163,8 +170,8 @@ class TableAlteration {
     const blocksWrites = constraints.foreignKeys.length + constraints.checks.length > 0;
     let checked = 0;
     const work = async (): Promise<void> => {
- checked = await validateTable(context, this.withDefinition(schema, next), next, constraints);
-};
+      checked = await validateTable(context, this.withDefinition(schema, next), next, constraints);
+    };
     const preparation = { tables: this.family, columns, indexes, blocksWrites, ...(blocksWrites && { work }) };
     return {
       preparation: blocksWrites || columns.length + indexes.length > 0 ? preparation : undefined,
@@ -219,6 +226,7 @@ class TableAlteration {
 /** A check's condition with the ids of its columns in place of their names. */
 function conditionByIds(table: Table, check: Check): string {
   let renamed: Table = { ...table, checks: [check] };
-  for (const name of checkColumns(check)) renamed = withColumnRenamedInChecks(renamed, name, `${findColumn(table, name)} `);
+  for (const name of checkColumns(check))
+    renamed = withColumnRenamedInChecks(renamed, name, `${findColumn(table, name)} `);
   return renamed.checks![0]!.condition;
 }

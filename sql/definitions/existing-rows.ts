@@ -67,9 +67,9 @@ export async function validateTable(
   let count = 0;
   const { session } = context.planner(schema).environment;
   await forEachBatch(context, table, (rows, transaction) => {
- count += rows.length;
- return validateRows({ transaction, schema, session }, table, constraints, rows);
-});
+    count += rows.length;
+    return validateRows({ transaction, schema, session }, table, constraints, rows);
+  });
   return count;
 }
 

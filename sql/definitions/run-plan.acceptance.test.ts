@@ -14,7 +14,14 @@ import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession } from '#sql/testing/memory-sql';
 
-const TIMES: SchemaTimes = { refreshMs: 200, adoptMs: 400, leaseMs: 1_000, commitMs: 200, oldUseMs: 500, changeMs: 9_000 };
+const TIMES: SchemaTimes = {
+  refreshMs: 200,
+  adoptMs: 400,
+  leaseMs: 1_000,
+  commitMs: 200,
+  oldUseMs: 500,
+  changeMs: 9_000,
+};
 
 const SET_UP = [
   'CREATE TABLE p (id INT PRIMARY KEY)',
@@ -44,7 +51,16 @@ async function stateOf(client: TransactionClient, session: TestSession): Promise
   const state: unknown[] = [databases, jobs, keys.length];
   for (const { name, columns, primaryKey, indexes, foreignKeys, checks, isBlocked } of tables) {
     const kept = columns.filter((column) => column.state !== 'dropped');
-    state.push([name, kept, primaryKey, indexes, foreignKeys, checks, isBlocked, await session.run(`SELECT * FROM ${name}`)]);
+    state.push([
+      name,
+      kept,
+      primaryKey,
+      indexes,
+      foreignKeys,
+      checks,
+      isBlocked,
+      await session.run(`SELECT * FROM ${name}`),
+    ]);
   }
   return JSON.stringify(state);
 }
@@ -65,7 +81,13 @@ function runWithFault(sql: string, fault: Fault, step: number) {
     let result: 'done' | 'failed' | undefined;
     let stepsTaken = 0;
     steps = 0;
-    void first.run(sql).then(() => (result = 'done'), () => (result = 'failed')).then(() => (stepsTaken = steps));
+    void first
+      .run(sql)
+      .then(
+        () => (result = 'done'),
+        () => (result = 'failed'),
+      )
+      .then(() => (stepsTaken = steps));
     await clock.sleep(fault === 'dies' ? 4_000 : 6_000);
     return { before, after: await stateOf(client, second), result, stepsTaken };
   };
@@ -85,7 +107,9 @@ test.each<[string, Fault]>([
   const states = new Set<string>();
   for (let step = 1; step <= whole.stepsTaken; step++) {
     const { after, result } = await runWithFault(sql, fault, step);
-    expect(result === undefined ? [whole.before, whole.after] : [result === 'done' ? whole.after : whole.before]).toContain(after);
+    expect(
+      result === undefined ? [whole.before, whole.after] : [result === 'done' ? whole.after : whole.before],
+    ).toContain(after);
     states.add(after);
   }
   expect(states).toEqual(new Set([whole.before, whole.after]));
@@ -128,7 +152,11 @@ test(
   beside(async ({ first, second }, clock) => {
     const copied = first.run('ALTER TABLE t MODIFY v CHAR(1)');
     await clock.sleep(100);
-    await Promise.all([copied, second.run('ALTER TABLE t ADD x INT DEFAULT 3, ADD INDEX (v)'), second.run('ALTER TABLE t DROP w')]);
+    await Promise.all([
+      copied,
+      second.run('ALTER TABLE t ADD x INT DEFAULT 3, ADD INDEX (v)'),
+      second.run('ALTER TABLE t DROP w'),
+    ]);
     expect(await first.run("SELECT * FROM t WHERE v = '5'")).toBe('1 5 3');
   }),
 );
