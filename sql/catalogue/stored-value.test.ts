@@ -22,6 +22,7 @@ test.each<[ColumnType, Value, SqlType]>([
 test.each<[ColumnType, string, Value]>([
   [{ name: 'varbinary', length: 9 }, 'é', Uint8Array.of(0xc3, 0xa9)],
   [{ name: 'datetime' }, '2020-01-01 23:59:59.9', '2020-01-02 00:00:00'],
+  [{ name: 'time' }, '2020-02-03', '00:00:00'],
   [{ name: 'timestamp' }, '1970-01-01', '1970-01-01 00:00:00'],
 ])('a default of %j that an earlier release has stored keeps its value', (type, text, expected) => {
   expect(storedValueOf(text, { name: 'c', type })).toEqual(expected);

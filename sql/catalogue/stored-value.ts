@@ -200,7 +200,8 @@ export function defaultTextOf(value: Value, from: SqlType, { name, type }: Named
 
 /** The value of a text in the schema: of `Column.default` or `Column.original`. */
 export function storedValueOf(text: string, { name, type }: NamedType): Value {
-  const place = { column: name, row: 1 };
+  // Earlier releases accepted a few texts that are errors now. Their tables must stay readable.
+  const place = { column: name, row: 1, warn: (): void => undefined };
   if (type.name === 'bit') return toStored(BigInt(text), INTEGER, type, place);
   if (kindOf(type) === 'binary') return toStored(encodeWithRawBytes(text), BINARY, type, place);
   // Earlier releases rounded the fraction of a second, and stored the text as it was written. Rows depend on that value.
