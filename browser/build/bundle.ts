@@ -52,7 +52,7 @@ const browserHost: Plugin = {
 const NODE_ONLY = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.ts$)/;
 
 /** The packages that the given code imports. */
-const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy'];
+const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy', 're2js'];
 
 /**
  * Generates the browser's version of `grader/worker/shared-modules.ts`: a static table of all modules that stores

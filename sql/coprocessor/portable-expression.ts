@@ -4,7 +4,7 @@
  */
 import { apply } from '#sql/expressions/apply';
 import type { SessionFacts } from '#sql/expressions/compile-context';
-import { type Expression, constant } from '#sql/expressions/expression';
+import { type Expression, constant, valueIfConstant } from '#sql/expressions/expression';
 import type { Operation } from '#sql/expressions/operation';
 import { Decimal } from '#kit/sql/decimal';
 import type { SqlType } from '#sql/values/sql-type';
@@ -50,18 +50,9 @@ export function toPortable(expression: Expression, offset: number): PortableExpr
   return { operation: withoutOperands(operation), operands: operands.map((operand) => toPortable(operand, offset)) };
 }
 
-/**
- * The value of an expression that does not depend on the row, otherwise `undefined`. Also `undefined` if evaluation
- * fails, because the error must surface only when a row is evaluated.
- */
-function valueOf({ isConstant, isOfOuterRow, evaluate }: Expression): Value | undefined {
-  if (isOfOuterRow === true) return evaluate([]);
-  if (!isConstant) return undefined;
-  try {
-    return evaluate([]);
-  } catch {
-    return undefined;
-  }
+/** The value of an expression that does not depend on the row, otherwise `undefined`. */
+function valueOf(expression: Expression): Value | undefined {
+  return expression.isOfOuterRow === true ? expression.evaluate([]) : valueIfConstant(expression);
 }
 
 /**
@@ -69,9 +60,9 @@ function valueOf({ isConstant, isOfOuterRow, evaluate }: Expression): Value | un
  * tree, which has the operands as additional fields.
  */
 function withoutOperands(operation: Operation): Operation {
-  const { kind, operator, what, escape, type, length, name } = operation as Operation &
+  const { kind, operator, what, escape, type, length, name, width, hasOperand, collation } = operation as Operation &
     Readonly<Record<string, unknown>>;
-  return { kind, operator, what, escape, type, length, name } as Operation;
+  return { kind, operator, what, escape, type, length, name, width, hasOperand, collation } as Operation;
 }
 
 function portableValue(value: Value): PortableValue {

@@ -1,13 +1,17 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { AggregateNode } from '#sql/parser/ast';
-import { hashKey, orderOf, orderOfRows } from '#sql/values/compare';
-import { toDecimal, toDouble, toInteger, toText } from '#sql/values/convert';
+import { hashKeyOf, orderOf } from '#sql/values/compare';
+import { isMemberType, toDecimal, toDouble } from '#sql/values/convert';
 import { Decimal } from '#kit/sql/decimal';
-import { DOUBLE, INTEGER, type SqlType, TEXT, UNSIGNED, decimalType, doubleOf } from '#sql/values/sql-type';
+import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
-import { numericType } from './arithmetic';
-import type { Expression } from './expression';
+import { numericType, toBits } from './arithmetic';
+import type { SessionFacts } from './compile-context';
+import { type Expression, asShown } from './expression';
+import { type OrderedBy, concatenation, distinctKeyOf, isNew, jsonArray, listing } from './list-aggregates';
+
+export type { OrderedBy };
 
 type NotNull = Exclude<Value, null>;
 
@@ -36,37 +40,37 @@ export interface Aggregate {
    * The number of values in an accumulator's state. Missing if the aggregate cannot be computed in parts and merged.
    */
   readonly stateLength?: number;
-  start(): Accumulator;
-}
-
-/** One sort key of `GROUP_CONCAT(… ORDER BY …)`. */
-export interface OrderedBy {
-  readonly expression: Expression;
-  readonly isDescending: boolean;
+  /** @param keep is told the size of each value that the accumulator retains. It throws at the statement's limit */
+  start(keep?: (bytes: number) => void): Accumulator;
 }
 
 export function makeAggregate(
   { name, isDistinct, separator }: AggregateNode,
   operands: readonly Expression[],
   order: readonly OrderedBy[],
+  session?: SessionFacts,
 ): Aggregate {
-  if (name === 'GROUP_CONCAT') return concatenation(operands, order, isDistinct, separator);
+  if (name === 'GROUP_CONCAT')
+    return { name, ...listing(operands, order, isDistinct, concatenation(operands, separator, session)) };
+  if (name === 'JSON_ARRAYAGG') return { name, ...listing(operands, order, isDistinct, jsonArray(operands[0]!.type)) };
   if (name === 'COUNT') return counter(operands, isDistinct);
   const [operand, other] = operands;
   if (operand === undefined || other !== undefined) throw new SqlError(1064, '42000', `${name} needs one argument`);
   const { type, start, stateLength } = AGGREGATES[name]?.(operand.type) ?? unknown(name);
+  const keyOf = hashKeyOf(operand.type);
+  const { evaluate } = isDistinct ? asShown(operand) : operand;
   return {
     name,
     type,
     operands,
     ...(stateLength !== undefined && !isDistinct && { stateLength }),
-    start() {
+    start(keep) {
       const { add, result, partial } = start();
       const seen = isDistinct ? new Set<string>() : undefined;
       return {
         add(row) {
-          const value = operand.evaluate(row);
-          if (value !== null && isNew(seen, hashKey(value))) add(value);
+          const value = evaluate(row);
+          if (value !== null && (seen === undefined || isNew(seen, keyOf(value), keep))) add(value);
         },
         result,
         ...(partial && { partial }),
@@ -79,26 +83,21 @@ function unknown(name: string): never {
   throw unsupported(name);
 }
 
-function isNew(seen: Set<string> | undefined, key: string): boolean {
-  if (seen?.has(key)) return false;
-  seen?.add(key);
-  return true;
-}
-
 /** `COUNT` skips a row if one of its operands is NULL. `COUNT(*)` has no operands. */
 function counter(operands: readonly Expression[], isDistinct: boolean): Aggregate {
+  const keyOf = distinctKeyOf(operands);
   return {
     name: 'COUNT',
     type: INTEGER,
     operands,
     ...(!isDistinct && { stateLength: 1 }),
-    start() {
+    start(keep) {
       let count = 0;
       const seen = isDistinct ? new Set<string>() : undefined;
       return {
         add(row) {
           const values = operands.map(({ evaluate }) => evaluate(row));
-          if (!values.includes(null) && (seen === undefined || isNew(seen, values.map(hashKey).join('')))) count++;
+          if (!values.includes(null) && (seen === undefined || isNew(seen, keyOf(values), keep))) count++;
         },
         result: () => BigInt(count),
         partial: { state: () => [BigInt(count)], merge: ([other]) => void (count += Number(other)) },
@@ -122,10 +121,9 @@ const AGGREGATES: Readonly<Record<string, (type: SqlType) => Collected>> = {
   MIN: (type) => extreme(type, -1),
   MAX: (type) => extreme(type, 1),
   ANY_VALUE: (type) => folded(type, null, (found, value) => found ?? value),
-  BIT_AND: () =>
-    folded(UNSIGNED, 2n ** 64n - 1n, (bits, value) => (bits as bigint) & BigInt.asUintN(64, toInteger(value))),
-  BIT_OR: () => folded(UNSIGNED, 0n, (bits, value) => (bits as bigint) | BigInt.asUintN(64, toInteger(value))),
-  BIT_XOR: () => folded(UNSIGNED, 0n, (bits, value) => (bits as bigint) ^ BigInt.asUintN(64, toInteger(value))),
+  BIT_AND: (type) => folded(UNSIGNED, 2n ** 64n - 1n, (bits, value) => (bits as bigint) & bitsOf(value, type)),
+  BIT_OR: (type) => folded(UNSIGNED, 0n, (bits, value) => (bits as bigint) | bitsOf(value, type)),
+  BIT_XOR: (type) => folded(UNSIGNED, 0n, (bits, value) => (bits as bigint) ^ bitsOf(value, type)),
   VAR_POP: (type) => variance(type, (squares, count) => squares / count),
   VARIANCE: (type) => variance(type, (squares, count) => squares / count),
   STD: (type) => variance(type, (squares, count) => Math.sqrt(squares / count)),
@@ -134,6 +132,11 @@ const AGGREGATES: Readonly<Record<string, (type: SqlType) => Collected>> = {
   VAR_SAMP: (type) => variance(type, (squares, count) => (count > 1 ? squares / (count - 1) : null)),
   STDDEV_SAMP: (type) => variance(type, (squares, count) => (count > 1 ? Math.sqrt(squares / (count - 1)) : null)),
 };
+
+/** @param value a value of the type, or the state of another accumulator */
+function bitsOf(value: NotNull, type: SqlType): bigint {
+  return toBits(value, typeof value === 'bigint' ? UNSIGNED : type);
+}
 
 function folded(type: SqlType, first: Value, next: (found: Value, value: NotNull) => Value): Collected {
   return {
@@ -150,7 +153,11 @@ function folded(type: SqlType, first: Value, next: (found: Value, value: NotNull
 
 function extreme(type: SqlType, sign: number): Collected {
   const order = orderOf(type);
-  return folded(type, null, (found, value) => (found === null || order(value, found) * sign > 0 ? value : found));
+  // The result is no longer an `ENUM`: it has no number, and sorts as a text.
+  const { declared: _, ...text } = type;
+  return folded(isMemberType(type) ? text : type, null, (found, value) =>
+    found === null || order(value, found) * sign > 0 ? value : found,
+  );
 }
 
 /** `SUM` and `AVG`. Integers and decimals are summed as decimals, without rounding errors. */
@@ -190,40 +197,6 @@ function variance(type: SqlType, resultOf: (squares: number, count: number) => n
         squares += distance * (toDouble(value, type) - mean);
       };
       return { add, result: () => (count === 0 ? null : resultOf(squares, count)) };
-    },
-  };
-}
-
-function concatenation(
-  operands: readonly Expression[],
-  order: readonly OrderedBy[],
-  isDistinct: boolean,
-  separator: string,
-): Aggregate {
-  const compare = orderOfRows(
-    order.map(({ expression, isDescending }, slot) => ({ slot, type: expression.type, isDescending })),
-  );
-  return {
-    name: 'GROUP_CONCAT',
-    type: TEXT,
-    operands: [...operands, ...order.map(({ expression }) => expression)],
-    start() {
-      const found: { readonly text: string; readonly keys: readonly Value[] }[] = [];
-      const seen = new Set<string>();
-      return {
-        add(row) {
-          const values = operands.map(({ evaluate }) => evaluate(row));
-          if (values.includes(null)) return;
-          const text = values.map((value, i) => toText(value as NotNull, operands[i]!.type)).join('');
-          if (!isDistinct || isNew(seen, text))
-            found.push({ text, keys: order.map(({ expression }) => expression.evaluate(row)) });
-        },
-        result() {
-          if (found.length === 0) return null;
-          found.sort((left, right) => compare(left.keys, right.keys));
-          return found.map(({ text }) => text).join(separator);
-        },
-      };
     },
   };
 }

@@ -1,12 +1,14 @@
-import { NULL_TYPE } from '#sql/values/sql-type';
+import { NULL_TYPE, isString, isTemporal } from '#sql/values/sql-type';
 
 import { calculation, invertedBits, negation } from './arithmetic';
-import { cast } from './cast';
+import { cast, collated } from './cast';
+import { between, compared, equalsEach, isComparison } from './comparisons';
 import type { SessionFacts } from './compile-context';
-import { compared, isComparison, isIn, like, logical, negated, regexp, tested } from './conditions';
+import { like, logical, negated, regexp, tested } from './conditions';
 import { type Expression, asShown, constant } from './expression';
 import { chosen } from './flow';
 import { callFunction } from './functions/call-function';
+import { isIn } from './membership';
 import type { Operation } from './operation';
 
 /**
@@ -15,7 +17,15 @@ import type { Operation } from './operation';
  * @throws SqlError if the operands are invalid for the operation
  */
 export function apply(operation: Operation, operands: readonly Expression[], session: SessionFacts): Expression {
-  return { ...made(operation, operands, session), origin: { operation, operands } };
+  const found = made(operation, operands, session);
+  return found.needsSession === true ? found : { ...found, origin: { operation, operands } };
+}
+
+/** The parts of a condition that the planner can use separately. They must all be true. */
+export function conjunctsOf(condition: Expression, session: SessionFacts): readonly Expression[] {
+  if (isString(condition.type) || isTemporal(condition.type))
+    return [apply({ kind: 'is', what: 'TRUE' }, [condition], session)];
+  return condition.conjuncts ?? [condition];
 }
 
 function made(operation: Operation, operands: readonly Expression[], session: SessionFacts): Expression {
@@ -23,28 +33,29 @@ function made(operation: Operation, operands: readonly Expression[], session: Se
   switch (operation.kind) {
     case 'binary':
       return isComparison(operation.operator)
-        ? compared(operation.operator, first, second)
-        : calculation(operation.operator, first, second);
+        ? compared(operation.operator, first, second, session)
+        : calculation(operation.operator, first, second, session);
     case 'logical':
-      return logical(operation.operator, first, second);
+      return logical(operation.operator, first, second, session);
     case 'unary':
-      return operation.operator === 'NOT'
-        ? negated(first)
-        : operation.operator === '-'
-          ? negation(first)
-          : invertedBits(first);
+      if (operation.operator === 'NOT') return negated(first, session);
+      return operation.operator === '-' ? negation(first, session) : invertedBits(first, session);
     case 'is':
-      return tested(first, operation.what);
+      return tested(first, operation.what, session);
+    case 'between':
+      return range(operands, session);
     case 'in':
-      return isIn(first, operands.slice(1));
+      return membership(operation.width ?? 1, operands, session);
     case 'like':
       return like(first, second, operation.escape);
     case 'regexp':
       return regexp(first, second);
     case 'case':
-      return caseOf(operands);
+      return caseOf(operation.hasOperand === true, operands, session);
     case 'cast':
-      return cast(first, operation.type, operation.length);
+      return cast(first, operation.type, operation.length, session);
+    case 'collate':
+      return collated(first, operation.collation);
     case 'call':
       return callFunction(operation.name, operands, session);
     case 'shown':
@@ -52,9 +63,45 @@ function made(operation: Operation, operands: readonly Expression[], session: Se
   }
 }
 
-/** @param operands a condition and a value for each branch; then the value of `ELSE`, if there is one */
-function caseOf(operands: readonly Expression[]): Expression {
+/** Whether evaluating the expression again is cheap, and gives the same value. */
+function isPlain({ slot, isConstant, isOfOuterRow }: Expression): boolean {
+  return slot !== undefined || isConstant || isOfOuterRow === true;
+}
+
+function range(operands: readonly Expression[], session: SessionFacts): Expression {
+  const { above, below, isPairwise } = between(operands, session);
+  const condition = logical('AND', above, below, session);
+  const [operand, low, high] = operands as [Expression, Expression, Expression];
+  if (!isPairwise || !isPlain(operand) || condition.isConstant) return condition;
+  const conjuncts = [
+    apply({ kind: 'binary', operator: '>=' }, [operand, low], session),
+    apply({ kind: 'binary', operator: '<=' }, [operand, high], session),
+  ];
+  return { ...condition, conjuncts };
+}
+
+/** `(a, b) IN ((1, 2), (3, 4))` implies `a IN (1, 3)` and `b IN (2, 4)`, which an index can serve. */
+function membership(width: number, operands: readonly Expression[], session: SessionFacts): Expression {
+  const [operand, list] = [operands.slice(0, width), operands.slice(width)];
+  const { condition, isPairwise } = isIn(operand, list, session);
+  if (width === 1 || !isPairwise || condition.needsSession === true || !list.every(isPlain)) return condition;
+  const implied = operand.flatMap((value, column) =>
+    value.slot === undefined
+      ? []
+      : apply({ kind: 'in' }, [value, ...list.filter((_, i) => i % width === column)], session),
+  );
+  return {
+    ...condition,
+    conjuncts: [...implied, { ...condition, origin: { operation: { kind: 'in', width }, operands } }],
+  };
+}
+
+/** @param all the operand of `CASE`, if it has one; `WHEN` and `THEN` of each branch; and `ELSE`, if it has one */
+function caseOf(hasOperand: boolean, all: readonly Expression[], session: SessionFacts): Expression {
+  const operands = hasOperand ? all.slice(1) : all;
   const count = Math.floor(operands.length / 2);
-  const branches = Array.from({ length: count }, (_, i) => ({ when: operands[2 * i]!, then: operands[2 * i + 1]! }));
-  return chosen(branches, operands[2 * count] ?? constant(null, NULL_TYPE));
+  const whens = Array.from({ length: count }, (_, i) => operands[2 * i]!);
+  const conditions = hasOperand ? equalsEach(all[0]!, whens, 'case', session) : whens;
+  const branches = conditions.map((when, i) => ({ when, then: operands[2 * i + 1]! }));
+  return chosen(branches, operands[2 * count] ?? constant(null, NULL_TYPE), session);
 }

@@ -1,11 +1,14 @@
 import type { BinaryOperator } from '#sql/parser/ast';
 import { outOfRange } from '#kit/sql/errors';
 import { toDecimal, toDouble, toInteger } from '#sql/values/convert';
-import type { Decimal } from '#kit/sql/decimal';
+import { type Decimal, power } from '#kit/sql/decimal';
 import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf, isTemporal } from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
 
-import { type Expression, convertedTo, derived } from './expression';
+import type { SessionFacts } from './compile-context';
+import { type Expression, convertedTo, derived, truthOf, valueIfConstant } from './expression';
+import { digitsOf, integerType } from './integer-types';
+import { canWarn, checkedNumber, divisionByZero } from './warnings';
 
 /** How many more fractional digits a quotient has than its dividend. */
 const DIVISION_DIGITS = 4;
@@ -15,35 +18,71 @@ type Compute = (left: NotNull, right: NotNull) => Value;
 
 /** The type to which a value is converted for arithmetic. A text becomes a double. */
 export function numericType(type: SqlType): SqlType {
-  if (type.kind === 'integer' || type.kind === 'decimal' || type.kind === 'double') return type;
-  if (type.kind === 'null') return INTEGER;
-  if (isTemporal(type)) return (type.scale ?? 0) > 0 ? decimalType(type.scale!) : INTEGER;
-  return DOUBLE;
+  if (type.kind === 'integer') return integerType(digitsOf(type), type.isUnsigned);
+  if (type.kind === 'decimal') return decimalType(type.scale ?? 0);
+  if (type.kind === 'double') return type.scale === undefined ? DOUBLE : { kind: 'double', scale: type.scale };
+  if (type.kind === 'null') return { kind: 'double', scale: 0 };
+  if (isTemporal(type))
+    return (type.scale ?? 0) > 0
+      ? decimalType(type.scale!)
+      : type.kind === 'datetime'
+        ? INTEGER
+        : integerType(type.kind === 'date' ? 8 : 7);
+  return type.isHexLiteral === true ? UNSIGNED : DOUBLE;
 }
 
-export function calculation(operator: BinaryOperator, left: Expression, right: Expression): Expression {
-  if (['&', '|', '^', '<<', '>>'].includes(operator)) return bits(operator, left, right);
-  const [from, by] = [numericType(left.type), numericType(right.type)];
-  const common =
-    from.kind === 'double' || by.kind === 'double'
-      ? DOUBLE
-      : from.kind === 'integer' && by.kind === 'integer'
-        ? INTEGER
-        : decimalType(0);
-  if (operator === 'DIV') return strict(integerQuotientType(from, by), [left, right], integerQuotient);
-  if (common.kind === 'double')
-    return strict(
-      doubleOf([from, by], SHOWN_DIGITS[operator]!),
-      [convertedTo(DOUBLE, left), convertedTo(DOUBLE, right)],
-      DOUBLES[operator]!,
-    );
-  if (common.kind === 'integer' && operator !== '/')
-    return integers(operator, [left, right], from.isUnsigned || by.isUnsigned);
-  const scales = [from.scale ?? 0, by.scale ?? 0] as const;
+export function calculation(
+  operator: BinaryOperator,
+  first: Expression,
+  second: Expression,
+  session: SessionFacts,
+): Expression {
+  const [left, right] = [checkedNumber(first, DOUBLE, session), checkedNumber(second, DOUBLE, session)];
+  if (operator in BITS) return bits(operator, left, right);
+  const { type, operandType, compute } = arithmeticOf(operator, numericType(left.type), numericType(right.type));
+  const operands = [convertedTo(operandType, left), convertedTo(operandType, right)];
+  if (!['/', 'DIV', '%'].includes(operator)) return strict(type, operands, compute);
+  const found = strict(type, operands, (dividend, divisor) => compute(dividend, divisor) ?? divisionByZero(session));
+  return truthOf(valueIfConstant(right) ?? null) === true ? found : canWarn(found, session);
+}
+
+interface Arithmetic {
+  readonly type: SqlType;
+  /** The type to which both operands are converted. */
+  readonly operandType: SqlType;
+  /** Returns NULL for a division by zero. */
+  readonly compute: Compute;
+}
+
+function arithmeticOf(operator: BinaryOperator, left: SqlType, right: SqlType): Arithmetic {
+  // A remainder has the sign of the dividend.
+  const isUnsigned = left.isUnsigned === true || (right.isUnsigned === true && operator !== '%');
+  if (operator === 'DIV')
+    return {
+      type: integerType(right.kind === 'integer' ? digitsOf(left) : Infinity, isUnsigned),
+      operandType: decimalType(0),
+      compute: (a, b) => integerQuotient(a as Decimal, b as Decimal, isUnsigned),
+    };
+  if (left.kind === 'double' || right.kind === 'double')
+    return { type: doubleOf([left, right], SHOWN_DIGITS[operator]!), operandType: DOUBLE, compute: DOUBLES[operator]! };
+  if (left.kind === 'integer' && right.kind === 'integer' && operator !== '/') {
+    const [calculate, most] = [INTEGERS[operator]!, Math.max(digitsOf(left), digitsOf(right))];
+    const digits = operator === '*' ? digitsOf(left) + digitsOf(right) : operator === '%' ? most : most + 1;
+    const compute: Compute = (a, b) => {
+      const found = calculate(a as bigint, b as bigint);
+      return found === null ? null : inRange(found, isUnsigned, operator);
+    };
+    // MariaDB counts the sign of a result as a digit.
+    return {
+      type: integerType(digits === 9 && !isUnsigned ? Infinity : digits, isUnsigned),
+      operandType: INTEGER,
+      compute,
+    };
+  }
+  const scales = [left.scale ?? 0, right.scale ?? 0] as const;
   const scale =
     operator === '/' ? scales[0] + DIVISION_DIGITS : operator === '*' ? scales[0] + scales[1] : Math.max(...scales);
-  const operands = [convertedTo(decimalType(scales[0]), left), convertedTo(decimalType(scales[1]), right)];
-  return strict(decimalType(scale), operands, DECIMALS[operator]!);
+  return { type: decimalType(scale), operandType: decimalType(0), compute: DECIMALS[operator]! };
 }
 
 /** A binary operation that returns NULL if either operand is NULL. */
@@ -84,12 +123,23 @@ function finite(value: number): number {
   return value;
 }
 
+/** MariaDB computes with at most this many digits before the point. */
+const DECIMAL_DIGITS_MAX = 81;
+const UNSCALED_SAFE = 10n ** BigInt(DECIMAL_DIGITS_MAX);
+
+function bounded(value: Decimal): Decimal {
+  const size = value.unscaled < 0n ? -value.unscaled : value.unscaled;
+  if (size >= UNSCALED_SAFE && size >= power(DECIMAL_DIGITS_MAX + value.scale))
+    throw outOfRange('DECIMAL', 'a calculation');
+  return value;
+}
+
 const DECIMALS: Readonly<Record<string, Compute>> = {
   '+': (left, right) => (left as Decimal).add(right as Decimal),
   '-': (left, right) => (left as Decimal).add((right as Decimal).negate()),
-  '*': (left, right) => (left as Decimal).multiply(right as Decimal),
+  '*': (left, right) => bounded((left as Decimal).multiply(right as Decimal)),
   '/': (left, right) =>
-    (right as Decimal).unscaled === 0n ? null : (left as Decimal).divide(right as Decimal, DIVISION_DIGITS),
+    (right as Decimal).unscaled === 0n ? null : bounded((left as Decimal).divide(right as Decimal, DIVISION_DIGITS)),
   '%': (left, right) => ((right as Decimal).unscaled === 0n ? null : (left as Decimal).remainder(right as Decimal)),
 };
 
@@ -99,19 +149,6 @@ const INTEGERS: Readonly<Record<string, (left: bigint, right: bigint) => bigint 
   '*': (left, right) => left * right,
   '%': (left, right) => (right === 0n ? null : left % right),
 };
-
-function integers(operator: BinaryOperator, operands: readonly Expression[], isUnsigned = false): Expression {
-  const compute = INTEGERS[operator]!;
-  const type = isUnsigned ? UNSIGNED : INTEGER;
-  return strict(
-    type,
-    operands.map((operand) => (operand.type.kind === 'integer' ? operand : convertedTo(INTEGER, operand))),
-    (left, right) => {
-      const found = compute(left as bigint, right as bigint);
-      return found === null ? null : inRange(found, isUnsigned, operator);
-    },
-  );
-}
 
 /**
  * Returns the value if it fits into 64 bits.
@@ -123,15 +160,10 @@ export function inRange(value: bigint, isUnsigned: boolean, where: string): bigi
   return value;
 }
 
-function integerQuotientType(left: SqlType, right: SqlType): SqlType {
-  return left.isUnsigned || right.isUnsigned ? UNSIGNED : INTEGER;
-}
-
-function integerQuotient(left: NotNull, right: NotNull): Value {
-  const [dividend, divisor] = [toDecimal(left), toDecimal(right)];
+function integerQuotient(dividend: Decimal, divisor: Decimal, isUnsigned: boolean): Value {
   if (divisor.unscaled === 0n) return null;
   const scale = Math.max(dividend.scale, divisor.scale);
-  return inRange(dividend.round(scale).unscaled / divisor.round(scale).unscaled, false, 'DIV');
+  return inRange(dividend.round(scale).unscaled / divisor.round(scale).unscaled, isUnsigned, 'DIV');
 }
 
 const BITS: Readonly<Record<string, (left: bigint, right: bigint) => bigint>> = {
@@ -142,20 +174,27 @@ const BITS: Readonly<Record<string, (left: bigint, right: bigint) => bigint>> = 
   '>>': (left, right) => (right < 64n ? left >> right : 0n),
 };
 
-/** Bitwise operators work on unsigned 64-bit integers. */
+/** Bitwise operations work on unsigned 64-bit integers. A number that does not fit becomes the nearest one that does. */
+export function toBits(value: NotNull, type: SqlType): bigint {
+  const number = toInteger(value, type);
+  const max = type.kind === 'decimal' || type.kind === 'double' ? 2n ** 63n - 1n : 2n ** 64n - 1n;
+  return BigInt.asUintN(64, number > max ? max : number < -(2n ** 63n) ? -(2n ** 63n) : number);
+}
+
 function bits(operator: BinaryOperator, left: Expression, right: Expression): Expression {
   const compute = BITS[operator]!;
   return strict(UNSIGNED, [left, right], (first, second) =>
-    BigInt.asUintN(
-      64,
-      compute(BigInt.asUintN(64, toInteger(first, left.type)), BigInt.asUintN(64, toInteger(second, right.type))),
-    ),
+    BigInt.asUintN(64, compute(toBits(first, left.type), toBits(second, right.type))),
   );
 }
 
-export function negation(operand: Expression): Expression {
-  const type = numericType(operand.type);
-  const result = type.kind === 'integer' ? INTEGER : type;
+export function negation(given: Expression, session: SessionFacts): Expression {
+  const operand = checkedNumber(given, DOUBLE, session);
+  const known = valueIfConstant(operand);
+  // The negation of a constant never overflows: it becomes a decimal.
+  const overflows = typeof known === 'bigint' && (known > 2n ** 63n || known === -(2n ** 63n));
+  const type = overflows ? decimalType(0) : numericType(operand.type);
+  const result = type.kind === 'integer' ? integerType(digitsOf(type)) : type;
   return derived(result, [operand], (row) => {
     const value = operand.evaluate(row);
     if (value === null) return null;
@@ -164,9 +203,10 @@ export function negation(operand: Expression): Expression {
   });
 }
 
-export function invertedBits(operand: Expression): Expression {
+export function invertedBits(given: Expression, session: SessionFacts): Expression {
+  const operand = checkedNumber(given, DOUBLE, session);
   return derived(UNSIGNED, [operand], (row) => {
     const value = operand.evaluate(row);
-    return value === null ? null : BigInt.asUintN(64, ~toInteger(value, operand.type));
+    return value === null ? null : BigInt.asUintN(64, ~toBits(value, operand.type));
   });
 }

@@ -1,41 +1,179 @@
-import { toDecimal, toInteger, toText } from '#sql/values/convert';
+/** `CAST`, `CONVERT` and `COLLATE`. */
 import { Decimal, power } from '#kit/sql/decimal';
-import type { SqlType } from '#sql/values/sql-type';
+import { SqlError, unsupported } from '#kit/sql/errors';
+import type { Value } from '#kit/sql/value';
+import { printBytes } from '#sql/values/character-sets';
+import { BINARY_COLLATION, collationField, collationNamed, collationOf } from '#sql/values/collations';
+import {
+  convert,
+  printValue,
+  textToParse,
+  toBinary,
+  toDecimal,
+  toDouble,
+  toInteger,
+  toText,
+} from '#sql/values/convert';
+import { Coercibility, type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
-import { type Expression, convertedTo, derived } from './expression';
+import type { SessionFacts } from './compile-context';
+import { type Expression, derived } from './expression';
+import { parseJson, printJson } from './json/json-text';
+import { offsetAfter, textOfUnits, typeAsString } from './strings';
+import { canWarn, checkedNumber, isParsedAsNumber, truncated, warn } from './warnings';
+
+type Conversion = (value: Exclude<Value, null>) => Value;
+
+const BYTES_MAX = 16 * 1024 * 1024;
+const FLOAT_MAX = 3.4028234663852886e38;
+const [SIGNED_MIN, SIGNED_MAX, UNSIGNED_MAX] = [-(2n ** 63n), 2n ** 63n - 1n, 2n ** 64n - 1n];
 
 /**
- * `CAST`. A value that is out of range is clamped, and a text that is too long is truncated.
+ * A value that is out of range is clamped, and a text that is too long is truncated. Both give a warning.
  * @param length the maximum number of characters or bytes, or the precision of a decimal
  */
-export function cast(operand: Expression, type: SqlType, length?: number): Expression {
-  const { type: from, evaluate } = operand;
-  if (type.kind === 'integer')
-    return derived(type, [operand], (row) => {
-      const value = evaluate(row);
-      if (value === null) return null;
-      // A text is truncated at the decimal point, but a number is rounded.
-      const number = typeof value === 'string' ? toDecimal(value, from).truncate(0).unscaled : toInteger(value, from);
-      return type.isUnsigned
-        ? BigInt.asUintN(64, limited(number, 2n ** 64n - 1n))
-        : BigInt.asIntN(64, limited(number, 2n ** 64n - 1n));
-    });
-  if (type.kind === 'decimal')
-    return derived(type, [operand], (row) => {
-      const value = evaluate(row);
-      if (value === null) return null;
-      const limit = power(length ?? 10) - 1n;
-      return new Decimal(limited(toDecimal(value, from).round(type.scale!).unscaled, limit), type.scale!);
-    });
-  const converted = convertedTo(type, operand);
-  if (length === undefined) return converted;
-  return derived(type, [converted], (row) => {
-    const value = converted.evaluate(row);
-    if (value === null) return null;
-    return value instanceof Uint8Array ? value.slice(0, length) : [...toText(value)].slice(0, length).join('');
+export function cast(operand: Expression, to: SqlType, length: number | undefined, session: SessionFacts): Expression {
+  const source = to.kind === 'decimal' || to.kind === 'double' ? checkedNumber(operand, to, session) : operand;
+  const change = conversion(operand.type, to, length, session);
+  const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT } : to;
+  const found = derived(type, [source], (row) => {
+    const value = source.evaluate(row);
+    return value === null ? null : change(value);
   });
+  return canWarn(found, session);
 }
 
-function limited(value: bigint, limit: bigint): bigint {
-  return value > limit ? limit : value < -limit ? -limit : value;
+function conversion(from: SqlType, to: SqlType, length: number | undefined, session: SessionFacts): Conversion {
+  if (to.kind === 'integer') return castToInteger(from, to, session);
+  if (to.kind === 'decimal') return castToDecimal(from, to.scale!, length ?? 10, session);
+  if (to.kind === 'binary') return castToBytes(from, length, session);
+  if (to.declared?.name === 'json') return (value) => castToJson(toText(value, from));
+  if (to.kind === 'text') return castToText(from, to, length, session);
+  if (to.declared?.name === 'float')
+    return (value) => Math.fround(Math.max(-FLOAT_MAX, Math.min(FLOAT_MAX, toDouble(value, from))));
+  if (!isTemporal(to)) return (value) => convert(value, from, to);
+  return (value) =>
+    convert(value, from, to) ?? warn(session, incorrectDate(value, to.kind === 'time' ? 'time' : 'datetime'));
+}
+
+export function incorrectDate(value: Value, kind = 'datetime'): SqlError {
+  return new SqlError(1292, '22007', `Incorrect ${kind} value: '${printValue(value).slice(0, 128)}'`);
+}
+
+function clamped(value: bigint, min: bigint, max: bigint): bigint {
+  return value > max ? max : value < min ? min : value;
+}
+
+/** Integers and texts wrap around between signed and unsigned. Other numbers are rounded and clamped. */
+function castToInteger(from: SqlType, { isUnsigned }: SqlType, session: SessionFacts): Conversion {
+  const wrapped = (number: bigint): bigint => (isUnsigned ? BigInt.asUintN(64, number) : BigInt.asIntN(64, number));
+  if (isParsedAsNumber(from))
+    return (value) => {
+      const text = textToParse(value);
+      const [all = '', sign = '', digits = '0'] = /^\s*([+-]?)0*(\d{1,21})/.exec(text) ?? [];
+      const number = BigInt(sign + digits);
+      const found = clamped(number, SIGNED_MIN, UNSIGNED_MAX);
+      if (all === '' || found !== number || text.slice(all.length).trim() !== '')
+        warn(session, truncated('INTEGER', text));
+      return wrapped(found);
+    };
+  if (from.kind !== 'decimal' && from.kind !== 'double') return (value) => wrapped(toInteger(value, from));
+  return (value) => {
+    const number = toInteger(value, from);
+    const found = isUnsigned ? clamped(number, 0n, UNSIGNED_MAX) : clamped(number, SIGNED_MIN, SIGNED_MAX);
+    if (found !== number)
+      warn(session, new SqlError(1916, '22003', `Got overflow when converting '${toText(value)}' to an integer`));
+    return found;
+  };
+}
+
+function castToDecimal(from: SqlType, scale: number, precision: number, session: SessionFacts): Conversion {
+  const max = power(precision) - 1n;
+  return (value) => {
+    const { unscaled } = toDecimal(value, from).round(scale);
+    const found = clamped(unscaled, -max, max);
+    if (found !== unscaled)
+      warn(session, new SqlError(1264, '22003', `Out of range value for DECIMAL(${precision},${scale})`));
+    return new Decimal(found, scale);
+  };
+}
+
+/** With a length, the result is padded with zero bytes. */
+function castToBytes(from: SqlType, length: number | undefined, session: SessionFacts): Conversion {
+  if (length === undefined) return (value) => toBinary(value, from);
+  if (length > BYTES_MAX) throw unsupported(`CAST AS BINARY with more than ${BYTES_MAX} bytes`);
+  return (value) => {
+    const bytes = toBinary(value, from);
+    if (bytes.length > length) warn(session, truncated(`BINARY(${length})`, printBytes(bytes)));
+    const padded = new Uint8Array(length);
+    padded.set(bytes.subarray(0, length));
+    return padded;
+  };
+}
+
+/** A character that the character set does not have becomes `?`, and so does a byte that is no character. */
+function castToText(from: SqlType, to: SqlType, length: number | undefined, session: SessionFacts): Conversion {
+  const set = collationOf(to).characterSet;
+  const decode = (bytes: Uint8Array): string => {
+    warn(session, new SqlError(1300, 'HY000', `Invalid ${set.name} character string: '${printBytes(bytes, 32)}'`));
+    return decodeLeniently(bytes, set.bytesPerCharacterMax, set.decode);
+  };
+  const isBytes = typeAsString(from).kind === 'binary';
+  return (value) => {
+    const bytes = isBytes ? toBinary(value, from) : undefined;
+    let text = bytes === undefined ? toText(value, from) : (set.decode(bytes) ?? decode(bytes));
+    if (set.indexOfMissing(text) >= 0) {
+      warn(session, new SqlError(1977, 'HY000', `Cannot convert a character to '${set.name}'`));
+      text = set.decode(set.encode(text))!;
+    }
+    const end = length === undefined ? text.length : offsetAfter(text, length);
+    if (end < text.length) warn(session, truncated(`CHAR(${length})`, text));
+    return text.slice(0, end);
+  };
+}
+
+/** The valid sequences of UTF-8 with one, two, three and four bytes: The Unicode Standard, table 3-7. */
+const UTF8_SEQUENCES = [
+  '[^\\x80-\\xff]',
+  '[\\xc2-\\xdf][\\x80-\\xbf]',
+  '(?:\\xe0[\\xa0-\\xbf]|\\xed[\\x80-\\x9f]|[\\xe1-\\xec\\xee\\xef][\\x80-\\xbf])[\\x80-\\xbf]',
+  '(?:\\xf0[\\x90-\\xbf]|\\xf4[\\x80-\\x8f]|[\\xf1-\\xf3][\\x80-\\xbf])[\\x80-\\xbf]{2}',
+];
+
+function decodeLeniently(
+  bytes: Uint8Array,
+  lengthMax: number,
+  decode: (bytes: Uint8Array) => string | undefined,
+): string {
+  const sequence = new RegExp(UTF8_SEQUENCES.slice(0, lengthMax).join('|'), 'y');
+  const [units, repaired] = [textOfUnits(bytes), Uint8Array.from(bytes)];
+  for (let at = 0; at < bytes.length;) {
+    sequence.lastIndex = at;
+    if (sequence.test(units)) at = sequence.lastIndex;
+    else repaired[at++] = 0x3f;
+  }
+  return decode(repaired)!;
+}
+
+function castToJson(text: string): string {
+  const json = parseJson(text);
+  if (json === undefined) throw new SqlError(3141, '22032', 'Invalid JSON text in argument 1 to function cast_as_json');
+  return printJson(json);
+}
+
+/** `operand COLLATE name`. @throws SqlError 1253 if the collation belongs to another character set */
+export function collated(operand: Expression, name: string): Expression {
+  const from = typeAsString(operand.type);
+  const own = from.kind === 'binary' ? BINARY_COLLATION : collationOf(from);
+  // Earlier releases accept the names of the default collation after any operand, with either form of UTF-8.
+  const collation =
+    /^utf8mb[34]_(0900|nopad)_bin$/.test(name) && from.collation === undefined
+      ? collationOf({})
+      : collationNamed(name, isString(from) ? own.characterSet : undefined);
+  const coercibility = Coercibility.EXPLICIT;
+  const type: SqlType =
+    collation === BINARY_COLLATION || from.kind === 'binary'
+      ? { kind: 'binary', coercibility }
+      : { kind: 'text', ...collationField(collation), coercibility };
+  return derived(type, [operand], (row) => convert(operand.evaluate(row), operand.type, type));
 }

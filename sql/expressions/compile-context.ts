@@ -28,6 +28,7 @@ export interface SessionFacts {
   variable(name: string, isSystem: boolean, isGlobal?: boolean): Value | undefined;
   /** The type with which a user variable was set. Missing: the type follows from the value. */
   variableType?(name: string): SqlType | undefined;
+  hasMode?(mode: 'ERROR_FOR_DIVISION_BY_ZERO'): boolean;
   warn?(warning: SqlError): void;
 }
 

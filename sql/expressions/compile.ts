@@ -1,12 +1,16 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { ExpressionNode } from '#sql/parser/ast';
-import { BINARY, DOUBLE, INTEGER, NULL_TYPE, type SqlType, TEXT, decimalType } from '#sql/values/sql-type';
+import { BINARY, DOUBLE, INTEGER, NULL_TYPE, type SqlType, TEXT, decimalType, isString } from '#sql/values/sql-type';
+import { wrongWidth } from '#sql/parser/row-expressions';
+import { collationField, collationNamed } from '#sql/values/collations';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
 import { apply } from './apply';
-import type { CompileContext } from './compile-context';
+import { isComparison } from './comparisons';
+import type { CompileContext, SessionFacts } from './compile-context';
 import { type Expression, constant } from './expression';
+import { integerType } from './integer-types';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
 
 /**
@@ -18,7 +22,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
   const { scope, session } = context;
   switch (node.kind) {
     case 'literal':
-      return constant(node.value, node.type);
+      return constant(node.value, typeOfLiteral(node.type));
     case 'parameter':
       return context.parameters[node.index] ?? constant(null, NULL_TYPE);
     case 'column':
@@ -26,23 +30,39 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'variable':
       return variable(node, context);
     case 'binary':
+      return apply(node, withJsonScalars(node, [of(node.left), of(node.right)], session), session);
     case 'logical':
       return apply(node, [of(node.left), of(node.right)], session);
     case 'unary':
     case 'is':
-    case 'cast':
+    case 'collate':
       return apply(node, [of(node.operand)], session);
-    case 'in':
-      return apply(node, [node.operand, ...node.list].map(of), session);
+    case 'cast':
+      return apply(
+        { ...node, type: node.type === TEXT ? textOfConnection(session) : node.type },
+        [of(node.operand)],
+        session,
+      );
+    case 'between':
+      return apply(node, [node.operand, node.low, node.high].map(of), session);
+    case 'in': {
+      const operand = valuesOf(node.operand);
+      const list = node.list.flatMap((item) => valuesLike(node.operand, item));
+      return apply(
+        { kind: 'in', ...(operand.length > 1 && { width: operand.length }) },
+        [...operand, ...list].map(of),
+        session,
+      );
+    }
     case 'inQuery':
-      if (node.operand.kind === 'row') throw unsupported('rows with IN (subquery): use EXISTS');
-      return inSubquery(of(node.operand), context.planQuery(node.query, scope), scope);
+      return inSubquery(valuesOf(node.operand).map(of), context.planQuery(node.query, scope), scope, session);
     case 'like':
     case 'regexp':
       return apply(node, [of(node.operand), of(node.pattern)], session);
     case 'case': {
-      const branches = node.branches.flatMap(({ when, then }) => [when, then]);
-      return apply(node, (node.otherwise ? [...branches, node.otherwise] : branches).map(of), session);
+      const operands = [node.operand, ...node.branches.flatMap(({ when, then }) => [when, then]), node.otherwise];
+      const compiled = operands.filter((operand) => operand !== undefined).map(of);
+      return apply({ kind: 'case', hasOperand: node.operand !== undefined }, compiled, session);
     }
     case 'call':
       return apply(node, node.arguments.map(of), session);
@@ -57,11 +77,49 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
       if (context.newValue === undefined) throw unsupported('VALUES() outside of ON DUPLICATE KEY UPDATE');
       return context.newValue(node.column);
     case 'row':
-      throw new SqlError(1241, '21000', 'Operand should contain 1 column(s)');
+      throw wrongWidth(1);
     case 'default':
       if (node.column === undefined || context.defaultValue === undefined) throw unsupported('DEFAULT here');
       return context.defaultValue(node.column);
   }
+}
+
+/** The values of a row, or a single value. */
+function valuesOf(node: ExpressionNode): readonly ExpressionNode[] {
+  return node.kind === 'row' ? node.items.flatMap(valuesOf) : [node];
+}
+
+/** The values of an item of `IN`. @throws SqlError 1241 if it does not have the shape of the operand */
+function valuesLike(operand: ExpressionNode, item: ExpressionNode): readonly ExpressionNode[] {
+  if (operand.kind !== 'row') return [item];
+  if (item.kind !== 'row' || item.items.length !== operand.items.length) throw wrongWidth(operand.items.length);
+  return item.items.flatMap((each, i) => valuesLike(operand.items[i]!, each));
+}
+
+/** In a comparison or a calculation, the result of `JSON_EXTRACT` stands for its value: `"5"` for 5, `true` for 1. */
+function withJsonScalars(
+  node: Extract<ExpressionNode, { kind: 'binary' }>,
+  operands: readonly Expression[],
+  session: SessionFacts,
+): readonly Expression[] {
+  if (node.left.kind !== 'call' && node.right.kind !== 'call') return operands;
+  return [node.left, node.right].map((side, i) => {
+    const [operand, other] = [operands[i]!, operands[1 - i]!.type];
+    if (side.kind !== 'call' || side.name !== 'JSON_EXTRACT') return operand;
+    if (isComparison(node.operator) && other.declared?.name === 'json') return operand;
+    if (isComparison(node.operator) && isString(other))
+      return apply({ kind: 'call', name: 'JSON_UNQUOTE' }, [operand], session);
+    return apply({ kind: 'call', name: 'JSON_VALUE' }, [operand, constant('$', TEXT)], session);
+  });
+}
+
+function textOfConnection({ collation }: SessionFacts): SqlType {
+  return collation === undefined ? TEXT : { kind: 'text', ...collationField(collationNamed(collation)) };
+}
+
+/** The length of a short integer literal limits its value. That of a column is only a display width. */
+function typeOfLiteral(type: SqlType): SqlType {
+  return type.kind === 'integer' && type.declared?.length !== undefined ? integerType(type.declared.length) : type;
 }
 
 function variable(

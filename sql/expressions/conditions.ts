@@ -1,118 +1,89 @@
-import type { BinaryOperator } from '#sql/parser/ast';
-import { SqlError } from '#kit/sql/errors';
-import { comparisonType, hashKey, orderOf } from '#sql/values/compare';
-import { INTEGER, TEXT } from '#sql/values/sql-type';
 import { type Value, booleanOf } from '#kit/sql/value';
+import type { Collation } from '#sql/values/collations';
+import { DOUBLE, isString, isTemporal } from '#sql/values/sql-type';
 
-import { type Expression, convertedTo, derived, truthOf } from './expression';
-import { likePattern } from './like-pattern';
+import type { SessionFacts } from './compile-context';
+import { type Expression, convertedTo, derived, evaluateWithQueries, runsBefore, truthOf } from './expression';
+import { BOOLEAN } from './integer-types';
+import { type Pattern, likePattern } from './like-pattern';
+import { regexpPattern } from './regexp-pattern';
+import { stringForm } from './strings';
+import { checkedNumber } from './warnings';
 
-const TESTS: Readonly<Partial<Record<BinaryOperator, (order: number) => boolean>>> = {
-  '=': (order) => order === 0,
-  '<>': (order) => order !== 0,
-  '<': (order) => order < 0,
-  '<=': (order) => order <= 0,
-  '>': (order) => order > 0,
-  '>=': (order) => order >= 0,
-};
+export { compared } from './comparisons';
 
-export function isComparison(operator: BinaryOperator): boolean {
-  return operator === '<=>' || TESTS[operator] !== undefined;
-}
-
-export function compared(operator: BinaryOperator, left: Expression, right: Expression): Expression {
-  const type = comparisonType(left.type, right.type);
-  const [first, second] = [convertedTo(type, left), convertedTo(type, right)];
-  const order = orderOf(type);
-  const test = TESTS[operator];
-  const found = derived(INTEGER, [first, second], (row) => {
-    const [a, b] = [first.evaluate(row), second.evaluate(row)];
-    // This is the NULL-safe operator <=>, the only one for which NULL equals NULL.
-    if (test === undefined) return booleanOf(order(a, b) === 0);
-    return a === null || b === null ? null : booleanOf(test(order(a, b)));
-  });
-  return { ...found, test: { kind: 'compare', operator, left, right } };
+/** An operand that is used as a condition. `truthOf` does not know the type, so strings and dates become numbers. */
+export function asCondition(operand: Expression, session: SessionFacts): Expression {
+  if (!isString(operand.type) && !isTemporal(operand.type)) return operand;
+  return convertedTo(DOUBLE, checkedNumber(operand, DOUBLE, session));
 }
 
 /** `AND`, `OR` and `XOR` in SQL's three-valued logic: true, false and unknown. */
-export function logical(operator: 'AND' | 'OR' | 'XOR', left: Expression, right: Expression): Expression {
-  return derived(INTEGER, [left, right], (row) => {
-    const first = truthOf(left.evaluate(row));
-    if (operator !== 'XOR' && first === (operator === 'OR')) return booleanOf(first);
-    const second = truthOf(right.evaluate(row));
-    if (operator !== 'XOR' && second === (operator === 'OR')) return booleanOf(second);
-    if (first === null || second === null) return null;
-    return booleanOf(operator === 'XOR' ? first !== second : operator === 'AND');
+export function logical(
+  operator: 'AND' | 'OR' | 'XOR',
+  first: Expression,
+  second: Expression,
+  session: SessionFacts,
+): Expression {
+  const [left, right] = [asCondition(first, session), asCondition(second, session)];
+  /** The value of an operand that decides the result alone. */
+  const decisive = operator === 'XOR' ? undefined : operator === 'OR';
+  const combine = (a: boolean | null, b: boolean | null): Value => {
+    if (b === decisive) return booleanOf(b);
+    return a === null || b === null ? null : booleanOf(operator === 'XOR' ? a !== b : operator === 'AND');
+  };
+  if (right.subqueries.length > 0)
+    return runsBefore(BOOLEAN, [left, right], async (row) => {
+      const a = truthOf(await evaluateWithQueries(left, row));
+      return a === decisive ? booleanOf(a) : combine(a, truthOf(await evaluateWithQueries(right, row)));
+    });
+  return derived(BOOLEAN, [left, right], (row) => {
+    const a = truthOf(left.evaluate(row));
+    return a === decisive ? booleanOf(a) : combine(a, truthOf(right.evaluate(row)));
   });
 }
 
-export function negated(operand: Expression): Expression {
-  return derived(INTEGER, [operand], (row) => {
-    const truth = truthOf(operand.evaluate(row));
+export function negated(operand: Expression, session: SessionFacts): Expression {
+  const condition = asCondition(operand, session);
+  return derived(BOOLEAN, [condition], (row) => {
+    const truth = truthOf(condition.evaluate(row));
     return truth === null ? null : booleanOf(!truth);
   });
 }
 
-export function tested(operand: Expression, what: 'NULL' | 'TRUE' | 'FALSE'): Expression {
-  const found = derived(INTEGER, [operand], (row) => {
-    const value = operand.evaluate(row);
-    return booleanOf(what === 'NULL' ? value === null : truthOf(value) === (what === 'TRUE'));
-  });
-  return what === 'NULL' ? { ...found, test: { kind: 'null', operand } } : found;
-}
-
-/** `operand IN (…)`. If nothing matches and the list contains a NULL, the result is NULL. */
-export function isIn(operand: Expression, list: readonly Expression[]): Expression {
-  const found =
-    inConstants(operand, list) ??
-    list.map((item) => compared('=', operand, item)).reduce((left, right) => logical('OR', left, right));
-  return { ...found, test: { kind: 'in', operand, list } };
-}
-
-/** If the list has only constants of one type, looks the value up in a hash set. Otherwise returns `undefined`. */
-function inConstants(operand: Expression, list: readonly Expression[]): Expression | undefined {
-  const types = list.map((item) => comparisonType(operand.type, item.type));
-  const [type] = types;
-  if (
-    type === undefined ||
-    type.kind === 'time' ||
-    !list.every((item, i) => item.isConstant && types[i]!.kind === type.kind)
-  )
-    return undefined;
-  const values = list.map((item) => convertedTo(type, item).evaluate([]));
-  const known = new Set(values.map(hashKey));
-  const otherwise = values.includes(null) ? null : booleanOf(false);
-  const converted = convertedTo(type, operand);
-  return derived(INTEGER, [converted], (row) => {
-    const value = converted.evaluate(row);
-    return value === null ? null : known.has(hashKey(value)) ? booleanOf(true) : otherwise;
-  });
+export function tested(operand: Expression, what: 'NULL' | 'TRUE' | 'FALSE', session: SessionFacts): Expression {
+  if (what === 'NULL')
+    return {
+      ...derived(BOOLEAN, [operand], (row) => booleanOf(operand.evaluate(row) === null)),
+      test: { kind: 'null', operand },
+    };
+  const condition = asCondition(operand, session);
+  return derived(BOOLEAN, [condition], (row) => booleanOf(truthOf(condition.evaluate(row)) === (what === 'TRUE')));
 }
 
 export function like(operand: Expression, pattern: Expression, escape: string): Expression {
   return {
-    ...matched(operand, pattern, (text) => likePattern(text, escape)),
+    ...matched('like', operand, pattern, (text, collation) => likePattern(text, escape, collation)),
     test: { kind: 'like', operand, pattern, escape },
   };
 }
 
 export function regexp(operand: Expression, pattern: Expression): Expression {
-  return matched(operand, pattern, (text) => {
-    try {
-      return new RegExp(text, 'u');
-    } catch (error) {
-      throw new SqlError(1139, '42000', `Got error '${(error as Error).message}' from regexp`);
-    }
-  });
+  return matched('regexp', operand, pattern, regexpPattern);
 }
 
-function matched(operand: Expression, pattern: Expression, compile: (pattern: string) => RegExp): Expression {
-  const [text, written] = [convertedTo(TEXT, operand), convertedTo(TEXT, pattern)];
-  let last: { readonly pattern: Value; readonly compiled: RegExp } | undefined;
-  return derived(INTEGER, [text, written], (row) => {
-    const [value, by] = [text.evaluate(row), written.evaluate(row)];
+function matched(
+  operation: string,
+  operand: Expression,
+  pattern: Expression,
+  compile: (pattern: string, collation: Collation) => Pattern,
+): Expression {
+  const { read, collation } = stringForm([operand, pattern], operation, true);
+  let last: { readonly pattern: Value; readonly compiled: Pattern } | undefined;
+  return derived(BOOLEAN, [operand, pattern], (row) => {
+    const [value, by] = [operand.evaluate(row), pattern.evaluate(row)];
     if (value === null || by === null) return null;
-    if (last?.pattern !== by) last = { pattern: by, compiled: compile(by as string) };
-    return booleanOf(last!.compiled.test(value as string));
+    if (last?.pattern !== by) last = { pattern: by, compiled: compile(read(by, pattern.type), collation) };
+    return booleanOf(last!.compiled.test(read(value, operand.type)));
   });
 }

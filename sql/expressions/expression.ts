@@ -1,7 +1,7 @@
 import type { BinaryOperator } from '#sql/parser/ast';
 import { Decimal } from '#kit/sql/decimal';
-import { convert, toDouble } from '#sql/values/convert';
-import { type SqlType, isTemporal } from '#sql/values/sql-type';
+import { convert, needsConversion, toDouble } from '#sql/values/convert';
+import type { SqlType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
 import type { Operation } from './operation';
@@ -46,6 +46,8 @@ export interface Expression {
    * because it is a subquery.
    */
   readonly origin?: Origin;
+  /** Whether only the SQL server can evaluate it, because it changes the session, or can fail in strict mode. */
+  readonly needsSession?: boolean;
   /** Whether the expression is a column of the enclosing query. Such a column is constant while this subquery runs. */
   readonly isOfOuterRow?: boolean;
 }
@@ -68,6 +70,7 @@ export function derived(type: SqlType, operands: readonly Expression[], evaluate
     uses: usesOf(operands),
     isConstant,
     subqueries: operands.flatMap(({ subqueries }) => subqueries),
+    ...(operands.some(({ needsSession }) => needsSession) && { needsSession: true }),
   };
   if (!isConstant) return found;
   try {
@@ -78,6 +81,51 @@ export function derived(type: SqlType, operands: readonly Expression[], evaluate
   }
 }
 
+/** An expression that is computed asynchronously, before `evaluate`. `compute` runs the subqueries of the operands. */
+export function runsBefore(
+  type: SqlType,
+  operands: readonly Expression[],
+  compute: (row: Row) => Promise<Value>,
+): Expression {
+  let value: Value = null;
+  const run = async (row: Row): Promise<void> => void (value = await compute(row));
+  return {
+    type,
+    evaluate: () => value,
+    uses: usesOf(operands),
+    isConstant: false,
+    subqueries: [{ run }],
+    needsSession: true,
+  };
+}
+
+/**
+ * For an operation that needs its operand several times. The first expression evaluates the operand. The second one
+ * returns that value again.
+ */
+export function evaluatedOnce(operand: Expression): readonly [first: Expression, again: Expression] {
+  if (operand.isConstant || operand.slot !== undefined) return [operand, operand];
+  let value: Value = null;
+  const { type, uses } = operand;
+  return [
+    derived(type, [operand], (row) => (value = operand.evaluate(row))),
+    { type, evaluate: () => value, uses, isConstant: false, subqueries: [] },
+  ];
+}
+
+/**
+ * The value of a constant, otherwise `undefined`. Also `undefined` if evaluation fails, because the error must surface
+ * only when a row is evaluated.
+ */
+export function valueIfConstant({ isConstant, evaluate }: Expression): Value | undefined {
+  if (!isConstant) return undefined;
+  try {
+    return evaluate([]);
+  } catch {
+    return undefined;
+  }
+}
+
 export function usesOf(expressions: readonly Expression[]): number {
   return expressions.reduce((uses, expression) => uses | expression.uses, 0);
 }
@@ -85,8 +133,7 @@ export function usesOf(expressions: readonly Expression[]): number {
 /** The expression with its values converted to a type. */
 export function convertedTo(type: SqlType, expression: Expression): Expression {
   const from = expression.type;
-  const isSame = from.kind === type.kind && (!isTemporal(type) || from.scale === type.scale);
-  if (isSame || type.kind === 'null') return expression;
+  if (!needsConversion(from, type)) return expression;
   return derived(type, [expression], (row) => convert(expression.evaluate(row), from, type));
 }
 

@@ -11,10 +11,13 @@ export type Operation =
   | Kind<'logical', 'operator'>
   | Kind<'unary', 'operator'>
   | Kind<'is', 'what'>
-  | Kind<'in'>
+  | Kind<'between'>
+  /** `width`: the number of values in a row, if rows are compared. */
+  | { readonly kind: 'in'; readonly width?: number }
   | Kind<'like', 'escape'>
   | Kind<'regexp'>
-  | Kind<'case'>
+  | { readonly kind: 'case'; readonly hasOperand?: boolean }
+  | Kind<'collate', 'collation'>
   | Kind<'cast', 'type' | 'length'>
   | Kind<'call', 'name'>
   /** Rounds a decimal to its displayed digits: see `asShown`. */

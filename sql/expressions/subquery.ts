@@ -1,11 +1,14 @@
 import { SqlError } from '#kit/sql/errors';
-import { comparisonType, hashKey } from '#sql/values/compare';
+import { comparisonType } from '#sql/values/compare';
 import { convert } from '#sql/values/convert';
-import { INTEGER } from '#sql/values/sql-type';
+import { wrongWidth } from '#sql/parser/row-expressions';
 import { type Row, type Value, booleanOf } from '#kit/sql/value';
 
-import type { PlannedSubquery } from './compile-context';
-import { type Expression, type RunsBefore, convertedTo } from './expression';
+import { comparable, valueOfTruth } from './comparisons';
+import type { PlannedSubquery, SessionFacts } from './compile-context';
+import type { Expression, RunsBefore } from './expression';
+import { BOOLEAN } from './integer-types';
+import { RowSet } from './membership';
 import type { Scope } from './scope';
 
 /** Runs a subquery and holds its result. A correlated subquery runs for each row, an uncorrelated one only once. */
@@ -43,7 +46,7 @@ class QueryResult<Result> implements RunsBefore {
 }
 
 function onlyColumn({ columns }: PlannedSubquery): PlannedSubquery['columns'][number] {
-  if (columns.length !== 1) throw new SqlError(1241, '21000', 'Operand should contain 1 column(s)');
+  if (columns.length !== 1) throw wrongWidth(1);
   return columns[0]!;
 }
 
@@ -59,25 +62,26 @@ export function scalarSubquery(query: PlannedSubquery, around: Scope): Expressio
 
 export function existsSubquery(query: PlannedSubquery, around: Scope): Expression {
   const result = new QueryResult(query, around, 1, (rows) => booleanOf(rows.length > 0));
-  return result.expression(INTEGER, [], () => result.result);
+  return result.expression(BOOLEAN, [], () => result.result);
 }
 
-export function inSubquery(operand: Expression, query: PlannedSubquery, around: Scope): Expression {
-  const column = onlyColumn(query);
-  const type = comparisonType(operand.type, column.type);
-  const converted = convertedTo(type, operand);
-  const result = new QueryResult(
-    query,
-    around,
-    Infinity,
-    (rows) => new Set(rows.map(([value]) => hashKey(convert(value!, column.type, type)))),
-  );
-  return result.expression(INTEGER, [converted], (row) => {
-    const value = converted.evaluate(row);
-    const known = result.result;
-    // `x IN (empty result)` is false, even if x is NULL.
-    if (known.size === 0) return booleanOf(false);
-    if (value !== null && known.has(hashKey(value))) return booleanOf(true);
-    return value === null || known.has(hashKey(null)) ? null : booleanOf(false);
+/** @param operand the values of a row, or a single value */
+export function inSubquery(
+  operand: readonly Expression[],
+  query: PlannedSubquery,
+  around: Scope,
+  session: SessionFacts,
+): Expression {
+  const { columns } = query;
+  if (columns.length !== operand.length) throw wrongWidth(operand.length);
+  const types = operand.map(({ type }, i) => comparisonType(type, columns[i]!.type));
+  const converted = operand.map((value, i) => comparable(types[i]!, value, session));
+  const result = new QueryResult(query, around, Infinity, (rows) => {
+    const known = new RowSet(types);
+    for (const row of rows) known.add(types.map((type, i) => convert(row[i]!, columns[i]!.type, type)));
+    return known;
   });
+  return result.expression(BOOLEAN, converted, (row) =>
+    valueOfTruth(result.result.has(converted.map(({ evaluate }) => evaluate(row)))),
+  );
 }

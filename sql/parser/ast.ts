@@ -46,6 +46,13 @@ export type ExpressionNode =
     }
   | { readonly kind: 'unary'; readonly operator: '-' | '~' | 'NOT'; readonly operand: ExpressionNode }
   | { readonly kind: 'is'; readonly operand: ExpressionNode; readonly what: 'NULL' | 'TRUE' | 'FALSE' }
+  | {
+      readonly kind: 'between';
+      readonly operand: ExpressionNode;
+      readonly low: ExpressionNode;
+      readonly high: ExpressionNode;
+    }
+  | { readonly kind: 'collate'; readonly operand: ExpressionNode; readonly collation: string }
   | { readonly kind: 'in'; readonly operand: ExpressionNode; readonly list: readonly ExpressionNode[] }
   | { readonly kind: 'inQuery'; readonly operand: ExpressionNode; readonly query: QueryNode }
   | {
@@ -55,7 +62,13 @@ export type ExpressionNode =
       readonly escape: string;
     }
   | { readonly kind: 'regexp'; readonly operand: ExpressionNode; readonly pattern: ExpressionNode }
-  | { readonly kind: 'case'; readonly branches: readonly CaseBranch[]; readonly otherwise?: ExpressionNode }
+  /** With an `operand`, each `when` is a value to compare it with. Otherwise, each is a condition. */
+  | {
+      readonly kind: 'case';
+      readonly operand?: ExpressionNode;
+      readonly branches: readonly CaseBranch[];
+      readonly otherwise?: ExpressionNode;
+    }
   | { readonly kind: 'cast'; readonly operand: ExpressionNode; readonly type: SqlType; readonly length?: number }
   | { readonly kind: 'call'; readonly name: string; readonly arguments: readonly ExpressionNode[] }
   | { readonly kind: 'aggregate'; readonly aggregate: AggregateNode }

@@ -1,6 +1,9 @@
+import { TEXT } from '#sql/values/sql-type';
+
 import type { ExpressionNode, OrderNode } from './ast';
 import type { ExpressionParser } from './expression-parser';
-import { parseCastType } from './parse-type';
+import { parseCastTarget, parseUsing } from './parse-cast';
+import type { TokenStream } from './token-stream';
 
 /** The functions that may be called without parentheses. */
 const WITHOUT_PARENTHESES = [
@@ -12,11 +15,18 @@ const WITHOUT_PARENTHESES = [
   'CURRENT_USER',
   'UTC_TIMESTAMP',
   'UTC_DATE',
+  'UTC_TIME',
 ];
 
 const AGGREGATES = (
   'COUNT SUM AVG MIN MAX GROUP_CONCAT BIT_AND BIT_OR BIT_XOR STD STDDEV STDDEV_POP STDDEV_SAMP VARIANCE VAR_POP ' +
-  'VAR_SAMP ANY_VALUE'
+  'VAR_SAMP ANY_VALUE JSON_ARRAYAGG'
+).split(' ');
+
+const SIMPLE_UNITS = 'MICROSECOND SECOND MINUTE HOUR DAY WEEK MONTH QUARTER YEAR'.split(' ');
+const COMPOUND_UNITS = (
+  'SECOND_MICROSECOND MINUTE_MICROSECOND MINUTE_SECOND HOUR_MICROSECOND HOUR_SECOND HOUR_MINUTE DAY_MICROSECOND ' +
+  'DAY_SECOND DAY_MINUTE DAY_HOUR YEAR_MONTH'
 ).split(' ');
 
 /** @returns `undefined` if no call of a function comes next */
@@ -27,8 +37,8 @@ export function parseCall(parser: ExpressionParser): ExpressionNode | undefined 
     tokens.take();
     return { kind: 'call', name, arguments: [] };
   }
-  if (name === 'INTERVAL') throw tokens.unsupported('INTERVAL here');
   if (name === '' || tokens.peek(1).text !== '(' || tokens.peek(1).kind !== 'symbol') return undefined;
+  if (name === 'MATCH') throw tokens.unsupported('full-text search (MATCH … AGAINST)');
   tokens.take();
   const found = tokens.inParentheses(() => parseArguments(parser, name));
   if (tokens.isNext('OVER')) throw tokens.unsupported('window functions (OVER)');
@@ -48,8 +58,12 @@ function parseAggregate(parser: ExpressionParser, name: string): ExpressionNode 
   const isDistinct = tokens.accept('DISTINCT');
   if (!isDistinct) tokens.accept('ALL');
   const list = name === 'COUNT' && tokens.accept('*') ? [] : tokens.list(() => parser.expression());
-  const order = tokens.accept('ORDER', 'BY') ? parseOrder(parser) : [];
-  const separator = tokens.accept('SEPARATOR') ? tokens.text() : ',';
+  const isList = name === 'GROUP_CONCAT' || name === 'JSON_ARRAYAGG';
+  if (list.length > 1 && name !== 'GROUP_CONCAT' && !(name === 'COUNT' && isDistinct))
+    throw tokens.error(`${name} takes one argument`);
+  const order = isList && tokens.accept('ORDER', 'BY') ? parseOrder(parser) : [];
+  const separator = name === 'GROUP_CONCAT' && tokens.accept('SEPARATOR') ? tokens.text() : ',';
+  if (isList && tokens.isNext('LIMIT')) throw tokens.unsupported(`LIMIT in ${name}`);
   return { kind: 'aggregate', aggregate: { name, isDistinct, arguments: list, order, separator } };
 }
 
@@ -64,9 +78,20 @@ export function parseOrder(parser: ExpressionParser): OrderNode[] {
 /** @returns the amount, and the unit as a text */
 export function parseInterval(parser: ExpressionParser): readonly ExpressionNode[] {
   parser.tokens.expect('INTERVAL');
-  const amount = parser.expression();
-  const unit = parser.tokens.take().word;
-  return [amount, { kind: 'literal', value: unit, type: { kind: 'text' } }];
+  return [parser.expression(), parseUnit(parser.tokens, true)];
+}
+
+function parseUnit(tokens: TokenStream, allowsCompound: boolean): ExpressionNode {
+  const unit = tokens.next.word.replace(/^SQL_TSI_/, '');
+  if (!SIMPLE_UNITS.includes(unit) && !(allowsCompound && COMPOUND_UNITS.includes(unit)))
+    throw tokens.error('expected a unit of time, such as DAY');
+  tokens.take();
+  return keyword(unit);
+}
+
+/** A keyword inside a call, such as a unit. It is passed to the function as a text. */
+function keyword(word: string): ExpressionNode {
+  return { kind: 'literal', value: word, type: TEXT };
 }
 
 /** Parsers for functions with a special argument syntax, such as `CAST(x AS type)`. */
@@ -74,22 +99,26 @@ const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionN
   CAST(parser) {
     const operand = parser.expression();
     parser.tokens.expect('AS');
-    return { kind: 'cast', operand, ...parseCastType(parser.tokens) };
+    return parseCastTarget(operand, parser.tokens);
   },
   CONVERT(parser) {
     const operand = parser.expression();
-    if (parser.tokens.accept('USING')) {
-      if (!/^UTF8(MB[34])?$/.test(parser.tokens.take().word))
-        throw parser.tokens.unsupported('character sets besides utf8mb4');
-      return { kind: 'cast', operand, type: { kind: 'text' } };
-    }
+    if (parser.tokens.accept('USING')) return parseUsing(operand, parser.tokens);
     parser.tokens.expect(',');
-    return { kind: 'cast', operand, ...parseCastType(parser.tokens) };
+    return parseCastTarget(operand, parser.tokens);
+  },
+  CHAR(parser) {
+    const bytes: ExpressionNode = {
+      kind: 'call',
+      name: 'CHAR',
+      arguments: parser.tokens.list(() => parser.expression()),
+    };
+    return parser.tokens.accept('USING') ? parseUsing(bytes, parser.tokens) : bytes;
   },
   EXTRACT(parser) {
-    const unit = parser.tokens.take().word;
+    const unit = parseUnit(parser.tokens, true);
     parser.tokens.expect('FROM');
-    return { kind: 'call', name: unit, arguments: [parser.expression()] };
+    return { kind: 'call', name: 'EXTRACT', arguments: [unit, parser.expression()] };
   },
   POSITION(parser) {
     const part = parser.calculation();
@@ -100,12 +129,13 @@ const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionN
   SUBSTR: parseSubstring,
   MID: parseSubstring,
   TRIM(parser) {
-    const side = parser.tokens.acceptOneOf('LEADING', 'TRAILING', 'BOTH') ?? 'BOTH';
+    const side = parser.tokens.acceptOneOf('LEADING', 'TRAILING', 'BOTH');
     const first = parser.tokens.isNext('FROM') ? undefined : parser.expression();
     const text = parser.tokens.accept('FROM') ? parser.expression() : undefined;
     const removed = text === undefined ? undefined : first;
-    const sideNode: ExpressionNode = { kind: 'literal', value: side, type: { kind: 'text' } };
-    return { kind: 'call', name: 'TRIM', arguments: [text ?? first!, sideNode, ...(removed ? [removed] : [])] };
+    if (text === undefined && side !== undefined) throw parser.tokens.error('expected FROM');
+    const name = `TRIM ${side ?? 'BOTH'}`;
+    return { kind: 'call', name, arguments: [text ?? first!, ...(removed ? [removed] : [])] };
   },
   DATE_ADD: parseDateAdd('DATE_ADD'),
   ADDDATE: parseDateAdd('DATE_ADD'),
@@ -113,13 +143,16 @@ const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionN
   SUBDATE: parseDateAdd('DATE_SUB'),
   TIMESTAMPDIFF: parseUnitFirst('TIMESTAMPDIFF'),
   TIMESTAMPADD: parseUnitFirst('TIMESTAMPADD'),
-  VALUES(parser) {
-    return { kind: 'values', column: parser.tokens.name() };
-  },
-  DEFAULT(parser) {
-    return { kind: 'default', column: parser.tokens.name() };
-  },
+  VALUES: (parser) => ({ kind: 'values', column: parseColumnName(parser.tokens) }),
+  VALUE: (parser) => ({ kind: 'values', column: parseColumnName(parser.tokens) }),
+  DEFAULT: (parser) => ({ kind: 'default', column: parseColumnName(parser.tokens) }),
 };
+
+function parseColumnName(tokens: TokenStream): string {
+  const name = tokens.name();
+  if (tokens.isNext('.')) throw tokens.unsupported('the name of a table in VALUES() and DEFAULT()');
+  return name;
+}
 
 function parseSubstring(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
@@ -134,10 +167,7 @@ function parseDateAdd(name: string): (parser: ExpressionParser) => ExpressionNod
   return (parser) => {
     const date = parser.expression();
     parser.tokens.expect(',');
-    const days = (): ExpressionNode[] => [
-      parser.expression(),
-      { kind: 'literal', value: 'DAY', type: { kind: 'text' } },
-    ];
+    const days = (): ExpressionNode[] => [parser.expression(), keyword('DAY')];
     return {
       kind: 'call',
       name,
@@ -148,7 +178,7 @@ function parseDateAdd(name: string): (parser: ExpressionParser) => ExpressionNod
 
 function parseUnitFirst(name: string): (parser: ExpressionParser) => ExpressionNode {
   return (parser) => {
-    const unit: ExpressionNode = { kind: 'literal', value: parser.tokens.take().word, type: { kind: 'text' } };
+    const unit = parseUnit(parser.tokens, false);
     parser.tokens.expect(',');
     return { kind: 'call', name, arguments: [unit, ...parser.tokens.list(() => parser.expression())] };
   };

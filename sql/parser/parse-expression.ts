@@ -1,9 +1,13 @@
-import { compareWith, isIn, rowIn } from './row-expressions';
+import { collationNamed } from '#sql/values/collations';
+import { SqlError } from '#kit/sql/errors';
+
 import type { BinaryOperator, ExpressionNode } from './ast';
 import type { ExpressionParser } from './expression-parser';
+import { checkDepth, nested } from './expression-depth';
 import { parseCall, parseInterval } from './parse-call';
 import { parseLiteral } from './parse-literal';
-import { checkCollation } from './parse-type';
+import { compareWith, joined } from './row-expressions';
+import type { Token } from './lexer';
 import type { TokenStream } from './token-stream';
 
 const COMPARISONS: Readonly<Record<string, BinaryOperator>> = {
@@ -17,41 +21,48 @@ const COMPARISONS: Readonly<Record<string, BinaryOperator>> = {
   '>=': '>=',
 };
 
-/** The arithmetic and bitwise operators, from the lowest precedence to the highest. */
-const CALCULATIONS: readonly (readonly string[])[] = [
-  ['|'],
-  ['&'],
-  ['<<', '>>'],
-  ['+', '-'],
-  ['*', '/', 'DIV', '%', 'MOD'],
-  ['^'],
-];
+/** The precedence of the arithmetic and bitwise operators. */
+const CALCULATIONS: ReadonlyMap<string, number> = new Map(
+  [['|'], ['&'], ['<<', '>>'], ['+', '-'], ['*', '/', 'DIV', '%', 'MOD'], ['^']].flatMap((operators, level) =>
+    operators.map((operator) => [operator, level] as const),
+  ),
+);
 
 /**
  * Parses an expression. From the lowest precedence to the highest: `OR`, `XOR`, `AND`, `NOT`, comparisons, arithmetic.
+ * @throws SqlError 1436 if it is nested too deeply
  */
 export function parseExpression(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
-  let left = parseXor(parser);
-  while (tokens.acceptOneOf('OR', '||')) left = { kind: 'logical', operator: 'OR', left, right: parseXor(parser) };
-  return left;
+  // Most expressions of a large statement are the literals of a list.
+  const literal = /^[,)]$/.test(operatorOf(tokens.peek(1))) ? parseLiteral(tokens) : undefined;
+  return literal ?? checkDepth(tokens, () => parseOr(parser));
+}
+
+function operatorOf({ kind, text, word }: Token): string {
+  return kind === 'symbol' ? text : word;
+}
+
+function parseOr(parser: ExpressionParser): ExpressionNode {
+  const terms = [parseXor(parser)];
+  while (parser.tokens.acceptOneOf('OR', '||')) terms.push(parseXor(parser));
+  return joined('OR', terms);
 }
 
 function parseXor(parser: ExpressionParser): ExpressionNode {
-  let left = parseAnd(parser);
-  while (parser.tokens.accept('XOR')) left = { kind: 'logical', operator: 'XOR', left, right: parseAnd(parser) };
-  return left;
+  const terms = [parseAnd(parser)];
+  while (parser.tokens.accept('XOR')) terms.push(parseAnd(parser));
+  return joined('XOR', terms);
 }
 
 function parseAnd(parser: ExpressionParser): ExpressionNode {
-  let left = parseNot(parser);
-  while (parser.tokens.acceptOneOf('AND', '&&'))
-    left = { kind: 'logical', operator: 'AND', left, right: parseNot(parser) };
-  return left;
+  const terms = [parseNot(parser)];
+  while (parser.tokens.acceptOneOf('AND', '&&')) terms.push(parseNot(parser));
+  return joined('AND', terms);
 }
 
 function parseNot(parser: ExpressionParser): ExpressionNode {
-  return parser.tokens.accept('NOT') ? negated(parseNot(parser)) : parseComparison(parser);
+  return parser.tokens.accept('NOT') ? negated(nested(() => parseNot(parser))) : parseComparison(parser);
 }
 
 function negated(operand: ExpressionNode): ExpressionNode {
@@ -97,8 +108,8 @@ function parseQuantified(
 function parsePredicate(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
   const operand = parser.calculation();
-  const isNegated =
-    ['IN', 'BETWEEN', 'LIKE', 'REGEXP', 'RLIKE'].some((word) => tokens.isNext('NOT', word)) && tokens.accept('NOT');
+  if (tokens.next.kind !== 'word') return operand;
+  const isNegated = ['IN', 'BETWEEN', 'LIKE', 'REGEXP', 'RLIKE'].includes(tokens.peek(1).word) && tokens.accept('NOT');
   const found = parseTest(parser, operand);
   if (found === undefined) return operand;
   return isNegated ? negated(found) : found;
@@ -110,20 +121,22 @@ function parseTest(parser: ExpressionParser, operand: ExpressionNode): Expressio
   if (tokens.accept('BETWEEN')) {
     const low = parser.calculation();
     tokens.expect('AND');
-    const high = parsePredicate(parser);
-    return {
-      kind: 'logical',
-      operator: 'AND',
-      left: compareWith('>=', operand, low),
-      right: compareWith('<=', operand, high),
-    };
+    const high = nested(() => parsePredicate(parser));
+    if (operand.kind !== 'row') return { kind: 'between', operand, low, high };
+    return joined('AND', [compareWith('>=', operand, low), compareWith('<=', operand, high)]);
   }
-  if (tokens.accept('LIKE')) {
-    const pattern = parser.calculation();
-    return { kind: 'like', operand, pattern, escape: tokens.accept('ESCAPE') ? tokens.text() : '\\' };
-  }
+  if (tokens.accept('LIKE'))
+    return { kind: 'like', operand, pattern: parser.calculation(), escape: parseEscape(tokens) };
   if (tokens.acceptOneOf('REGEXP', 'RLIKE')) return { kind: 'regexp', operand, pattern: parser.calculation() };
+  if (tokens.isNext('SOUNDS', 'LIKE')) throw tokens.unsupported('SOUNDS LIKE');
+  if (tokens.isNext('MEMBER', 'OF')) throw tokens.unsupported('MEMBER OF: use JSON_CONTAINS');
   return undefined;
+}
+
+function parseEscape(tokens: TokenStream): string {
+  const escape = tokens.accept('ESCAPE') ? tokens.text() : '\\';
+  if ([...escape].length > 1) throw new SqlError(1210, 'HY000', 'Incorrect arguments to ESCAPE');
+  return escape;
 }
 
 function parseIn(parser: ExpressionParser, operand: ExpressionNode): ExpressionNode {
@@ -131,22 +144,25 @@ function parseIn(parser: ExpressionParser, operand: ExpressionNode): ExpressionN
   return tokens.inParentheses(() => {
     if (tokens.isNext('SELECT') || tokens.isNext('WITH')) return { kind: 'inQuery', operand, query: parser.query() };
     const list = tokens.list(() => parser.expression());
-    return operand.kind === 'row' ? rowIn(operand, list) : isIn(operand, list);
+    const only = list.length === 1 ? list[0]! : undefined;
+    if (only?.kind === 'subquery') return { kind: 'inQuery', operand, query: only.query };
+    return { kind: 'in', operand, list };
   });
 }
 
-export function parseCalculation(parser: ExpressionParser, level = 0): ExpressionNode {
-  const operators = CALCULATIONS[level];
-  if (operators === undefined) return parseUnary(parser);
+/** Parses by precedence climbing. Operators with a precedence below `levelMin` end the expression. */
+export function parseCalculation(parser: ExpressionParser, levelMin = 0): ExpressionNode {
   const { tokens } = parser;
-  let left = parseCalculation(parser, level + 1);
-  for (let found = tokens.acceptOneOf(...operators); found !== undefined; found = tokens.acceptOneOf(...operators)) {
+  for (let left = parseUnary(parser); ;) {
+    const found = operatorOf(tokens.next);
+    const level = CALCULATIONS.get(found);
+    if (level === undefined || level < levelMin) return left;
+    tokens.take();
     const operator = (found === 'MOD' ? '%' : found) as BinaryOperator;
     if (tokens.isNext('INTERVAL') && (operator === '+' || operator === '-'))
       left = parseDateStep(parser, operator, left);
     else left = { kind: 'binary', operator, left, right: parseCalculation(parser, level + 1) };
   }
-  return left;
 }
 
 /** Parses date arithmetic, such as `date + INTERVAL 1 DAY`. */
@@ -157,17 +173,27 @@ function parseDateStep(parser: ExpressionParser, operator: string, date: Express
 
 function parseUnary(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
-  if (tokens.accept('+')) return parseUnary(parser);
-  if (tokens.accept('-')) return minus(parseUnary(parser));
-  if (tokens.accept('~')) return { kind: 'unary', operator: '~', operand: parseUnary(parser) };
-  if (tokens.accept('!')) return negated(parseUnary(parser));
-  if (tokens.isNext('BINARY') && !tokens.isNext('BINARY', '(')) {
+  const prefix = operatorOf(tokens.next);
+  if (['+', '-', '~', '!', 'BINARY'].includes(prefix)) {
     tokens.take();
-    return { kind: 'cast', operand: parseUnary(parser), type: { kind: 'binary' } };
+    const operand = nested(() => parseUnary(parser));
+    if (prefix === '~') return { kind: 'unary', operator: '~', operand };
+    if (prefix === 'BINARY') return { kind: 'cast', operand, type: { kind: 'binary' } };
+    return prefix === '+' ? operand : prefix === '-' ? minus(operand) : negated(operand);
   }
-  const found = parsePrimary(parser);
-  while (tokens.accept('COLLATE')) checkCollation(tokens);
-  return found;
+  if (prefix === 'INTERVAL') return parseIntervalFirst(parser);
+  let operand = parsePrimary(parser);
+  while (tokens.accept('COLLATE'))
+    operand = { kind: 'collate', operand, collation: collationNamed(tokens.take().text).name };
+  return operand;
+}
+
+/** Parses `INTERVAL 1 DAY + date`. */
+function parseIntervalFirst(parser: ExpressionParser): ExpressionNode {
+  const interval = parseInterval(parser);
+  parser.tokens.expect('+');
+  const date = nested(() => parseCalculation(parser, CALCULATIONS.get('*')));
+  return { kind: 'call', name: 'DATE_ADD', arguments: [date, ...interval] };
 }
 
 /**
@@ -184,23 +210,36 @@ function parsePrimary(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
   const literal = parseLiteral(tokens);
   if (literal !== undefined) return literal;
-  if (tokens.next.kind === 'variable') return parseVariable(tokens);
+  if (tokens.next.kind === 'variable') return parseVariable(parser);
   if (tokens.accept('EXISTS')) return { kind: 'exists', query: tokens.inParentheses(() => parser.query()) };
-  if (tokens.isNext('(')) return parseParentheses(parser);
+  if (tokens.isNext('(') || (tokens.isNext('ROW', '(') && tokens.accept('ROW'))) return parseParentheses(parser);
   if (tokens.accept('CASE')) return parseCase(parser);
-  const call = parseCall(parser);
-  if (call !== undefined) return call;
+  return parseCall(parser) ?? parseJsonPath(tokens, parseColumn(tokens));
+}
+
+function parseColumn(tokens: TokenStream): ExpressionNode {
   const names = [tokens.name('an expression')];
-  while (tokens.accept('.')) names.push(tokens.nameAfterPoint());
-  if (tokens.isNext('->') || tokens.isNext('->>')) throw tokens.unsupported('JSON');
+  while (names.length < 3 && tokens.accept('.')) names.push(tokens.nameAfterPoint());
+  if (names.length > 1 && tokens.isNext('(')) throw tokens.unsupported(`stored functions (${names.join('.')})`);
   const [name, table, database] = names.reverse() as [string, string?, string?];
   return { kind: 'column', name, ...(table !== undefined && { table }), ...(database !== undefined && { database }) };
 }
 
-function parseVariable(tokens: TokenStream): ExpressionNode {
-  const { text } = tokens.take();
+/** Parses `column -> '$.path'` and `column ->> '$.path'`, if an arrow follows the column. */
+function parseJsonPath(tokens: TokenStream, column: ExpressionNode): ExpressionNode {
+  const arrow = tokens.acceptOneOf('->', '->>');
+  if (arrow === undefined) return column;
+  const path = parseLiteral(tokens);
+  if (path === undefined) throw tokens.error('expected a JSON path in quotes');
+  const found: ExpressionNode = { kind: 'call', name: 'JSON_EXTRACT', arguments: [column, path] };
+  return arrow === '->' ? found : { kind: 'call', name: 'JSON_UNQUOTE', arguments: [found] };
+}
+
+function parseVariable(parser: ExpressionParser): ExpressionNode {
+  const { text } = parser.tokens.take();
   const isSystem = text.startsWith('@@');
   const name = text.replace(/^@(?:@(?:(?:session|global|local)\.)?)?/i, '').toLowerCase();
+  if (parser.tokens.isNext(':=')) throw parser.tokens.unsupported(':= in an expression: use SET');
   return { kind: 'variable', name, isSystem, ...(/^@@global\./i.test(text) && { isGlobal: true }) };
 }
 
@@ -217,13 +256,13 @@ function parseCase(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
   const operand = tokens.isNext('WHEN') ? undefined : parser.expression();
   const branches = [];
-  while (tokens.accept('WHEN')) {
-    const condition = parser.expression();
+  do {
+    tokens.expect('WHEN');
+    const when = parser.expression();
     tokens.expect('THEN');
-    const when: ExpressionNode = operand === undefined ? condition : compareWith('=', operand, condition);
     branches.push({ when, then: parser.expression() });
-  }
+  } while (tokens.isNext('WHEN'));
   const otherwise = tokens.accept('ELSE') ? parser.expression() : undefined;
   tokens.expect('END');
-  return { kind: 'case', branches, ...(otherwise && { otherwise }) };
+  return { kind: 'case', ...(operand && { operand }), branches, ...(otherwise && { otherwise }) };
 }

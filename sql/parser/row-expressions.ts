@@ -2,40 +2,38 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 
 import type { BinaryOperator, ExpressionNode } from './ast';
+import { nested } from './expression-depth';
 
 export function compareWith(operator: BinaryOperator, left: ExpressionNode, right: ExpressionNode): ExpressionNode {
   if (left.kind !== 'row' && right.kind !== 'row') return { kind: 'binary', operator, left, right };
+  if (left.kind === 'subquery' || right.kind === 'subquery')
+    throw unsupported('the comparison of a row with a subquery: use IN');
   if (left.kind !== 'row' || right.kind !== 'row' || left.items.length !== right.items.length)
-    throw new SqlError(
-      1241,
-      '21000',
-      `Operand should contain ${left.kind === 'row' ? left.items.length : 1} column(s)`,
+    throw wrongWidth(left.kind === 'row' ? left.items.length : 1);
+  const compareAt = (by: BinaryOperator, i: number): ExpressionNode =>
+    nested(() => compareWith(by, left.items[i]!, right.items[i]!));
+  if (operator === '<>') return { kind: 'unary', operator: 'NOT', operand: compareWith('=', left, right) };
+  if (operator === '=' || operator === '<=>')
+    return joined(
+      'AND',
+      left.items.map((_, i) => compareAt(operator, i)),
     );
-  const pairs = left.items.map((item, i) => [item, right.items[i]!] as const);
-  const areEqual = (some: typeof pairs): ExpressionNode[] => some.map(([a, b]) => compareWith('=', a, b));
-  if (operator === '=') return all(areEqual(pairs));
-  if (operator === '<>') return { kind: 'unary', operator: 'NOT', operand: all(areEqual(pairs)) };
-  if (operator === '<=>') throw unsupported('<=> between rows');
+  if (left.items.some(({ kind }) => kind === 'row')) throw unsupported(`${operator} between rows that contain rows`);
   // Rows compare lexicographically: `(a, b) < (1, 2)` becomes `a < 1 OR (a = 1 AND b < 2)`.
-  const strict = operator[0] as BinaryOperator;
-  const cases = pairs.map(([a, b], i) => {
-    const isLast = i === pairs.length - 1;
-    return all([...areEqual(pairs.slice(0, i)), compareWith(isLast ? operator : strict, a, b)]);
-  });
-  return cases.reduce((left, right) => ({ kind: 'logical', operator: 'OR', left, right }));
+  let found = compareAt(operator, left.items.length - 1);
+  for (let i = left.items.length - 2; i >= 0; i--)
+    found = joined('OR', [compareAt(operator[0] as BinaryOperator, i), joined('AND', [compareAt('=', i), found])]);
+  return found;
 }
 
-function all(conditions: readonly ExpressionNode[]): ExpressionNode {
-  return conditions.reduce((left, right) => ({ kind: 'logical', operator: 'AND', left, right }));
+export function wrongWidth(columns: number): SqlError {
+  return new SqlError(1241, '21000', `Operand should contain ${columns} column(s)`);
 }
 
-export function isIn(operand: ExpressionNode, list: readonly ExpressionNode[]): ExpressionNode {
-  if (list.some(({ kind }) => kind === 'row')) throw new SqlError(1241, '21000', 'Operand should contain 1 column(s)');
-  return { kind: 'in', operand, list };
-}
-
-export function rowIn(operand: ExpressionNode, list: readonly ExpressionNode[]): ExpressionNode {
-  return list
-    .map((item) => compareWith('=', operand, item))
-    .reduce((left, right) => ({ kind: 'logical', operator: 'OR', left, right }));
+/** Joins conditions in a balanced tree, so that a long chain does not need a deep stack. They keep their order. */
+export function joined(operator: 'AND' | 'OR' | 'XOR', terms: readonly ExpressionNode[]): ExpressionNode {
+  if (terms.length === 1) return terms[0]!;
+  const middle = Math.ceil(terms.length / 2);
+  const [left, right] = [joined(operator, terms.slice(0, middle)), joined(operator, terms.slice(middle))];
+  return { kind: 'logical', operator, left, right };
 }

@@ -3,6 +3,7 @@ import type { View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { isSameName, tableNamed } from '#sql/catalogue/schema';
 import { collectRows } from '#sql/executor/plan-node';
+import { conjunctsOf } from '#sql/expressions/apply';
 import type { CompileContext, PlannedSubquery } from '#sql/expressions/compile-context';
 import { compile } from '#sql/expressions/compile';
 import type { Expression } from '#sql/expressions/expression';
@@ -141,7 +142,7 @@ export class QueryPlanner implements Planner {
     if (node.kind === 'logical' && node.operator === 'AND')
       return [...this.conditions(node.left, scope, place), ...this.conditions(node.right, scope, place)];
     const condition = compile(node, this.context(scope, place));
-    return condition.conjuncts ?? [condition];
+    return conjunctsOf(condition, this.environment.session);
   }
 
   /** @returns `undefined` if there is no limit */

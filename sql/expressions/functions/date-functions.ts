@@ -1,42 +1,122 @@
-import { toInteger, toText } from '#sql/values/convert';
+import { Decimal } from '#kit/sql/decimal';
+import { SqlError } from '#kit/sql/errors';
+import { TIME_MAX_US, formatTime, parseTime } from '#kit/sql/times';
+import type { Value } from '#kit/sql/value';
+import { rejectTimeAsDate, textToParse, toDateParts, toDecimal, toInteger, toText, toTime } from '#sql/values/convert';
 import {
   type DateTime,
+  ZERO_DATE,
   dayNumber,
   daysInMonth,
   formatDate,
   formatDateTime,
   fromMilliseconds,
-  parseDateTime,
   toMilliseconds,
 } from '#sql/values/dates';
-import { Decimal } from '#kit/sql/decimal';
-import { DATE, DATETIME, INTEGER, type SqlType, TEXT, decimalType, isTemporal } from '#sql/values/sql-type';
-import type { Value } from '#kit/sql/value';
+import { DATE, DATETIME, INTEGER, type SqlType, decimalType, isString } from '#sql/values/sql-type';
 
+import { cast, incorrectDate } from '../cast';
 import type { SessionFacts } from '../compile-context';
-import { type Expression, constant, convertedTo, derived } from '../expression';
-import { type SqlFunction, strict } from './define-function';
+import { type Expression, constant, derived, valueIfConstant } from '../expression';
+import { INT } from '../integer-types';
+import { PRINTED } from '../strings';
+import { canWarn, warn } from '../warnings';
 import { formatWithPattern, weekOf } from './date-format';
-import { addInterval, unitsBetween } from './intervals';
+import { type SqlFunction, strict } from './define-function';
+import { addInterval, fieldsOf, intervalOf, unitsBetween } from './intervals';
 
-/** Defines a function of one date. It returns NULL if its argument is not a valid date. */
-function ofDate(type: SqlType, compute: (date: DateTime) => Value): SqlFunction {
-  return strict(['text'], type, (text) => {
-    const date = parseDateTime(text);
-    return date === undefined ? null : compute(date);
+type NotNull = Exclude<Value, null>;
+
+/** Reads a date. @returns `null`, with a warning, if the value is no date */
+type DateReader = (value: NotNull, allowsZero?: boolean) => DateTime | null;
+
+function readerOf(session: SessionFacts): DateReader {
+  return (value, allowsZero = false) => {
+    const date = toDateParts(value);
+    const isValid = date !== undefined && (allowsZero || (date.month > 0 && date.day > 0));
+    return isValid ? date : warn(session, incorrectDate(value));
+  };
+}
+
+/** Defines a function of dates that returns NULL if any argument is NULL. */
+function ofDates(
+  type: SqlType,
+  count: SqlFunction['count'],
+  compute: (read: DateReader, ...values: NotNull[]) => Value,
+): SqlFunction {
+  return {
+    count,
+    call(operands, session, name) {
+      if (name !== 'EXTRACT') for (const operand of operands) rejectTimeAsDate(operand.type);
+      const read = readerOf(session);
+      const found = strict(['value'] as 'value'[], type, (...values) => compute(read, ...values)).call(
+        operands,
+        session,
+        name,
+      );
+      return operands.some((operand) => isString(operand.type) && !operand.isConstant)
+        ? canWarn(found, session)
+        : found;
+    },
+  };
+}
+
+/** @param allowsZero whether the function accepts a date whose month or day is 0 */
+function ofDate(type: SqlType, compute: (date: DateTime) => Value, allowsZero = false): SqlFunction {
+  return ofDates(type, [1, 1], (read, value) => {
+    const date = read(value!, allowsZero);
+    return date === null ? null : compute(date);
   });
 }
 
-const part = (read: (date: DateTime) => number): SqlFunction => ofDate(INTEGER, (date) => BigInt(read(date)));
+const part = (read: (date: DateTime) => number, allowsZero = false): SqlFunction =>
+  ofDate(INT, (date) => BigInt(read(date)), allowsZero);
 
-/** `HOUR`, `MINUTE` and `SECOND`, which accept a `TIME` as well as a date. */
-function partOfTime(read: (date: DateTime) => number, unit: RegExp): SqlFunction {
-  return strict(['text'], INTEGER, (text) => {
-    const date = parseDateTime(text);
-    if (date !== undefined) return BigInt(read(date));
-    const found = unit.exec(text);
-    return found === null ? null : BigInt(found[1]!);
+/** The fields of a `TIME`, or of the time of day of a date. The hour can be greater than 23. */
+function timeOf(value: NotNull): (DateTime & { readonly isNegative: boolean }) | undefined {
+  const text = toTime(value, 6);
+  if (text === null) return undefined;
+  const [hour, minute, second, microsecond] = text.match(/\d+/g)!.map(Number) as [number, number, number, number];
+  return { ...ZERO_DATE, hour, minute, second, microsecond, isNegative: text[0] === '-' };
+}
+
+function partOfTime(field: keyof DateTime): SqlFunction {
+  return strict(['value'], INT, (value) => {
+    const time = timeOf(value);
+    return time === undefined ? null : BigInt(time[field]);
   });
+}
+
+/** `EXTRACT`. For a compound unit, the digits of the fields are joined: `YEAR_MONTH` gives 202402. */
+const extract: SqlFunction = {
+  count: [2, 2],
+  call([unit, operand], session, name) {
+    const fields = fieldsOf(toText(unit!.evaluate([])!));
+    if (fields.length === 1) return DATE_FUNCTIONS[fields[0]!]!.call([operand!], session, fields[0]!);
+    return ofDates(fields.includes('MICROSECOND') ? INTEGER : INT, [1, 1], (read, value) => {
+      const isTime = fields[0] !== 'YEAR' && (operand!.type.kind === 'time' || toDateParts(value!) === undefined);
+      const time = isTime ? timeOf(value!) : undefined;
+      const date =
+        time === undefined ? read(value!, true) : { ...time, day: Math.floor(time.hour / 24), hour: time.hour % 24 };
+      if (date === null) return null;
+      const digits = fields.map((field) =>
+        String(date[field.toLowerCase() as keyof DateTime]).padStart(field === 'MICROSECOND' ? 6 : 2, '0'),
+      );
+      return BigInt(digits.join('')) * (time?.isNegative === true ? -1n : 1n);
+    }).call([operand!], session, name);
+  },
+};
+
+/** The digits of the fraction of a second that an argument can have. */
+function secondsScale(operand: Expression): number {
+  const { kind, scale } = operand.type;
+  if (!isString(operand.type)) return Math.min(6, scale ?? (kind === 'double' ? 6 : 0));
+  const value = valueIfConstant(operand);
+  return value === undefined ? 6 : value === null ? 0 : fractionDigits(value);
+}
+
+function fractionDigits(value: NotNull): number {
+  return /(?::\d{1,2}|\d{6})\.(\d{1,6})/.exec(textToParse(value))?.[1]!.length ?? 0;
 }
 
 /** The day of the week, from 0 for Sunday to 6. */
@@ -53,13 +133,14 @@ function now(
     count: [0, 1],
     call([operand], { startedAtMs }: SessionFacts) {
       const scale = scaleOf(operand);
+      if (scale < 0 || scale > 6) throw new SqlError(1426, '42000', `Too-big precision ${scale}. Maximum is 6.`);
       return constant(format(fromMilliseconds(startedAtMs), scale), type.kind === 'date' ? type : { ...type, scale });
     },
   };
 }
 
 const scaleOfArgument = (operand: Expression | undefined): number =>
-  operand === undefined ? 0 : Number(toInteger(operand.evaluate([]) ?? 0n));
+  operand === undefined ? 0 : Number(toInteger(valueIfConstant(operand) ?? 0n));
 const present = now(scaleOfArgument, formatDateTime, DATETIME);
 const today = now(() => 0, formatDate, DATE);
 const timeOfDay = now(scaleOfArgument, (date, scale) => formatDateTime(date, scale).slice(11), {
@@ -71,47 +152,89 @@ const timeOfDay = now(scaleOfArgument, (date, scale) => formatDateTime(date, sca
 function dateStep(sign: 1 | -1): SqlFunction {
   return {
     count: [3, 3],
-    call([date, amount, unit]) {
-      const name = toText(unit!.evaluate([])!);
-      const hasTime = /HOUR|MINUTE|SECOND/.test(name);
-      const { kind, scale = 0 } = date!.type;
-      const type: SqlType =
-        kind === 'date' && !hasTime
-          ? DATE
-          : kind === 'date' || kind === 'datetime'
-            ? { kind: 'datetime', scale: name.includes('MICRO') ? 6 : scale }
-            : TEXT;
-      return derived(type, [date!, amount!], (row) => {
+    call([date, amount, unitName], session) {
+      const unit = toText(unitName!.evaluate([])!);
+      const hasTime = /HOUR|MINUTE|SECOND/.test(unit);
+      const digits = unit.endsWith('MICROSECOND')
+        ? 6
+        : unit !== 'SECOND'
+          ? 0
+          : isString(amount!.type)
+            ? 6
+            : secondsScale(amount!);
+      const type = typeOfStep(date!.type, hasTime, digits);
+      const read = readerOf(session);
+      const overflow = (): null =>
+        warn(session, new SqlError(1441, '22008', 'Datetime function: datetime field overflow'));
+      const found = derived(type, [date!, amount!], (row) => {
         const [from, by] = [date!.evaluate(row), amount!.evaluate(row)];
-        const parsed = from === null || by === null ? undefined : parseDateTime(toText(from));
-        if (parsed === undefined) return null;
-        const found = addInterval(parsed, toText(by!, amount!.type), name, sign);
-        if (found === undefined) return null;
-        const isDate = type.kind === 'date' || (type.kind === 'text' && !hasTime && !toText(from!).includes(':'));
-        return isDate
-          ? formatDate(found)
-          : formatDateTime(found, type.kind === 'datetime' ? type.scale! : found.microsecond > 0 ? 6 : 0);
+        const interval = from === null || by === null ? undefined : intervalOf(by, amount!.type, unit);
+        if (interval === undefined) return null;
+        if (type.kind === 'time') {
+          const us = parseTime(from as string)! + sign * Number(interval.us);
+          return interval.months !== 0 || Math.abs(us) >= TIME_MAX_US + 1e6 ? overflow() : formatTime(us, type.scale!);
+        }
+        const start = read(from!);
+        if (start === null) return null;
+        const end = addInterval(start, interval, sign);
+        if (end === undefined) return overflow();
+        const isDate =
+          type.kind === 'date' || (type.kind === 'text' && !hasTime && !/:|\d{12}/.test(textToParse(from!)));
+        return isDate ? formatDate(end) : formatDateTime(end, type.scale ?? Math.max(digits, fractionDigits(from!)));
       });
+      return canWarn(found, session);
     },
   };
 }
+
+function typeOfStep({ kind, scale = 0 }: SqlType, hasTime: boolean, digits: number): SqlType {
+  if (kind === 'date' && !hasTime) return DATE;
+  if (kind !== 'date' && kind !== 'datetime' && kind !== 'time') return PRINTED;
+  return { kind: kind === 'time' ? 'time' : 'datetime', scale: Math.max(scale, digits) };
+}
+
+function converting(kind: 'date' | 'time' | 'datetime'): SqlFunction {
+  return {
+    count: [1, 1],
+    call: ([operand], session) =>
+      cast(operand!, kind === 'date' ? DATE : { kind, scale: secondsScale(operand!) }, undefined, session),
+  };
+}
+
+const fromSecondsSince1970: SqlFunction = {
+  count: [1, 2],
+  call([seconds, pattern], session, name) {
+    const scale = isString(seconds!.type) ? 6 : secondsScale(seconds!);
+    const date = strict(['value'], { kind: 'datetime', scale }, (value) => {
+      const us = toDecimal(value, seconds!.type).truncate(6).round(6).unscaled;
+      const found = us < 0n ? undefined : addInterval(fromMilliseconds(0), { months: 0, us }, 1);
+      return found === undefined ? null : formatDateTime(found, scale);
+    }).call([seconds!], session, name);
+    return pattern === undefined ? date : formatted.call([date, pattern], session, name);
+  },
+};
+
+const formatted = ofDates(PRINTED, [2, 2], (read, value, pattern) => {
+  const date = read(value!);
+  return date === null ? null : formatWithPattern(date, toText(pattern!));
+});
 
 const secondsSince1970: SqlFunction = {
   count: [0, 1],
   call([date], { startedAtMs }) {
     if (date === undefined) return constant(BigInt(Math.floor(startedAtMs / 1_000)), INTEGER);
-    const scale = isTemporal(date.type) ? (date.type.scale ?? 0) : 0;
+    const scale = secondsScale(date);
     return derived(scale === 0 ? INTEGER : decimalType(scale), [date], (row) => {
       const value = date.evaluate(row);
-      const parsed = value === null ? undefined : parseDateTime(toText(value));
-      if (parsed === undefined) return null;
+      const parsed = value === null ? undefined : toDateParts(value);
+      if (parsed === undefined || parsed.month === 0 || parsed.day === 0) return null;
       const seconds = BigInt(Math.floor(toMilliseconds(parsed) / 1_000));
       return scale === 0 ? seconds : new Decimal(seconds * 1_000_000n + BigInt(parsed.microsecond), 6).truncate(scale);
     });
   },
 };
 
-const dayOfMonth = part(({ day }) => day);
+const dayOfMonth = part(({ day }) => day, true);
 
 export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   NOW: present,
@@ -125,60 +248,67 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   UTC_DATE: today,
   CURTIME: timeOfDay,
   CURRENT_TIME: timeOfDay,
-  DATE: { count: [1, 1], call: ([operand]) => convertedTo(DATE, operand!) },
-  TIME: {
-    count: [1, 1],
-    call: ([operand]) => convertedTo({ kind: 'time', scale: operand!.type.scale ?? 0 }, operand!),
-  },
-  TIMESTAMP: {
-    count: [1, 1],
-    call: ([operand]) => convertedTo({ kind: 'datetime', scale: operand!.type.scale ?? 0 }, operand!),
-  },
-  YEAR: part(({ year }) => year),
-  QUARTER: part(({ month }) => Math.ceil(month / 3)),
-  MONTH: part(({ month }) => month),
+  UTC_TIME: timeOfDay,
+  DATE: converting('date'),
+  TIME: converting('time'),
+  TIMESTAMP: converting('datetime'),
+  EXTRACT: extract,
+  YEAR: part(({ year }) => year, true),
+  QUARTER: part(({ month }) => Math.ceil(month / 3), true),
+  MONTH: part(({ month }) => month, true),
   DAY: dayOfMonth,
   DAYOFMONTH: dayOfMonth,
   DAYOFWEEK: part((date) => weekday(date) + 1),
   WEEKDAY: part((date) => (weekday(date) + 6) % 7),
   DAYOFYEAR: part((date) => dayNumber(date) - dayNumber({ ...date, month: 1, day: 1 }) + 1),
-  WEEK: strict(
-    ['text', 'count'],
-    INTEGER,
-    (text, mode = 0) => {
-      const date = parseDateTime(text);
-      return date === undefined ? null : BigInt(weekOf(date, mode).week);
-    },
-    [1, 2],
-  ),
-  HOUR: partOfTime(({ hour }) => hour, /^-?(\d+):/),
-  MINUTE: partOfTime(({ minute }) => minute, /^-?\d+:(\d+)/),
-  SECOND: partOfTime(({ second }) => second, /^-?\d+:\d+:(\d+)/),
-  MICROSECOND: part(({ microsecond }) => microsecond),
+  WEEK: ofDates(INT, [1, 2], (read, value, mode = 0n) => {
+    const date = read(value!);
+    return date === null ? null : BigInt(weekOf(date, Number(toInteger(mode) & 7n)).week);
+  }),
+  HOUR: partOfTime('hour'),
+  MINUTE: partOfTime('minute'),
+  SECOND: partOfTime('second'),
+  MICROSECOND: partOfTime('microsecond'),
   LAST_DAY: ofDate(DATE, (date) => formatDate({ ...date, day: daysInMonth(date.year, date.month) })),
   TO_DAYS: part((date) => dayNumber(date) + 719_528),
-  DAYNAME: ofDate(TEXT, (date) => formatWithPattern(date, '%W')),
-  MONTHNAME: ofDate(TEXT, (date) => formatWithPattern(date, '%M')),
-  DATE_FORMAT: strict(['text', 'text'], TEXT, (text, pattern) => {
-    const date = parseDateTime(text);
-    return date === undefined ? null : formatWithPattern(date, pattern);
-  }),
-  DATEDIFF: strict(['text', 'text'], INTEGER, (left, right) => {
-    const [first, second] = [parseDateTime(left), parseDateTime(right)];
-    return first === undefined || second === undefined ? null : BigInt(dayNumber(first) - dayNumber(second));
+  DAYNAME: ofDate(PRINTED, (date) => formatWithPattern(date, '%W')),
+  MONTHNAME: ofDate(PRINTED, (date) => formatWithPattern(date, '%M')),
+  DATE_FORMAT: formatted,
+  DATEDIFF: ofDates(INT, [2, 2], (read, left, right) => {
+    const [first, second] = [read(left!), read(right!)];
+    return first === null || second === null ? null : BigInt(dayNumber(first) - dayNumber(second));
   }),
   DATE_ADD: dateStep(1),
   DATE_SUB: dateStep(-1),
   TIMESTAMPADD: {
     count: [3, 3],
-    call: ([unit, amount, date], session) => dateStep(1).call([date!, amount!, unit!], session),
+    call: ([unit, amount, date], session, name) => dateStep(1).call([date!, amount!, unit!], session, name),
   },
-  TIMESTAMPDIFF: strict(['text', 'text', 'text'], INTEGER, (unit, from, to) => {
-    const [first, second] = [parseDateTime(from), parseDateTime(to)];
-    return first === undefined || second === undefined ? null : unitsBetween(first, second, unit);
+  TIMESTAMPDIFF: ofDates(INTEGER, [3, 3], (read, unit, from, to) => {
+    const [first, second] = [read(from!), read(to!)];
+    return first === null || second === null ? null : unitsBetween(first, second, unit as string);
   }),
+  TIMEDIFF: {
+    count: [2, 2],
+    call(operands, session, name) {
+      const scale = Math.max(...operands.map(secondsScale));
+      return strict(['value', 'value'], { kind: 'time', scale }, (left, right) => {
+        const us = microsecondsBetween(right, left);
+        return us === undefined ? null : formatTime(Math.max(-TIME_MAX_US, Math.min(TIME_MAX_US, us)), scale);
+      }).call(operands, session, name);
+    },
+  },
   UNIX_TIMESTAMP: secondsSince1970,
-  FROM_UNIXTIME: strict(['double'], DATETIME, (seconds) =>
-    seconds < 0 ? null : formatDateTime(fromMilliseconds(Math.floor(seconds) * 1_000), 0),
-  ),
+  FROM_UNIXTIME: fromSecondsSince1970,
 };
+
+/** @returns `undefined` unless both values are dates, or both are times */
+function microsecondsBetween(from: NotNull, to: NotNull): number | undefined {
+  const [first, second] = [from, to].map((value) =>
+    /\d-\d|\d{8}/.test(textToParse(value)) ? toDateParts(value) : undefined,
+  );
+  if (first !== undefined && second !== undefined) return Number(unitsBetween(first, second, 'MICROSECOND'));
+  const [start, end] = [toTime(from, 6), toTime(to, 6)];
+  if (first !== second || start === null || end === null) return undefined;
+  return parseTime(end)! - parseTime(start)!;
+}

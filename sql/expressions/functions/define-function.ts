@@ -1,22 +1,27 @@
-import { SqlError } from '#kit/sql/errors';
-import { toDecimal, toDouble, toInteger, toText } from '#sql/values/convert';
 import type { Decimal } from '#kit/sql/decimal';
-import type { SqlType } from '#sql/values/sql-type';
+import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { toBinary, toDecimal, toDouble, toInteger, toText } from '#sql/values/convert';
+import { DOUBLE, INTEGER, type SqlType } from '#sql/values/sql-type';
 
 import type { SessionFacts } from '../compile-context';
 import { type Expression, derived } from '../expression';
+import { type StringForm, stringForm } from '../strings';
+import { checkedNumber } from '../warnings';
 
 /** A built-in SQL function. `call` builds the expression for one call. */
 export interface SqlFunction {
   /** The minimum and the maximum number of arguments. */
   readonly count: readonly [min: number, max: number];
-  call(operands: readonly Expression[], session: SessionFacts): Expression;
+  call(operands: readonly Expression[], session: SessionFacts, name: string): Expression;
 }
 
 /** The kinds to which a function's arguments can be converted. `count` is a small integer, such as a length. */
 interface Parameters {
   readonly text: string;
+  /** Text or bytes: see `StringForm`. */
+  readonly string: string;
+  readonly bytes: Uint8Array;
   readonly count: number;
   readonly double: number;
   readonly integer: bigint;
@@ -24,10 +29,13 @@ interface Parameters {
   readonly value: Exclude<Value, null>;
 }
 
-const CONVERSIONS: {
-  readonly [Kind in keyof Parameters]: (value: Exclude<Value, null>, type: SqlType) => Parameters[Kind];
-} = {
+type Kind = keyof Parameters;
+type Conversion = (value: Exclude<Value, null>, type: SqlType) => unknown;
+
+const CONVERSIONS: Readonly<Record<Kind, Conversion>> = {
   text: toText,
+  string: toText,
+  bytes: toBinary,
   count: (value, type) => Number(toInteger(value, type)),
   double: toDouble,
   integer: toInteger,
@@ -35,8 +43,42 @@ const CONVERSIONS: {
   value: (value) => value,
 };
 
-type Kinds = readonly (keyof Parameters)[];
+const NUMBERS: Readonly<Partial<Record<Kind, SqlType>>> = {
+  count: INTEGER,
+  integer: INTEGER,
+  double: DOUBLE,
+  decimal: DOUBLE,
+};
+
+type Kinds = readonly Kind[];
 type ParametersOf<Names extends Kinds> = { -readonly [I in keyof Names]: Parameters[Names[I]] };
+type Compute<Names extends Kinds> = (...values: ParametersOf<Names>) => Value;
+
+function kindAt(kinds: Kinds, position: number): Kind {
+  return kinds[Math.min(position, kinds.length - 1)]!;
+}
+
+function strictCall<Names extends Kinds>(
+  kinds: Names,
+  type: SqlType,
+  compute: Compute<Names>,
+  given: readonly Expression[],
+  session: SessionFacts,
+  form?: StringForm,
+): Expression {
+  const operands = given.map((operand, i) => {
+    const number = NUMBERS[kindAt(kinds, i)];
+    return number === undefined ? operand : checkedNumber(operand, number, session);
+  });
+  const conversions = operands.map((_, i) =>
+    form !== undefined && kindAt(kinds, i) === 'string' ? form.read : CONVERSIONS[kindAt(kinds, i)],
+  );
+  return derived(type, operands, (row) => {
+    const values = operands.map(({ evaluate }) => evaluate(row));
+    if (values.includes(null)) return null;
+    return compute(...(values.map((value, i) => conversions[i]!(value!, operands[i]!.type)) as ParametersOf<Names>));
+  });
+}
 
 /**
  * Defines a function that returns NULL if any argument is NULL.
@@ -46,26 +88,39 @@ type ParametersOf<Names extends Kinds> = { -readonly [I in keyof Names]: Paramet
 export function strict<const Names extends Kinds>(
   kinds: Names,
   type: SqlType | ((operands: readonly Expression[]) => SqlType),
-  compute: (...values: ParametersOf<Names>) => Value,
+  compute: Compute<Names>,
   count: SqlFunction['count'] = [kinds.length, kinds.length],
 ): SqlFunction {
   return {
     count,
-    call(operands) {
-      const converted = operands.map((operand, i) => {
-        const convert = CONVERSIONS[kinds[Math.min(i, kinds.length - 1)]!] as (
-          value: Exclude<Value, null>,
-          type: SqlType,
-        ) => unknown;
-        return (row: readonly Value[]) => {
-          const value = operand.evaluate(row);
-          return value === null ? null : convert(value, operand.type);
-        };
-      });
-      return derived(typeof type === 'function' ? type(operands) : type, operands, (row) => {
-        const values = converted.map((evaluate) => evaluate(row));
-        return values.includes(null) ? null : compute(...(values as ParametersOf<Names>));
-      });
+    call: (operands, session) =>
+      strictCall(kinds, typeof type === 'function' ? type(operands) : type, compute, operands, session),
+  };
+}
+
+/**
+ * Like `strict`, for a function of text or bytes. The arguments of the kind `string` get one common collation.
+ * @param result `string`: the result has that collation, too
+ * @param prepare runs once for each call in a statement
+ */
+export function ofStrings<const Names extends Kinds>(
+  kinds: Names,
+  result: SqlType | 'string',
+  prepare: (form: StringForm, session: SessionFacts) => Compute<Names>,
+  count: SqlFunction['count'] = [kinds.length, kinds.length],
+): SqlFunction {
+  return {
+    count,
+    call(operands, session, name) {
+      const strings = operands.filter((_, i) => kindAt(kinds, i) === 'string');
+      const form = stringForm(strings, name.toLowerCase(), result !== 'string' && strings.length > 1);
+      const compute = prepare(form, session);
+      if (result !== 'string') return strictCall(kinds, result, compute, operands, session, form);
+      const written: Compute<Names> = (...values) => {
+        const text = compute(...values);
+        return text === null ? null : form.write(text as string);
+      };
+      return strictCall(kinds, form.type, written, operands, session, form);
     },
   };
 }

@@ -1,10 +1,14 @@
 import { toDecimal, toDouble, toInteger } from '#sql/values/convert';
-import { commonType, DOUBLE, INTEGER, type SqlType, decimalType } from '#sql/values/sql-type';
+import { commonType } from '#sql/values/common-type';
+import { DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, isTemporal } from '#sql/values/sql-type';
 import { orderOf } from '#sql/values/compare';
+import { outOfRange } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 
-import { calculation, numericType } from '../arithmetic';
-import { type Expression, convertedTo, derived } from '../expression';
+import { calculation, inRange, numericType } from '../arithmetic';
+import { convertedTo, derived } from '../expression';
+import { INT } from '../integer-types';
+import { canWarn, checkedNumber, divisionByZero } from '../warnings';
 import { type SqlFunction, strict } from './define-function';
 
 function ofDouble(compute: (value: number) => number): SqlFunction {
@@ -14,22 +18,35 @@ function ofDouble(compute: (value: number) => number): SqlFunction {
   });
 }
 
-/** `CEIL` and `FLOOR`. The result is a double for a double, and otherwise an integer. */
+/** Whether a decimal column can have more digits before the point than a `BIGINT`. */
+function isLong({ declared }: SqlType): boolean {
+  return (declared?.precision ?? 0) - (declared?.scale ?? 0) > 17;
+}
+
+/** `CEIL` and `FLOOR`. The result is a double for a double, and otherwise an integer if it fits. */
 function rounding(
   ofDecimal: (value: ReturnType<typeof toDecimal>) => bigint,
   ofNumber: (value: number) => number,
 ): SqlFunction {
   return {
     count: [1, 1],
-    call([operand]) {
-      const type = numericType(operand!.type);
-      const result = type.kind === 'double' ? { ...DOUBLE, scale: 0 } : type.kind === 'integer' ? type : INTEGER;
-      return derived(result, [operand!], (row) => {
-        const value = operand!.evaluate(row);
+    call([given], session) {
+      const operand = checkedNumber(given!, DOUBLE, session);
+      const type = numericType(operand.type);
+      const result =
+        type.kind === 'double'
+          ? { ...DOUBLE, scale: 0 }
+          : type.kind === 'integer'
+            ? type
+            : isLong(operand.type)
+              ? decimalType(0)
+              : INTEGER;
+      return derived(result, [operand], (row) => {
+        const value = operand.evaluate(row);
         if (value === null) return null;
-        return type.kind === 'double'
-          ? ofNumber(toDouble(value, operand!.type))
-          : ofDecimal(toDecimal(value, operand!.type));
+        if (type.kind === 'double') return ofNumber(toDouble(value, operand.type));
+        const whole = ofDecimal(toDecimal(value, operand.type));
+        return result.kind === 'decimal' ? toDecimal(whole) : whole;
       });
     },
   };
@@ -39,23 +56,24 @@ function rounding(
 function toDigits(method: 'round' | 'truncate', ofNumber: (value: number) => number): SqlFunction {
   return {
     count: [1, 2],
-    call([operand, digits]) {
-      const from = numericType(operand!.type);
-      const operands = digits === undefined ? [operand!] : [operand!, digits];
+    call([given, digits], session) {
+      const operand = checkedNumber(given!, DOUBLE, session);
+      const from = numericType(operand.type);
+      const operands = digits === undefined ? [operand] : [operand, digits];
       const constantDigits = digits?.isConstant ? Number(toInteger(digits.evaluate([]) ?? 0n)) : 0;
       const scale =
         digits === undefined || digits.isConstant
           ? Math.max(0, Math.min(constantDigits, from.scale ?? 0))
           : (from.scale ?? 0);
       const isFixed = digits === undefined || digits.isConstant;
-      const shown: SqlType = isFixed ? { ...DOUBLE, scale: Math.max(0, constantDigits) } : DOUBLE;
+      const shown: SqlType = isFixed ? { ...DOUBLE, scale: Math.max(0, Math.min(30, constantDigits)) } : DOUBLE;
       const type: SqlType = from.kind === 'decimal' ? decimalType(scale) : from.kind === 'double' ? shown : from;
       return derived(type, operands, (row) => {
-        const [value, by] = [operand!.evaluate(row), digits === undefined ? 0n : digits.evaluate(row)];
+        const [value, by] = [operand.evaluate(row), digits === undefined ? 0n : digits.evaluate(row)];
         if (value === null || by === null) return null;
         const count = Math.max(-70, Math.min(30, Number(toInteger(by, digits?.type))));
-        if (from.kind === 'double') return roundDouble(toDouble(value, operand!.type), count, ofNumber);
-        const exact = toDecimal(value, operand!.type);
+        if (from.kind === 'double') return roundDouble(toDouble(value, operand.type), count, ofNumber);
+        const exact = toDecimal(value, operand.type);
         const found = count >= 0 ? exact[method](Math.min(count, exact.scale)) : toPowerOfTen(exact, -count, method);
         return from.kind === 'integer' ? found.round(0).unscaled : found;
       });
@@ -85,12 +103,20 @@ function roundHalfEven(value: number): number {
   return Math.abs(value % 1) === 0.5 && rounded % 2 !== 0 ? rounded - 1 : rounded;
 }
 
+/** `GREATEST` compares a text with a date as a date, and with a number as a number. */
+function typeOfExtreme(types: readonly SqlType[]): SqlType {
+  const dates = types.filter(isTemporal);
+  if (dates.length > 0) return commonType(dates);
+  const hasNumber = types.some((type) => isExact(type) || type.kind === 'double');
+  return commonType(hasNumber ? types.map((type) => (isString(type) ? numericType(type) : type)) : types);
+}
+
 /** Defines `GREATEST` (sign 1) or `LEAST` (sign -1). */
 function extreme(sign: number): SqlFunction {
   return {
     count: [2, Infinity],
     call(operands) {
-      const type = commonType(operands.map((operand) => operand.type));
+      const type = typeOfExtreme(operands.map((operand) => operand.type));
       const [order, converted] = [orderOf(type), operands.map((operand) => convertedTo(type, operand))];
       return derived(type, converted, (row) => {
         const values: Value[] = converted.map(({ evaluate }) => evaluate(row));
@@ -112,51 +138,58 @@ const floor = rounding((value) => {
   return value.unscaled < 0n && toDecimal(cut).compare(value) !== 0 ? cut - 1n : cut;
 }, Math.floor);
 
-const power = strict(['double', 'double'], DOUBLE, (base, exponent) => {
-  const found = base ** exponent;
-  return Number.isFinite(found) ? found : null;
-});
+function finite(value: number, name: string): number {
+  if (!Number.isFinite(value)) throw outOfRange('DOUBLE', name);
+  return value;
+}
 
-const naturalLogarithm = ofDouble((value) => (value > 0 ? Math.log(value) : NaN));
+const power = strict(['double', 'double'], DOUBLE, (base, exponent) => finite(base ** exponent, 'pow'));
+
+/** With two arguments, the first one is the base. MariaDB reports an invalid argument as a division by zero. */
+function logarithm(compute: (value: number) => number, countMax = 1): SqlFunction {
+  return {
+    count: [1, countMax],
+    call(operands, session, name) {
+      const checked = strict(['double', 'double'], DOUBLE, (first, second?: number) => {
+        if (first <= 0 || (second !== undefined && (first === 1 || second <= 0))) return divisionByZero(session);
+        return second === undefined ? compute(first) : compute(second) / compute(first);
+      });
+      return canWarn(checked.call(operands, session, name), session);
+    },
+  };
+}
 
 export const NUMBER_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   ABS: {
     count: [1, 1],
-    call([operand]) {
-      const type = numericType(operand!.type);
-      return derived(type, [operand!], (row) => {
-        const value = operand!.evaluate(row);
+    call([given], session) {
+      const operand = checkedNumber(given!, DOUBLE, session);
+      const type = numericType(operand.type);
+      return derived(type, [operand], (row) => {
+        const value = operand.evaluate(row);
         if (value === null) return null;
-        if (type.kind === 'double') return Math.abs(toDouble(value, operand!.type));
-        const exact = toDecimal(value, operand!.type);
+        if (type.kind === 'double') return Math.abs(toDouble(value, operand.type));
+        const exact = toDecimal(value, operand.type);
         const found = exact.unscaled < 0n ? exact.negate() : exact;
-        return type.kind === 'integer' ? found.round(0).unscaled : found;
+        return type.kind === 'integer' ? inRange(found.round(0).unscaled, type.isUnsigned === true, 'abs') : found;
       });
     },
   },
-  SIGN: strict(['double'], INTEGER, (value) => BigInt(Math.sign(value))),
+  SIGN: strict(['double'], INT, (value) => BigInt(Math.sign(value))),
   CEIL: ceiling,
   CEILING: ceiling,
   FLOOR: floor,
   ROUND: toDigits('round', roundHalfEven),
   TRUNCATE: toDigits('truncate', Math.trunc),
-  MOD: { count: [2, 2], call: ([left, right]: readonly Expression[]) => calculation('%', left!, right!) },
+  MOD: { count: [2, 2], call: ([left, right], session) => calculation('%', left!, right!, session) },
   POW: power,
   POWER: power,
   SQRT: ofDouble((value) => (value < 0 ? NaN : Math.sqrt(value))),
-  EXP: ofDouble(Math.exp),
-  LN: naturalLogarithm,
-  LOG: {
-    count: [1, 2],
-    call: (operands, session) =>
-      operands.length === 1
-        ? naturalLogarithm.call(operands, session)
-        : strict(['double', 'double'], DOUBLE, (base, value) =>
-            base > 0 && base !== 1 && value > 0 ? Math.log(value) / Math.log(base) : null,
-          ).call(operands, session),
-  },
-  LOG2: ofDouble((value) => (value > 0 ? Math.log2(value) : NaN)),
-  LOG10: ofDouble((value) => (value > 0 ? Math.log10(value) : NaN)),
+  EXP: strict(['double'], DOUBLE, (value) => finite(Math.exp(value), 'exp')),
+  LN: logarithm(Math.log),
+  LOG: logarithm(Math.log, 2),
+  LOG2: logarithm(Math.log2),
+  LOG10: logarithm(Math.log10),
   SIN: ofDouble(Math.sin),
   COS: ofDouble(Math.cos),
   TAN: ofDouble(Math.tan),

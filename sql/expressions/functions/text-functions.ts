@@ -1,178 +1,297 @@
-import { md5, sha1 } from '@noble/hashes/legacy';
-
-import { bytesOf, concatBytes, toHex } from '#kit/bytes';
-import { compareText } from '#sql/values/compare-text';
-import { toBinary, toInteger, toText } from '#sql/values/convert';
-import { BINARY, INTEGER, TEXT } from '#sql/values/sql-type';
+/** Functions of text. Each also works on bytes, and then counts and returns bytes. */
+import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { toInteger } from '#sql/values/convert';
 
-import { derived } from '../expression';
-import { type SqlFunction, strict } from './define-function';
+import { equalsEach } from '../comparisons';
+import type { SessionFacts } from '../compile-context';
+import { derived, truthOf } from '../expression';
+import { INT } from '../integer-types';
+import {
+  type StringForm,
+  characterCount,
+  folderOf,
+  offsetAfter,
+  searchFor,
+  stringForm,
+  textOfUnits,
+  widthAt,
+} from '../strings';
+import { warn } from '../warnings';
+import { type SqlFunction, ofStrings } from './define-function';
 
-/**
- * The maximum length of a text that a function returns. A longer result becomes NULL, as with MySQL's
- * `max_allowed_packet`.
- */
-const LENGTH_MAX = 16 * 1024 * 1024;
+/** The most characters that `REPEAT`, `SPACE` and the padding functions return. */
+const REPEATED_MAX = 16 * 1024 * 1024;
+/** The most characters that other functions return. */
+const LENGTH_MAX = 64 * 1024 * 1024;
 
-const many: SqlFunction['count'] = [1, Infinity];
+/** As in MySQL, a result that is too long becomes NULL. */
+function limited(length: number, max: number, session: SessionFacts, build: () => string): string | null {
+  if (length <= max) return build();
+  return warn(
+    session,
+    new SqlError(1301, 'HY000', `Result of a function was larger than ${max} characters - truncated`),
+  );
+}
+
+function joined(texts: readonly string[], separator: string, session: SessionFacts): string | null {
+  const length = texts.reduce((sum, text) => sum + text.length + separator.length, -separator.length);
+  return limited(length, LENGTH_MAX, session, () => texts.join(separator));
+}
+
+function left(text: string, count: number): string {
+  return text.slice(0, offsetAfter(text, count));
+}
+
+function skipped(text: string, count: number): string {
+  return text.slice(offsetAfter(text, count));
+}
 
 /** Positions start at 1. Negative positions count from the end. */
 function substring(text: string, position: number, length = Infinity): string {
-  const characters = [...text];
-  const start = position > 0 ? position - 1 : characters.length + position;
-  if (position === 0 || start < 0 || length < 1) return '';
-  return characters.slice(start, start + length).join('');
+  const start = position > 0 ? position - 1 : characterCount(text) + position;
+  return position === 0 || start < 0 ? '' : left(skipped(text, start), length);
 }
 
-function locate(part: string, text: string, from = 1): bigint {
-  if (from < 1) return 0n;
-  const skipped = [...text].slice(0, from - 1).join('').length;
-  const found = text.indexOf(part, skipped);
-  return found < 0 ? 0n : BigInt([...text.slice(0, found)].length + 1);
+function locate({ collation }: StringForm): (part: string, text: string, from?: number) => bigint {
+  const fold = folderOf(collation, true);
+  return (part, text, from = 1) => {
+    if (from < 1 || (from > 1 && from > characterCount(text))) return 0n;
+    const found = searchFor(fold(part))(fold(text), offsetAfter(text, from - 1));
+    return found < 0 ? 0n : BigInt(characterCount(text.slice(0, found)) + 1);
+  };
 }
 
-function padded(text: string, length: number, filling: string, isLeft: boolean): string | null {
-  const characters = [...text];
-  if (length < 0 || length > LENGTH_MAX) return null;
-  if (characters.length >= length) return characters.slice(0, length).join('');
-  if (filling === '') return '';
-  const missing = length - characters.length;
-  const added = [...filling.repeat(Math.ceil(missing / [...filling].length))].slice(0, missing).join('');
-  return isLeft ? added + text : text + added;
+function padding(isLeft: boolean): SqlFunction {
+  return ofStrings(
+    ['string', 'count', 'string'],
+    'string',
+    (_, session) =>
+      (text, length, filling = ' ') => {
+        const missing = length - characterCount(text);
+        if (length < 0 || (missing > 0 && filling === '')) return null;
+        if (missing <= 0) return left(text, length);
+        return limited(length, REPEATED_MAX, session, () => {
+          const added = left(filling.repeat(Math.ceil(missing / characterCount(filling))), missing);
+          return isLeft ? added + text : text + added;
+        });
+      },
+    [2, 3],
+  );
 }
 
-function trimmed(text: string, side: string, removed = ' '): string {
-  if (removed === '') return text;
-  let [start, end] = [0, text.length];
-  if (side !== 'TRAILING')
-    while (end - start >= removed.length && text.startsWith(removed, start)) start += removed.length;
-  if (side !== 'LEADING') while (end - start >= removed.length && text.endsWith(removed, end)) end -= removed.length;
-  return text.slice(start, Math.max(start, end));
+function trimming(side: 'LEADING' | 'TRAILING' | 'BOTH', countMax: number): SqlFunction {
+  return ofStrings(
+    ['string', 'string'],
+    'string',
+    () =>
+      (text, removed = ' ') => {
+        if (removed === '') return text;
+        let [start, end] = [0, text.length];
+        if (side !== 'TRAILING') while (text.startsWith(removed, start)) start += removed.length;
+        if (side !== 'LEADING')
+          while (end - start >= removed.length && text.endsWith(removed, end)) end -= removed.length;
+        return text.slice(start, end);
+      },
+    [1, countMax],
+  );
+}
+
+/** Calls `visit` with the offset of each occurrence of `part`, from the left and without overlaps. */
+function forEachMatch(text: string, part: string, visit: (offset: number) => void): void {
+  const search = searchFor(part);
+  for (let at = search(text, 0); at >= 0; at = search(text, at + part.length)) visit(at);
+}
+
+function replaced(text: string, from: string, to: string, session: SessionFacts): string | null {
+  if (from === '') return text;
+  let length = text.length;
+  forEachMatch(text, from, () => void (length += to.length - from.length));
+  return limited(length, LENGTH_MAX, session, () => {
+    const units = new Uint16Array(length);
+    let [read, written] = [0, 0];
+    const copy = (source: string, start: number, end: number): void => {
+      for (let i = start; i < end; i++) units[written++] = source.charCodeAt(i);
+    };
+    forEachMatch(text, from, (at) => {
+      copy(text, read, at);
+      copy(to, 0, to.length);
+      read = at + from.length;
+    });
+    copy(text, read, text.length);
+    return textOfUnits(units);
+  });
 }
 
 function substringIndex(text: string, delimiter: string, count: number): string {
   if (delimiter === '' || count === 0) return '';
-  const parts = text.split(delimiter);
-  return (count > 0 ? parts.slice(0, count) : parts.slice(count)).join(delimiter);
+  if (count < 0) return reversed(substringIndex(reversed(text), reversed(delimiter), -count));
+  let [seen, end] = [0, text.length];
+  forEachMatch(text, delimiter, (at) => void (end = ++seen === count ? at : end));
+  return text.slice(0, end);
 }
 
-/** The digests are not those of `node:crypto`, because the debugger runs SQL nodes in a browser. */
-function hash(digest: (message: Uint8Array) => Uint8Array): SqlFunction {
-  return strict(['value'], TEXT, (value) => toHex(digest(toBinary(value))));
+function reversed(text: string): string {
+  const units = new Uint16Array(text.length);
+  for (let i = 0, width = 1; i < text.length; i += width) {
+    width = widthAt(text, i);
+    for (let unit = 0; unit < width; unit++) units[text.length - i - width + unit] = text.charCodeAt(i + unit);
+  }
+  return textOfUnits(units);
 }
 
-const length = strict(['value'], INTEGER, (value) => BigInt(toBinary(value).length));
-const characterLength = strict(['text'], INTEGER, (text) => BigInt([...text].length));
-const upper = strict(['text'], TEXT, (text) => text.toUpperCase());
-const lower = strict(['text'], TEXT, (text) => text.toLowerCase());
+/** MySQL maps each character to one character, whatever its neighbours are. So `ß` stays `ß`. */
+function changingCase(change: (text: string) => string): SqlFunction {
+  return ofStrings(['string'], 'string', ({ type, collation: { characterSet } }) => {
+    if (type.kind === 'binary') return (text) => text;
+    const one = (character: string): string => {
+      const changed = character === 'İ' && change('I') === 'i' ? 'i' : change(character);
+      return changed.length === character.length && characterSet.indexOfMissing(changed) < 0 ? changed : character;
+    };
+    return (text) => {
+      const changed = change(text);
+      const isSimple =
+        changed.length === text.length && !text.includes('Σ') && characterSet.indexOfMissing(changed) < 0;
+      return isSimple ? changed : text.replace(/[ -~]+|[^]/gu, one);
+    };
+  });
+}
+
+function findInSet({ collation }: StringForm): (text: string, list: string) => bigint {
+  return (text, list) => {
+    // Spaces at the end count, also in a collation that pads.
+    const wanted = collation.weights(text);
+    for (let [start, position] = [0, 1n]; start <= list.length && list !== ''; position++) {
+      const comma = list.indexOf(',', start);
+      const end = comma < 0 ? list.length : comma;
+      if (collation.weights(list.slice(start, end)) === wanted) return position;
+      start = end + 1;
+    }
+    return 0n;
+  };
+}
+
+/** Defines a function of strings that accepts NULL. */
+function ofNullableStrings(
+  min: number,
+  compute: (texts: readonly (string | null)[], session: SessionFacts) => string | null,
+): SqlFunction {
+  return {
+    count: [min, Infinity],
+    call(operands, session, name) {
+      const { type, read, write } = stringForm(operands, name.toLowerCase());
+      return derived(type, operands, (row) => {
+        const texts = operands.map((operand) => {
+          const value = operand.evaluate(row);
+          return value === null ? null : read(value, operand.type);
+        });
+        const text = compute(texts, session);
+        return text === null ? null : write(text);
+      });
+    },
+  };
+}
+
+const QUOTED: Readonly<Record<string, string>> = { '\\': '\\\\', "'": "\\'", '\0': '\\0', '\x1a': '\\Z' };
+
+function quoted(text: string): string {
+  return `'${Object.entries(QUOTED).reduce((found, [from, to]) => found.replaceAll(from, to), text)}'`;
+}
+
+const characterLength = ofStrings(['string'], INT, () => (text) => BigInt(characterCount(text)));
+const upper = changingCase((text) => text.toUpperCase());
+const lower = changingCase((text) => text.toLowerCase());
 
 export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
-  LENGTH: length,
-  OCTET_LENGTH: length,
   CHAR_LENGTH: characterLength,
   CHARACTER_LENGTH: characterLength,
   UPPER: upper,
   UCASE: upper,
   LOWER: lower,
   LCASE: lower,
-  CONCAT: {
-    count: many,
-    call: (operands) =>
-      derived(operands.some(({ type }) => type.kind === 'binary') ? BINARY : TEXT, operands, (row) => {
-        const values = operands.map(({ evaluate }) => evaluate(row));
-        if (values.includes(null)) return null;
-        const isBinary = operands.some(({ type }) => type.kind === 'binary');
-        const texts = values.map((value, i) =>
-          isBinary ? toBinary(value!, operands[i]!.type) : toText(value!, operands[i]!.type),
-        );
-        return isBinary ? concatBytes(...(texts as Uint8Array[])) : texts.join('');
-      }),
-  },
-  CONCAT_WS: {
-    count: [2, Infinity],
-    call: (operands) =>
-      derived(TEXT, operands, (row) => {
-        const [separator, ...values] = operands.map(({ evaluate, type }) => {
-          const value = evaluate(row);
-          return value === null ? null : toText(value, type);
-        });
-        return separator === null ? null : values.filter((value) => value !== null).join(separator);
-      }),
-  },
-  SUBSTRING: strict(['text', 'count', 'count'], TEXT, substring, [2, 3]),
-  LEFT: strict(['text', 'count'], TEXT, (text, count) => [...text].slice(0, Math.max(0, count)).join('')),
-  RIGHT: strict(['text', 'count'], TEXT, (text, count) => (count > 0 ? [...text].slice(-count).join('') : '')),
-  TRIM: strict(['text', 'text', 'text'], TEXT, trimmed, [2, 3]),
-  LTRIM: strict(['text'], TEXT, (text) => trimmed(text, 'LEADING')),
-  RTRIM: strict(['text'], TEXT, (text) => trimmed(text, 'TRAILING')),
-  REPLACE: strict(['text', 'text', 'text'], TEXT, (text, from, to) =>
-    from === '' ? text : text.replaceAll(from, () => to),
+  CONCAT: ofNullableStrings(1, (texts, session) =>
+    texts.includes(null) ? null : joined(texts as string[], '', session),
   ),
-  REVERSE: strict(['text'], TEXT, (text) => [...text].reverse().join('')),
-  REPEAT: strict(['text', 'count'], TEXT, (text, count) =>
-    text.length * count > LENGTH_MAX ? null : text.repeat(Math.max(0, count)),
+  CONCAT_WS: ofNullableStrings(2, ([separator, ...texts], session) =>
+    separator === null
+      ? null
+      : joined(
+          texts.filter((text) => text !== null),
+          separator!,
+          session,
+        ),
   ),
-  SPACE: strict(['count'], TEXT, (count) => (count > LENGTH_MAX ? null : ' '.repeat(Math.max(0, count)))),
-  LPAD: strict(
-    ['text', 'count', 'text'],
-    TEXT,
-    (text, count, filling = ' ') => padded(text, count, filling, true),
-    [2, 3],
+  QUOTE: { ...ofNullableStrings(1, ([text]) => (text === null ? 'NULL' : quoted(text!))), count: [1, 1] },
+  SUBSTRING: ofStrings(['string', 'count', 'count'], 'string', () => substring, [2, 3]),
+  LEFT: ofStrings(['string', 'count'], 'string', () => left),
+  RIGHT: ofStrings(['string', 'count'], 'string', () => (text, count) => skipped(text, characterCount(text) - count)),
+  INSERT: ofStrings(
+    ['string', 'count', 'count', 'string'],
+    'string',
+    (_, session) => (text, position, length, added) => {
+      if (position < 1 || position > characterCount(text)) return text;
+      return joined(
+        [left(text, position - 1), added, length < 0 ? '' : skipped(text, position - 1 + length)],
+        '',
+        session,
+      );
+    },
   ),
-  RPAD: strict(
-    ['text', 'count', 'text'],
-    TEXT,
-    (text, count, filling = ' ') => padded(text, count, filling, false),
-    [2, 3],
+  'TRIM BOTH': trimming('BOTH', 2),
+  'TRIM LEADING': trimming('LEADING', 2),
+  'TRIM TRAILING': trimming('TRAILING', 2),
+  LTRIM: trimming('LEADING', 1),
+  RTRIM: trimming('TRAILING', 1),
+  REPLACE: ofStrings(
+    ['string', 'string', 'string'],
+    'string',
+    (_, session) => (text, from, to) => replaced(text, from, to, session),
   ),
-  LOCATE: strict(['text', 'text', 'count'], INTEGER, locate, [2, 3]),
-  INSTR: strict(['text', 'text'], INTEGER, (text, part) => locate(part, text)),
-  ASCII: strict(['text'], INTEGER, (text) => BigInt(bytesOf(text)[0] ?? 0)),
-  STRCMP: strict(['text', 'text'], INTEGER, (left, right) => BigInt(Math.sign(compareText(left, right)))),
-  SUBSTRING_INDEX: strict(['text', 'text', 'count'], TEXT, substringIndex),
-  FIND_IN_SET: strict(['text', 'text'], INTEGER, (text, list) =>
-    list === '' ? 0n : BigInt(list.split(',').indexOf(text) + 1),
+  REVERSE: ofStrings(['string'], 'string', () => reversed),
+  REPEAT: ofStrings(
+    ['string', 'count'],
+    'string',
+    (_, session) => (text, count) =>
+      text === '' || count < 1 ? '' : limited(text.length * count, REPEATED_MAX, session, () => text.repeat(count)),
   ),
-  HEX: strict(['value'], TEXT, (value) =>
-    (typeof value === 'string' || value instanceof Uint8Array
-      ? toHex(toBinary(value))
-      : BigInt.asUintN(64, toInteger(value)).toString(16)
-    ).toUpperCase(),
+  SPACE: ofStrings(
+    ['count'],
+    'string',
+    (_, session) => (count) => limited(count, REPEATED_MAX, session, () => ' '.repeat(Math.max(0, count))),
   ),
-  UNHEX: strict(['text'], BINARY, (text) => {
-    const digits = text.length % 2 === 0 ? text : `0${text}`;
-    if (!/^[\da-f]*$/i.test(digits)) return null;
-    return Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  LPAD: padding(true),
+  RPAD: padding(false),
+  LOCATE: ofStrings(['string', 'string', 'count'], INT, locate, [2, 3]),
+  INSTR: ofStrings(['string', 'string'], INT, (form) => {
+    const find = locate(form);
+    return (text, part) => find(part, text);
   }),
-  MD5: hash(md5),
-  SHA: hash(sha1),
-  SHA1: hash(sha1),
-  QUOTE: strict(
-    ['text'],
-    TEXT,
-    (text) => `'${text.replace(/[\\']/g, '\\$&').replaceAll('\0', '\\0').replaceAll('\x1a', '\\Z')}'`,
+  STRCMP: ofStrings(
+    ['string', 'string'],
+    INT,
+    ({ collation }) =>
+      (first, second) =>
+        BigInt(Math.sign(collation.compare(first, second))),
   ),
+  SUBSTRING_INDEX: ofStrings(['string', 'string', 'count'], 'string', () => substringIndex),
+  FIND_IN_SET: ofStrings(['string', 'string'], INT, findInSet),
   FIELD: {
     count: [2, Infinity],
-    call: (operands) =>
-      derived(INTEGER, operands, (row) => {
-        const [text, ...others] = operands.map(({ evaluate, type }) => textOrNull(evaluate(row), type));
-        return text === null ? 0n : BigInt(others.indexOf(text!) + 1);
-      }),
+    call([operand, ...items], session) {
+      const tests = equalsEach(operand!, items, 'field', session);
+      return derived(INT, tests, (row) => BigInt(tests.findIndex(({ evaluate }) => truthOf(evaluate(row))) + 1));
+    },
   },
   ELT: {
     count: [2, Infinity],
-    call: (operands) =>
-      derived(TEXT, operands, (row) => {
-        const [position, ...texts] = operands;
-        const value = position!.evaluate(row);
-        const chosen = value === null ? undefined : texts[Number(toInteger(value, position!.type)) - 1];
-        return chosen === undefined ? null : textOrNull(chosen.evaluate(row), chosen.type);
-      }),
+    call([position, ...texts]) {
+      const { type, read, write } = stringForm(texts, 'elt');
+      return derived(type, [position!, ...texts], (row): Value => {
+        const number = position!.evaluate(row);
+        const chosen = number === null ? undefined : texts[Number(toInteger(number, position!.type)) - 1];
+        const value = chosen?.evaluate(row) ?? null;
+        return value === null ? null : write(read(value, chosen!.type));
+      });
+    },
   },
 };
-
-function textOrNull(value: Value, type: Parameters<typeof toText>[1]): string | null {
-  return value === null ? null : toText(value, type);
-}

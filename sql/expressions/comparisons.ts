@@ -1,0 +1,161 @@
+/** Comparisons of two values, and `BETWEEN`. `values/compare.ts` has the rules for each pair of types. */
+import { type Value, booleanOf } from '#kit/sql/value';
+import type { BinaryOperator } from '#sql/parser/ast';
+import { stringComparisonType } from '#sql/values/coercibility';
+import { comparisonType, orderOf, yearOfConstant } from '#sql/values/compare';
+import { DOUBLE, INTEGER, type SqlType, isExact, isString, isTemporal } from '#sql/values/sql-type';
+
+import type { SessionFacts } from './compile-context';
+import { type Expression, constant, convertedTo, derived, evaluatedOnce, valueIfConstant } from './expression';
+import { BOOLEAN } from './integer-types';
+import { checkRepertoire } from './strings';
+import { checkedNumber } from './warnings';
+
+const TESTS: Readonly<Partial<Record<BinaryOperator, (order: number) => boolean>>> = {
+  '=': (order) => order === 0,
+  '<>': (order) => order !== 0,
+  '<': (order) => order < 0,
+  '<=': (order) => order <= 0,
+  '>': (order) => order > 0,
+  '>=': (order) => order >= 0,
+};
+
+export function isComparison(operator: BinaryOperator): boolean {
+  return operator === '<=>' || TESTS[operator] !== undefined;
+}
+
+export function compared(
+  operator: BinaryOperator,
+  first: Expression,
+  second: Expression,
+  session?: SessionFacts,
+): Expression {
+  const [left, right] = [adaptedTo(second.type, first), adaptedTo(first.type, second)];
+  const found = comparedAs(comparisonType(left.type, right.type, operator), operator, [left, right], session);
+  return { ...found, test: { kind: 'compare', operator, left, right } };
+}
+
+/** A comparison in a type that more than its two operands have decided. */
+export function comparedAs(
+  type: SqlType,
+  operator: BinaryOperator,
+  operands: readonly [Expression, Expression],
+  session?: SessionFacts,
+): Expression {
+  checkRepertoire(type, operands, operator);
+  const [first, second] = [comparable(type, operands[0], session), comparable(type, operands[1], session)];
+  const order = orderOf(type);
+  const test = TESTS[operator];
+  return derived(BOOLEAN, [first, second], (row) => {
+    const a = first.evaluate(row);
+    const b = second.evaluate(row);
+    // This is the NULL-safe operator <=>, the only one for which NULL equals NULL.
+    if (test === undefined) return booleanOf(order(a, b) === 0);
+    return a === null || b === null ? null : booleanOf(test(order(a, b)));
+  });
+}
+
+/** An operand, converted to the type of its comparison. */
+export function comparable(type: SqlType, operand: Expression, session?: SessionFacts): Expression {
+  const isNumber = isExact(type) || type.kind === 'double';
+  return convertedTo(type, isNumber && session !== undefined ? checkedNumber(operand, type, session) : operand);
+}
+
+/**
+ * Reads a constant as a value of the column that it is compared with. For a `YEAR`, 20 is 2020. For a `BIGINT`, a double
+ * without a fraction is an integer, so that the comparison does not round the column.
+ */
+export function adaptedTo({ declared }: SqlType, operand: Expression): Expression {
+  const isYear = declared?.name === 'year';
+  if (!isYear && !(declared?.name === 'bigint' && operand.type.kind === 'double')) return operand;
+  const value = valueIfConstant(operand) ?? null;
+  if (value === null || isTemporal(operand.type)) return operand;
+  const number = isYear ? yearOfConstant(value, operand.type) : value;
+  if (typeof number === 'bigint') return constant(number, INTEGER);
+  const isWhole = typeof number === 'number' && Number.isInteger(number) && Math.abs(number) < 2 ** 63;
+  return isWhole ? constant(BigInt(number), INTEGER) : operand;
+}
+
+/** Two comparison types with the same key convert and compare alike. */
+export function keyOfType({ kind, collation, scale, isForComparison }: SqlType): string {
+  return `${kind} ${kind === 'double' && isForComparison ? scale : collation}`;
+}
+
+/**
+ * The types in which `IN` and `CASE` compare an operand with each item. Each pair has its own type, but all strings
+ * share one collation.
+ */
+export function comparisonTypes(
+  operand: SqlType,
+  items: readonly SqlType[],
+  operation: string,
+): { readonly types: readonly SqlType[]; readonly isPairwise: boolean } {
+  const distinct = [...new Set(items)];
+  const strings = isString(operand) ? distinct.filter(isString) : [];
+  const shared = strings.length > 1 ? stringComparisonType([operand, ...strings], operation) : undefined;
+  let isPairwise = true;
+  const typeOf = (item: SqlType): SqlType => {
+    const own = comparisonType(operand, item, operation);
+    if (shared === undefined || !isString(item)) return own;
+    if (own.collation === shared.collation && (shared.kind === 'text' || own.kind === 'binary')) return own;
+    isPairwise = false;
+    return shared;
+  };
+  const byItem = new Map(distinct.map((item) => [item, typeOf(item)]));
+  return { types: items.map((item) => byItem.get(item)!), isPairwise };
+}
+
+/** `CASE operand WHEN item …`: one condition for each item. They must be evaluated in their order. */
+export function equalsEach(
+  operand: Expression,
+  items: readonly Expression[],
+  operation: string,
+  session: SessionFacts,
+): readonly Expression[] {
+  const adapted = items.map((item) => adaptedTo(operand.type, item));
+  const { types } = comparisonTypes(
+    operand.type,
+    adapted.map(({ type }) => type),
+    operation,
+  );
+  const [first, again] = evaluatedOnce(operand);
+  return adapted.map((item, i) => comparedAs(types[i]!, '=', [i === 0 ? first : again, item], session));
+}
+
+/**
+ * The two comparisons of `BETWEEN`. They must be evaluated in their order.
+ * @returns `isPairwise`: whether each means the same as it would alone
+ */
+export function between(
+  operands: readonly Expression[],
+  session: SessionFacts,
+): { readonly above: Expression; readonly below: Expression; readonly isPairwise: boolean } {
+  const operand = operands[0]!;
+  const bounds = operands.slice(1).map((bound) => adaptedTo(operand.type, bound));
+  const pairs = comparisonTypes(
+    operand.type,
+    bounds.map(({ type }) => type),
+    'between',
+  );
+  const shared = typeOfRange(
+    operand.type,
+    bounds.map(({ type }) => type),
+    pairs.types,
+  );
+  const [first, again] = evaluatedOnce(operand);
+  const above = comparedAs(shared ?? pairs.types[0]!, '>=', [first, bounds[0]!], session);
+  const below = comparedAs(shared ?? pairs.types[1]!, '<=', [again, bounds[1]!], session);
+  return { above, below, isPairwise: shared === undefined && pairs.isPairwise };
+}
+
+/** The type for both bounds of `BETWEEN`, if they would otherwise be compared in different ways. */
+function typeOfRange(operand: SqlType, bounds: readonly SqlType[], pairs: readonly SqlType[]): SqlType | undefined {
+  if (isTemporal(operand) || [operand, ...bounds].some(({ kind }) => kind === 'null')) return undefined;
+  if (pairs[0]!.kind === pairs[1]!.kind || pairs.every(isExact) || pairs.every(isString)) return undefined;
+  return pairs.find(isTemporal) ?? DOUBLE;
+}
+
+/** The result of a test in three-valued logic. */
+export function valueOfTruth(truth: boolean | null): Value {
+  return truth === null ? null : booleanOf(truth);
+}

@@ -1,0 +1,152 @@
+/** As in MariaDB, a function returns NULL if its document is no JSON, or if its path is invalid. */
+import { SqlError } from '#kit/sql/errors';
+import { type Value, booleanOf } from '#kit/sql/value';
+import { UTF8MB4 } from '#sql/values/character-sets';
+import { toText } from '#sql/values/convert';
+import { type SqlType, TEXT } from '#sql/values/sql-type';
+
+import { type Expression, derived } from '../expression';
+import { type SqlFunction, strict, wrongCount } from '../functions/define-function';
+import { BOOLEAN, INT } from '../integer-types';
+import { tooComplex } from '../like-pattern';
+import { PRINTED, stringForm } from '../strings';
+import { canWarn, warn } from '../warnings';
+import { parsePath } from './json-path';
+import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from './json-text';
+
+type Path = NonNullable<ReturnType<typeof parsePath>>;
+
+/**
+ * Defines a function of documents, which are followed by paths.
+ * @param compute receives the path `$` if the call has none
+ */
+function ofDocuments(
+  documents: number,
+  count: SqlFunction['count'],
+  type: SqlType | ((operands: readonly Expression[]) => SqlType),
+  compute: (documents: readonly Json[], paths: readonly Path[]) => Value,
+): SqlFunction {
+  return {
+    count,
+    call(operands, session, name) {
+      const invalid = (code: number, what: string): null =>
+        warn(session, new SqlError(code, 'HY000', `Syntax error in JSON ${what} in function '${name.toLowerCase()}'`));
+      const parsed = (...texts: string[]): Value => {
+        const values = texts.slice(0, documents).map(parseJson);
+        const paths = (texts.length > documents ? texts.slice(documents) : ['$']).map(parsePath);
+        if (values.includes(undefined)) return invalid(4038, 'text');
+        return paths.includes(undefined) ? invalid(4042, 'path') : compute(values as Json[], paths as Path[]);
+      };
+      return canWarn(strict(['text'] as 'text'[], type, parsed).call(operands, session, name), session);
+    },
+  };
+}
+
+/** Defines a function of the first value that a path selects. */
+function atPath(
+  count: SqlFunction['count'],
+  type: Parameters<typeof ofDocuments>[2],
+  compute: (json: Json) => Value,
+): SqlFunction {
+  return ofDocuments(1, count, type, ([json], [path]) => {
+    const [found] = path!.select(json!);
+    return found === undefined ? null : compute(found);
+  });
+}
+
+/** A part of a document has the collation of the document. */
+function textLike([document]: readonly Expression[]): SqlType {
+  return document!.type.kind === 'text' ? stringForm([document!], 'json').type : TEXT;
+}
+
+function typeName(json: Json): string {
+  if (typeof json !== 'string') return json.keys === undefined ? 'ARRAY' : 'OBJECT';
+  if (json[0] === '"') return 'STRING';
+  if (json === 'null') return 'NULL';
+  return json === 'true' || json === 'false' ? 'BOOLEAN' : json.includes('.') ? 'DOUBLE' : 'INTEGER';
+}
+
+const CONTAINS_STEPS_MAX = 2_000_000;
+
+function contains(document: Json, candidate: Json): boolean {
+  let steps = 0;
+  const isIn = (outer: Json, inner: Json): boolean => {
+    if (++steps > CONTAINS_STEPS_MAX) throw tooComplex('JSON_CONTAINS');
+    if (typeof outer === 'string') return typeof inner === 'string' && areEqual(outer, inner);
+    const { items, keys } = outer;
+    if (keys === undefined) {
+      const wanted = typeof inner !== 'string' && inner.keys === undefined ? inner.items : [inner];
+      return wanted.every((each) => items.some((item) => isIn(item, each)));
+    }
+    if (typeof inner === 'string' || inner.keys === undefined) return false;
+    return inner.keys.every((key, i) => keys.some((own, at) => isIn(own, key) && isIn(items[at]!, inner.items[i]!)));
+  };
+  return isIn(document, candidate);
+}
+
+function areEqual(left: string, right: string): boolean {
+  if (left[0] === '"' || right[0] === '"') return left[0] === right[0] && unquoted(left) === unquoted(right);
+  return left === right || (/[.eE]/.test(left + right) && Number(left) === Number(right));
+}
+
+/** Defines a function that builds a document from any values. */
+function building(print: (values: readonly Value[], types: readonly SqlType[]) => string, multipleOf = 1): SqlFunction {
+  return {
+    count: [0, Infinity],
+    call(operands, _, name) {
+      if (operands.length % multipleOf !== 0) throw wrongCount(name);
+      const types = operands.map(({ type }) => type);
+      return derived(JSON_TYPE, operands, (row) =>
+        print(
+          operands.map(({ evaluate }) => evaluate(row)),
+          types,
+        ),
+      );
+    },
+  };
+}
+
+function printObject(values: readonly Value[], types: readonly SqlType[]): string {
+  const members = Array.from({ length: values.length / 2 }, (_, i) => {
+    const key = JSON.stringify(toText(values[2 * i] ?? '', types[2 * i]));
+    return `${key}: ${jsonOfValue(values[2 * i + 1]!, types[2 * i + 1]!)}`;
+  });
+  return `{${members.join(', ')}}`;
+}
+
+export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
+  JSON_VALID: strict(['value'], BOOLEAN, (value) => {
+    const text = value instanceof Uint8Array ? UTF8MB4.decode(value) : toText(value);
+    return booleanOf(text !== undefined && parseJson(text) !== undefined);
+  }),
+  JSON_EXTRACT: ofDocuments(
+    1,
+    [2, Infinity],
+    (operands) => ({ ...textLike(operands), declared: { name: 'json' } }),
+    ([json], paths) => {
+      const items = paths.flatMap(({ select }) => select(json!));
+      if (items.length === 0) return null;
+      return printJson(paths.length > 1 || paths[0]!.hasWildcard ? { items } : items[0]!);
+    },
+  ),
+  JSON_VALUE: atPath([2, 2], textLike, (json) => {
+    if (typeof json !== 'string' || json === 'null') return null;
+    return json === 'true' ? '1' : json === 'false' ? '0' : unquoted(json);
+  }),
+  JSON_UNQUOTE: strict(['text'], TEXT, (text) => {
+    const json = text.trimStart()[0] === '"' ? parseJson(text) : undefined;
+    return typeof json === 'string' ? unquoted(json) : text;
+  }),
+  JSON_QUOTE: strict(['value'], TEXT, (value) => (typeof value === 'string' ? JSON.stringify(value) : null)),
+  JSON_TYPE: atPath([1, 1], PRINTED, typeName),
+  JSON_LENGTH: atPath([1, 2], INT, (json) => (typeof json === 'string' ? 1n : BigInt(json.items.length))),
+  JSON_KEYS: atPath([1, 2], JSON_TYPE, (json) =>
+    typeof json === 'string' || json.keys === undefined ? null : printJson({ items: [...new Set(json.keys)] }),
+  ),
+  JSON_CONTAINS: ofDocuments(2, [2, 3], BOOLEAN, ([json, candidate], [path]) => {
+    const [found] = path!.hasWildcard ? [] : path!.select(json!);
+    return found === undefined ? null : booleanOf(contains(found, candidate!));
+  }),
+  JSON_ARRAY: building((values, types) => `[${values.map((value, i) => jsonOfValue(value, types[i]!)).join(', ')}]`),
+  JSON_OBJECT: building(printObject, 2),
+};

@@ -1,0 +1,60 @@
+/** JSON paths, such as `$.items[0].name`. */
+import { type Json, parseJson, unquoted } from './json-text';
+
+/** One step of a path. It returns the values that it selects in a value. */
+type Step = (json: Json) => readonly Json[];
+
+const STEP = /\s*(?:(\*\*)|\.\s*(\*|"(?:[^"\\]|\\.)*"|[^\s.[*"]+)|\[\s*(\*|[^\]]*?)\s*\])/y;
+const INDEX = /^(?:(\d+)|last(?:\s*-\s*(\d+))?|-(\d+))$/;
+const PATH_LENGTH_MAX = 1_000;
+
+/** @returns `undefined` if the text is no path */
+export function parsePath(text: string): { readonly select: Step; readonly hasWildcard: boolean } | undefined {
+  const path = text.trim();
+  if (path[0] !== '$' || path.length > PATH_LENGTH_MAX || path.endsWith('**')) return undefined;
+  const steps: Step[] = [];
+  let [hasWildcard, hasDescendants] = [false, false];
+  for (let at = 1; at < path.length;) {
+    STEP.lastIndex = at;
+    const [all, anyDepth, key, index] = STEP.exec(path) ?? [];
+    if (all === undefined || (anyDepth !== undefined && hasDescendants)) return undefined;
+    const step = anyDepth !== undefined ? descendants : key !== undefined ? member(key) : elements(index!);
+    if (step === undefined) return undefined;
+    steps.push(step);
+    hasDescendants ||= anyDepth !== undefined;
+    hasWildcard ||= hasDescendants || key === '*' || /\*|to/.test(index ?? '');
+    at += all.length;
+  }
+  return { select: (json) => steps.reduce<readonly Json[]>((found, step) => found.flatMap(step), [json]), hasWildcard };
+}
+
+/** The values inside a value, and then the value itself. */
+function descendants(json: Json): readonly Json[] {
+  return typeof json === 'string' ? [] : [...json.items.flatMap(descendants), json];
+}
+
+function member(key: string): Step | undefined {
+  if (key[0] === '"' && parseJson(key) === undefined) return undefined;
+  const name = unquoted(key);
+  return (json) => {
+    if (typeof json === 'string' || json.keys === undefined) return [];
+    const position = json.keys.findIndex((each) => unquoted(each) === name);
+    return key === '*' ? json.items : position < 0 ? [] : [json.items[position]!];
+  };
+}
+
+/** `[*]`, `[2]`, `[last - 1]` or `[1 to 3]`. For an index, a value that is no array counts as an array of one value. */
+function elements(index: string): Step | undefined {
+  const isArray = (json: Json): json is Exclude<Json, string> => typeof json !== 'string' && json.keys === undefined;
+  if (index === '*') return (json) => (isArray(json) ? json.items : []);
+  const bounds = index.split(/\s+to\s+/).map((bound) => INDEX.exec(bound));
+  if (bounds.length > 2 || bounds.includes(null)) return undefined;
+  return (json) => {
+    const items = isArray(json) ? json.items : [json];
+    const [from, to = from] = bounds.map((bound) => {
+      const [, fromStart, beforeLast = 0, fromEnd = 1] = bound!;
+      return fromStart === undefined ? items.length - Number(fromEnd) - Number(beforeLast) : Number(fromStart);
+    });
+    return to! < 0 ? [] : items.slice(Math.max(0, from!), to! + 1);
+  };
+}

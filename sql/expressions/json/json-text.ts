@@ -1,0 +1,101 @@
+/** Parses and prints JSON. `JSON.parse` would round large numbers, and would sort keys that look like integers. */
+import type { Value } from '#kit/sql/value';
+import { toText } from '#sql/values/convert';
+import { Coercibility, type SqlType, isExact } from '#sql/values/sql-type';
+
+import { BOOLEAN } from '../integer-types';
+
+/** A scalar is its text as written: a string has its quotes. So has a key. */
+export type Json = string | { readonly items: readonly Json[]; readonly keys?: readonly string[] };
+
+export const JSON_TYPE: SqlType = { kind: 'text', coercibility: Coercibility.COERCIBLE, declared: { name: 'json' } };
+
+/** MariaDB's limit for nested arrays and objects. */
+const DEPTH_MAX = 31;
+
+const SPACE = /[ \t\r\n]*/y;
+const WORD = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
+const PLAIN_CHARACTERS = /[ !#-[\]-\uffff]*/y;
+const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y;
+
+class JsonParser {
+  private at = 0;
+
+  constructor(private readonly text: string) {}
+
+  document(): Json | undefined {
+    const found = this.value(0);
+    this.skip(SPACE);
+    return this.at === this.text.length ? found : undefined;
+  }
+
+  private value(depth: number): Json | undefined {
+    const isObject = this.accept('{');
+    if (!isObject && !this.accept('[')) return this.scalar();
+    if (depth === DEPTH_MAX) return undefined;
+    const [items, keys, end]: [Json[], string[], string] = [[], [], isObject ? '}' : ']'];
+    while (!this.accept(end)) {
+      if (items.length > 0 && !this.accept(',')) return undefined;
+      if (isObject) {
+        const key = this.scalar();
+        if (key?.[0] !== '"' || !this.accept(':')) return undefined;
+        keys.push(key);
+      }
+      const item = this.value(depth + 1);
+      if (item === undefined) return undefined;
+      items.push(item);
+    }
+    return isObject ? { items, keys } : { items };
+  }
+
+  private scalar(): string | undefined {
+    this.skip(SPACE);
+    const start = this.at;
+    if (!this.accept('"')) return this.skip(WORD) ? this.text.slice(start, this.at) : undefined;
+    do this.skip(PLAIN_CHARACTERS);
+    while (this.skip(ESCAPE));
+    return this.text[this.at++] === '"' ? this.text.slice(start, this.at) : undefined;
+  }
+
+  private accept(symbol: string): boolean {
+    this.skip(SPACE);
+    const isNext = this.text[this.at] === symbol;
+    if (isNext) this.at++;
+    return isNext;
+  }
+
+  private skip(pattern: RegExp): boolean {
+    pattern.lastIndex = this.at;
+    const isNext = pattern.test(this.text);
+    if (isNext) this.at = pattern.lastIndex;
+    return isNext;
+  }
+}
+
+/** @returns `undefined` if the text is no JSON */
+export function parseJson(text: string): Json | undefined {
+  return new JsonParser(text).document();
+}
+
+export function printJson(json: Json): string {
+  if (typeof json === 'string') return json;
+  const { items, keys } = json;
+  if (keys === undefined) return `[${items.map(printJson).join(', ')}]`;
+  return `{${items.map((item, i) => `${keys[i]}: ${printJson(item)}`).join(', ')}}`;
+}
+
+/** The text of a scalar: a string without its quotes and escapes. A surrogate without its partner keeps its escape. */
+export function unquoted(scalar: string): string {
+  if (scalar[0] !== '"') return scalar;
+  if (!scalar.includes('\\')) return scalar.slice(1, -1);
+  const text = JSON.parse(scalar) as string;
+  return /[\ud800-\udfff]/u.test(text) ? scalar : text;
+}
+
+/** An SQL value as JSON. A text becomes a string, unless its type is JSON. */
+export function jsonOfValue(value: Value, type: SqlType): string {
+  if (value === null) return 'null';
+  if (type === BOOLEAN) return value === 0n ? 'false' : 'true';
+  const text = toText(value, type);
+  return isExact(type) || type.kind === 'double' || type.declared?.name === 'json' ? text : JSON.stringify(text);
+}

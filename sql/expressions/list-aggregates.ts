@@ -1,0 +1,117 @@
+/** The aggregates that list the values of a group: `GROUP_CONCAT` and `JSON_ARRAYAGG`. */
+import { Decimal } from '#kit/sql/decimal';
+import { SqlError } from '#kit/sql/errors';
+import type { Row, Value } from '#kit/sql/value';
+import { hashKeyOf, orderOfRows } from '#sql/values/compare';
+import { toBinary } from '#sql/values/convert';
+import { type SqlType, TEXT } from '#sql/values/sql-type';
+
+import type { SessionFacts } from './compile-context';
+import type { Expression } from './expression';
+import { JSON_TYPE, jsonOfValue } from './json/json-text';
+import { stringForm } from './strings';
+import { warn } from './warnings';
+
+const LIST_BYTES_MAX = 64 * 1024 * 1024;
+const ITEM_OVERHEAD_BYTES = 64;
+
+type Keep = (bytes: number) => void;
+
+interface ListAggregate {
+  readonly type: SqlType;
+  readonly operands: readonly Expression[];
+  start(keep?: Keep): { add(row: Row): void; result(): Value };
+}
+
+/** One sort key of `GROUP_CONCAT(… ORDER BY …)`. */
+export interface OrderedBy {
+  readonly expression: Expression;
+  readonly isDescending: boolean;
+}
+
+export function isNew(seen: Set<string>, key: string, keep?: Keep): boolean {
+  if (seen.has(key)) return false;
+  keep?.(key.length + ITEM_OVERHEAD_BYTES);
+  seen.add(key);
+  return true;
+}
+
+/** Returns a function whose results are equal for lists of values that `DISTINCT` treats as equal. */
+export function distinctKeyOf(operands: readonly Expression[]): (values: Row) => string {
+  const keys = operands.map(({ type }) => hashKeyOf(type));
+  const shown = (value: Value, i: number): Value =>
+    value instanceof Decimal ? value.round(operands[i]!.type.scale ?? 0) : value;
+  return (values) => values.map((value, i) => keys[i]!(shown(value, i))).join('');
+}
+
+/** How an aggregate prints the values of its group as one text. */
+interface ListFormat {
+  readonly type: SqlType;
+  /** @returns `undefined` to skip the row */
+  item(values: Row): string | undefined;
+  join(items: readonly string[]): Value;
+}
+
+export function concatenation(operands: readonly Expression[], separator: string, session?: SessionFacts): ListFormat {
+  const { type, read, write, collation } = stringForm(operands, 'group_concat');
+  const bytesMax = Math.min(LIST_BYTES_MAX, Number(session?.variable('group_concat_max_len', true) ?? Infinity));
+  const between = read(separator, TEXT);
+  return {
+    type,
+    item: (values) =>
+      values.includes(null) ? undefined : values.map((value, i) => read(value!, operands[i]!.type)).join(''),
+    join(items) {
+      let [count, length] = [0, -between.length];
+      while (count < items.length && length <= bytesMax) length += between.length + items[count++]!.length;
+      const all = write(items.slice(0, count).join(between))!;
+      if (length * collation.characterSet.bytesPerCharacterMax <= bytesMax) return all;
+      const bytes = toBinary(all, type);
+      if (bytes.length <= bytesMax) return all;
+      if (session !== undefined) warn(session, new SqlError(1260, 'HY000', `Row ${count} was cut by GROUP_CONCAT()`));
+      if (type.kind === 'binary') return bytes.slice(0, bytesMax);
+      // The cut must not divide a character.
+      for (let end = bytesMax; ; end--) {
+        const text = collation.characterSet.decode(bytes.subarray(0, end));
+        if (text !== undefined) return text;
+      }
+    },
+  };
+}
+
+export function jsonArray(type: SqlType): ListFormat {
+  return { type: JSON_TYPE, item: ([value]) => jsonOfValue(value!, type), join: (items) => `[${items.join(',')}]` };
+}
+
+export function listing(
+  operands: readonly Expression[],
+  order: readonly OrderedBy[],
+  isDistinct: boolean,
+  format: ListFormat,
+): ListAggregate {
+  const compare = orderOfRows(
+    order.map(({ expression, isDescending }, slot) => ({ slot, type: expression.type, isDescending })),
+  );
+  const keyOf = distinctKeyOf(operands);
+  return {
+    type: format.type,
+    operands: [...operands, ...order.map(({ expression }) => expression)],
+    start(keep) {
+      const found: { readonly text: string; readonly keys: readonly Value[] }[] = [];
+      const seen = new Set<string>();
+      return {
+        add(row) {
+          const values = operands.map(({ evaluate }) => evaluate(row));
+          const text = format.item(values);
+          if (text === undefined || (isDistinct && !isNew(seen, keyOf(values), keep))) return;
+          keep?.(text.length + ITEM_OVERHEAD_BYTES * (1 + order.length));
+          found.push({ text, keys: order.map(({ expression }) => expression.evaluate(row)) });
+        },
+        result() {
+          if (found.length === 0) return null;
+          found.sort((left, right) => compare(left.keys, right.keys));
+          return format.join(found.map(({ text }) => text));
+        },
+      };
+    },
+  };
+}

@@ -1,0 +1,130 @@
+/** `IN`, for values and for rows. Constants and the results of subqueries are looked up in hash sets. */
+import type { Row } from '#kit/sql/value';
+import { hashKeyOf } from '#sql/values/compare';
+import type { SqlType } from '#sql/values/sql-type';
+
+import { adaptedTo, comparable, comparisonTypes, keyOfType, valueOfTruth } from './comparisons';
+import type { SessionFacts } from './compile-context';
+import { type Expression, derived, evaluatedOnce, valueIfConstant } from './expression';
+import { BOOLEAN } from './integer-types';
+import { checkRepertoire } from './strings';
+
+/** The hash keys of the values of a row. `null` stands for NULL. */
+type Keys = readonly (string | null)[];
+
+/** A set of rows whose values are already converted to the types of the comparison. */
+export class RowSet {
+  private readonly hashKeys: readonly ReturnType<typeof hashKeyOf>[];
+  private readonly complete = new Map<string, Keys>();
+  private readonly withNulls = new Map<string, Keys>();
+
+  constructor(types: readonly SqlType[]) {
+    this.hashKeys = types.map(hashKeyOf);
+  }
+
+  add(row: Row): void {
+    const keys = this.keysOf(row);
+    if (keys.includes(null)) this.withNulls.set(JSON.stringify(keys), keys);
+    else this.complete.set(keys.join(''), keys);
+  }
+
+  /** @returns `null` if no row is equal, but one would be with other values in place of the NULLs */
+  has(row: Row): boolean | null {
+    const keys = this.keysOf(row);
+    const hasNull = keys.includes(null);
+    if (!hasNull && this.complete.has(keys.join(''))) return true;
+    for (const other of this.withNulls.values()) if (canBeEqual(keys, other)) return null;
+    if (hasNull) for (const other of this.complete.values()) if (canBeEqual(keys, other)) return null;
+    return false;
+  }
+
+  /** Compares two rows that need not be in the set. */
+  areEqual(left: Row, right: Row): boolean | null {
+    const [first, second] = [this.keysOf(left), this.keysOf(right)];
+    return canBeEqual(first, second) && (first.includes(null) || second.includes(null) ? null : true);
+  }
+
+  private keysOf(row: Row): Keys {
+    return this.hashKeys.map((keyOf, i) => (row[i] === null ? null : keyOf(row[i]!)));
+  }
+}
+
+function canBeEqual(left: Keys, right: Keys): boolean {
+  return left.every((key, i) => key === null || right[i] === null || key === right[i]);
+}
+
+/** The items of a list that are compared with the operand in the same types. */
+interface Group {
+  readonly operand: readonly Expression[];
+  readonly constants: RowSet;
+  readonly others: (readonly Expression[])[];
+}
+
+/**
+ * `operand IN (…)`. If nothing matches and the list contains a NULL, the result is NULL.
+ * @param operand the values of a row, or a single value
+ * @param list the values of all items, one item after the other
+ * @returns `isPairwise`: whether it means the same as comparisons with each item
+ */
+export function isIn(
+  operand: readonly Expression[],
+  list: readonly Expression[],
+  session: SessionFacts,
+): { readonly condition: Expression; readonly isPairwise: boolean } {
+  const width = operand.length;
+  const items = list.map((item, i) => adaptedTo(operand[i % width]!.type, item));
+  const columns = operand.map(({ type }, column) =>
+    comparisonTypes(
+      type,
+      items.filter((_, i) => i % width === column).map((item) => item.type),
+      'in',
+    ),
+  );
+  const loaded = operand.map(evaluatedOnce);
+  const groups = new Map<string, Group>();
+  for (let i = 0; i < items.length / width; i++) {
+    const types = columns.map((column) => column.types[i]!);
+    const key = types.map(keyOfType).join();
+    if (!groups.has(key))
+      groups.set(key, {
+        operand: types.map((type, at) => comparable(type, loaded[at]![1], session)),
+        constants: new RowSet(types),
+        others: [],
+      });
+    const item = types.map((type, at) => {
+      checkRepertoire(type, [operand[at]!, items[i * width + at]!], 'in');
+      return comparable(type, items[i * width + at]!, session);
+    });
+    const values = item.map(valueIfConstant);
+    if (values.includes(undefined)) groups.get(key)!.others.push(item);
+    else groups.get(key)!.constants.add(values as Row);
+  }
+  const all = [...groups.values()];
+  const operands = [...operand, ...all.flatMap((group) => [...group.operand, ...group.others.flat()])];
+  const condition = derived(BOOLEAN, operands, (row) => {
+    for (const [first] of loaded) first.evaluate(row);
+    return valueOfTruth(findIn(all, row));
+  });
+  const isPairwise = columns.every((column) => column.isPairwise);
+  if (width > 1 || !isPairwise) return { condition, isPairwise };
+  return { condition: { ...condition, test: { kind: 'in', operand: operand[0]!, list: items } }, isPairwise };
+}
+
+function findIn(groups: readonly Group[], row: Row): boolean | null {
+  let found: boolean | null = false;
+  for (const { operand, constants, others } of groups) {
+    const values = operand.map(({ evaluate }) => evaluate(row));
+    for (let i = -1; i < others.length; i++) {
+      const isEqual =
+        i < 0
+          ? constants.has(values)
+          : constants.areEqual(
+              values,
+              others[i]!.map(({ evaluate }) => evaluate(row)),
+            );
+      if (isEqual === true) return true;
+      if (isEqual === null) found = null;
+    }
+  }
+  return found;
+}

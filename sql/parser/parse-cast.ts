@@ -1,0 +1,80 @@
+/** The targets of `CAST` and `CONVERT`. Their names differ from those of the types of columns. */
+import { PRECISION_MAX, SCALE_MAX } from '#kit/sql/decimal';
+import { SqlError } from '#kit/sql/errors';
+import { UTF8MB3, characterSetNamed } from '#sql/values/character-sets';
+import {
+  BINARY_COLLATION,
+  type Collation,
+  collationField,
+  collationNamed,
+  defaultCollationOf,
+} from '#sql/values/collations';
+import { BINARY, DATE, DOUBLE, INTEGER, type SqlType, TEXT, UNSIGNED, decimalType } from '#sql/values/sql-type';
+
+import type { ExpressionNode } from './ast';
+import type { TokenStream } from './token-stream';
+
+export function parseCastTarget(operand: ExpressionNode, tokens: TokenStream): ExpressionNode {
+  const { word, text } = tokens.take();
+  const [first, second] = tokens.isNext('(') ? tokens.inParentheses(() => tokens.list(() => tokens.wholeNumber())) : [];
+  const to = (type: SqlType, length?: number): ExpressionNode => ({
+    kind: 'cast',
+    operand,
+    type,
+    ...(length !== undefined && { length }),
+  });
+  if (word === 'DECIMAL' || word === 'DEC' || word === 'NUMERIC')
+    return to(checkedDecimal(first || 10, second ?? 0), first || 10);
+  if (second !== undefined) throw tokens.unsupported(`CAST AS ${text} with two sizes`);
+  if (word === 'BINARY') return to(BINARY, first);
+  if (word === 'NCHAR') return to(typeOf(defaultCollationOf(UTF8MB3)), first);
+  if (word === 'CHAR' || word === 'CHARACTER' || word === 'VARCHAR')
+    return parseCharacterSet(tokens, (type) => to(type, first));
+  if (word === 'DATETIME' || word === 'TIME') {
+    if ((first ?? 0) > 6) throw new SqlError(1426, '42000', `Too-big precision ${first}. Maximum is 6.`);
+    return to({ kind: word === 'TIME' ? 'time' : 'datetime', scale: first ?? 0 });
+  }
+  const type = WITHOUT_SIZE[word];
+  if (type === undefined || first !== undefined)
+    throw tokens.unsupported(`CAST AS ${text}${type ? ' with a size' : ''}`);
+  if (word.endsWith('SIGNED')) tokens.acceptOneOf('INTEGER', 'INT');
+  if (word === 'DOUBLE') tokens.accept('PRECISION');
+  return to(type);
+}
+
+const WITHOUT_SIZE: Readonly<Record<string, SqlType>> = {
+  SIGNED: INTEGER,
+  INTEGER,
+  INT: INTEGER,
+  UNSIGNED,
+  DOUBLE,
+  REAL: DOUBLE,
+  FLOAT: { kind: 'double', declared: { name: 'float' } },
+  DATE,
+  JSON: { kind: 'text', declared: { name: 'json' } },
+};
+
+function checkedDecimal(precision: number, scale: number): SqlType {
+  if (scale > precision) throw new SqlError(1427, '42000', 'For decimal(M,D), M must be >= D');
+  if (precision > PRECISION_MAX)
+    throw new SqlError(1426, '42000', `Too-big precision ${precision}. Maximum is ${PRECISION_MAX}.`);
+  if (scale > SCALE_MAX) throw new SqlError(1425, '42000', `Too big scale ${scale}. Maximum is ${SCALE_MAX}.`);
+  return decimalType(scale);
+}
+
+/** Without a character set, the type is `TEXT` itself, which stands for the collation of the connection. */
+function parseCharacterSet(tokens: TokenStream, to: (type: SqlType) => ExpressionNode): ExpressionNode {
+  const hasSet = tokens.accept('CHARACTER', 'SET') || tokens.accept('CHARSET');
+  const set = hasSet ? characterSetNamed(tokens.take().text) : undefined;
+  if (tokens.accept('COLLATE')) return to(typeOf(collationNamed(tokens.take().text, set)));
+  return to(set === undefined ? TEXT : typeOf(defaultCollationOf(set)));
+}
+
+/** Parses the character set after `USING`. */
+export function parseUsing(operand: ExpressionNode, tokens: TokenStream): ExpressionNode {
+  return { kind: 'cast', operand, type: typeOf(defaultCollationOf(characterSetNamed(tokens.take().text))) };
+}
+
+function typeOf(collation: Collation): SqlType {
+  return collation === BINARY_COLLATION ? BINARY : { kind: 'text', ...collationField(collation) };
+}
