@@ -95,7 +95,7 @@ test(
   }),
 );
 
-test('views, collations and constraints come with the tables, and a statement that was under way is undone', async () => {
+test('views, collations and constraints come with the tables, and an unfinished statement is undone', async () => {
   const clock = new VirtualClock();
   const run = async (): Promise<void> => {
     const source = await cluster(clock, [

@@ -20,7 +20,7 @@ import { raiseCounter } from './counters';
 import type { DefinitionContext } from './definition-context';
 import { type Constraints, TableCopy, validateTable } from './existing-rows';
 import { Notes, alreadyExists, baseTableNamed, databaseNamed, isTaken } from './names';
-import { checkKeptForeignKeys, familyOf, withChildrenFollowing } from './related-tables';
+import { checkKeptForeignKeys, familyOf, gainsChildren, withChildrenFollowing } from './related-tables';
 import { type Plan, requireIdle, runPlan, withNewIndex } from './run-plan';
 import { withRowsDeleted } from './tables';
 
@@ -167,7 +167,9 @@ class TableAlteration {
     const sole = counter === undefined ? this.soleStep(indexes) : undefined;
     if (sole !== undefined) return { publish: () => sole };
     const constraints = this.newConstraints();
-    const blocksWrites = constraints.foreignKeys.length + constraints.checks.length > 0;
+    const blocksWrites =
+      constraints.foreignKeys.length + constraints.checks.length > 0 ||
+      gainsChildren(schema, this.withDefinition(schema, next), old.id);
     let checked = 0;
     const work = async (): Promise<void> => {
       checked = await validateTable(context, this.withDefinition(schema, next), next, constraints);

@@ -22,6 +22,20 @@ export function referencesTo({ tables }: Schema, table: Table): Reference[] {
     .flatMap((child) => (child.foreignKeys ?? []).filter((key) => refersTo(key, table)).map((key) => ({ child, key })));
 }
 
+export function describeReference({ child, key }: Reference): string {
+  return `'${key.name}' of table '${child.database}.${child.name}'`;
+}
+
+/** Whether a new name makes a table the parent of foreign keys that had none. */
+export function gainsChildren(before: Schema, after: Schema, tableId: number): boolean {
+  const countIn = (schema: Schema): number =>
+    referencesTo(
+      schema,
+      schema.tables.find(({ id }) => id === tableId)!,
+    ).length;
+  return countIn(after) > countIn(before);
+}
+
 /** The ids of the existing parents of a table, without itself. */
 export function parentsOf(schema: Schema, { id, foreignKeys = [] }: Table): number[] {
   const ids = foreignKeys.flatMap(({ parent }) => findTable(schema, parent.database, parent.name)?.id ?? []);
@@ -96,7 +110,7 @@ export function checkKeptForeignKeys(schema: Schema, old: Table, next: Table): v
 
 function checkParent(old: Table, next: Table, { child, key }: Reference): void {
   const ids = key.parent.columns.flatMap((name) => findColumn(old, name) ?? []);
-  const place = `a foreign key constraint '${key.name}' of table '${child.database}.${child.name}'`;
+  const place = `a foreign key constraint ${describeReference({ child, key })}`;
   const dropped = ids.find((id) => !next.order.includes(id) && old.primaryKey.includes(id));
   if (dropped !== undefined)
     throw new SqlError(1829, 'HY000', `Cannot drop column '${old.columns[dropped]!.name}': needed in ${place}`);

@@ -133,6 +133,18 @@ test(
   }),
 );
 
+test(
+  'a copy waits for a transaction that has written the table',
+  beside(async ({ first, second }, clock) => {
+    await second.run('BEGIN');
+    await second.run('INSERT INTO t VALUES (3, 9, 0)');
+    const copied = first.run('ALTER TABLE t MODIFY v CHAR(1)');
+    await clock.sleep(500);
+    await second.run('COMMIT');
+    expect(await copied).toBe('3');
+  }),
+);
+
 test.each(['INSERT INTO t VALUES (3, 9, 0)', 'DELETE FROM p WHERE id = 5'])(
   'a new foreign key sees the open transaction of another node that runs %s',
   (write) =>

@@ -17,7 +17,15 @@ import { checkForeignKeys, checkName, defineTable } from '#sql/table-definition/
 import { raiseCounter } from './counters';
 import type { DefinitionContext } from './definition-context';
 import { Notes, alreadyExists, baseTableNamed, databaseNamed, isTaken } from './names';
-import { familyOf, parentsOf, referencesTo, renamedTable, withChildrenFollowing } from './related-tables';
+import {
+  describeReference,
+  familyOf,
+  gainsChildren,
+  parentsOf,
+  referencesTo,
+  renamedTable,
+  withChildrenFollowing,
+} from './related-tables';
 import { type Plan, type Preparation, excused, requireIdle } from './run-plan';
 
 type Node<Kind> = Extract<DefinitionNode, { kind: Kind }>;
@@ -110,11 +118,10 @@ export function withoutTables({ node, settings }: DefinitionContext, schema: Sch
   const left = tables.reduce((before, table) => withRowsDeleted(before, table, node.id), schema);
   const [reference] = settings.checksForeignKeys ? tables.flatMap((table) => referencesTo(left, table)) : [];
   if (reference === undefined) return left;
-  const { child, key } = reference;
   throw new SqlError(
     1451,
     '23000',
-    `Cannot delete or update a parent row: a foreign key constraint fails ('${key.name}' of table '${child.database}.${child.name}')`,
+    `Cannot delete or update a parent row: a foreign key constraint fails (${describeReference(reference)})`,
   );
 }
 
@@ -132,11 +139,10 @@ export function truncate(
   const old = tableNamed(schema, databaseOf(name), name.name);
   const [reference] = settings.checksForeignKeys ? referencesTo(schema, old) : [];
   if (reference !== undefined) {
-    const { child, key } = reference;
     throw new SqlError(
       1701,
       '42000',
-      `Cannot truncate a table referenced in a foreign key constraint ('${key.name}' of table '${child.database}.${child.name}')`,
+      `Cannot truncate a table referenced in a foreign key constraint (${describeReference(reference)})`,
     );
   }
   const family = familyOf(schema, old);
@@ -150,8 +156,18 @@ export function truncate(
   };
 }
 
-export function renameTables(context: DefinitionContext, schema: Schema, { renames }: Node<'renameTables'>): Plan {
-  const renamed = renames.reduce((before, { from, to }) => {
+export function renameTables(context: DefinitionContext, schema: Schema, node: Node<'renameTables'>): Plan {
+  const renamed = withRenames(context, schema, node);
+  const moved = renamed.tables.filter((table, i) => table !== schema.tables[i]);
+  const isAnnounced = moved.some((table) => gainsChildren(schema, renamed, table.id));
+  return {
+    preparation: announcement(isAnnounced ? [...new Set(moved.flatMap((table) => familyOf(renamed, table)))] : []),
+    publish: (newest) => (newest === schema ? renamed : withRenames(context, newest, node)),
+  };
+}
+
+function withRenames(context: DefinitionContext, schema: Schema, { renames }: Node<'renameTables'>): Schema {
+  return renames.reduce((before, { from, to }) => {
     const database = context.databaseOf(from);
     const old = findView(before, database, from.name) ?? tableNamed(before, database, from.name);
     const place = { database: databaseNamed(before, context.databaseOf(to)), name: to.name };
@@ -161,7 +177,6 @@ export function renameTables(context: DefinitionContext, schema: Schema, { renam
     if (isTaken(before, place.database, to.name) && !onlyChangesCase) throw alreadyExists(to.name);
     return 'query' in old ? withRenamedView(before, old, place) : withRenamedTable(before, old, place);
   }, schema);
-  return { publish: () => renamed };
 }
 
 function withRenamedView(schema: Schema, old: View, place: Pick<View, 'database' | 'name'>): Schema {
