@@ -58,6 +58,8 @@ function checkRows(check: () => void): void {
 export class TableRows implements ChangeLines {
   /** The key range in which the table's rows are stored. */
   readonly range: KeyRange;
+  /** Whether `ALTER TABLE` has copied the rows to another key range. */
+  private isCopied = false;
 
   constructor(
     private readonly client: TransactionClient,
@@ -72,9 +74,21 @@ export class TableRows implements ChangeLines {
     const { tables } = decodeSchema(await this.client.getNewest(SCHEMA_KEY));
     // If the table was dropped, keep its last definition: the deletions of its rows still have to be decoded.
     this.table = tables.find(({ id }) => id === this.table.id) ?? this.table;
+    const { id, firstId = id } = this.table;
+    this.isCopied = tables.some((other) => other.firstId === firstId && other.id !== id);
+  }
+
+  /** @throws UsageError if a deletion only removes the old version of a row that `ALTER TABLE` has copied */
+  private async checkNotCopied(deletedAt: bigint): Promise<void> {
+    const { tables } = decodeSchema(await (await this.client.beginAt(deletedAt)).get(SCHEMA_KEY));
+    if (tables.some(({ id }) => id === this.table.id)) return;
+    throw new UsageError(
+      `ALTER TABLE has copied ${this.table.name}. Start the changefeed again: it then prints all rows in their new form.`,
+    );
   }
 
   async lineOf({ key, value, commitTimestamp }: Change): Promise<string> {
+    if (this.isCopied && value === undefined) await this.checkNotCopied(commitTimestamp);
     const row = value ?? (await this.before(key, commitTimestamp));
     const { database, name } = this.table;
     const shownRow = row === undefined ? null : this.show(row);
