@@ -7,8 +7,10 @@ import { acceptIgnored } from './ignored';
 import { parseLiteral } from './parse-literal';
 import { parseClause, parseLimit, parseSources } from './parse-query';
 
-/** Parses `INSERT` and `REPLACE`. */
-export function parseInsert(parser: ExpressionParser): InsertNode {
+const ROWS_PER_STEP = 256;
+
+/** Parses `INSERT` and `REPLACE`. It works in steps, because a statement of a dump can have millions of values. */
+export function* parseInsert(parser: ExpressionParser): Generator<void, InsertNode> {
   const { tokens } = parser;
   const isReplace = tokens.take().word === 'REPLACE';
   while (acceptIgnored(tokens, 'writeHints'));
@@ -35,7 +37,8 @@ export function parseInsert(parser: ExpressionParser): InsertNode {
   const named = { ...base, ...(columns && { columns }) };
   if (!tokens.acceptOneOf('VALUES', 'VALUE'))
     return { ...named, query: parser.query(), onDuplicate: parseOnDuplicate(parser, isReplace) };
-  const rows = tokens.list(() => parseRow(parser));
+  const rows = [parseRow(parser)];
+  while (tokens.accept(',')) if (rows.push(parseRow(parser)) % ROWS_PER_STEP === 0) yield;
   if (tokens.isNext('AS')) throw tokens.unsupported('an alias for new rows: use VALUES(column)');
   return { ...named, rows, onDuplicate: parseOnDuplicate(parser, isReplace) };
 }

@@ -42,13 +42,30 @@ class Parser implements ExpressionParser {
  * @throws SqlError 1064 for a syntax error, 1065 for an empty text, 1235 for an unsupported feature
  */
 export function parse(source: string | TokenStream): ParsedStatement {
-  const tokens = typeof source === 'string' ? new TokenStream(source) : source;
+  return complete(parseInSteps(typeof source === 'string' ? new TokenStream(source) : source));
+}
+
+/** As `parse`, but the caller can do other work between the steps of a long statement. */
+export function* parseInSteps(tokens: TokenStream): Generator<void, ParsedStatement> {
   const isEmpty = tokens.isAtEnd || tokens.isNext(';');
   if (isEmpty && /^[\s;]*$/.test(tokens.sql)) throw new SqlError(1065, '42000', 'Query was empty');
-  const node: StatementNode = isEmpty ? { kind: 'nothing' } : parseStatement(new Parser(tokens));
+  const parser = new Parser(tokens);
+  const isInsert = tokens.isNext('INSERT') || tokens.isNext('REPLACE');
+  const node: StatementNode = isEmpty
+    ? { kind: 'nothing' }
+    : isInsert
+      ? yield* parseInsert(parser)
+      : parseStatement(parser);
   while (tokens.accept(';'));
   if (!tokens.isAtEnd) throw tokens.error('unexpected text');
   return { node, parameters: tokens.parameters };
+}
+
+function complete<Node>(steps: Generator<void, Node>): Node {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
 }
 
 /** Parses a text that consists of one expression, for example the default value of a column. */
@@ -78,8 +95,8 @@ const KNOWN_ELSEWHERE = new Set(
 const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = {
   SELECT: (parser) => parser.query(),
   WITH: (parser) => parser.query(),
-  INSERT: parseInsert,
-  REPLACE: parseInsert,
+  INSERT: (parser) => complete(parseInsert(parser)),
+  REPLACE: (parser) => complete(parseInsert(parser)),
   UPDATE: parseUpdate,
   DELETE: parseDelete,
   ...DEFINITION_STATEMENTS,

@@ -5,7 +5,7 @@ import { likePattern } from '#sql/expressions/like-pattern';
 import { quotedName } from '#sql/introspection/quote';
 import type { ParsedStatement } from '#sql/parser/definition-nodes';
 import { Lexer, type TextSettings } from '#sql/parser/lexer';
-import { parse } from '#sql/parser/parse';
+import { parse, parseInSteps } from '#sql/parser/parse';
 import { decodeStatement } from '#sql/parser/raw-bytes';
 import { TokenStream } from '#sql/parser/token-stream';
 import { errorForClient } from '#sql/session/error-for-client';
@@ -138,7 +138,10 @@ export class Commands {
         return { statement: this.parseShort(text, this.settings), sql: text };
       const lexer = new Lexer(text, this.settings, hasSeveral);
       while (!lexer.advance(SLICE_CHARACTERS)) await setImmediate();
-      return { statement: parse(new TokenStream(lexer)), sql: text.slice(0, lexer.length) };
+      const steps = parseInSteps(new TokenStream(lexer));
+      let step = steps.next();
+      for (; !step.done; step = steps.next()) await setImmediate();
+      return { statement: step.value, sql: text.slice(0, lexer.length) };
     } catch (error) {
       const found = errorForClient(error);
       this.session.recordError(found);
