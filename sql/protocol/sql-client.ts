@@ -100,20 +100,25 @@ export class SqlClient {
   }
 
   /**
-   * Prepares a statement and executes it. The parameters are text.
+   * Prepares a statement and executes it. A parameter is a text, or the pieces of a long value.
    * @returns the values of the result, which must be text or integers
    */
-  async execute(sql: string, parameters: readonly string[]): Promise<readonly (readonly (string | null)[])[]> {
+  async execute(sql: string, parameters: readonly (string | readonly Buffer[])[]): Promise<readonly (readonly (string | null)[])[]> {
     this.packets.startCommand();
     await this.send(new Payload().integer(COMMAND.prepare, 1).bytes(Buffer.from(sql)).toBuffer());
     const prepared = new PayloadReader(await this.read(), 1);
     const [id, columns, count] = [prepared.integer(4), prepared.integer(2), prepared.integer(2)];
     for (const length of [count, columns]) for (let i = 0; length > 0 && i <= length; i++) await this.read();
+    for (const [i, value] of parameters.entries())
+      for (const piece of typeof value === 'string' ? [] : value) {
+        this.packets.startCommand();
+        await this.send(new Payload().integer(COMMAND.sendLongData, 1).integer(id, 4).integer(i, 2).add(piece).toBuffer());
+      }
     this.packets.startCommand();
     const request = new Payload().integer(COMMAND.execute, 1).integer(id, 4).zeros(1).integer(1, 4);
     if (count > 0) request.zeros((count + 7) >> 3).integer(1, 1);
     for (let i = 0; i < count; i++) request.integer(WIRE_TYPE.text, 2);
-    for (const text of parameters) request.text(text);
+    for (const value of parameters) if (typeof value === 'string') request.text(value);
     await this.send(request.toBuffer());
     if ((await this.read())[0] === 0) return [];
     const types: number[] = [];
