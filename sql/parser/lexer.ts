@@ -1,6 +1,6 @@
 import { syntaxError, unsupported } from '#kit/sql/errors';
 
-import { validText } from './raw-bytes';
+import { CHUNK_UNITS, validText } from './raw-bytes';
 
 export type TokenKind = 'word' | 'quoted' | 'text' | 'hex' | 'number' | 'parameter' | 'variable' | 'symbol' | 'end';
 
@@ -49,7 +49,11 @@ const SYMBOL = /<=>|<<|>>|<>|!=|<=|>=|:=|\|\||&&|->>|->|[-+*/%=<>!~^&|(),.;:]/y;
 /** The characters that end a run of plain characters inside each kind of quotes. */
 const SPECIAL: Readonly<Record<string, RegExp>> = { "'": /['\\]/g, '"': /["\\]/g, '`': /`/g };
 
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', '0': '\0', Z: '\x1a' };
+const BACKSLASH = 0x5c;
+/** The character after a backslash, and what both stand for, as code units. */
+const ESCAPES = new Map(
+  ['n\n', 't\t', 'r\r', 'b\b', '0\0', 'Z\x1a'].map((pair) => [pair.charCodeAt(0), pair.charCodeAt(1)]),
+);
 
 /** Splits a statement into tokens. */
 export class Lexer {
@@ -189,25 +193,35 @@ export class Lexer {
   private quoted(quote: string): string {
     const { sql } = this;
     const special = SPECIAL[quote]!;
+    const start = (special.lastIndex = this.at + 1);
+    const end = special.test(sql) ? special.lastIndex - 1 : sql.length;
+    if (sql[end] !== quote || sql[end + 1] === quote) return sql.slice(start, end) + this.restOfQuoted(quote, end);
+    this.at = end + 1;
+    return sql.slice(start, end);
+  }
+
+  /** Reads from the first escape on. A BLOB can have millions of escapes, so this collects code units, not texts. */
+  private restOfQuoted(quote: string, from: number): string {
+    const { sql } = this;
+    const quoteUnit = quote.charCodeAt(0);
     let text = '';
-    let start = (special.lastIndex = this.at + 1);
-    while (special.test(sql)) {
-      const index = special.lastIndex - 1;
-      text += sql.slice(start, index);
-      const next = sql[index + 1];
-      if (sql[index] === quote && next !== quote) {
-        this.at = index + 1;
-        return text;
+    let units: number[] = [];
+    for (let at = from; at < sql.length; at++) {
+      let unit = sql.charCodeAt(at);
+      if (unit === quoteUnit && sql.charCodeAt(++at) !== quoteUnit) {
+        this.at = at;
+        return text + String.fromCharCode(...units);
       }
-      text += sql[index] === quote ? quote : escaped(next ?? '');
-      start = special.lastIndex = index + 2;
+      if (unit === BACKSLASH && quote !== '`') {
+        unit = sql.charCodeAt(++at);
+        // `%` and `_` keep their backslash, because `LIKE` interprets it.
+        if (sql[at] === '%' || sql[at] === '_') units.push(BACKSLASH);
+        unit = ESCAPES.get(unit) ?? unit;
+      }
+      if (units.push(unit) < CHUNK_UNITS) continue;
+      text += String.fromCharCode(...units);
+      units = [];
     }
     throw syntaxError(`the ${quote} at position ${this.at + 1} is not closed`);
   }
-}
-
-/** Resolves a backslash escape. `%` and `_` keep their backslash, because `LIKE` interprets it. */
-function escaped(character: string): string {
-  if (character === '%' || character === '_') return `\\${character}`;
-  return ESCAPES[character] ?? character;
 }

@@ -10,7 +10,7 @@ const RAW_BYTE = /[\udc80-\udcff]/u;
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** How many code units one call of `String.fromCharCode` gets. */
-const CHUNK = 8_192;
+export const CHUNK_UNITS = 8_192;
 
 export function hasRawBytes(text: string): boolean {
   return RAW_BYTE.test(text);
@@ -34,7 +34,7 @@ function decodeMixed(bytes: Uint8Array): string {
   const pieces: string[] = [];
   for (let at = 0; at < bytes.length;) {
     const units: number[] = [];
-    while (at < bytes.length && units.length < CHUNK) {
+    while (at < bytes.length && units.length < CHUNK_UNITS) {
       const first = bytes[at]!;
       const length = first < 0x80 ? 1 : sequenceLength(bytes, at);
       let point = length === 0 ? RAW_BYTE_BASE + first : length === 1 ? first : first & (0x7f >> length);
