@@ -40,9 +40,11 @@ const LINE_COMMENT = /(?:--(?=\s|$)|#)[^\n]*/y;
 const EXECUTED = /\/\*!(?:\d{5,6})?/y;
 /** This server's version, 8.0.11 as in `SERVER_VERSION`, in the numeric form of executable comments. */
 const OWN_VERSION = 80_011;
-const NUMBER = /(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?![\w$\u0080-\uffff])/y;
-const WORD = /[\w$\u0080-\uffff]+/y;
-const VARIABLE = /@@?[\w$.\u0080-\uffff]*/y;
+/** A name has letters, digits, `_`, `$`, and any character outside of ASCII that is no blank. */
+const IN_NAME = String.raw`[^\s\0-#%-/:-@[-^\x60{-\x7f]`;
+const NUMBER = new RegExp(String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?!${IN_NAME})`, 'y');
+const WORD = new RegExp(`${IN_NAME}+`, 'y');
+const VARIABLE = new RegExp(String.raw`@@?(?:${IN_NAME}|\.){0,256}`, 'y');
 const HEX = /0x[\da-fA-F]+(?![\w$])|[xX]'[\da-fA-F]*'/y;
 const BITS = /0b[01]+(?![\w$])|[bB]'[01]*'/y;
 const SYMBOL = /<=>|<<|>>|<>|!=|<=|>=|:=|\|\||&&|->>|->|[-+*/%=<>!~^&|(),.;:]/y;

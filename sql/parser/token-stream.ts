@@ -1,8 +1,9 @@
 import { syntaxError, unsupported } from '#kit/sql/errors';
+import { isCharacterSetName } from '#sql/values/character-sets';
 
 import type { TableName } from './ast';
 import { Lexer, type TextSettings, type Token } from './lexer';
-import { validText } from './raw-bytes';
+import { bytesAsSent, hasRawBytes, validText } from './raw-bytes';
 
 /** The reserved words. They need quotes to be used as names, and are never taken for an alias. */
 const RESERVED = new Set(
@@ -41,9 +42,17 @@ export class TokenStream {
   /** The SQL of the tokens that were taken since `mark`. It has no comments, so it can be stored and parsed again. */
   textSince(mark: number): string {
     const taken = this.tokens.slice(mark, this.position);
-    return taken
-      .map(({ at, end }, i) => (i > 0 && taken[i - 1]!.end < at ? ' ' : '') + this.sql.slice(at, end))
-      .join('');
+    const gapBefore = (i: number): string => (i > 0 && taken[i - 1]!.end < taken[i]!.at ? ' ' : '');
+    return taken.map((token, i) => gapBefore(i) + this.storedForm(token, taken[i - 1])).join('');
+  }
+
+  /** Stored SQL is text. So a literal that stands for bytes is written in hex, unless they are ASCII. */
+  private storedForm({ kind, text, at, end }: Token, before: Token | undefined): string {
+    const isIntroduced = before?.word.startsWith('_') === true && isCharacterSetName(before.word.slice(1));
+    const isBytes = kind === 'text' && (isIntroduced ? /[\u0080-\uffff]/.test(text) : hasRawBytes(text));
+    if (!isBytes) return this.sql.slice(at, end);
+    const bytes = bytesAsSent(text, this.settings.characterSet);
+    return ` x'${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}'`;
   }
 
   /** The text of the optimizer hint before the next token: a comment that begins with a plus sign. */
