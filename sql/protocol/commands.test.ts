@@ -113,7 +113,9 @@ test('a change of the user needs the password, and begins a new session, as does
 test('the field list names the columns of a table that match', async () => {
   const client = await rawClient();
   await client.query('CREATE TABLE t (id INT, name TEXT)');
-  const first = await client.command(new Payload().integer(COMMAND.fieldList, 1).terminated('t').terminated('n%').toBuffer());
+  const first = await client.command(
+    new Payload().integer(COMMAND.fieldList, 1).terminated('t').terminated('n%').toBuffer(),
+  );
   expect(first.toString()).toContain('name');
 });
 
@@ -123,13 +125,17 @@ test('a statement that writes nothing ends when its client closes, or when anoth
   await watcher.query(`INSERT INTO t VALUES ${Array.from({ length: 100 }, (_, i) => `(${i})`).join()}`);
   const running = async (count: number): Promise<string | null | undefined> => {
     for (;;) {
-      const { rows } = await watcher.query("SELECT id FROM information_schema.processlist WHERE info LIKE 'SELECT SUM%'");
+      const { rows } = await watcher.query(
+        "SELECT id FROM information_schema.processlist WHERE info LIKE 'SELECT SUM%'",
+      );
       if (rows.length === count) return rows[0]?.[0];
     }
   };
   for (const isKilled of [false, true]) {
     const client = await rawClient();
-    const ended = client.query('SELECT SUM(t.a + u.a + v.a + w.a + x.a) FROM t, t u, t v, t w, t x').catch(() => 'ended');
+    const ended = client
+      .query('SELECT SUM(t.a + u.a + v.a + w.a + x.a) FROM t, t u, t v, t w, t x')
+      .catch(() => 'ended');
     const id = Number(await running(1));
     if (isKilled) await watcher.command(new Payload().integer(COMMAND.kill, 1).integer(id, 4).toBuffer());
     else client.close();

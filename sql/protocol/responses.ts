@@ -25,7 +25,7 @@ export class Responses {
     if (result.kind === 'done') return this.done(result, hasMore);
     const { rows } = result;
     try {
-      // Compute the first batch before sending the header, so that most errors are reported instead of a partial result.
+      // The first batch is computed before the header is sent, so that most errors come instead of a partial result.
       let batch = await rows.next();
       await this.packets.send(new Payload().length(result.columns.length).toBuffer());
       const columns = await this.columns(result.columns, hasMore);

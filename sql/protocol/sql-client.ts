@@ -103,7 +103,10 @@ export class SqlClient {
    * Prepares a statement and executes it. A parameter is a text, or the pieces of a long value.
    * @returns the values of the result, which must be text or integers
    */
-  async execute(sql: string, parameters: readonly (string | readonly Buffer[])[]): Promise<readonly (readonly (string | null)[])[]> {
+  async execute(
+    sql: string,
+    parameters: readonly (string | readonly Buffer[])[],
+  ): Promise<readonly (readonly (string | null)[])[]> {
     this.packets.startCommand();
     await this.send(new Payload().integer(COMMAND.prepare, 1).bytes(Buffer.from(sql)).toBuffer());
     const prepared = new PayloadReader(await this.read(), 1);
@@ -112,7 +115,9 @@ export class SqlClient {
     for (const [i, value] of parameters.entries())
       for (const piece of typeof value === 'string' ? [] : value) {
         this.packets.startCommand();
-        await this.send(new Payload().integer(COMMAND.sendLongData, 1).integer(id, 4).integer(i, 2).add(piece).toBuffer());
+        await this.send(
+          new Payload().integer(COMMAND.sendLongData, 1).integer(id, 4).integer(i, 2).add(piece).toBuffer(),
+        );
       }
     this.packets.startCommand();
     const request = new Payload().integer(COMMAND.execute, 1).integer(id, 4).zeros(1).integer(1, 4);
