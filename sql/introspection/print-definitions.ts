@@ -85,7 +85,8 @@ export function shownDefault(column: Column): string | null {
   if (defaultsToNow) return currentTimestamp(column);
   if (text === null || !isShownAsLiteral(column)) return text;
   if (type.name === 'bit') return `b'${BigInt(text).toString(2)}'`;
-  return `0x${Array.from(encodeWithRawBytes(text), (byte) => byte.toString(16).toUpperCase().padStart(2, '0')).join('')}`;
+  const digits = Array.from(encodeWithRawBytes(text), (byte) => byte.toString(16).padStart(2, '0'));
+  return `0x${digits.join('').toUpperCase()}`;
 }
 
 function printKey(table: Table, { name, isPrimary, isUnique, columns, prefixLengths = [], comment }: Key): string {

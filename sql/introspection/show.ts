@@ -62,9 +62,9 @@ const SHOWN: Readonly<Record<ShowNode['what'], (request: Request) => KnownTable>
   tableStatus(request) {
     const all = contentsOf(request);
     return selection(
-      `Name=TABLE_NAME Engine Version# Row_format Rows#=TABLE_ROWS Avg_row_length# Data_length# Max_data_length# Index_length#
-      Data_free# Auto_increment# Create_time Update_time Check_time Collation=TABLE_COLLATION Checksum# Create_options
-      Comment=TABLE_COMMENT`,
+      `Name=TABLE_NAME Engine Version# Row_format Rows#=TABLE_ROWS Avg_row_length# Data_length#
+      Max_data_length# Index_length# Data_free# Auto_increment# Create_time Update_time Check_time
+      Collation=TABLE_COLLATION Checksum# Create_options Comment=TABLE_COMMENT`,
       () => tablesAndViews(all, request.facts),
     );
   },
@@ -109,7 +109,8 @@ const SHOWN: Readonly<Record<ShowNode['what'], (request: Request) => KnownTable>
     ),
   collations: () =>
     selection(
-      'Collation=COLLATION_NAME Charset=CHARACTER_SET_NAME Id# Default=IS_DEFAULT Compiled=IS_COMPILED Sortlen# Pad_attribute',
+      `Collation=COLLATION_NAME Charset=CHARACTER_SET_NAME Id# Default=IS_DEFAULT Compiled=IS_COMPILED Sortlen#
+      Pad_attribute`,
       collations,
     ),
   characterSets: () => ({

@@ -13,15 +13,17 @@ const closers: (() => void)[] = [];
 let server: SqlServer;
 let port: number;
 
-beforeEach(async () => {
+beforeAll(async () => {
   server = new SqlServer({ ...(await memoryData()), password: PASSWORD });
   port = await server.start({ host: '127.0.0.1', port: 0 });
 });
 
 afterEach(async () => {
+  await (await rawClient()).query('DROP TABLE IF EXISTS t');
   for (const close of closers.splice(0)) close();
-  await server.stop();
 });
+
+afterAll(() => server.stop());
 
 async function driver(options: ConnectionOptions = {}): Promise<Connection> {
   const db = await createConnection({ host: '127.0.0.1', port, user: 'root', password: PASSWORD, ...options });
