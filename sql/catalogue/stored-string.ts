@@ -3,6 +3,7 @@ import { bytesOf } from '#kit/bytes';
 import { type ColumnType, kindOf } from '#kit/sql/column-type';
 import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { parseJson } from '#sql/expressions/json/json-text';
 import { decodeWithRawBytes } from '#sql/parser/raw-bytes';
 import { type CharacterSet, UTF8MB4, printBytes } from '#sql/values/character-sets';
 import { collationOf } from '#sql/values/collations';
@@ -82,11 +83,8 @@ function utf8Length(codePoint: number): number {
 
 /** MariaDB implements JSON as a text with a check, and so has the error of a check. No other value can replace it. */
 function checkJson(text: string, { column }: Place): void {
-  try {
-    JSON.parse(text);
-  } catch {
+  if (parseJson(text) === undefined)
     throw new SqlError(4025, '23000', `CONSTRAINT \`${column}\` failed: the value is not valid JSON`);
-  }
 }
 
 /** An `ENUM` stores the empty text for a value that is no member. A `SET` leaves such a value out. */

@@ -204,7 +204,7 @@ export function storedValueOf(text: string, { name, type }: NamedType): Value {
   const place = { column: name, row: 1, warn: (): void => undefined };
   if (type.name === 'bit') return toStored(BigInt(text), INTEGER, type, place);
   if (kindOf(type) === 'binary') return toStored(encodeWithRawBytes(text), BINARY, type, place);
-  // Earlier releases rounded the fraction of a second, and stored the text as it was written. Rows depend on that value.
+  // Earlier releases rounded the fraction of a second, and stored the text as written. Old rows have that value.
   const date = kindOf(type) === 'datetime' ? parseDateTime(text) : undefined;
   if (date !== undefined) return formatDateTime(roundFraction(date, type.scale ?? 0), type.scale ?? 0);
   return toStored(text, TEXT, type, place);

@@ -139,7 +139,7 @@ export function comparison(left: SqlType, right: SqlType): (left: Value, right: 
   };
 }
 
-/** Returns a function that computes keys for hash tables. Two values of the type have the same key if they are equal. */
+/** Returns a function that computes keys for hash tables. Equal values of the type have the same key. */
 export function hashKeyOf(type: SqlType): (value: Value) => string {
   if (type.kind !== 'text' || type.collation === undefined) return hashKey;
   const { sortKey } = collationOf(type);

@@ -78,29 +78,3 @@ export function isExact({ kind }: SqlType): boolean {
 export function isString({ kind }: SqlType): boolean {
   return kind === 'text' || kind === 'binary';
 }
-
-/** The type that can hold values of all these types, for example of the branches of a `CASE` or a `UNION`. */
-export function commonType(types: readonly SqlType[]): SqlType {
-  const known = types.filter(({ kind }) => kind !== 'null');
-  const kinds = new Set(known.map(({ kind }) => kind));
-  const scale = Math.max(0, ...known.map((type) => type.scale ?? 0));
-  if (known.length === 0) return NULL_TYPE;
-  if (kinds.size === 1 && known[0]!.kind === 'integer') return commonInteger(known);
-  if (kinds.size === 1 && known[0]!.kind !== 'double')
-    return known[0]!.scale === undefined ? known[0]! : { ...known[0]!, scale };
-  if (known.every(isExact)) return decimalType(scale);
-  if (known.every((type) => isExact(type) || type.kind === 'double'))
-    return doubleOf(known, (scales) => Math.max(...scales));
-  if (known.every(({ kind }) => kind === 'date' || kind === 'datetime')) return { kind: 'datetime', scale };
-  return kinds.has('binary') ? BINARY : TEXT;
-}
-
-/**
- * The common type of integers. A mix of signed and unsigned ones needs a decimal, because no integer type holds both
- * ranges.
- */
-function commonInteger(types: readonly SqlType[]): SqlType {
-  const unsigned = types.filter(({ isUnsigned }) => isUnsigned === true).length;
-  if (unsigned === 0) return INTEGER;
-  return unsigned === types.length ? UNSIGNED : decimalType(0);
-}
