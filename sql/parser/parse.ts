@@ -68,9 +68,12 @@ function complete<Node>(steps: Generator<void, Node>): Node {
   }
 }
 
-/** Parses a text that consists of one expression, for example the default value of a column. */
+/** Parses a text that consists of one expression, for example the condition of a check. */
 export function parseExpressionText(text: string): ExpressionNode {
-  return new Parser(new TokenStream(text)).expression();
+  const tokens = new TokenStream(text);
+  const node = new Parser(tokens).expression();
+  if (!tokens.isAtEnd) throw tokens.error('unexpected text');
+  return node;
 }
 
 function parseStatement(parser: Parser): StatementNode {
