@@ -34,8 +34,6 @@ export interface SessionFacts {
 
 /** The effects of expressions on their session. The asynchronous ones throw if the statement is killed. */
 export interface SessionEffects {
-  /** `@name := value` */
-  setVariable(name: string, value: Value, type: SqlType): void;
   /** `LAST_INSERT_ID(id)` */
   setLastInsertId(id: bigint): void;
   sleep(ms: number): Promise<void>;

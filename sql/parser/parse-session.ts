@@ -181,7 +181,5 @@ function parseCharacteristic(tokens: TokenStream, scope: VariableAssignment['sco
   const levels = ['READ-UNCOMMITTED', 'READ-COMMITTED', 'REPEATABLE-READ', 'SERIALIZABLE'];
   const level = levels.find((candidate) => tokens.accept(...candidate.split('-')));
   if (level === undefined) throw tokens.error('expected an isolation level');
-  if (level === 'SERIALIZABLE')
-    throw unsupported('SERIALIZABLE: use REPEATABLE READ, and SELECT … FOR UPDATE for rows that must not change');
   return { name: 'transaction_isolation', scope, value: textNode(level) };
 }

@@ -39,12 +39,9 @@ export class SessionState implements SessionFacts, SessionSettings {
   readonly transaction: SessionTransaction;
   readonly tableLocks: TableLocks;
   readonly namedLocks: NamedLocks;
-  /** The user variables that the running statement has assigned, with their values before it. */
-  private readonly overwritten = new Map<string, TypedValue | undefined>();
   private insertIdAtStart = 0n;
 
   readonly effects: SessionEffects = {
-    setVariable: (name, value, type) => this.setUserVariable(name, { value, type }),
     setLastInsertId: (id) => void (this.lastInsertId = this.assignedInsertId = id),
     sleep: (ms) => this.interruption.sleep(ms),
     getLock: (name, timeoutMs) => this.namedLocks.acquire(name, timeoutMs, this.interruption),
@@ -121,7 +118,6 @@ export class SessionState implements SessionFacts, SessionSettings {
   }
 
   setUserVariable(name: string, typed: TypedValue): void {
-    if (!this.overwritten.has(name)) this.overwritten.set(name, this.userVariables.get(name));
     this.userVariables.set(name, storedInVariable(typed));
   }
 
@@ -135,20 +131,15 @@ export class SessionState implements SessionFacts, SessionSettings {
     this.assignedInsertId = undefined;
     this.insertIdAtStart = this.lastInsertId;
     this.warnings.startStatement();
-    if (this.overwritten.size > 0) this.overwritten.clear();
     return (this.interruption = new Interruption(this.shared.node.runtime));
   }
 
-  /** Undoes the effects of earlier attempts of the statement. So `@n := @n + 1` counts only once after a conflict. */
+  /** Undoes the effects of earlier attempts of the statement. So a warning counts only once after a conflict. */
   startAttempt(): void {
     this.interruption.throwIfAborted();
     this.warnings.clearOwn();
     this.lastInsertId = this.insertIdAtStart;
     this.assignedInsertId = undefined;
-    for (const [name, old] of this.overwritten) {
-      if (old === undefined) this.userVariables.delete(name);
-      else this.userVariables.set(name, old);
-    }
   }
 
   /** Rolls back, and releases all locks. */

@@ -84,3 +84,15 @@ test('in READ COMMITTED, a transaction that has written does not read through an
   await other.run('DROP INDEX by_v ON u');
   await expect(own.run('SELECT id FROM u WHERE v = 10')).rejects.toMatchObject({ code: 1412 });
 });
+
+test('a statement that is repeated after a conflict has only the effects of its last attempt', async () => {
+  const { first, second, pass } = await twoServers();
+  const [own, other] = [first.connect(), second.connect()];
+  await own.run("SET sql_mode = 'ERROR_FOR_DIVISION_BY_ZERO'");
+  first.link.commitDelayMs = 100;
+  own.start('UPDATE t SET v = LAST_INSERT_ID(v) + IFNULL(v / 0, 1) WHERE v = 10');
+  await pass(1);
+  await other.run('UPDATE t SET v = 20');
+  await pass(1_000);
+  expect(await own.run('SELECT @@warning_count, LAST_INSERT_ID()')).toBe('0 0');
+});

@@ -135,10 +135,11 @@ export class StatementRun {
   /** Runs a query about the server or its schema. Its subqueries read outside of the session's transaction. */
   async queryWithoutTables(plan: (planner: Planner) => PlannedQuery): Promise<QueryResult> {
     const { node: schemaNode } = this.state.shared;
-    let execution: Execution;
     const planner = this.planner(schemaNode.current, undefined, () => execution);
     const { columns, node } = plan(planner);
-    execution = this.execution(planner.hasSubqueries ? await schemaNode.client.begin() : singleRead(schemaNode.client));
+    const execution: Execution = this.execution(
+      planner.hasSubqueries ? await schemaNode.client.begin() : singleRead(schemaNode.client),
+    );
     return { columns, rows: node.rows(execution) };
   }
 
@@ -155,7 +156,7 @@ export class StatementRun {
     const { state } = this;
     const { transaction, tableLocks, shared } = state;
     state.warnings.clearEarlier();
-    const ignoresErrors = node.kind === 'delete' || ('ignoresDuplicates' in node && node.ignoresDuplicates);
+    const ignoresErrors = node.kind === 'delete' || (node.kind === 'insert' && node.ignoresDuplicates);
     state.isStrict = !ignoresErrors && (state.hasMode('STRICT_TRANS_TABLES') || state.hasMode('STRICT_ALL_TABLES'));
     const allocatedIds: AllocatedIds[] = [];
     const run = (use: TransactionUse): Promise<WriteResult> => {

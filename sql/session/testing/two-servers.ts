@@ -12,7 +12,7 @@ export interface Started {
   readonly outcome: string | undefined;
 }
 
-/** Two SQL servers on the same data in memory, in virtual time. They have the tables t and u, each with the row 1 10. */
+/** Two SQL servers on the same data in memory, in virtual time. The tables t and u each have the row (1, 10). */
 export async function twoServers() {
   const clock = new VirtualClock();
   const now = (): number => clock.now();
