@@ -3,6 +3,8 @@ import type { Expression } from '#sql/expressions/expression';
 import { hashKeyOf } from '#sql/values/compare';
 import type { Row, Value } from '#kit/sql/value';
 
+import type { MemoryBudget } from './memory-budget';
+
 /** The grouping keys and the aggregates of a query. */
 export interface Grouping {
   /** The expressions of `GROUP BY`. If there are none, all rows form one group. */
@@ -20,11 +22,12 @@ export interface Group {
 export class GroupTable {
   private readonly groups = new Map<string, Group>();
   private readonly keys: readonly ((row: Row) => string)[];
+  private readonly keep = (bytes: number): void => this.memory?.takeBytes(bytes);
 
-  /** @param started is called with the first row of each group */
+  /** @param memory is missing at a store, where the limits of a request bound the groups */
   constructor(
     private readonly grouping: Grouping,
-    private readonly started: (first: Row) => void = () => undefined,
+    private readonly memory?: MemoryBudget,
   ) {
     this.keys = grouping.keys.map(({ evaluate, type }) => {
       const hash = hashKeyOf(type);
@@ -71,13 +74,13 @@ export class GroupTable {
     for (const keyOf of this.keys) key += keyOf(row);
     let group = this.groups.get(key);
     if (group === undefined) {
-      this.started(row);
+      this.memory?.take([row]);
       this.groups.set(key, (group = this.start(row)));
     }
     return group;
   }
 
   private start(first: Row): Group {
-    return { first, accumulators: this.grouping.aggregates.map((aggregate) => aggregate.start()) };
+    return { first, accumulators: this.grouping.aggregates.map((aggregate) => aggregate.start(this.keep)) };
   }
 }

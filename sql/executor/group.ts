@@ -22,7 +22,7 @@ export class GroupRows implements PlanNode {
     const { grouping, width } = this;
     const { interruption } = execution;
     const { keys, aggregates } = grouping;
-    const groups = new GroupTable(grouping, (first) => execution.memory.take([first]));
+    const groups = new GroupTable(grouping, execution.memory);
     const subqueries = [...keys, ...aggregates.flatMap(({ operands }) => operands)].flatMap((each) => each.subqueries);
     for await (const batch of this.input.rows(execution))
       for (const row of batch) {

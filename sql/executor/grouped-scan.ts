@@ -31,7 +31,7 @@ class GroupedScan implements PlanNode {
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     const { grouping, width } = this;
-    const groups = new GroupTable(grouping, (first) => execution.memory.take([first]));
+    const groups = new GroupTable(grouping, execution.memory);
     const { interruption } = execution;
     for await (const part of this.scan.scan(execution, grouping))
       for (const row of 'rows' in part ? part.rows : part.groups) {

@@ -97,6 +97,12 @@ test('rows that a correlated subquery or a lookup has dropped do not count as me
   expect(await collectRows(await plan(sql, execution), execution)).toEqual([[100n]]);
 });
 
+test('the values that an aggregate retains count as memory', async () => {
+  const execution = await start(new MemoryBudget(50_000));
+  const planned = await plan('SELECT COUNT(DISTINCT a.v, b.v) FROM t a, t b', execution);
+  await expect(collectRows(planned, execution)).rejects.toMatchObject({ code: 1038 });
+});
+
 test('a union of 5,000 operands needs no deep stack', async () => {
   const operands = Array.from({ length: 5_000 }, (_, i) => `SELECT ${i % 7} AS v`);
   expect(await session.run(`SELECT SUM(v) FROM (${operands.join(' UNION ')}) u`)).toBe('21');

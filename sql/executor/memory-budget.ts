@@ -30,10 +30,17 @@ export class MemoryBudget {
    * @throws SqlError 1038 if the limit is exceeded
    */
   take(rows: readonly Row[]): void {
+    let bytes = 0;
     for (const row of rows) {
-      this.left -= ROW_BYTES + VALUE_BYTES * row.length;
-      for (const value of row) if (typeof value === 'string' || value instanceof Uint8Array) this.left -= value.length;
+      bytes += ROW_BYTES + VALUE_BYTES * row.length;
+      for (const value of row) if (typeof value === 'string' || value instanceof Uint8Array) bytes += value.length;
     }
+    this.takeBytes(bytes);
+  }
+
+  /** @throws SqlError 1038 if the limit is exceeded */
+  takeBytes(bytes: number): void {
+    this.left -= bytes;
     if (this.left >= 0) return;
     const megabytes = Math.round(this.max / 1024 / 1024);
     throw new SqlError(

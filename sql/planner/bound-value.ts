@@ -25,8 +25,6 @@ export function isUsable(column: ColumnType, value: Expression): boolean {
   if (known === null) return true;
   switch (own.kind) {
     case 'integer':
-      // Beside a `YEAR`, a constant with two digits stands for a year with four.
-      if (column.name === 'year' && known !== undefined && toDouble(known, value.type) < 100) return false;
       if (type.kind !== 'double') return type.kind === 'integer' || type.kind === 'decimal';
       if (type.isForComparison === true) return false;
       return (known === undefined ? Number(integerRange(column)[1]) : Math.abs(toDouble(known, value.type))) < 2 ** 53;

@@ -1,7 +1,7 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import { tableNamed } from '#sql/catalogue/schema';
-import { compared } from '#sql/expressions/conditions';
+import { compared } from '#sql/expressions/comparisons';
 import type { Expression } from '#sql/expressions/expression';
 import { Scope, type ScopeColumn, type SourceColumn } from '#sql/expressions/scope';
 import type { ExpressionNode, SourceNode } from '#sql/parser/ast';

@@ -1,5 +1,6 @@
 import { SqlError } from '#kit/sql/errors';
 import { type Aggregate, type OrderedBy, makeAggregate } from '#sql/expressions/aggregates';
+import { conjunctsOf } from '#sql/expressions/apply';
 import type { CompileContext } from '#sql/expressions/compile-context';
 import { compile } from '#sql/expressions/compile';
 import type { Expression } from '#sql/expressions/expression';
@@ -19,7 +20,7 @@ export interface CompiledSelect {
   readonly groupBy: readonly Expression[];
   readonly aggregates: readonly Aggregate[];
   readonly isGrouped: boolean;
-  readonly having: Expression | undefined;
+  readonly having: readonly Expression[];
   readonly order: readonly OrderedBy[];
   readonly limit: ReturnType<Planner['limitOf']>;
   /** The positions of the columns that `ON` and `WHERE` use. */
@@ -63,7 +64,7 @@ export class SelectCompiler {
         outputs.push({ ...found, hasAggregate: aggregates.length > before });
     }
     const groupBy = this.withoutAggregates(() => node.groupBy.map((key) => this.groupKey(key)));
-    const having = node.having && this.having(node.having, groupBy);
+    const having = node.having ? this.having(node.having, groupBy) : [];
     const order = node.order.map((key) => ({ ...key, expression: this.orderKey(key.expression) }));
     const isGrouped = groupBy.length > 0 || aggregates.length > 0;
     const [limit, resultSlots] = [planner.limitOf(node.limit), scope.takeUsedSlots()];
@@ -80,7 +81,7 @@ export class SelectCompiler {
         expression: positionIn(expression, operands, 'order clause') ?? compile(expression, inside),
         isDescending,
       }));
-      return makeAggregate(node, operands, order);
+      return makeAggregate(node, operands, order, this.planner.environment.session);
     });
     const slot = this.built.width + this.aggregates.length;
     this.aggregates.push(aggregate);
@@ -111,13 +112,14 @@ export class SelectCompiler {
     return position?.expression ?? compile(node, this.columnsFirst('group statement'));
   }
 
-  private having(node: ExpressionNode, groupBy: readonly Expression[]): Expression {
+  private having(node: ExpressionNode, groupBy: readonly Expression[]): readonly Expression[] {
     const alias = (name: string): Expression | undefined => {
       const slot = this.scope.countOf(name) === 1 ? this.scope.findOwn({ name })!.column.slot : undefined;
       const grouped = slot === undefined ? undefined : groupBy.find((key) => key.slot === slot);
       return grouped ?? outputNamed(this.outputs, name, 'having clause')?.expression;
     };
-    return compile(node, { ...this.planner.context(this.scope, 'having clause'), alias });
+    const context = { ...this.planner.context(this.scope, 'having clause'), alias };
+    return conjunctsOf(compile(node, context), context.session);
   }
 
   private orderKey(node: ExpressionNode): Expression {

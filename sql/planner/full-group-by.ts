@@ -19,7 +19,7 @@ export function checkFullGroupBy(select: CompiledSelect): void {
   };
   // Without `GROUP BY` there is one row, so its order does not matter.
   const used = [...outputs, ...(groupBy.length > 0 ? order : [])].map(({ expression }) => expression);
-  const [loose] = [...used, ...(having ? [having] : [])].flatMap(looseSlots);
+  const [loose] = [...used, ...having].flatMap(looseSlots);
   for (const { alias, columns } of built.sources)
     for (const { name, slot } of columns)
       if (slot === loose)

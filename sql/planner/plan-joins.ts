@@ -1,3 +1,4 @@
+import { isPortable } from '#sql/coprocessor/portable-expression';
 import { type Expression, convertedTo } from '#sql/expressions/expression';
 import { type EqualPair, HashJoin } from '#sql/executor/hash-join';
 import { LookupJoin } from '#sql/executor/lookup-join';
@@ -128,7 +129,8 @@ class JoinPlanner {
     const isLimited = isOnly && limit !== undefined && (this.isSorted || !this.request.isOrdered);
     return new TableScan({
       ...this.scanOf(source, path, conditions),
-      ...(isLast && resultSlots && { resultSlots }),
+      // The columns of a condition that is not portable are unknown, so it needs all columns that the query uses.
+      ...(isLast && resultSlots && conditions.every(isPortable) && { resultSlots }),
       ...(isLimited && { limit }),
       ...(direction === 'descending' && { isDescending: true, line: backwards(describePath(source, path)) }),
     });

@@ -64,7 +64,7 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
   const locksFirst = isGrouped || node.isDistinct;
   let found = node.locks && locksFirst ? new LockRows(sources.node, handles) : sources.node;
   if (isGrouped) found = planGroups(found, { keys: select.groupBy.map(shown), aggregates }, built.width);
-  if (having !== undefined) found = new Filter(found, [having], { step: 'having' });
+  if (having.length > 0) found = new Filter(found, having, { step: 'having' });
   const expressions = outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression));
   // A key that is a column of the result is computed only once: `RAND()` would have another value the second time.
   const keys = order.map(({ expression, isDescending }) => {
