@@ -1,11 +1,12 @@
 import { kvCommit } from '#labs/lab4b/commit';
-import { kvResolveLock } from '#labs/lab4c/resolve-lock';
 import { TypeKVError } from '#kit/errors';
 import { aborted } from '#kit/mvcc/key-errors';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import { printTimestamp } from '#kit/timestamp';
 import type { CommitRequest, CommitResponse, KeyError, ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
+
+import { resolveInParts } from './resolve-in-parts';
 
 /**
  * Rejects the start timestamp `MAX_TIMESTAMP`, after which no commit timestamp exists. The rollback record of such a
@@ -31,12 +32,12 @@ export function checkedCommit(store: MvccStore, request: CommitRequest): Promise
 }
 
 /**
- * Calls `kvResolveLock` after checking that the commit timestamp is after the start timestamp. The commit timestamp 0
+ * Resolves locks after checking that the commit timestamp is after the start timestamp. The commit timestamp 0
  * requests a rollback, and is not checked.
  */
 export function checkedResolveLock(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse> {
   const error = request.commitVersion === 0n ? undefined : orderError(request);
-  return error === undefined ? kvResolveLock(store, request) : Promise.resolve({ error });
+  return error === undefined ? resolveInParts(store, request) : Promise.resolve({ error });
 }
 
 /**

@@ -2,7 +2,6 @@ import { NotOffered } from '#cluster/client/request-refused';
 import { EMPTY_BYTES, compareBytes, copyBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
-import { MAX_BATCH_BYTES } from '#kit/limits';
 import { lockKey } from '#kit/mvcc/keys';
 import { contains, intersection } from '#kit/store/key-range';
 import { type Mutation, Op, ScanResponse } from '#kit/wire/kvrpc';
@@ -98,7 +97,7 @@ export class ClientTransaction {
     let page: TransactionPage = { entries: [], next: range.start ?? EMPTY_BYTES };
     while (page.next !== undefined && found.length < range.limit) {
       page = await this.scanPage({ ...range, start: page.next, limit: range.limit - found.length });
-      found.push(...page.entries);
+      for (const entry of page.entries) found.push(entry);
     }
     return found.slice(0, range.limit);
   }
@@ -270,20 +269,20 @@ async function commitTransaction(
   return asynchronous ?? new TwoPhaseCommit(options, requests).run();
 }
 
-/** The fixed overhead of rolling back one key, in bytes. The rollback also writes the encoded key three times. */
-const ROLLBACK_BYTES = 128;
+/** The fixed cost of committing or rolling back one key, in bytes. That also writes the encoded key three times. */
+const MUTATION_BYTES = 128;
+const TRANSACTION_BYTES_MAX = 128 * 1024 * 1024;
 
 /**
- * Limits the size of a transaction. If its client crashes, a single request resolves all its locks in a region, and the
- * writes of that request must fit into one Raft message. Values do not count, because the prewrites have already stored
- * them.
+ * Limits the number of keys in a transaction. Readers wait for its locks during the whole commit, and must resolve
+ * them if its client crashes.
  *
- * @throws TypeKVError `InvalidArgument` if the transaction has too many keys: about 80,000 with 20 bytes each
+ * @throws TypeKVError `InvalidArgument` if the transaction has too many keys: about 640,000 with 20 bytes each
  */
 function checkSize(mutations: readonly Mutation[]): void {
   let bytes = 0;
-  for (const { key } of mutations) bytes += 3 * lockKey(key).length + ROLLBACK_BYTES;
-  if (bytes <= MAX_BATCH_BYTES) return;
+  for (const { key } of mutations) bytes += 3 * lockKey(key).length + MUTATION_BYTES;
+  if (bytes <= TRANSACTION_BYTES_MAX) return;
   throw new TypeKVError(
     'InvalidArgument',
     `the transaction writes ${mutations.length} keys, which are too many: use several transactions`,

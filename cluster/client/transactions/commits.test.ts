@@ -95,11 +95,11 @@ test('large values are sent in several requests, so that each fits into a messag
   expect((await cluster.clock.run(run())).kind).toBe('committed');
 });
 
-test('a transaction with so many keys that others could not end it is refused', async () => {
+test('a transaction with too many keys is refused before any request', async () => {
   const { cluster, client } = await started();
   const transaction = await cluster.clock.run(client.begin());
   const mutation = { op: Op.Put, key: new Uint8Array(MAX_TRANSACTION_KEY_BYTES), value: bytesOf('v') };
-  jest.spyOn(WriteBuffer.prototype, 'all').mockReturnValueOnce(Array.from({ length: 1_400 }, () => mutation));
+  jest.spyOn(WriteBuffer.prototype, 'all').mockReturnValueOnce(Array.from({ length: 11_000 }, () => mutation));
   await expect(transaction.commit()).rejects.toMatchObject({ code: 'InvalidArgument' });
   expect(cluster.calls).toEqual([]);
 });

@@ -1,6 +1,5 @@
 import { compareBytes, copyBytes, toHex } from '#kit/bytes';
 import type { KeyRange, KeyValue } from '#kit/engine';
-import { contains } from '#kit/store/key-range';
 import { type Mutation, Op } from '#kit/wire/kvrpc';
 
 /** Buffers the writes of a transaction in the client until it commits. It keeps the last write of each key. */
@@ -12,11 +11,15 @@ export class WriteBuffer {
    * savepoint.
    */
   private replaced: { readonly id: string; readonly mutation: Mutation | undefined }[] | undefined;
+  /** The ids of the puts and deletes. Some may have been undone since. */
+  private readonly written = new SortedIds();
 
   /** Copies the bytes: the caller may use its arrays again before the commit. */
   set({ op, key, value }: Mutation): void {
     const id = toHex(key);
-    this.replaced?.push({ id, mutation: this.mutations.get(id) });
+    const mutation = this.mutations.get(id);
+    this.replaced?.push({ id, mutation });
+    if (op !== Op.Lock && (mutation?.op ?? Op.Lock) === Op.Lock) this.written.add(id);
     this.mutations.set(id, { op, key: copyBytes(key), value: copyBytes(value) });
   }
 
@@ -57,13 +60,20 @@ export class WriteBuffer {
 
   /** Whether the transaction has written a key of the range. */
   hasIn(range: KeyRange): boolean {
-    for (const { op, key } of this.mutations.values()) if (op !== Op.Lock && contains(range, key)) return true;
-    return false;
+    return this.writtenIn(range).next().done !== true;
+  }
+
+  /** The puts and deletes in the range, in no particular order. One that was undone and repeated can occur twice. */
+  private *writtenIn({ start, end }: KeyRange): Generator<Mutation> {
+    for (const id of this.written.between(start ? toHex(start) : '', end && toHex(end))) {
+      const mutation = this.mutations.get(id);
+      if (mutation !== undefined && mutation.op !== Op.Lock) yield mutation;
+    }
   }
 
   /** All mutations, in ascending order of keys. */
   all(): Mutation[] {
-    return [...this.mutations.values()].sort((left, right) => compareBytes(left.key, right.key));
+    return [...this.mutations.keys()].sort().map((id) => this.mutations.get(id)!);
   }
 
   /**
@@ -71,11 +81,45 @@ export class WriteBuffer {
    * @param stored the entries of the range on the stores
    */
   overlay(stored: readonly KeyValue[], range: KeyRange): KeyValue[] {
-    const own = [...this.mutations.values()].filter(({ op, key }) => op !== Op.Lock && contains(range, key));
+    const own = [...new Set(this.writtenIn(range))];
     const others = stored.filter(({ key }) => this.get(key) === undefined);
     const written = own
       .filter(({ op }) => op === Op.Put)
       .map(({ key, value }) => ({ key: copyBytes(key), value: copyBytes(value) }));
     return [...others, ...written].sort((left, right) => compareBytes(left.key, right.key));
+  }
+}
+
+/**
+ * Finds the ids in a range without looking at all of them, so that a transaction can alternate many writes and scans.
+ * As in an LSM tree, it keeps a few sorted runs, and merges those of similar length. Only a search sorts.
+ */
+class SortedIds {
+  private readonly runs: string[][] = [];
+  private added: string[] = [];
+
+  add(id: string): void {
+    this.added.push(id);
+  }
+
+  /** @param end exclusive; `undefined` for no end */
+  *between(start: string, end: string | undefined): Generator<string> {
+    if (this.added.length > 0) this.sortAdded();
+    for (const run of this.runs) {
+      let [low, high] = [0, run.length];
+      while (low < high) {
+        const middle = (low + high) >>> 1;
+        if (run[middle]! < start) low = middle + 1;
+        else high = middle;
+      }
+      for (; low < run.length && (end === undefined || run[low]! < end); low++) yield run[low]!;
+    }
+  }
+
+  private sortAdded(): void {
+    let run = this.added;
+    this.added = [];
+    while ((this.runs.at(-1)?.length ?? Infinity) <= 2 * run.length) run = this.runs.pop()!.concat(run);
+    this.runs.push(run.sort());
   }
 }
