@@ -287,6 +287,8 @@ const PROPERTY_ANCHORS: Readonly<
   'unique indexes': 'lab6b#unique-indexes',
   'waiting for nodes': 'lab6b#waiting-for-nodes',
 
+  'foreign keys': 'production-suite#what-it-runs-and-checks',
+
   assertion: {
     lab2b: 'lab2b#applying',
     lab2c: 'lab2b#applying',

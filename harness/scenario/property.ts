@@ -173,6 +173,8 @@ export type GradedProperty =
   | 'steps of a job'
   | 'unique indexes'
   | 'waiting for nodes'
+  // The SQL server.
+  | 'foreign keys'
   // Change feeds.
   | 'changes of a region'
   | 'closed readers'

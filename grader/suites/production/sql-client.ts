@@ -36,6 +36,8 @@ export interface ScriptOptions {
    * Further MySQL error codes to accept for these statements. Such an error means that the transaction had no effect.
    */
   readonly refusals?: readonly number[];
+  /** Called with the code of an error. */
+  readonly onRefusal?: (code: number) => void;
   readonly timeoutMs?: number;
 }
 
@@ -64,13 +66,14 @@ export class SqlClient {
   run(
     draws: Draws,
     statements: readonly string[],
-    { refusals = [], timeoutMs = TIMEOUT_MS }: ScriptOptions = {},
+    { refusals = [], onRefusal, timeoutMs = TIMEOUT_MS }: ScriptOptions = {},
   ): Promise<CallResult<readonly TextRows[]>> {
     const name = statements.join('; ');
     const server = draws.oneOf(this.servers);
     const script = { statements, pauseMs: draws.below(draws.oneIn(8) ? 300 : 10) };
     const run = async (): Promise<CallResult<readonly TextRows[]>> => {
       const result = await this.client.ask(server, name, 'runScript', script, timeoutMs);
+      if (result.kind === 'answered' && result.response.error) onRefusal?.(result.response.error.code);
       return result.kind === 'answered' ? outcomeOf(statements, result.response, refusals) : result;
     };
     this.operations++;

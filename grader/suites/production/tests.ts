@@ -8,6 +8,7 @@ import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-d
 import { runExchange } from './exchange-run';
 import { FAILOVER_COVERAGE, runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
+import { FOREIGN_KEY_COVERAGE, runForeignKeys } from './foreign-key-run';
 import { runProduction } from './production-run';
 import { runSilentStore } from './silent-store-run';
 import { SQL_COVERAGE } from './sql-workload';
@@ -76,5 +77,17 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'the-production-suite',
     coveragePoints: ['a region was split while a store was silent'],
     run: runSilentStore,
+  }),
+  gradedTest('production', 'foreign-keys', {
+    ...STORE_DEFAULTS,
+    title: 'No snapshot has a child without its parent, while clients delete parents and insert children under faults',
+    points: 0,
+    seeds: 2,
+    references: 'Bailis et al., Feral Concurrency Control (2015), section 5.4',
+    docsAnchor: 'the-production-suite',
+    faults: ALL_FAULTS,
+    coveragePoints: FOREIGN_KEY_COVERAGE,
+    coverageOfParts: { lab6a: FOREIGN_KEY_COVERAGE, lab6b: FOREIGN_KEY_COVERAGE },
+    run: runForeignKeys,
   }),
 ];
