@@ -38,6 +38,9 @@ export interface TableScanOptions {
   readonly line: PlanLine;
 }
 
+/** A store rebuilds the conditions for each request, without a pause. So very long ones stay on the SQL server. */
+const TERMS_AT_STORES_MAX = 5_000;
+
 /** A batch of rows, or of partial groups. A group is its first row, followed by the states of its aggregates. */
 export type ScannedPart = { readonly rows: readonly Row[] } | { readonly groups: readonly Row[] };
 
@@ -53,7 +56,8 @@ export class TableScan implements PlanNode {
 
   constructor(private readonly options: TableScanOptions) {
     const { filter } = options;
-    this.atStores = filter.filter((condition) => this.isForStores(condition));
+    let termsLeft = TERMS_AT_STORES_MAX;
+    this.atStores = filter.filter((condition) => (termsLeft -= termsOf(condition)) >= 0 && this.isForStores(condition));
     const pushed = new Set(this.atStores);
     this.later = filter.filter((condition) => !pushed.has(condition));
   }
@@ -173,6 +177,10 @@ export class TableScan implements PlanNode {
         yield { rows: await filterRows(execution, filter, rows) };
       }
   }
+}
+
+function termsOf({ origin }: Expression): number {
+  return origin?.operands.reduce((sum, operand) => sum + termsOf(operand), 1) ?? 1;
 }
 
 function rangeToRead(range: BoundedRange): KeysToRead {

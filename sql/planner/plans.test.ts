@@ -47,6 +47,12 @@ test('rows are sorted by the random values that they show', async () => {
   expect(found).toEqual(found.toSorted((left, right) => left - right));
 });
 
+test('a very long condition is tested on the server', async () => {
+  const query = `SELECT COUNT(*) FROM t WHERE a + 0 IN (${Array.from({ length: 6_000 }, (_, i) => i + 4).join()})`;
+  expect(await session.run(`EXPLAIN ${query}`)).toContain('filter NULL NULL server');
+  expect(await session.run(query)).toBe('8');
+});
+
 test('rows that look the same are one row for DISTINCT and GROUP BY', async () => {
   expect(await session.run('SELECT DISTINCT 1 / (id + 2000) FROM t')).toBe('0.0005');
   expect(await session.run('SELECT COUNT(*) FROM t GROUP BY 1 / (id + 2000)')).toBe('40');
