@@ -10,7 +10,7 @@ import { type TableScanOptions, placed } from './table-scan';
  * the number adapts to find about one batch of rows at a time.
  */
 const AT_ONCE_MAX = 64;
-const FIRST_RANGES_AT_ONCE = 8;
+const FIRST_RANGES_AT_ONCE = 2;
 
 /** An index nested-loop join: for each row of the outer side, looks up the matching rows of a table in an index. */
 export class LookupJoin implements PlanNode {
