@@ -3,10 +3,10 @@ import type { AggregateNode } from '#sql/parser/ast';
 import { hashKeyOf, orderOf } from '#sql/values/compare';
 import { isMemberType, toDecimal, toDouble } from '#sql/values/convert';
 import { Decimal } from '#kit/sql/decimal';
-import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf } from '#sql/values/sql-type';
+import { INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
-import { numericType, toBits } from './arithmetic';
+import { numericType, toBits, toWhole } from './arithmetic';
 import type { SessionFacts } from './compile-context';
 import { type Expression, asShown } from './expression';
 import { type OrderedBy, concatenation, distinctKeyOf, isNew, jsonArray, listing } from './list-aggregates';
@@ -135,7 +135,7 @@ const AGGREGATES: Readonly<Record<string, (type: SqlType) => Collected>> = {
 
 /** @param value a value of the type, or the state of another accumulator */
 function bitsOf(value: NotNull, type: SqlType): bigint {
-  return toBits(value, typeof value === 'bigint' ? UNSIGNED : type);
+  return typeof value === 'bigint' ? BigInt.asUintN(64, value) : toBits(toWhole(value, type), type);
 }
 
 function folded(type: SqlType, first: Value, next: (found: Value, value: NotNull) => Value): Collected {
@@ -188,7 +188,7 @@ function total(type: SqlType, moreDigits: number, resultOf: (sum: Value, count: 
 /** Welford's method: the sum of the squared distances from the mean, in one pass. */
 function variance(type: SqlType, resultOf: (squares: number, count: number) => number | null): Collected {
   return {
-    type: DOUBLE,
+    type: doubleOf([numericType(type)], ([scale]) => scale! + 4),
     start() {
       let [mean, squares, count] = [0, 0, 0];
       const add = (value: NotNull): void => {

@@ -1,13 +1,13 @@
 import type { BinaryOperator } from '#sql/parser/ast';
 import { outOfRange } from '#kit/sql/errors';
-import { toDecimal, toDouble, toInteger } from '#sql/values/convert';
+import { isMemberType, toDecimal, toDouble, toInteger } from '#sql/values/convert';
 import { type Decimal, power } from '#kit/sql/decimal';
-import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf, isTemporal } from '#sql/values/sql-type';
+import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf, isExact, isString, isTemporal } from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
 
 import type { SessionFacts } from './compile-context';
 import { type Expression, convertedTo, derived, truthOf, valueIfConstant } from './expression';
-import { digitsOf, integerType } from './integer-types';
+import { digitsOf, integerType, wholeDigitsOf } from './integer-types';
 import { canWarn, checkedNumber, divisionByZero } from './warnings';
 
 /** How many more fractional digits a quotient has than its dividend. */
@@ -28,6 +28,7 @@ export function numericType(type: SqlType): SqlType {
       : type.kind === 'datetime'
         ? INTEGER
         : integerType(type.kind === 'date' ? 8 : 7);
+  if (isMemberType(type)) return type.declared!.name === 'enum' ? integerType(5) : type.declared!.members!.length < 64 ? INTEGER : UNSIGNED;
   return type.isHexLiteral === true ? UNSIGNED : DOUBLE;
 }
 
@@ -39,7 +40,7 @@ export function calculation(
 ): Expression {
   const [left, right] = [checkedNumber(first, DOUBLE, session), checkedNumber(second, DOUBLE, session)];
   if (operator in BITS) return bits(operator, left, right);
-  const { type, operandType, compute } = arithmeticOf(operator, numericType(left.type), numericType(right.type));
+  const { type, operandType, compute } = arithmeticOf(operator, left.type, right.type);
   const operands = [convertedTo(operandType, left), convertedTo(operandType, right)];
   if (!['/', 'DIV', '%'].includes(operator)) return strict(type, operands, compute);
   const found = strict(type, operands, (dividend, divisor) => compute(dividend, divisor) ?? divisionByZero(session));
@@ -54,12 +55,14 @@ interface Arithmetic {
   readonly compute: Compute;
 }
 
-function arithmeticOf(operator: BinaryOperator, left: SqlType, right: SqlType): Arithmetic {
-  // A remainder has the sign of the dividend.
-  const isUnsigned = left.isUnsigned === true || (right.isUnsigned === true && operator !== '%');
+function arithmeticOf(operator: BinaryOperator, first: SqlType, second: SqlType): Arithmetic {
+  const [left, right] = [numericType(first), numericType(second)];
+  // A remainder has the sign of the dividend. A calculation with a date is signed.
+  const hasUnsigned = left.isUnsigned === true || (right.isUnsigned === true && operator !== '%');
+  const isUnsigned = hasUnsigned && (operator === 'DIV' || (!isTemporal(first) && !isTemporal(second)));
   if (operator === 'DIV')
     return {
-      type: integerType(right.kind === 'integer' ? digitsOf(left) : Infinity, isUnsigned),
+      type: integerType(isExact(right) ? wholeDigitsOf(isExact(first) ? first : left) + (right.scale ?? 0) : Infinity, isUnsigned),
       operandType: decimalType(0),
       compute: (a, b) => integerQuotient(a as Decimal, b as Decimal, isUnsigned),
     };
@@ -176,7 +179,7 @@ const BITS: Readonly<Record<string, (left: bigint, right: bigint) => bigint>> = 
 
 /** Bitwise operations work on unsigned 64-bit integers. A number that does not fit becomes the nearest one that does. */
 export function toBits(value: NotNull, type: SqlType): bigint {
-  const number = toInteger(value, type);
+  const number = typeof value === 'bigint' ? value : toDecimal(value, type).round(0).unscaled;
   const max = type.kind === 'decimal' || type.kind === 'double' ? 2n ** 63n - 1n : 2n ** 64n - 1n;
   return BigInt.asUintN(64, number > max ? max : number < -(2n ** 63n) ? -(2n ** 63n) : number);
 }
@@ -186,6 +189,11 @@ function bits(operator: BinaryOperator, left: Expression, right: Expression): Ex
   return strict(UNSIGNED, [left, right], (first, second) =>
     BigInt.asUintN(64, compute(toBits(first, left.type), toBits(second, right.type))),
   );
+}
+
+/** Where a function needs an integer, a number is rounded, but a text is read only up to its point. */
+export function toWhole(value: NotNull, type: SqlType): bigint {
+  return isString(type) && typeof value !== 'bigint' ? toDecimal(value, type).truncate(0).unscaled : toInteger(value, type);
 }
 
 export function negation(given: Expression, session: SessionFacts): Expression {

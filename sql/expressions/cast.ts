@@ -6,7 +6,7 @@ import { printBytes } from '#sql/values/character-sets';
 import { BINARY_COLLATION, collationField, collationNamed, collationOf } from '#sql/values/collations';
 import {
   convert,
-  printValue,
+  printValue, rejectTimeAsDate,
   textToParse,
   toBinary,
   toDecimal,
@@ -14,10 +14,11 @@ import {
   toInteger,
   toText,
 } from '#sql/values/convert';
-import { Coercibility, type SqlType, isString, isTemporal } from '#sql/values/sql-type';
+import { Coercibility, DATE, type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
 import type { SessionFacts } from './compile-context';
 import { type Expression, derived } from './expression';
+import { digitsOf, integerType } from './integer-types';
 import { parseJson, printJson } from './json/json-text';
 import { offsetAfter, textOfUnits, typeAsString } from './strings';
 import { canWarn, checkedNumber, isParsedAsNumber, truncated, warn } from './warnings';
@@ -32,15 +33,32 @@ const [SIGNED_MIN, SIGNED_MAX, UNSIGNED_MAX] = [-(2n ** 63n), 2n ** 63n - 1n, 2n
  * A value that is out of range is clamped, and a text that is too long is truncated. Both give a warning.
  * @param length the maximum number of characters or bytes, or the precision of a decimal
  */
-export function cast(operand: Expression, to: SqlType, length: number | undefined, session: SessionFacts): Expression {
+export function cast(given: Expression, to: SqlType, length: number | undefined, session: SessionFacts): Expression {
+  const operand = to.kind === 'date' || to.kind === 'datetime' ? asDate(given) : given;
   const source = to.kind === 'decimal' || to.kind === 'double' ? checkedNumber(operand, to, session) : operand;
   const change = conversion(operand.type, to, length, session);
-  const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT } : to;
+  const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT } : narrowed(to, operand.type);
   const found = derived(type, [source], (row) => {
     const value = source.evaluate(row);
     return value === null ? null : change(value);
   });
   return canWarn(found, session);
+}
+
+/** A short integer stays short, unless it can wrap around. */
+function narrowed(to: SqlType, from: SqlType): SqlType {
+  const canWrap = to.isUnsigned === true && from.isUnsigned !== true;
+  return to.kind === 'integer' && !canWrap ? integerType(digitsOf(from), to.isUnsigned) : to;
+}
+
+/** An operand where a date is expected. A `YEAR` is a date whose month and day are 0. */
+export function asDate(operand: Expression): Expression {
+  rejectTimeAsDate(operand.type);
+  if (operand.type.declared?.name !== 'year') return operand;
+  return derived(DATE, [operand], (row) => {
+    const year = operand.evaluate(row);
+    return year === null ? null : `${toText(year, operand.type)}-00-00`;
+  });
 }
 
 function conversion(from: SqlType, to: SqlType, length: number | undefined, session: SessionFacts): Conversion {

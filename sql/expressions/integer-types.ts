@@ -33,7 +33,13 @@ export function integerType(digits: number, isUnsigned = false): SqlType {
 /** The most digits that a value of an integer type can have. For a computed one, `precision` has them. */
 export function digitsOf({ kind, declared }: SqlType): number {
   if (kind !== 'integer' || declared === undefined) return Infinity;
+  if (declared.name === 'bit') return Math.ceil((declared.length ?? 1) * Math.log10(2));
   return declared.precision ?? DIGITS[declared.name] ?? Infinity;
+}
+
+/** The most digits before the point that an exact number can have. */
+export function wholeDigitsOf(type: SqlType): number {
+  return type.kind === 'decimal' ? (type.declared?.precision ?? Infinity) - (type.scale ?? 0) : digitsOf(type);
 }
 
 /** The type of a condition. */

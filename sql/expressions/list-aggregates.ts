@@ -13,6 +13,8 @@ import { stringForm } from './strings';
 import { warn } from './warnings';
 
 const LIST_BYTES_MAX = 64 * 1024 * 1024;
+/** If `group_concat_max_len` is greater, clients see a `TEXT` or a `BLOB`. */
+const VARCHAR_BYTES_MAX = 512;
 const ITEM_OVERHEAD_BYTES = 64;
 
 type Keep = (bytes: number) => void;
@@ -57,7 +59,7 @@ export function concatenation(operands: readonly Expression[], separator: string
   const bytesMax = Math.min(LIST_BYTES_MAX, Number(session?.variable('group_concat_max_len', true) ?? Infinity));
   const between = read(separator, TEXT);
   return {
-    type,
+    type: bytesMax > VARCHAR_BYTES_MAX ? { ...type, declared: { name: type.kind === 'text' ? 'mediumtext' : 'mediumblob' } } : type,
     item: (values) =>
       values.includes(null) ? undefined : values.map((value, i) => read(value!, operands[i]!.type)).join(''),
     join(items) {

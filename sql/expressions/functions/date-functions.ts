@@ -2,7 +2,7 @@ import { Decimal } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
 import { TIME_MAX_US, formatTime, parseTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
-import { rejectTimeAsDate, textToParse, toDateParts, toDecimal, toInteger, toText, toTime } from '#sql/values/convert';
+import { textToParse, toDateParts, toDecimal, toInteger, toText, toTime } from '#sql/values/convert';
 import {
   type DateTime,
   ZERO_DATE,
@@ -15,12 +15,12 @@ import {
 } from '#sql/values/dates';
 import { DATE, DATETIME, INTEGER, type SqlType, decimalType, isString } from '#sql/values/sql-type';
 
-import { cast, incorrectDate } from '../cast';
+import { asDate, cast, incorrectDate } from '../cast';
 import type { SessionFacts } from '../compile-context';
 import { type Expression, constant, derived, valueIfConstant } from '../expression';
 import { INT } from '../integer-types';
 import { PRINTED } from '../strings';
-import { canWarn, warn } from '../warnings';
+import { canWarn, isParsedAsNumber, warn } from '../warnings';
 import { formatWithPattern, weekOf } from './date-format';
 import { type SqlFunction, strict } from './define-function';
 import { addInterval, fieldsOf, intervalOf, unitsBetween } from './intervals';
@@ -46,8 +46,8 @@ function ofDates(
 ): SqlFunction {
   return {
     count,
-    call(operands, session, name) {
-      if (name !== 'EXTRACT') for (const operand of operands) rejectTimeAsDate(operand.type);
+    call(given, session, name) {
+ const operands = name === 'EXTRACT' ? given : given.map(asDate);
       const read = readerOf(session);
       const found = strict(['value'] as 'value'[], type, (...values) => compute(read, ...values)).call(
         operands,
@@ -159,9 +159,7 @@ function dateStep(sign: 1 | -1): SqlFunction {
         ? 6
         : unit !== 'SECOND'
           ? 0
-          : isString(amount!.type)
-            ? 6
-            : secondsScale(amount!);
+          : isParsedAsNumber(amount!.type) ? 6 : isString(amount!.type) ? 0 :  secondsScale(amount!);
       const type = typeOfStep(date!.type, hasTime, digits);
       const read = readerOf(session);
       const overflow = (): null =>
@@ -189,7 +187,7 @@ function dateStep(sign: 1 | -1): SqlFunction {
 
 function typeOfStep({ kind, scale = 0 }: SqlType, hasTime: boolean, digits: number): SqlType {
   if (kind === 'date' && !hasTime) return DATE;
-  if (kind !== 'date' && kind !== 'datetime' && kind !== 'time') return PRINTED;
+  if (kind !== 'date' && kind !== 'datetime' && kind !== 'time') return { ...PRINTED, declared: { name: 'char', length: 29 } };
   return { kind: kind === 'time' ? 'time' : 'datetime', scale: Math.max(scale, digits) };
 }
 

@@ -1,9 +1,10 @@
 import type { Decimal } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
-import { toBinary, toDecimal, toDouble, toInteger, toText } from '#sql/values/convert';
+import { toBinary, toDecimal, toDouble, toText } from '#sql/values/convert';
 import { DOUBLE, INTEGER, type SqlType } from '#sql/values/sql-type';
 
+import { toWhole } from '../arithmetic';
 import type { SessionFacts } from '../compile-context';
 import { type Expression, derived } from '../expression';
 import { type StringForm, stringForm } from '../strings';
@@ -36,9 +37,9 @@ const CONVERSIONS: Readonly<Record<Kind, Conversion>> = {
   text: toText,
   string: toText,
   bytes: toBinary,
-  count: (value, type) => Number(toInteger(value, type)),
+  count: (value, type) => Number(toWhole(value, type)),
   double: toDouble,
-  integer: toInteger,
+  integer: toWhole,
   decimal: toDecimal,
   value: (value) => value,
 };

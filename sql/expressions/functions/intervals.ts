@@ -1,7 +1,9 @@
 import type { Value } from '#kit/sql/value';
-import { textToParse, toDecimal, toInteger, toText } from '#sql/values/convert';
+import { textToParse, toDecimal, toText } from '#sql/values/convert';
 import { type DateTime, daysInMonth, fromMilliseconds, toMilliseconds } from '#sql/values/dates';
-import { type SqlType, isString } from '#sql/values/sql-type';
+import type { SqlType } from '#sql/values/sql-type';
+
+import { toWhole } from '../arithmetic';
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   SECOND: 1_000,
@@ -31,7 +33,7 @@ export function intervalOf(amount: Exclude<Value, null>, type: SqlType, unit: st
   if (unit === 'SECOND') return { months: 0, us: toDecimal(amount, type).truncate(6).round(6).unscaled };
   const fields = fieldsOf(unit);
   if (fields.length === 1)
-    return sumOf(fields, [isString(type) ? toDecimal(amount, type).truncate(0).unscaled : toInteger(amount, type)]);
+    return sumOf(fields, [toWhole(amount, type)]);
   const text = (amount instanceof Uint8Array ? textToParse(amount) : toText(amount, type)).slice(0, 200);
   const numbers: string[] = text.match(/\d+/g) ?? [];
   if (numbers.length > fields.length) return undefined;

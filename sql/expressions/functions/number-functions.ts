@@ -1,13 +1,13 @@
 import { toDecimal, toDouble, toInteger } from '#sql/values/convert';
 import { commonType } from '#sql/values/common-type';
-import { DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, isTemporal } from '#sql/values/sql-type';
+import { DOUBLE, type SqlType, decimalType, isExact, isString, isTemporal } from '#sql/values/sql-type';
 import { orderOf } from '#sql/values/compare';
 import { outOfRange } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 
 import { calculation, inRange, numericType } from '../arithmetic';
 import { convertedTo, derived } from '../expression';
-import { INT } from '../integer-types';
+import { INT, integerType, wholeDigitsOf } from '../integer-types';
 import { canWarn, checkedNumber, divisionByZero } from '../warnings';
 import { type SqlFunction, strict } from './define-function';
 
@@ -18,9 +18,17 @@ function ofDouble(compute: (value: number) => number): SqlFunction {
   });
 }
 
-/** Whether a decimal column can have more digits before the point than a `BIGINT`. */
-function isLong({ declared }: SqlType): boolean {
-  return (declared?.precision ?? 0) - (declared?.scale ?? 0) > 17;
+function typeOfRounded(from: SqlType): SqlType {
+  const type = numericType(from);
+  if (type.kind === 'double') return { ...DOUBLE, scale: 0 };
+  if (type.kind === 'integer') return unchangedInteger(from);
+  const digits = wholeDigitsOf(from) + 1;
+  return digits > 18 && digits !== Infinity ? decimalType(0) : integerType(digits);
+}
+
+/** The type of a function that returns an integer argument as it is. */
+function unchangedInteger(type: SqlType): SqlType {
+  return type.kind === 'integer' && type.declared?.name.endsWith('int') === true ? type : numericType(type);
 }
 
 /** `CEIL` and `FLOOR`. The result is a double for a double, and otherwise an integer if it fits. */
@@ -33,14 +41,7 @@ function rounding(
     call([given], session) {
       const operand = checkedNumber(given!, DOUBLE, session);
       const type = numericType(operand.type);
-      const result =
-        type.kind === 'double'
-          ? { ...DOUBLE, scale: 0 }
-          : type.kind === 'integer'
-            ? type
-            : isLong(operand.type)
-              ? decimalType(0)
-              : INTEGER;
+      const result = typeOfRounded(operand.type);
       return derived(result, [operand], (row) => {
         const value = operand.evaluate(row);
         if (value === null) return null;
@@ -67,7 +68,7 @@ function toDigits(method: 'round' | 'truncate', ofNumber: (value: number) => num
           : (from.scale ?? 0);
       const isFixed = digits === undefined || digits.isConstant;
       const shown: SqlType = isFixed ? { ...DOUBLE, scale: Math.max(0, Math.min(30, constantDigits)) } : DOUBLE;
-      const type: SqlType = from.kind === 'decimal' ? decimalType(scale) : from.kind === 'double' ? shown : from;
+      const type: SqlType = from.kind === 'decimal' ? decimalType(scale) : from.kind === 'double' ? shown : isFixed && constantDigits >= 0 ? unchangedInteger(operand.type) : from;
       return derived(type, operands, (row) => {
         const [value, by] = [operand.evaluate(row), digits === undefined ? 0n : digits.evaluate(row)];
         if (value === null || by === null) return null;
@@ -106,9 +107,13 @@ function roundHalfEven(value: number): number {
 /** `GREATEST` compares a text with a date as a date, and with a number as a number. */
 function typeOfExtreme(types: readonly SqlType[]): SqlType {
   const dates = types.filter(isTemporal);
-  if (dates.length > 0) return commonType(dates);
+  if (dates.length > 0) {
+    const type = commonType(dates);
+    const scale = types.reduce((max, { kind, scale: own }) => Math.max(max, own ?? (kind === 'double' ? 6 : 0)), 0);
+    return type.kind === 'datetime' || type.kind === 'time' ? { kind: type.kind, scale: Math.min(6, scale) } : type;
+  }
   const hasNumber = types.some((type) => isExact(type) || type.kind === 'double');
-  return commonType(hasNumber ? types.map((type) => (isString(type) ? numericType(type) : type)) : types);
+  return commonType(hasNumber ? types.map((type) => (isString(type) ? DOUBLE : type)) : types);
 }
 
 /** Defines `GREATEST` (sign 1) or `LEAST` (sign -1). */
@@ -117,7 +122,9 @@ function extreme(sign: number): SqlFunction {
     count: [2, Infinity],
     call(operands) {
       const type = typeOfExtreme(operands.map((operand) => operand.type));
-      const [order, converted] = [orderOf(type), operands.map((operand) => convertedTo(type, operand))];
+      // Beside a date, a value that is no date counts as the zero date.
+      const compared: SqlType = isTemporal(type) ? { ...type, kind: type.kind === 'time' ? 'time' : 'datetime', scale: type.scale ?? 0, isForComparison: true } : type;
+      const [order, converted] = [orderOf(type), operands.map((operand) => convertedTo(type, convertedTo(compared, operand)))];
       return derived(type, converted, (row) => {
         const values: Value[] = converted.map(({ evaluate }) => evaluate(row));
         return values.includes(null)

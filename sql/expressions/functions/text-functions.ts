@@ -1,8 +1,8 @@
 /** Functions of text. Each also works on bytes, and then counts and returns bytes. */
 import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
-import { toInteger } from '#sql/values/convert';
 
+import { toWhole } from '../arithmetic';
 import { equalsEach } from '../comparisons';
 import type { SessionFacts } from '../compile-context';
 import { derived, truthOf } from '../expression';
@@ -104,7 +104,7 @@ function forEachMatch(text: string, part: string, visit: (offset: number) => voi
 }
 
 function replaced(text: string, from: string, to: string, session: SessionFacts): string | null {
-  if (from === '') return text;
+  if (from === '' || searchFor(from)(text, 0) < 0) return text;
   let length = text.length;
   forEachMatch(text, from, () => void (length += to.length - from.length));
   return limited(length, LENGTH_MAX, session, () => {
@@ -152,9 +152,21 @@ function changingCase(change: (text: string) => string): SqlFunction {
       const changed = change(text);
       const isSimple =
         changed.length === text.length && !text.includes('Σ') && characterSet.indexOfMissing(changed) < 0;
-      return isSimple ? changed : text.replace(/[ -~]+|[^]/gu, one);
+      return isSimple ? changed : mapUnits(text, one);
     };
   });
+}
+
+/** Maps each code unit to one code unit. `change` is called once for each different one. */
+function mapUnits(text: string, change: (character: string) => string): string {
+  const known = new Map<number, number>();
+  const units = new Uint16Array(text.length);
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (!known.has(unit)) known.set(unit, change(text[i]!).charCodeAt(0));
+    units[i] = known.get(unit)!;
+  }
+  return textOfUnits(units);
 }
 
 function findInSet({ collation }: StringForm): (text: string, list: string) => bigint {
@@ -194,8 +206,10 @@ function ofNullableStrings(
 
 const QUOTED: Readonly<Record<string, string>> = { '\\': '\\\\', "'": "\\'", '\0': '\\0', '\x1a': '\\Z' };
 
-function quoted(text: string): string {
-  return `'${Object.entries(QUOTED).reduce((found, [from, to]) => found.replaceAll(from, to), text)}'`;
+function quoted(text: string, session: SessionFacts): string | null {
+  let found: string | null = text;
+  for (const [from, to] of Object.entries(QUOTED)) found &&= replaced(found, from, to, session);
+  return found === null ? null : `'${found}'`;
 }
 
 const characterLength = ofStrings(['string'], INT, () => (text) => BigInt(characterCount(text)));
@@ -221,7 +235,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
           session,
         ),
   ),
-  QUOTE: { ...ofNullableStrings(1, ([text]) => (text === null ? 'NULL' : quoted(text!))), count: [1, 1] },
+  QUOTE: { ...ofNullableStrings(1, ([text], session) => (text === null ? 'NULL' : quoted(text!, session))), count: [1, 1] },
   SUBSTRING: ofStrings(['string', 'count', 'count'], 'string', () => substring, [2, 3]),
   LEFT: ofStrings(['string', 'count'], 'string', () => left),
   RIGHT: ofStrings(['string', 'count'], 'string', () => (text, count) => skipped(text, characterCount(text) - count)),
@@ -288,7 +302,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
       const { type, read, write } = stringForm(texts, 'elt');
       return derived(type, [position!, ...texts], (row): Value => {
         const number = position!.evaluate(row);
-        const chosen = number === null ? undefined : texts[Number(toInteger(number, position!.type)) - 1];
+        const chosen = number === null ? undefined : texts[Number(toWhole(number, position!.type)) - 1];
         const value = chosen?.evaluate(row) ?? null;
         return value === null ? null : write(read(value, chosen!.type));
       });
