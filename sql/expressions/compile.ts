@@ -11,6 +11,7 @@ import { isComparison } from './comparisons';
 import type { CompileContext, SessionFacts } from './compile-context';
 import { type Expression, constant } from './expression';
 import { integerType } from './integer-types';
+import { SYSTEM_TEXT } from './strings';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
 
 /**
@@ -128,7 +129,7 @@ function variable(
 ): Expression {
   const value = session.variable(name, isSystem, isGlobal);
   if (value === undefined) throw new SqlError(1193, 'HY000', `Unknown system variable '${name}'`);
-  return constant(value, (isSystem ? undefined : session.variableType?.(name)) ?? typeOfValue(value));
+  return constant(value, (isSystem ? undefined : session.variableType?.(name)) ?? (typeof value === 'string' ? SYSTEM_TEXT : typeOfValue(value)));
 }
 
 /** The SQL type of a value that is not part of the statement's text: a parameter, or a variable. */

@@ -10,8 +10,6 @@ import { regexpPattern } from './regexp-pattern';
 import { stringForm } from './strings';
 import { checkedNumber } from './warnings';
 
-export { compared } from './comparisons';
-
 /** An operand that is used as a condition. `truthOf` does not know the type, so strings and dates become numbers. */
 export function asCondition(operand: Expression, session: SessionFacts): Expression {
   if (!isString(operand.type) && !isTemporal(operand.type)) return operand;

@@ -42,7 +42,7 @@ export function wholeDigitsOf(type: SqlType): number {
   return type.kind === 'decimal' ? (type.declared?.precision ?? Infinity) - (type.scale ?? 0) : digitsOf(type);
 }
 
-/** The type of a condition. */
-export const BOOLEAN: SqlType = { ...integerType(1) };
+/** The type of a condition. JSON prints its values as `true` and `false`. */
+export const BOOLEAN: SqlType & { readonly isBoolean: true } = { ...integerType(1), isBoolean: true };
 /** The type of lengths, positions and parts of dates. */
 export const INT: SqlType = { kind: 'integer', declared: { name: 'int' } };

@@ -14,6 +14,9 @@ import { type Expression, valueIfConstant } from './expression';
 /** The type of a text that is made from numbers or dates. Beside another text, it takes that text's collation. */
 export const PRINTED: SqlType = { kind: 'text', coercibility: Coercibility.NUMERIC };
 
+/** The type of a text in the default collation that the server provides. A column's collation takes precedence. */
+export const SYSTEM_TEXT: SqlType = { kind: 'text', coercibility: Coercibility.SYSCONST };
+
 /** How an operation reads its operands, and writes its result. */
 export interface StringForm {
   readonly type: SqlType;

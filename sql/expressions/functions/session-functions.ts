@@ -3,14 +3,14 @@ import { SqlError, unsupported } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
 import { SERVER_VERSION } from '#sql/server-version';
 import { toDouble, toInteger, toText } from '#sql/values/convert';
-import { Coercibility, DOUBLE, INTEGER, type SqlType, TEXT, UNSIGNED } from '#sql/values/sql-type';
+import { DOUBLE, INTEGER, type SqlType, UNSIGNED } from '#sql/values/sql-type';
 
 import type { SessionEffects, SessionFacts } from '../compile-context';
 import { type Expression, constant, derived, evaluateWithQueries, runsBefore } from '../expression';
 import { INT } from '../integer-types';
+import { SYSTEM_TEXT } from '../strings';
 import type { SqlFunction } from './define-function';
 
-const SYSTEM_TEXT: SqlType = { ...TEXT, coercibility: Coercibility.SYSCONST };
 const CONNECTION_ID: SqlType = { ...UNSIGNED, declared: { name: 'int', isUnsigned: true } };
 const LOCK_NAME_LENGTH_MAX = 192;
 
@@ -95,7 +95,7 @@ export const SESSION_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   ROW_COUNT: fact(INTEGER, (session) => session.rowCount),
   LAST_INSERT_ID: { count: [0, 1], call: lastInsertId },
   RAND: changing(DOUBLE, randomFraction),
-  UUID: changing(TEXT, () => crypto.randomUUID()),
+  UUID: changing(SYSTEM_TEXT, () => crypto.randomUUID()),
   SLEEP: waiting(1, async (effects, [seconds]) => {
     const ms = toDouble(seconds ?? 0) * 1_000;
     if (ms > 0) await effects.sleep(ms);

@@ -3,13 +3,13 @@ import { SqlError } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { toText } from '#sql/values/convert';
-import { type SqlType, TEXT } from '#sql/values/sql-type';
+import type { SqlType } from '#sql/values/sql-type';
 
 import { type Expression, derived } from '../expression';
 import { type SqlFunction, strict, wrongCount } from '../functions/define-function';
 import { BOOLEAN, INT } from '../integer-types';
 import { tooComplex } from '../like-pattern';
-import { PRINTED, stringForm } from '../strings';
+import { PRINTED, SYSTEM_TEXT, stringForm } from '../strings';
 import { canWarn, warn } from '../warnings';
 import { parsePath } from './json-path';
 import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from './json-text';
@@ -56,7 +56,7 @@ function atPath(
 
 /** A part of a document has the collation of the document. */
 function textLike([document]: readonly Expression[]): SqlType {
-  return document!.type.kind === 'text' ? stringForm([document!], 'json').type : TEXT;
+  return document!.type.kind === 'text' ? stringForm([document!], 'json').type : SYSTEM_TEXT;
 }
 
 function typeName(json: Json): string {
@@ -133,11 +133,11 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     if (typeof json !== 'string' || json === 'null') return null;
     return json === 'true' ? '1' : json === 'false' ? '0' : unquoted(json);
   }),
-  JSON_UNQUOTE: strict(['text'], TEXT, (text) => {
+  JSON_UNQUOTE: strict(['text'], SYSTEM_TEXT, (text) => {
     const json = text.trimStart()[0] === '"' ? parseJson(text) : undefined;
     return typeof json === 'string' ? unquoted(json) : text;
   }),
-  JSON_QUOTE: strict(['value'], TEXT, (value) => (typeof value === 'string' ? JSON.stringify(value) : null)),
+  JSON_QUOTE: strict(['value'], SYSTEM_TEXT, (value) => (typeof value === 'string' ? JSON.stringify(value) : null)),
   JSON_TYPE: atPath([1, 1], PRINTED, typeName),
   JSON_LENGTH: atPath([1, 2], INT, (json) => (typeof json === 'string' ? 1n : BigInt(json.items.length))),
   JSON_KEYS: atPath([1, 2], JSON_TYPE, (json) =>

@@ -3,12 +3,10 @@ import type { Value } from '#kit/sql/value';
 import { toText } from '#sql/values/convert';
 import { Coercibility, type SqlType, isExact } from '#sql/values/sql-type';
 
-import { BOOLEAN } from '../integer-types';
-
 /** A scalar is its text as written: a string has its quotes. So has a key. */
 export type Json = string | { readonly items: readonly Json[]; readonly keys?: readonly string[] };
 
-export const JSON_TYPE: SqlType = { kind: 'text', coercibility: Coercibility.COERCIBLE, declared: { name: 'json' } };
+export const JSON_TYPE: SqlType = { kind: 'text', coercibility: Coercibility.SYSCONST, declared: { name: 'json' } };
 
 /** MariaDB's limit for nested arrays and objects. */
 const DEPTH_MAX = 31;
@@ -95,7 +93,7 @@ export function unquoted(scalar: string): string {
 /** An SQL value as JSON. A text becomes a string, unless its type is JSON. */
 export function jsonOfValue(value: Value, type: SqlType): string {
   if (value === null) return 'null';
-  if (type === BOOLEAN) return value === 0n ? 'false' : 'true';
+  if ('isBoolean' in type) return value === 0n ? 'false' : 'true';
   const text = toText(value, type);
   return isExact(type) || type.kind === 'double' || type.declared?.name === 'json' ? text : JSON.stringify(text);
 }
