@@ -2,7 +2,17 @@ import type { BinaryOperator } from '#sql/parser/ast';
 import { outOfRange } from '#kit/sql/errors';
 import { isMemberType, toDecimal, toDouble, toInteger } from '#sql/values/convert';
 import { type Decimal, power } from '#kit/sql/decimal';
-import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf, isExact, isString, isTemporal } from '#sql/values/sql-type';
+import {
+  DOUBLE,
+  INTEGER,
+  type SqlType,
+  UNSIGNED,
+  decimalType,
+  doubleOf,
+  isExact,
+  isString,
+  isTemporal,
+} from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
 
 import type { SessionFacts } from './compile-context';
@@ -28,7 +38,8 @@ export function numericType(type: SqlType): SqlType {
       : type.kind === 'datetime'
         ? INTEGER
         : integerType(type.kind === 'date' ? 8 : 7);
-  if (isMemberType(type)) return type.declared!.name === 'enum' ? integerType(5) : type.declared!.members!.length < 64 ? INTEGER : UNSIGNED;
+  if (isMemberType(type))
+    return type.declared!.name === 'enum' ? integerType(5) : type.declared!.members!.length < 64 ? INTEGER : UNSIGNED;
   return type.isHexLiteral === true ? UNSIGNED : DOUBLE;
 }
 
@@ -62,7 +73,10 @@ function arithmeticOf(operator: BinaryOperator, first: SqlType, second: SqlType)
   const isUnsigned = hasUnsigned && (operator === 'DIV' || (!isTemporal(first) && !isTemporal(second)));
   if (operator === 'DIV')
     return {
-      type: integerType(isExact(right) ? wholeDigitsOf(isExact(first) ? first : left) + (right.scale ?? 0) : Infinity, isUnsigned),
+      type: integerType(
+        isExact(right) ? wholeDigitsOf(isExact(first) ? first : left) + (right.scale ?? 0) : Infinity,
+        isUnsigned,
+      ),
       operandType: decimalType(0),
       compute: (a, b) => integerQuotient(a as Decimal, b as Decimal, isUnsigned),
     };
@@ -177,7 +191,7 @@ const BITS: Readonly<Record<string, (left: bigint, right: bigint) => bigint>> = 
   '>>': (left, right) => (right < 64n ? left >> right : 0n),
 };
 
-/** Bitwise operations work on unsigned 64-bit integers. A number that does not fit becomes the nearest one that does. */
+/** Bitwise operations work on unsigned 64-bit integers. A number that does not fit is clamped. */
 export function toBits(value: NotNull, type: SqlType): bigint {
   const number = typeof value === 'bigint' ? value : toDecimal(value, type).round(0).unscaled;
   const max = type.kind === 'decimal' || type.kind === 'double' ? 2n ** 63n - 1n : 2n ** 64n - 1n;
@@ -193,7 +207,9 @@ function bits(operator: BinaryOperator, left: Expression, right: Expression): Ex
 
 /** Where a function needs an integer, a number is rounded, but a text is read only up to its point. */
 export function toWhole(value: NotNull, type: SqlType): bigint {
-  return isString(type) && typeof value !== 'bigint' ? toDecimal(value, type).truncate(0).unscaled : toInteger(value, type);
+  return isString(type) && typeof value !== 'bigint'
+    ? toDecimal(value, type).truncate(0).unscaled
+    : toInteger(value, type);
 }
 
 export function negation(given: Expression, session: SessionFacts): Expression {

@@ -6,7 +6,8 @@ import { printBytes } from '#sql/values/character-sets';
 import { BINARY_COLLATION, collationField, collationNamed, collationOf } from '#sql/values/collations';
 import {
   convert,
-  printValue, rejectTimeAsDate,
+  printValue,
+  rejectTimeAsDate,
   textToParse,
   toBinary,
   toDecimal,

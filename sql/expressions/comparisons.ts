@@ -62,7 +62,7 @@ export function comparable(type: SqlType, operand: Expression, session?: Session
 }
 
 /**
- * Reads a constant as a value of the column that it is compared with. For a `YEAR`, 20 is 2020. For a `BIGINT`, a double
+ * Reads a constant as a value of the column beside it. For a `YEAR`, 20 is 2020. For a `BIGINT`, a double
  * without a fraction is an integer, so that the comparison does not round the column.
  */
 export function adaptedTo({ declared }: SqlType, operand: Expression): Expression {

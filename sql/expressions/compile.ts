@@ -129,7 +129,11 @@ function variable(
 ): Expression {
   const value = session.variable(name, isSystem, isGlobal);
   if (value === undefined) throw new SqlError(1193, 'HY000', `Unknown system variable '${name}'`);
-  return constant(value, (isSystem ? undefined : session.variableType?.(name)) ?? (typeof value === 'string' ? SYSTEM_TEXT : typeOfValue(value)));
+  return constant(
+    value,
+    (isSystem ? undefined : session.variableType?.(name)) ??
+      (typeof value === 'string' ? SYSTEM_TEXT : typeOfValue(value)),
+  );
 }
 
 /** The SQL type of a value that is not part of the statement's text: a parameter, or a variable. */

@@ -59,7 +59,10 @@ export function concatenation(operands: readonly Expression[], separator: string
   const bytesMax = Math.min(LIST_BYTES_MAX, Number(session?.variable('group_concat_max_len', true) ?? Infinity));
   const between = read(separator, TEXT);
   return {
-    type: bytesMax > VARCHAR_BYTES_MAX ? { ...type, declared: { name: type.kind === 'text' ? 'mediumtext' : 'mediumblob' } } : type,
+    type:
+      bytesMax > VARCHAR_BYTES_MAX
+        ? { ...type, declared: { name: type.kind === 'text' ? 'mediumtext' : 'mediumblob' } }
+        : type,
     item: (values) =>
       values.includes(null) ? undefined : values.map((value, i) => read(value!, operands[i]!.type)).join(''),
     join(items) {

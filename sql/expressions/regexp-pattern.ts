@@ -1,5 +1,5 @@
 /**
- * The patterns of `REGEXP`. JavaScript's engine backtracks, and cannot be interrupted: `(a+)+$` would freeze the server.
+ * The patterns of `REGEXP`. JavaScript's engine backtracks, and cannot be interrupted: `(a+)+$` would never end.
  * So patterns run in RE2, whose time is linear in the text.
  */
 import { RE2JS } from 're2js';

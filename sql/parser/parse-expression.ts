@@ -202,7 +202,11 @@ function parseIntervalFirst(parser: ExpressionParser): ExpressionNode {
  */
 function minus(operand: ExpressionNode): ExpressionNode {
   if (operand.kind === 'literal' && typeof operand.value === 'bigint' && operand.value <= 2n ** 63n)
-    return { kind: 'literal', value: -operand.value, type: operand.type.isUnsigned === true ? { kind: 'integer' } : operand.type };
+    return {
+      kind: 'literal',
+      value: -operand.value,
+      type: operand.type.isUnsigned === true ? { kind: 'integer' } : operand.type,
+    };
   return { kind: 'unary', operator: '-', operand };
 }
 

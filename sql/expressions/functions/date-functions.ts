@@ -47,7 +47,7 @@ function ofDates(
   return {
     count,
     call(given, session, name) {
- const operands = name === 'EXTRACT' ? given : given.map(asDate);
+      const operands = name === 'EXTRACT' ? given : given.map(asDate);
       const read = readerOf(session);
       const found = strict(['value'] as 'value'[], type, (...values) => compute(read, ...values)).call(
         operands,
@@ -159,7 +159,11 @@ function dateStep(sign: 1 | -1): SqlFunction {
         ? 6
         : unit !== 'SECOND'
           ? 0
-          : isParsedAsNumber(amount!.type) ? 6 : isString(amount!.type) ? 0 :  secondsScale(amount!);
+          : isParsedAsNumber(amount!.type)
+            ? 6
+            : isString(amount!.type)
+              ? 0
+              : secondsScale(amount!);
       const type = typeOfStep(date!.type, hasTime, digits);
       const read = readerOf(session);
       const overflow = (): null =>
@@ -187,7 +191,8 @@ function dateStep(sign: 1 | -1): SqlFunction {
 
 function typeOfStep({ kind, scale = 0 }: SqlType, hasTime: boolean, digits: number): SqlType {
   if (kind === 'date' && !hasTime) return DATE;
-  if (kind !== 'date' && kind !== 'datetime' && kind !== 'time') return { ...PRINTED, declared: { name: 'char', length: 29 } };
+  if (kind !== 'date' && kind !== 'datetime' && kind !== 'time')
+    return { ...PRINTED, declared: { name: 'char', length: 29 } };
   return { kind: kind === 'time' ? 'time' : 'datetime', scale: Math.max(scale, digits) };
 }
 

@@ -68,7 +68,14 @@ function toDigits(method: 'round' | 'truncate', ofNumber: (value: number) => num
           : (from.scale ?? 0);
       const isFixed = digits === undefined || digits.isConstant;
       const shown: SqlType = isFixed ? { ...DOUBLE, scale: Math.max(0, Math.min(30, constantDigits)) } : DOUBLE;
-      const type: SqlType = from.kind === 'decimal' ? decimalType(scale) : from.kind === 'double' ? shown : isFixed && constantDigits >= 0 ? unchangedInteger(operand.type) : from;
+      const type: SqlType =
+        from.kind === 'decimal'
+          ? decimalType(scale)
+          : from.kind === 'double'
+            ? shown
+            : isFixed && constantDigits >= 0
+              ? unchangedInteger(operand.type)
+              : from;
       return derived(type, operands, (row) => {
         const [value, by] = [operand.evaluate(row), digits === undefined ? 0n : digits.evaluate(row)];
         if (value === null || by === null) return null;
@@ -123,8 +130,13 @@ function extreme(sign: number): SqlFunction {
     call(operands) {
       const type = typeOfExtreme(operands.map((operand) => operand.type));
       // Beside a date, a value that is no date counts as the zero date.
-      const compared: SqlType = isTemporal(type) ? { ...type, kind: type.kind === 'time' ? 'time' : 'datetime', scale: type.scale ?? 0, isForComparison: true } : type;
-      const [order, converted] = [orderOf(type), operands.map((operand) => convertedTo(type, convertedTo(compared, operand)))];
+      const compared: SqlType = isTemporal(type)
+        ? { ...type, kind: type.kind === 'time' ? 'time' : 'datetime', scale: type.scale ?? 0, isForComparison: true }
+        : type;
+      const [order, converted] = [
+        orderOf(type),
+        operands.map((operand) => convertedTo(type, convertedTo(compared, operand))),
+      ];
       return derived(type, converted, (row) => {
         const values: Value[] = converted.map(({ evaluate }) => evaluate(row));
         return values.includes(null)

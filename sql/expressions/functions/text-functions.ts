@@ -235,7 +235,10 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
           session,
         ),
   ),
-  QUOTE: { ...ofNullableStrings(1, ([text], session) => (text === null ? 'NULL' : quoted(text!, session))), count: [1, 1] },
+  QUOTE: {
+    ...ofNullableStrings(1, ([text], session) => (text === null ? 'NULL' : quoted(text!, session))),
+    count: [1, 1],
+  },
   SUBSTRING: ofStrings(['string', 'count', 'count'], 'string', () => substring, [2, 3]),
   LEFT: ofStrings(['string', 'count'], 'string', () => left),
   RIGHT: ofStrings(['string', 'count'], 'string', () => (text, count) => skipped(text, characterCount(text) - count)),
