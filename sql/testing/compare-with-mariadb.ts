@@ -1,66 +1,125 @@
 /**
- * Sends the same random queries to two servers, and prints those with different answers:
+ * Sends the same random statements to TypeKV and to MariaDB, and prints a short reproduction of each difference:
  *
- *     node -C reference -r ./harness/typescript/register.js sql/testing/compare-with-mariadb.ts OWN_PORT MARIADB_PORT
- *     [QUERIES] [FIRST_SEED]
+ *     npm run compare:sql -- [--statements 2000] [--seed 1] [--port TYPEKV] [--mariadb-port PORT] [--no-shrink]
  *
- * Both servers must be on this machine, and let root in without a password. MariaDB needs the collation of TypeKV:
- * start it with `--character-set-server=utf8mb4 --collation-server=utf8mb4_nopad_bin
- * --default-time-zone=+00:00`. Its database `test` is used.
+ * Without a port, the program starts that server itself, and TypeKV keeps its data in memory. A running server must be
+ * on this machine, and let root in without a password. Its database `typekv_random` is replaced.
  */
-import { randomQuery } from './random/random-query';
-import { randomTables } from './random/recorded-queries';
-import { haveSameRows } from './random/same-rows';
-import { type Answer, AnswerError, SqlClient } from '#sql/protocol/sql-client';
+import { parseArgs } from 'node:util';
 
-const QUERIES_PER_SEED = 100;
+import { SqlClient } from '#sql/protocol/sql-client';
 
-async function answerOf(client: SqlClient, sql: string): Promise<Answer | AnswerError> {
-  try {
-    return await client.query(sql);
-  } catch (error) {
-    if (error instanceof AnswerError) return error;
-    throw error;
-  }
+import { withMariaDb } from './golden/mariadb-server';
+import { withMemoryServer } from './golden/memory-server';
+import { type Step, answerTo, isError, reset, stepsOf } from './random/random-run';
+
+const DATABASE = 'typekv_random';
+
+/** TypeKV and MariaDB. */
+type Clients = readonly SqlClient[];
+
+async function answersTo(clients: Clients, step: Step): Promise<[own: string, other: string]> {
+  return (await Promise.all(clients.map((client) => answerTo(client, step)))) as [string, string];
 }
 
-function isSame(own: Answer | AnswerError, other: Answer | AnswerError, sql: string): boolean {
-  if (own instanceof AnswerError || other instanceof AnswerError)
-    return own instanceof AnswerError && other instanceof AnswerError && own.code === other.code;
-  return haveSameRows(own.rows, other.rows, sql.includes('ORDER BY'));
+/** Removes the statements without which the answers to the last one stay the same. */
+async function shrink(clients: Clients, history: readonly Step[], last: Step, answers: string[]): Promise<Step[]> {
+  let needed = [...history];
+  for (let size = Math.ceil(needed.length / 2); size >= 1; size = Math.floor(size / 2))
+    for (let end = needed.length; end > 0; end -= size) {
+      const fewer = needed.toSpliced(Math.max(0, end - size), Math.min(size, end));
+      await Promise.all(clients.map((client) => reset(client, DATABASE)));
+      for (const step of fewer) await answersTo(clients, step);
+      if (printDifference(await answersTo(clients, last)) === printDifference(answers)) needed = fewer;
+    }
+  return needed;
 }
 
-function shown(answer: Answer | AnswerError): string {
-  return answer instanceof AnswerError ? `${answer.code} ${answer.message}` : JSON.stringify(answer.rows).slice(0, 400);
+/** The first lines that only one of the answers has. */
+function printDifference(answers: readonly string[]): string {
+  const [own, other] = answers.map((answer) => answer.split('\n')) as [string[], string[]];
+  const first = own.findIndex((line, i) => line !== other[i]);
+  const shown = (lines: string[], others: string[]): string => {
+    const only = lines.filter((line) => !others.includes(line));
+    return (only.length > 0 ? only : lines.slice(first < 0 ? own.length : first)).slice(0, 2).join(' ¶ ');
+  };
+  return `-- TypeKV  (${own.length} lines): ${shown(own, other)}\n-- MariaDB (${other.length} lines): ${shown(other, own)}`;
 }
 
-async function main([ownPort, otherPort, queries = '1000', firstSeed = '1']: readonly string[]): Promise<void> {
-  const [own, other] = [
-    await SqlClient.connect(Number(ownPort), { database: 'test' }),
-    await SqlClient.connect(Number(otherPort), { database: 'test' }),
-  ];
-  for (const client of [own, other]) await client.query('SET NAMES utf8mb4 COLLATE utf8mb4_nopad_bin');
-  // A fresh MariaDB installation creates the database `test` with another collation.
-  await other.query('ALTER DATABASE test COLLATE utf8mb4_nopad_bin');
-  let [different, compared, refused] = [0, 0, 0];
-  for (let seed = Number(firstSeed); compared < Number(queries); seed++) {
-    const { random, tables } = randomTables(seed);
-    for (const sql of tables.flatMap(({ statements }) => statements))
-      for (const client of [own, other]) await client.query(sql);
-    for (let i = 0; i < QUERIES_PER_SEED && compared < Number(queries); i++) {
-      const sql = randomQuery(random, tables);
-      const answers = await Promise.all([answerOf(own, sql), answerOf(other, sql)]);
-      compared++;
-      if (answers[1] instanceof AnswerError) refused++;
-      if (compared % 1_000 === 0)
-        console.log(`${compared} queries, ${different} with different answers; MariaDB refused ${refused}`);
-      if (isSame(...answers, sql)) continue;
-      different++;
-      console.log(`seed ${seed}: ${sql}\n  TypeKV:  ${shown(answers[0])}\n  MariaDB: ${shown(answers[1])}`);
+class Comparison {
+  statements = 0;
+  failed = 0;
+  probes = 0;
+  differences = 0;
+
+  constructor(
+    private readonly clients: Clients,
+    private readonly shrinks: boolean,
+  ) {}
+
+  /** A run ends at its first difference, because the servers may have different data from then on. */
+  async run(seed: number): Promise<void> {
+    await Promise.all(this.clients.map((client) => reset(client, DATABASE)));
+    const history: Step[] = [];
+    const steps = stepsOf(seed);
+    for (let next = steps.next(); next.done !== true;) {
+      const step = next.value;
+      const [own, other] = await answersTo(this.clients, step);
+      this[step.isProbe ? 'probes' : 'statements']++;
+      if (isError(other)) this.failed++;
+      if (own !== other) return this.report(seed, history, step, [own, other]);
+      if (step.kind !== 'query') history.push(step);
+      next = steps.next(other);
     }
   }
-  own.close();
-  other.close();
+
+  private async report(seed: number, history: readonly Step[], step: Step, answers: string[]): Promise<void> {
+    this.differences++;
+    const needed = this.shrinks ? await shrink(this.clients, history, step, answers) : history;
+    const script = [...needed, step].map(({ sql }) => `${sql};`);
+    console.log([`-- seed ${seed}`, ...script, printDifference(answers), ''].join('\n'));
+  }
 }
 
-if (require.main === module) void main(process.argv.slice(2));
+function numberOf(name: string, text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new Error(`--${name} needs a whole number, not '${text}'`);
+  return Number(text);
+}
+
+async function main(): Promise<void> {
+  const { values } = parseArgs({
+    options: {
+      statements: { type: 'string', default: '2000' },
+      seed: { type: 'string', default: '1' },
+      port: { type: 'string' },
+      'mariadb-port': { type: 'string' },
+      'no-shrink': { type: 'boolean', default: false },
+    },
+  });
+  const [statements, firstSeed] = [numberOf('statements', values.statements), numberOf('seed', values.seed)];
+  const withServer = (
+    name: 'port' | 'mariadb-port',
+    start: typeof withMariaDb,
+    work: (port: number) => Promise<void>,
+  ) => (values[name] === undefined ? start(work) : work(numberOf(name, values[name])));
+  await withServer('port', withMemoryServer, (ownPort) =>
+    withServer('mariadb-port', withMariaDb, async (otherPort) => {
+      const clients = [await SqlClient.connect(ownPort), await SqlClient.connect(otherPort)];
+      const comparison = new Comparison(clients, !values['no-shrink']);
+      try {
+        for (let seed = firstSeed; comparison.statements < statements; seed++) await comparison.run(seed);
+      } finally {
+        for (const client of clients) client.close();
+      }
+      const { failed, probes, differences } = comparison;
+      console.log(
+        `${comparison.statements} statements (${failed} failed in MariaDB), ${probes} reads of whole tables: ` +
+          `${differences} differences`,
+      );
+      if (differences > 0) process.exitCode = 1;
+    }),
+  );
+}
+
+void main();

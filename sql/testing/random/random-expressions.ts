@@ -1,59 +1,52 @@
+import { type Operand, isAvoided } from './avoided';
 import type { Random } from './random';
-import { type Kind, type RandomColumn, type RandomTable, literal } from './random-tables';
+import { ID, type RandomColumn, type RandomTable } from './random-schema';
+import { DATES, KINDS, type Kind, NUMBERS, anyLiteral, ordinaryLiteral, randomKind } from './random-values';
 
-/** A column with the alias of its table. */
-export interface NamedColumn extends RandomColumn {
-  readonly source: string;
-}
+const OPERATORS = ['=', '=', '<>', '<', '<=', '>', '>=', '<=>'];
+const CASTS = ['SIGNED', 'UNSIGNED', 'DECIMAL(20,2)', 'DOUBLE', 'CHAR', 'BINARY', 'DATE', 'DATETIME(3)', 'TIME'];
 
-const NUMBERS: readonly Kind[] = ['integer', 'decimal', 'double'];
-const DATES: readonly Kind[] = ['date', 'datetime'];
-export const KINDS: readonly Kind[] = [...NUMBERS, 'text', ...DATES];
-
-/** Random expressions over the columns of a query. */
+/** Random expressions over the columns of a statement. */
 export class RandomExpressions {
   constructor(
     private readonly random: Random,
-    private readonly columns: readonly NamedColumn[],
+    /** Their names are qualified if the statement needs that. */
+    private readonly columns: readonly RandomColumn[],
     /** Tables for subqueries. */
     private readonly tables: readonly RandomTable[],
   ) {}
 
-  column(kinds: readonly Kind[]): string | undefined {
-    const found = this.columns.filter(({ kind }) => kinds.includes(kind));
+  column(kinds: readonly Kind[] = KINDS): Operand | undefined {
+    const found = this.columns.filter(({ type }) => kinds.includes(type.kind));
     if (found.length === 0) return undefined;
-    const { source, name } = this.random.of(found);
-    return `${source}.${name}`;
+    const { name, type } = this.random.of(found);
+    return { sql: name, type };
   }
 
-  /** A column or a literal. */
+  /** A column or an ordinary literal. */
   simple(kinds: readonly Kind[]): string {
     const column = this.random.once(4) ? undefined : this.column(kinds);
-    return column ?? literal(this.random, this.random.of(kinds));
+    return column?.sql ?? ordinaryLiteral(this.random, this.random.of(kinds));
   }
 
   number(depth: number): string {
     const { random } = this;
     if (depth === 0) return this.simple(NUMBERS);
-    const [a, b] = [() => this.number(depth - 1), () => this.number(depth - 1)];
+    const a = (): string => this.number(depth - 1);
     return random.of<() => string>([
       () => this.simple(NUMBERS),
-      () => `(${a()} ${random.of(['+', '-', '*', '/', '%', 'DIV'])} ${b()})`,
+      () => `(${a()} ${random.of(['+', '-', '*', '/', '%', 'DIV'])} ${a()})`,
       () => `(-${a()})`,
       () => `ABS(${a()})`,
       () => `ROUND(${a()}, ${random.below(3)})`,
       () => `${random.of(['FLOOR', 'CEIL', 'SIGN'])}(${a()})`,
-      () => `LENGTH(${this.text(depth - 1)})`,
-      () => `CHAR_LENGTH(${this.text(depth - 1)})`,
+      () => `${random.of(['LENGTH', 'CHAR_LENGTH'])}(${this.text(depth - 1)})`,
       () => `${random.of(['YEAR', 'MONTH', 'DAY', 'DAYOFWEEK', 'QUARTER'])}(${this.simple(DATES)})`,
       () => `DATEDIFF(${this.simple(DATES)}, ${this.simple(DATES)})`,
-      () => `COALESCE(${a()}, ${b()})`,
-      () => `IF(${this.condition(depth - 1)}, ${a()}, ${b()})`,
-      () => `CASE WHEN ${this.condition(depth - 1)} THEN ${a()} ELSE ${b()} END`,
-      () => `CAST(${this.simple(['integer', 'text'])} AS SIGNED)`,
+      () => `${random.of(['COALESCE', 'NULLIF', 'GREATEST'])}(${a()}, ${a()})`,
+      () => `IF(${this.condition(depth - 1)}, ${a()}, ${a()})`,
+      () => `CASE WHEN ${this.condition(depth - 1)} THEN ${a()} ELSE ${a()} END`,
       () => `CAST(${a()} AS DECIMAL(20,2))`,
-      () => `NULLIF(${a()}, ${b()})`,
-      () => `GREATEST(${a()}, ${b()})`,
     ])();
   }
 
@@ -63,44 +56,82 @@ export class RandomExpressions {
     const a = (): string => this.text(depth - 1);
     return random.of<() => string>([
       () => this.simple(['text']),
-      () => `CONCAT(${a()}, ${this.simple(['text', 'integer', 'decimal', 'date'])})`,
-      () => `UPPER(${a()})`,
-      () => `LOWER(${a()})`,
+      () => `CONCAT(${a()}, ${this.simple(['text', 'integer', 'decimal', 'date', 'enum'])})`,
+      () => `${random.of(['UPPER', 'LOWER', 'TRIM', 'REVERSE'])}(${a()})`,
       () => `SUBSTRING(${a()}, ${random.below(4) - 1}, ${random.below(4)})`,
       () => `${random.of(['LEFT', 'RIGHT'])}(${a()}, ${random.below(4)})`,
       () => `REPLACE(${a()}, 'a', 'xy')`,
-      () => `TRIM(${a()})`,
       () => `LPAD(${a()}, ${random.below(6)}, '*')`,
       () => `IFNULL(${a()}, ${a()})`,
-      () => `REVERSE(${a()})`,
       () => `CASE ${this.simple(['integer'])} WHEN 1 THEN ${a()} WHEN 2 THEN 'two' END`,
       () => `DATE_FORMAT(${this.simple(DATES)}, '%Y/%c %W %j')`,
     ])();
   }
 
-  /** A random expression of any type: a number, a text, a date or a condition. */
-  value(depth: number): string {
-    return this.random.of([
-      () => this.number(depth),
-      () => this.text(depth),
-      () => this.simple(DATES),
-      () => this.condition(depth),
+  /** An expression of any type. */
+  value(): string {
+    const { random } = this;
+    return random.of<() => string>([
+      () => this.column()!.sql,
+      () => this.number(2),
+      () => this.text(2),
+      () => this.condition(1),
+      () => this.mixedCondition(),
+      () => this.mixedCondition(),
+      () => `COALESCE(${this.mixed('coalesce', 1).join(', ')})`,
+      () => this.cast(),
+    ])();
+  }
+
+  private cast(): string {
+    for (;;) {
+      const [operand, target] = [this.column()!, this.random.of(CASTS)];
+      if (!isAvoided('cast', operand, { sql: target })) return `CAST(${operand.sql} AS ${target})`;
+    }
+  }
+
+  /** A column, and `count` further operands of any type. They are often of the column's kind. */
+  private mixed(use: 'compare' | 'coalesce', count: number): string[] {
+    const { random } = this;
+    const first = this.column()!;
+    const others: Operand[] = [];
+    while (others.length < count) {
+      const kind = random.once(2) ? first.type!.kind : randomKind(random);
+      const other = (count === 1 && random.once(3) ? this.column() : undefined) ?? { sql: anyLiteral(random, kind) };
+      if (!isAvoided(use, first, other)) others.push(other);
+    }
+    return [first, ...others].map(({ sql }) => sql);
+  }
+
+  /** A comparison of values of any types. */
+  mixedCondition(): string {
+    const { random } = this;
+    const not = random.of(['', '', 'NOT ']);
+    if (!random.once(3)) return this.mixed('compare', 1).join(` ${random.of(OPERATORS)} `);
+    const [column, a, b] = this.mixed('compare', 2);
+    return random.once(2) ? `${column} ${not}IN (${a}, ${b})` : `${column} ${not}BETWEEN ${a} AND ${b}`;
+  }
+
+  /** A condition that cannot fail: it compares a column with ordinary values of its kind. */
+  safeCondition(): string {
+    const { random } = this;
+    const { sql, type } = this.column(KINDS.filter((kind) => kind !== 'json'))!;
+    const value = (): string => ordinaryLiteral(random, type!.kind).replace(/^[\d.]+$/, random.of(['$&', "'$&'"]));
+    return random.of<() => string>([
+      () => `${sql} ${random.of(OPERATORS)} ${value()}`,
+      () => `${sql} ${random.of(OPERATORS)} ${value()}`,
+      () => `${sql} IN (${value()}, ${value()})`,
+      () => `${sql} IS ${random.of(['', 'NOT '])}NULL`,
+      () => `(${this.safeCondition()} ${random.of(['AND', 'OR'])} ${this.safeCondition()})`,
     ])();
   }
 
   condition(depth: number): string {
     const { random } = this;
-    const operator = (): string => random.of(['=', '<>', '<', '<=', '>', '>=', '<=>']);
-    const list = (kind: Kind): string => random.list(1, 4, () => literal(random, kind)).join(', ');
     const simple = [
-      () => `${this.number(depth)} ${operator()} ${this.number(depth)}`,
-      () => `${this.simple(['integer'])} ${operator()} ${literal(random, 'integer')}`,
-      () => `${this.text(depth)} ${operator()} ${this.text(depth)}`,
-      () => `${this.simple(DATES)} ${operator()} ${this.simple(DATES)}`,
-      () => `${this.simple(KINDS)} IS ${random.of(['', 'NOT '])}NULL`,
-      () => `${this.simple(['integer'])} ${random.of(['', 'NOT '])}IN (${list('integer')})`,
-      () => `${this.simple(['text'])} ${random.of(['', 'NOT '])}IN (${list('text')})`,
-      () => `${this.simple(['integer'])} BETWEEN ${random.below(5)} AND ${5 + random.below(9)}`,
+      () => `${this.number(depth)} ${random.of(OPERATORS)} ${this.number(depth)}`,
+      () => `${this.text(depth)} ${random.of(OPERATORS)} ${this.text(depth)}`,
+      () => this.safeCondition(),
       () =>
         `${this.simple(['text'])} ${random.of(['', 'NOT '])}LIKE ` +
         `'${random.of(['a%', '%b', '_', '%', 'a\\_%', '%a%'])}'`,
@@ -109,8 +140,7 @@ export class RandomExpressions {
     const a = (): string => this.condition(depth - 1);
     return random.of<() => string>([
       ...simple,
-      () => `(${a()} AND ${a()})`,
-      () => `(${a()} OR ${a()})`,
+      () => `(${a()} ${random.of(['AND', 'OR'])} ${a()})`,
       () => `NOT (${a()})`,
       () => `(${a()}) IS ${random.of(['TRUE', 'FALSE', 'NOT TRUE'])}`,
       () => this.subquery(),
@@ -120,14 +150,13 @@ export class RandomExpressions {
   private subquery(): string {
     const { random } = this;
     const { name, columns } = random.of(this.tables);
-    const inner = random.of(columns.filter(({ kind }) => kind === 'integer'));
+    const inner = `s.${random.of([ID, ...columns.filter(({ type }) => type.kind === 'integer')]).name}`;
     const outer = this.simple(['integer']);
+    const not = random.of(['', 'NOT ']);
     return random.of([
-      () => `${outer} ${random.of(['', 'NOT '])}IN (SELECT ${inner.name} FROM ${name} WHERE id < ${random.below(20)})`,
-      () => `${random.of(['', 'NOT '])}EXISTS (SELECT 1 FROM ${name} s WHERE s.${inner.name} = ${outer})`,
-      () =>
-        `${outer} ${random.of(['<', '=', '>'])} (SELECT ${random.of(['MAX', 'MIN', 'COUNT'])}(s.${inner.name}) ` +
-        `FROM ${name} s WHERE s.id <> ${outer})`,
-    ])();
+      `${outer} ${not}IN (SELECT ${inner} FROM ${name} s WHERE s.id < ${random.below(20)})`,
+      `${not}EXISTS (SELECT 1 FROM ${name} s WHERE ${inner} = ${outer})`,
+      `${outer} < (SELECT ${random.of(['MAX', 'MIN', 'COUNT'])}(${inner}) FROM ${name} s WHERE s.id <> ${outer})`,
+    ]);
   }
 }

@@ -1,85 +1,86 @@
+import { isAvoided } from './avoided';
 import type { Random } from './random';
-import { type NamedColumn, RandomExpressions } from './random-expressions';
-import type { RandomTable } from './random-tables';
+import { RandomExpressions } from './random-expressions';
+import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable } from './random-schema';
+import { KINDS } from './random-values';
 
 /** A random `SELECT`. A query with a `LIMIT` also has a total order, so that only one answer is correct. */
-export function randomQuery(random: Random, tables: readonly RandomTable[]): string {
-  return random.once(12) ? union(random, tables) : select(random, tables);
+export function randomQuery(schema: RandomSchema): RandomStatement {
+  const sql = schema.random.once(12) ? union(schema) : select(schema);
+  return { sql, kind: 'query', isOrdered: sql.includes('ORDER BY') };
 }
 
-function union(random: Random, tables: readonly RandomTable[]): string {
-  const part = (): string => {
-    const { name, columns } = random.of(tables);
-    const integers = columns.filter(({ kind }) => kind === 'integer');
-    return `SELECT ${random.of(integers).name} AS a, ${random.of(columns).name} AS b FROM ${name}`;
-  };
-  return `${part()} UNION ${random.of(['', 'ALL '])}${part()}`;
+export function columnsOf({ columns }: RandomTable, alias: string): RandomColumn[] {
+  return [ID, ...columns].map((column) => ({ ...column, name: `${alias}.${column.name}` }));
 }
 
-function select(random: Random, tables: readonly RandomTable[]): string {
-  const sources = random.list(1, random.once(3) ? 3 : 1, (i) => ({ table: random.of(tables), alias: `t${i}` }));
-  const columns: NamedColumn[] = sources.flatMap(({ table, alias }) =>
-    table.columns.map((column) => ({ ...column, source: alias })),
-  );
-  const expressions = new RandomExpressions(random, columns, tables);
-  const from = sources.map(({ table, alias }, i) => {
+/** Draws a column of each list, such that the pair is not avoided. */
+function pairOf(random: Random, use: 'compare' | 'coalesce', ...lists: (readonly RandomColumn[])[]): string[] {
+  for (;;) {
+    const [a, b] = lists.map((list) => random.of(list)).map(({ name, type }) => ({ sql: name, type }));
+    if ((a!.type.kind === b!.type.kind || random.once(4)) && !isAvoided(use, a!, b!)) return [a!.sql, b!.sql];
+  }
+}
+
+function union({ random, tables }: RandomSchema): string {
+  const [first, second] = [random.of(tables), random.of(tables)];
+  const [a, b] = pairOf(random, 'coalesce', columnsOf(first, 'a'), columnsOf(second, 'b'));
+  // SQL leaves open which of several equal texts a UNION keeps. With the ids, only the two sides can be equal.
+  return `SELECT a.id, ${a} AS o1 FROM ${first.name} a UNION ${random.of(['', 'ALL '])}SELECT b.id, ${b} FROM ${second.name} b`;
+}
+
+function select({ random, tables, views }: RandomSchema): string {
+  const sources = random.list(1, random.once(3) ? 3 : 1, (i) => ({
+    table: random.of([...tables, ...views]),
+    alias: 'abc'[i]!,
+  }));
+  const columns = sources.map(({ table, alias }) => columnsOf(table, alias));
+  const expressions = new RandomExpressions(random, columns.flat(), tables);
+  const joins = sources.map(({ table, alias }, i) => {
     if (i === 0) return `${table.name} ${alias}`;
-    const left = `${random.of(sources.slice(0, i)).alias}.${random.of(['id', ...integersOf(table)])}`;
-    const known = new Set(
-      columns.filter(({ source }) => source !== alias).map(({ source, name }) => `${source}.${name}`),
-    );
-    const on = known.has(left) ? `${left} = ${alias}.${random.of(integersOf(table))}` : `t0.id = ${alias}.id`;
+    const on = pairOf(random, 'compare', columns.slice(0, i).flat(), columns[i]!).join(' = ');
     const more = random.once(4) ? ` AND ${alias}.id ${random.of(['<', '>'])} ${random.below(15)}` : '';
     return `${random.of(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN'])} ${table.name} ${alias} ON ${on}${more}`;
   });
-  const where = random.once(4) ? '' : ` WHERE ${expressions.condition(2)}`;
-  return random.once(3)
-    ? grouped(random, expressions, from.join(' '), where)
-    : plain(random, expressions, sources, from.join(' '), where);
+  const condition = random.once(2) ? expressions.mixedCondition() : expressions.condition(1);
+  const from = `FROM ${joins.join(' ')}${random.once(3) ? '' : ` WHERE ${condition}`}`;
+  const ids = sources.map(({ alias }) => `${alias}.id`);
+  return random.once(4) ? grouped(random, expressions, from) : plain(random, expressions, ids, from);
 }
 
-function integersOf({ columns }: RandomTable): string[] {
-  return columns.filter(({ kind }) => kind === 'integer').map(({ name }) => name);
-}
-
-function plain(
-  random: Random,
-  expressions: RandomExpressions,
-  sources: readonly { readonly alias: string }[],
-  from: string,
-  where: string,
-): string {
-  const output = random.once(6) ? '*' : random.list(1, 4, (i) => `${expressions.value(2)} AS o${i}`).join(', ');
-  const isDistinct = output !== '*' && random.once(6);
+function plain(random: Random, expressions: RandomExpressions, ids: readonly string[], from: string): string {
+  const output = random.once(6) ? '*' : random.list(1, 2, (i) => `${expressions.value()} AS o${i}`).join(', ');
+  if (random.once(2)) return `SELECT ${output} ${from}`;
   const direction = random.of(['', ' DESC']);
   // Often sort all columns in the same direction, because only then can an index deliver the order.
   const idDirection = random.of(['', direction]);
-  const ids = sources.map(({ alias }) => `${alias}.id${idDirection}`).join(', ');
-  const order =
-    isDistinct || random.once(2)
-      ? ''
-      : ` ORDER BY ${random.once(2) ? '' : `${expressions.simple(['integer', 'text', 'date'])}${direction}, `}${ids}`;
-  const limit =
-    order !== '' && random.once(2)
-      ? ` LIMIT ${random.below(10)}${random.once(3) ? ` OFFSET ${random.below(5)}` : ''}`
-      : '';
-  return `SELECT ${isDistinct ? 'DISTINCT ' : ''}${output} FROM ${from}${where}${order}${limit}`;
+  const keys = [
+    ...random.list(0, 1, () => expressions.column()!.sql + direction),
+    ...ids.map((id) => id + idDirection),
+  ];
+  const limit = random.once(2) ? ` LIMIT ${random.below(10)}${random.once(3) ? ` OFFSET ${random.below(5)}` : ''}` : '';
+  return `SELECT ${output} ${from} ORDER BY ${keys.join(', ')}${limit}`;
 }
 
-function grouped(random: Random, expressions: RandomExpressions, from: string, where: string): string {
-  const keys = random.list(0, 2, () => expressions.column(['integer', 'text', 'date']) ?? 't0.id');
-  const aggregates = random.list(1, 3, (i) => {
-    // Avoid divisions: MariaDB rounds quotients before it sums them, but only if its plan has a temporary table.
-    let argument = expressions.number(1);
-    while (argument.includes('/')) argument = expressions.number(1);
-    const name = random.of(['COUNT', 'SUM', 'AVG', 'MIN', 'MAX', 'COUNT', 'SUM']);
-    return `${random.once(5) ? 'COUNT(*)' : `${name}(${random.once(6) ? 'DISTINCT ' : ''}${argument})`} AS a${i}`;
-  });
-  const groupBy = keys.length > 0 ? ` GROUP BY ${keys.join(', ')}` : '';
-  const having =
-    keys.length > 0 && random.once(3) ? ` HAVING COUNT(*) ${random.of(['>', '<', '='])} ${random.below(4)}` : '';
-  return (
-    `SELECT ${[...keys.map((key, i) => `${key} AS k${i}`), ...aggregates].join(', ')} FROM ` +
-    `${from}${where}${groupBy}${having}`
+/** SQL leaves open which of several equal texts stands for a group, or is the minimum. So these are not selected. */
+const WITHOUT_COLLATION = KINDS.filter((kind) => kind !== 'text');
+
+function grouped(random: Random, expressions: RandomExpressions, from: string): string {
+  if (random.once(6)) return `SELECT DISTINCT ${expressions.column(WITHOUT_COLLATION)!.sql} AS o0 ${from}`;
+  const keys = random.list(0, 2, () => expressions.column()!);
+  const aggregates = random.list(1, 2, () =>
+    random.of<() => string>([
+      () => 'COUNT(*)',
+      () => `COUNT(${random.of(['', 'DISTINCT '])}${expressions.column()!.sql})`,
+      () => `${random.of(['MIN', 'MAX'])}(${expressions.column(WITHOUT_COLLATION)!.sql})`,
+      // The sum of doubles depends on the order of the rows.
+      () =>
+        `${random.of(['SUM', 'AVG'])}(${random.of(['', 'DISTINCT '])}${expressions.simple(['integer', 'decimal'])})`,
+    ])(),
   );
+  const shown = keys.filter(({ type }) => type!.kind !== 'text').map(({ sql }) => sql);
+  const output = [...shown, ...aggregates].map((sql, i) => `${sql} AS o${i}`).join(', ');
+  if (keys.length === 0) return `SELECT ${output} ${from}`;
+  const having = random.once(3) ? ` HAVING COUNT(*) ${random.of(['>', '<', '='])} ${random.below(4)}` : '';
+  return `SELECT ${output} ${from} GROUP BY ${keys.map(({ sql }) => sql).join(', ')}${having}`;
 }

@@ -1,0 +1,44 @@
+import type { Random } from './random';
+import type { RandomType } from './random-values';
+
+export interface RandomColumn {
+  readonly name: string;
+  readonly type: RandomType;
+  readonly isNullable: boolean;
+}
+
+/** What the generator knows of a table or a view. */
+export interface RandomTable {
+  name: string;
+  /** The columns besides `id`, which every table has. `id` is unique and not NULL, so it gives rows a total order. */
+  columns: RandomColumn[];
+  indexes: string[];
+  /** Foreign keys and checks, as `DROP` names them: `FOREIGN KEY f1`. */
+  constraints: string[];
+}
+
+export const ID: RandomColumn = { name: 'id', type: { kind: 'integer', sql: 'INT' }, isNullable: false };
+
+export interface RandomStatement {
+  readonly sql: string;
+  readonly kind: 'query' | 'write' | 'definition' | 'transaction';
+  /** Whether the order of the rows is defined. */
+  readonly isOrdered?: boolean;
+  /** The table whose rows or definition the statement changes. */
+  readonly table?: RandomTable;
+  /** Updates the `RandomSchema`. It is called if the statement has succeeded. */
+  readonly apply?: () => void;
+}
+
+/** The tables and views of one run. */
+export class RandomSchema {
+  tables: RandomTable[] = [];
+  views: RandomTable[] = [];
+  private names = 0;
+
+  constructor(readonly random: Random) {}
+
+  newName(prefix: string): string {
+    return `${prefix}${++this.names}`;
+  }
+}

@@ -1,0 +1,99 @@
+import { isAvoided } from './avoided';
+import type { Random } from './random';
+import { RandomExpressions } from './random-expressions';
+import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable } from './random-schema';
+import { anyLiteral, ordinaryLiteral, randomKind } from './random-values';
+
+/** Ids are drawn from a small range, so that rows often collide. */
+const IDS = 16;
+
+export function randomWrite(schema: RandomSchema): RandomStatement {
+  const table = schema.random.of(schema.tables);
+  const write = schema.random.of([insert, insert, insert, insert, insertSelect, update, update, update, remove]);
+  return { sql: write(schema, table), kind: 'write', table };
+}
+
+/** Gives a new table its first rows. */
+export function fill({ random }: RandomSchema, table: RandomTable): RandomStatement {
+  const rows = random.list(4, 10, (i) => [i + 1, ...table.columns.map((column) => valueFor(random, column, 4))]);
+  return { sql: `INSERT IGNORE INTO ${table.name} ${valuesOf(table.columns, rows)}`, kind: 'write', table };
+}
+
+export function randomTransactionStatement({ random }: RandomSchema): RandomStatement {
+  const savepoint = random.of(['p', 'q']);
+  const sql = random.of([
+    ...['BEGIN', 'BEGIN', 'BEGIN', 'COMMIT', 'ROLLBACK', `RELEASE SAVEPOINT ${savepoint}`],
+    ...[`SAVEPOINT ${savepoint}`, `ROLLBACK TO ${savepoint}`].flatMap((twice) => [twice, twice]),
+  ]);
+  return { sql, kind: 'transaction' };
+}
+
+/** @param rarity one of so many values is a boundary value, or has another type */
+function valueFor(random: Random, { name, type, isNullable }: RandomColumn, rarity: number): string {
+  if (random.once(isNullable ? 7 : 40)) return 'NULL';
+  if (random.once(30)) return 'DEFAULT';
+  if (!random.once(rarity)) return ordinaryLiteral(random, type.kind);
+  for (;;) {
+    const sql = anyLiteral(random, random.once(2) ? type.kind : randomKind(random));
+    if (!isAvoided('store', { sql: name, type }, { sql })) return sql;
+  }
+}
+
+function valuesOf(columns: readonly RandomColumn[], rows: readonly (readonly (string | number)[])[]): string {
+  const names = [ID, ...columns].map(({ name }) => name);
+  return `(${names.join(', ')}) VALUES ${rows.map((row) => `(${row.join(', ')})`).join(', ')}`;
+}
+
+function insert({ random }: RandomSchema, table: RandomTable): string {
+  const columns = table.columns.filter(({ isNullable }) => !random.once(isNullable ? 4 : 20));
+  const rows = random.list(1, random.once(2) ? 3 : 1, () => [
+    1 + random.below(IDS),
+    ...columns.map((column) => valueFor(random, column, 5)),
+  ]);
+  const into = `INTO ${table.name} ${valuesOf(columns, rows)}`;
+  const column = random.of(table.columns);
+  const value = random.once(2) ? `VALUES(${column.name})` : valueFor(random, column, 3);
+  const upsert = `${into} ON DUPLICATE KEY UPDATE ${column.name} = ${value}`;
+  return random.of([`INSERT ${into}`, `INSERT IGNORE ${into}`, `REPLACE ${into}`, `INSERT ${upsert}`]);
+}
+
+/** A column whose values are stored into `target`. */
+function sourceFor(random: Random, target: RandomColumn, { columns }: RandomTable): string {
+  const allowed = [ID, ...columns].filter(
+    ({ name, type }) => !isAvoided('store', { sql: target.name, type: target.type }, { sql: name, type }),
+  );
+  return allowed.length === 0 ? 'NULL' : random.of(allowed).name;
+}
+
+function insertSelect({ random, tables }: RandomSchema, table: RandomTable): string {
+  const [source, column] = [random.of(tables), random.of(table.columns)];
+  return (
+    `${random.of(['INSERT', 'INSERT IGNORE', 'REPLACE'])} INTO ${table.name} (id, ${column.name}) ` +
+    `SELECT id + ${random.below(IDS)}, ${sourceFor(random, column, source)} FROM ${source.name} ORDER BY id LIMIT 3`
+  );
+}
+
+function update(schema: RandomSchema, table: RandomTable): string {
+  const { random } = schema;
+  const columns = table.columns.filter(() => random.once(5)).slice(0, 2);
+  const assignments = columns.map((column) => {
+    const isNumber = column.type.kind === 'integer' || column.type.kind === 'decimal';
+    const computed = isNumber && random.once(2) ? `${column.name} + 1` : sourceFor(random, column, table);
+    return `${column.name} = ${random.once(3) ? computed : valueFor(random, column, 2)}`;
+  });
+  if (assignments.length === 0) assignments.push(`id = id + ${random.below(4)}`);
+  return `UPDATE ${table.name} SET ${assignments.join(', ')} ${rowsOf(schema, table)}`;
+}
+
+function remove(schema: RandomSchema, table: RandomTable): string {
+  return `DELETE FROM ${table.name} ${rowsOf(schema, table)}`;
+}
+
+/**
+ * The rows are ordered, because the order decides which of them violates a constraint. The condition cannot fail,
+ * because the plan decides for which rows it is computed.
+ */
+function rowsOf({ random, tables }: RandomSchema, table: RandomTable): string {
+  const condition = new RandomExpressions(random, [ID, ...table.columns], tables).safeCondition();
+  return `WHERE ${condition} ORDER BY id${random.of(['', ' DESC'])}${random.once(2) ? ' LIMIT 2' : ''}`;
+}
