@@ -72,3 +72,6 @@ export type RawMethods = Pick<StoreMethods, Extract<keyof StoreMethods, `raw${st
 export interface StoreCalls extends CallsOf<StoreMethods> {}
 
 export interface RawCalls extends CallsOf<RawMethods> {}
+
+/** The `retryable` error of a `kvResolveLock` that has resolved only a part of the transaction's locks. */
+export const MORE_LOCKS = 'the transaction has more locks: repeat the request';

@@ -4,15 +4,13 @@ import * as wire from '#kit/wire/kvrpc';
 import { MemoryStore } from './memory-store';
 import { transactionCalls } from './transaction-service';
 
-test('locks that do not fit into one batch are rolled back by several requests, and only the last succeeds', async () => {
+test('many locks are rolled back by several requests, and only the last succeeds', async () => {
   const store = await MemoryStore.started();
   const calls = transactionCalls(store);
-  const keys = Array.from({ length: 1_800 }, (_, i) => bytesOf(String(i).padEnd(3_000, '.')));
-  for (let i = 0; i < keys.length; i += 300) {
-    const mutations = keys.slice(i, i + 300).map((key) => ({ op: wire.Op.Put, key, value: bytesOf('v') }));
+  const keys = Array.from({ length: 80 }, (_, i) => bytesOf(String(i).padEnd(3_000, '.')));
+  const mutations = keys.map((key) => ({ op: wire.Op.Put, key, value: bytesOf('v') }));
     const primaryLock = bytesOf('primary');
     await calls.kvPrewrite(wire.PrewriteRequest.create({ mutations, primaryLock, startVersion: 5n, lockTtl: 9 }));
-  }
   const request = wire.ResolveLockRequest.create({ startVersion: 5n });
   expect((await calls.kvResolveLock(request)).error?.retryable).toContain('more locks');
   expect((await calls.kvResolveLock(request)).error).toBeUndefined();

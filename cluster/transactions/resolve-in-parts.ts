@@ -1,13 +1,17 @@
 /**
- * The handler of lab4c resolves all locks of a transaction in a region with one batch, which must fit into one Raft
- * message. So the handler sees only as many locks of a large transaction as fit, and the client repeats the request.
+ * The handler of lab4c resolves all locks of a transaction in a region with one batch. For a large transaction, that
+ * would take longer than the client waits, or exceed a Raft message. So the handler sees only the first locks, and the
+ * client repeats the request.
  */
+import { MORE_LOCKS } from '#cluster/services/store-methods';
 import type { EngineSnapshot } from '#kit/engine';
-import { MAX_BATCH_BYTES } from '#kit/limits';
 import { decodeLock } from '#kit/mvcc/lock';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import { KeyError, type ResolveLockRequest, type ResolveLockResponse } from '#kit/wire/kvrpc';
 import { kvResolveLock } from '#labs/lab4c/resolve-lock';
+
+/** The size of one batch: about 2,500 keys of 20 bytes. */
+const PART_BYTES_MAX = 512 * 1024;
 
 /** The fixed overhead of rolling back one key, in bytes. The rollback also writes the encoded key three times. */
 const ROLLBACK_BYTES = 128;
@@ -26,7 +30,7 @@ export async function resolveInParts(store: MvccStore, request: ResolveLockReque
     request,
   );
   if (!hasMore || response.error !== undefined) return response;
-  return { error: KeyError.create({ retryable: 'the transaction has more locks: repeat the request' }) };
+  return { error: KeyError.create({ retryable: MORE_LOCKS }) };
 }
 
 /** A snapshot whose locks end when those of the transaction would fill a batch. Then it calls `onLimit`. */
@@ -43,7 +47,7 @@ function withFirstLocks(reader: EngineSnapshot, startVersion: bigint, onLimit: (
           const entry = await entries.next();
           if (entry !== undefined && decodeLock(entry.value).startTimestamp === startVersion)
             bytes += 3 * entry.key.length + ROLLBACK_BYTES;
-          if (bytes <= MAX_BATCH_BYTES) return entry;
+          if (bytes <= PART_BYTES_MAX) return entry;
           onLimit();
           return undefined;
         },

@@ -165,3 +165,12 @@ test('after commit and rollback a transaction refuses every operation', async ()
   await expect(transaction.get(bytesOf('a'))).rejects.toMatchObject({ code: 'Stopped' });
   expect(cluster.calls).toEqual([]);
 });
+
+test('a transaction that is too large for one request does not commit in one phase', async () => {
+  const { cluster } = await started();
+  const client = cluster.client({ usesOnePhaseCommit: true });
+  const transaction = await cluster.clock.run(client.begin());
+  for (const key of 'abcde') transaction.put(bytesOf(key), new Uint8Array(1024 * 1024));
+  expect(await cluster.clock.run(transaction.commit())).toMatchObject({ kind: 'committed' });
+  expect(cluster.calls.filter(({ request }) => (request as PrewriteRequest).tryOnePc)).toHaveLength(0);
+});

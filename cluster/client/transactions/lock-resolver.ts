@@ -1,4 +1,5 @@
 import { Backoff } from '#cluster/client/backoff';
+import { MORE_LOCKS } from '#cluster/services/store-methods';
 import { MAX_TIMESTAMP, lockKey } from '#kit/mvcc/keys';
 import { printTimestamp } from '#kit/timestamp';
 import { Unavailable } from '#kit/unavailable';
@@ -97,11 +98,14 @@ export class LockResolver {
       : this.statusOf(primaryLock, startVersion, now);
     const { lockTtl, commitVersion } = await status;
     if (lockTtl > 0) return false;
-    const replies = await sendByRegion(this.options.requests, locks, {
-      method: 'kvResolveLock',
-      request: (context) => ({ context, startVersion, commitVersion }),
-    });
-    return replies.every((reply) => reply.kind === 'answered' && reply.response.error === undefined);
+    for (;;) {
+      const replies = await sendByRegion(this.options.requests, locks, {
+        method: 'kvResolveLock',
+        request: (context) => ({ context, startVersion, commitVersion }),
+      });
+      if (replies.some((reply) => reply.kind === 'answered' && reply.response.error?.retryable === MORE_LOCKS)) continue;
+      return replies.every((reply) => reply.kind === 'answered' && reply.response.error === undefined);
+    }
   }
 
   /**

@@ -123,3 +123,17 @@ test('at most one heartbeat waits for a slow store, and none is sent when the tr
   expect(pauses.length).toBeGreaterThan(10);
   expect(Math.min(...pauses)).toBeGreaterThanOrEqual(100);
 });
+
+test('a reader resolves all locks of a large transaction, although the store needs several requests', async () => {
+  const { cluster, client } = await started();
+  const run = async (): Promise<void> => {
+    const transaction = await client.begin();
+    for (let i = 100; i < 220; i++) transaction.put(bytesOf(`a${i}`.padEnd(3_000)), bytesOf('v'));
+    let commits = 0;
+    cluster.fault = ({ method }) => (method === 'kvCommit' && ++commits > 1 ? 'request lost' : undefined);
+    await transaction.commit();
+    expect(await (await client.begin()).get(bytesOf('a101'.padEnd(3_000)))).toEqual(bytesOf('v'));
+  };
+  await cluster.clock.run(run());
+  expect(await cluster.store.records('lock')).toHaveLength(0);
+});

@@ -9,6 +9,10 @@ import type { PrewriteResponse } from '#kit/wire/kvrpc';
 import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 
+/** A larger request would hold up its region, and its answer could take longer than the client waits. */
+const ONE_PHASE_KEYS_MAX = 4_096;
+const ONE_PHASE_BYTES_MAX = 4 * 1024 * 1024;
+
 /**
  * One-phase commit, for a transaction whose keys are all in one region. A single prewrite writes the commit records
  * directly, without locks. See `kvPrewriteWithTimestamp`.
@@ -28,10 +32,13 @@ export class OnePhaseCommit {
 
   /**
    * Runs the protocol.
-   * @returns `undefined` if the caller must fall back to another protocol: the keys are in several regions, or the
-   *   store could not choose a commit timestamp
+   * @returns `undefined` if the caller must fall back to another protocol: the transaction is too large, its keys
+   *   are in several regions, or the store could not choose a commit timestamp
    */
   async run(): Promise<CommitOutcome | undefined> {
+    const { all } = this.requests;
+    const bytes = all.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    if (all.length > ONE_PHASE_KEYS_MAX || bytes > ONE_PHASE_BYTES_MAX) return undefined;
     let last: RegionReply<PrewriteResponse> | undefined;
     try {
       await this.requests.untilUnlocked(async () => {
