@@ -1,4 +1,4 @@
-import { SqlError, unknownColumn } from '#kit/sql/errors';
+import { type SqlError, unknownColumn } from '#kit/sql/errors';
 import { type Column, type Table, findColumn } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { valueTypeOf } from '#sql/catalogue/column-type';

@@ -103,7 +103,8 @@ export class LockResolver {
         method: 'kvResolveLock',
         request: (context) => ({ context, startVersion, commitVersion }),
       });
-      if (replies.some((reply) => reply.kind === 'answered' && reply.response.error?.retryable === MORE_LOCKS)) continue;
+      if (replies.some((reply) => reply.kind === 'answered' && reply.response.error?.retryable === MORE_LOCKS))
+        continue;
       return replies.every((reply) => reply.kind === 'answered' && reply.response.error === undefined);
     }
   }
