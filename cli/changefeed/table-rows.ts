@@ -83,7 +83,7 @@ export class TableRows implements ChangeLines {
     const { tables } = decodeSchema(await (await this.client.beginAt(deletedAt)).get(SCHEMA_KEY));
     if (tables.some(({ id }) => id === this.table.id)) return;
     throw new UsageError(
-      `ALTER TABLE has copied ${this.table.name}. Start the changefeed again: it then prints all rows in their new form.`,
+      `ALTER TABLE has copied ${this.table.name}. Start the changefeed again: it prints all rows in their new form.`,
     );
   }
 

@@ -131,7 +131,7 @@ export class ForeignKeyWriter {
     return undefined;
   }
 
-  /** A change can fail for several reasons. InnoDB goes from index to index, and checks references before duplicates. */
+  /** A change can fail for several reasons. InnoDB goes index by index, and checks references before duplicates. */
   private async firstFailure(
     change: RowChange,
     found: { losing: readonly Reference[]; violated: readonly Reference[]; conflict: RowConflict | undefined },

@@ -1,4 +1,4 @@
-/** Computes the rows that an `INSERT` gives. All are computed before the first write, because they may read the table. */
+/** Computes the rows that an `INSERT` gives, all before the first write, because they may read the table. */
 import { SqlError } from '#kit/sql/errors';
 import type { Table } from '#kit/sql/table';
 import { collectRows } from '#sql/executor/plan-node';
