@@ -32,6 +32,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/cluster-operation.md',
       'docs/cluster-internals.md',
       'docs/sql.md',
+      'docs/sql-reference.md',
       'docs/production-suite.md',
     ],
   },
