@@ -1,6 +1,7 @@
 import { syntaxError, unsupported } from '#kit/sql/errors';
 
-import { CHUNK_UNITS, validText } from './raw-bytes';
+import { CHUNK_UNITS, decodeHexInSteps, encodeInSteps, hasRawBytes, validText } from './raw-bytes';
+import { STEP_LENGTH, type Steps, complete } from './steps';
 
 export type TokenKind = 'word' | 'quoted' | 'text' | 'hex' | 'number' | 'parameter' | 'variable' | 'symbol' | 'end';
 
@@ -16,6 +17,8 @@ export interface Token {
   /** The offset of the token's first character in the statement. */
   readonly at: number;
   readonly end: number;
+  /** The bytes of a long literal that stands for bytes. The parser could not compute them in steps. */
+  readonly bytes?: Uint8Array;
 }
 
 /** The settings of a connection that decide what a literal means. */
@@ -46,6 +49,8 @@ const NUMBER = new RegExp(String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?!
 const WORD = new RegExp(`${IN_NAME}+`, 'y');
 const VARIABLE = new RegExp(String.raw`@@?(?:${IN_NAME}|\.){0,256}`, 'y');
 const HEX = /0x[\da-fA-F]+(?![\w$])|[xX]'[\da-fA-F]*'/y;
+const LONG_HEX = new RegExp(String.raw`(?:0x|[xX]')(?=[\da-fA-F]{${STEP_LENGTH}})`, 'y');
+const HEX_STEP = new RegExp(String.raw`[\da-fA-F]{1,${STEP_LENGTH}}`, 'y');
 const BITS = /0b[01]+(?![\w$])|[bB]'[01]*'/y;
 const SYMBOL = /<=>|<<|>>|<>|!=|<=|>=|:=|\|\||&&|->>|->|[-+*/%=<>!~^&|(),.;:]/y;
 /** The characters that end a run of plain characters inside each kind of quotes. */
@@ -77,24 +82,35 @@ export class Lexer {
 
   /** @throws SqlError 1064 for an unexpected character or an unclosed quote, 1300 for a name that is no text */
   tokens(): readonly Token[] {
-    this.advance(Infinity);
+    complete(this.steps());
     return this.found;
   }
 
-  /**
-   * Reads the tokens that begin in the next `characters`. A caller can do other work between the calls.
-   * @returns whether the statement has ended
-   */
-  advance(characters: number): boolean {
+  /** Reads the tokens. A long literal takes several steps. */
+  *steps(): Steps<void> {
     const { found } = this;
-    for (const end = this.at + characters; found[found.length - 1]?.kind !== 'end'; found.push(this.next())) {
-      if (this.at >= end) return false;
+    for (let stepEnd = STEP_LENGTH; found[found.length - 1]?.kind !== 'end';) {
       if (found.length > TOKENS_MAX) throw unsupported(`statements of more than ${TOKENS_MAX} tokens: split it`);
+      const next = this.next();
+      const token = 'kind' in next ? next : yield* next;
+      found.push(token.text.length > STEP_LENGTH ? yield* this.withBytes(token) : token);
+      if (this.at < stepEnd) continue;
+      stepEnd = this.at + STEP_LENGTH;
+      yield;
     }
-    return true;
   }
 
-  private next(): Token {
+  private *withBytes(token: Token): Steps<Token> {
+    const { kind, text } = token;
+    const { characterSet, collation } = this.settings;
+    yield;
+    if (kind === 'hex') return { ...token, bytes: yield* decodeHexInSteps(text) };
+    const mayBeIntroduced = /^(?:_|N$)/.test(this.found[this.found.length - 1]?.word ?? '');
+    const isBytes = kind === 'text' && (mayBeIntroduced || collation === 'binary' || hasRawBytes(text));
+    return isBytes ? { ...token, bytes: yield* encodeInSteps(text, characterSet) } : token;
+  }
+
+  private next(): Token | Steps<Token> {
     const last = this.hasSeveral && this.openComments === 0 ? this.found[this.found.length - 1] : undefined;
     if (last?.kind === 'symbol' && last.text === ';') return this.token('end', '', this.at);
     this.skipSpace();
@@ -112,9 +128,9 @@ export class Lexer {
         return this.token(character === '?' ? 'parameter' : 'symbol', character, start);
       case "'":
       case '"':
-        return this.token('text', this.quoted(character), start);
+        return this.text(character, start);
       case '`':
-        return this.token('quoted', this.name(this.quoted('`')), start);
+        return this.token('quoted', this.name(this.quotedName('`')), start);
       case '@':
         return this.token('variable', this.name(this.variable()), start);
       default:
@@ -122,8 +138,10 @@ export class Lexer {
     }
   }
 
-  private unquoted(character: string, start: number): Token {
-    const bytes = character === '0' || this.sql[start + 1] === "'" ? this.hexDigits() : undefined;
+  private unquoted(character: string, start: number): Token | Steps<Token> {
+    const mayBeBytes = character === '0' || this.sql[start + 1] === "'";
+    if (mayBeBytes && this.match(LONG_HEX) !== undefined) return this.longHex(start);
+    const bytes = mayBeBytes ? this.hexDigits() : undefined;
     if (bytes !== undefined) return this.token('hex', bytes, start);
     const number = character <= '9' ? this.match(NUMBER) : undefined;
     if (number !== undefined) return this.token('number', number, start);
@@ -132,6 +150,16 @@ export class Lexer {
     const symbol = this.match(SYMBOL);
     if (symbol !== undefined) return this.token('symbol', symbol, start);
     throw syntaxError(`unexpected character '${character}' at position ${start + 1}`);
+  }
+
+  private *longHex(start: number): Steps<Token> {
+    const { sql } = this;
+    while (this.match(HEX_STEP) !== undefined) yield;
+    const digits = sql.slice(start + 2, this.at);
+    const isEven = digits.length % 2 === 0;
+    const isValid = sql[start] === '0' ? this.match(WORD) === undefined : isEven && sql[this.at++] === "'";
+    if (!isValid) throw syntaxError(`the hex literal at position ${start + 1} needs two hex digits per byte`);
+    return this.token('hex', isEven ? digits : `0${digits}`, start);
   }
 
   private hexDigits(): string | undefined {
@@ -149,7 +177,7 @@ export class Lexer {
   private variable(): string {
     const start = this.match(VARIABLE)!;
     const quote = this.sql[this.at] ?? '';
-    return quote in SPECIAL && /[@.]$/.test(start) ? start + this.quoted(quote) : start;
+    return quote in SPECIAL && /[@.]$/.test(start) ? start + this.quotedName(quote) : start;
   }
 
   private name(text: string): string {
@@ -191,22 +219,39 @@ export class Lexer {
     this.at = end + 2;
   }
 
+  private text(quote: string, start: number): Token | Steps<Token> {
+    const text = this.quoted(quote);
+    return typeof text === 'string' ? this.token('text', text, start) : this.textInSteps(text, start);
+  }
+
+  private *textInSteps(text: Steps<string>, start: number): Steps<Token> {
+    return this.token('text', yield* text, start);
+  }
+
+  private quotedName(quote: string): string {
+    const name = this.quoted(quote);
+    return typeof name === 'string' ? name : complete(name);
+  }
+
   /** Reads a quoted text or name. A doubled quote stands for one quote character. */
-  private quoted(quote: string): string {
+  private quoted(quote: string): string | Steps<string> {
     const { sql } = this;
     const special = SPECIAL[quote]!;
     const start = (special.lastIndex = this.at + 1);
     const end = special.test(sql) ? special.lastIndex - 1 : sql.length;
-    if (sql[end] !== quote || sql[end + 1] === quote) return sql.slice(start, end) + this.restOfQuoted(quote, end);
+    if (sql[end] !== quote || sql[end + 1] === quote) return this.withEscapes(quote, end);
     this.at = end + 1;
     return sql.slice(start, end);
   }
 
-  /** Reads from the first escape on. A BLOB can have millions of escapes, so this collects code units, not texts. */
-  private restOfQuoted(quote: string, from: number): string {
+  /**
+   * A BLOB can have millions of escapes, so this collects code units, not texts.
+   * @param from the offset of the first escape
+   */
+  private *withEscapes(quote: string, from: number): Steps<string> {
     const { sql } = this;
     const quoteUnit = quote.charCodeAt(0);
-    let text = '';
+    let text = sql.slice(this.at + 1, from);
     let units: number[] = [];
     for (let at = from; at < sql.length; at++) {
       let unit = sql.charCodeAt(at);
@@ -223,6 +268,7 @@ export class Lexer {
       if (units.push(unit) < CHUNK_UNITS) continue;
       text += String.fromCharCode(...units);
       units = [];
+      yield;
     }
     throw syntaxError(`the ${quote} at position ${this.at + 1} is not closed`);
   }

@@ -39,12 +39,14 @@ function literal(value: Value, type: SqlType): Literal {
 
 /** @returns `undefined` if no literal comes next */
 export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
-  const { kind, word, end } = tokens.next;
+  const { kind, word, text, at, end } = tokens.next;
   if (kind === 'number') return numberLiteral(tokens.take().text);
-  if (kind === 'text') return textLiteral(tokens.rawText(), tokens.settings);
+  if (kind === 'text')
+    return tokens.next.bytes !== undefined && standsForBytes(text, tokens.settings)
+      ? literal(tokens.bytes(), BINARY)
+      : textLiteral(tokens.rawText(), tokens.settings);
   // In MariaDB, `x'41'` is only bytes. `0x41` and `b'1'` can also be numbers.
-  if (kind === 'hex')
-    return literal(bytesOfHex(tokens.next.text), /x/i.test(tokens.sql[tokens.take().at]!) ? BINARY : HEX_LITERAL);
+  if (kind === 'hex') return literal(tokens.bytes(), /x/i.test(tokens.sql[at]!) ? BINARY : HEX_LITERAL);
   if (kind === 'parameter') {
     tokens.take();
     return { kind: 'parameter', index: tokens.parameters++ };
@@ -64,10 +66,12 @@ export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
 
 /** A text of the client, as a literal or as a parameter. If it has bytes that are no characters, it stays bytes. */
 export function textLiteral(text: string, settings: TextSettings): Literal {
-  const collation = collationOf(settings);
-  if (collation === BINARY_COLLATION || hasRawBytes(text))
-    return literal(bytesAsSent(text, settings.characterSet), BINARY);
-  return textIn(text, collation);
+  if (standsForBytes(text, settings)) return literal(bytesAsSent(text, settings.characterSet), BINARY);
+  return textIn(text, collationOf(settings));
+}
+
+function standsForBytes(text: string, settings: TextSettings): boolean {
+  return collationOf(settings) === BINARY_COLLATION || hasRawBytes(text);
 }
 
 /** A text with characters that its character set lacks is not cut down to that set: it gets the default. */
@@ -79,8 +83,7 @@ function textIn(text: string, collation: Collation): Literal {
 /** Parses a literal with an introducer, as in `_latin1'a'`. It names the character set of the bytes that were sent. */
 function introduced(tokens: TokenStream, characterSet: CharacterSet): Literal {
   tokens.take();
-  const isHex = tokens.next.kind === 'hex';
-  const bytes = isHex ? bytesOfHex(tokens.take().text) : bytesAsSent(tokens.rawText(), tokens.settings.characterSet);
+  const bytes = tokens.bytes();
   const collation = defaultCollationOf(characterSet);
   if (collation === BINARY_COLLATION) return literal(bytes, BINARY);
   return textIn(decodeOrThrow(bytes, characterSet === UTF8MB3 ? UTF8MB4 : characterSet), collation);
@@ -99,13 +102,6 @@ function numberLiteral(text: string): Literal {
   if (exact !== undefined) return literal(exact, decimalType(exact.scale));
   if (Number.isFinite(Number(text))) return literal(Number(text), DOUBLE);
   throw new SqlError(1367, '22007', `Illegal double '${text.slice(0, 192)}' value found during parsing`);
-}
-
-function bytesOfHex(digits: string): Uint8Array {
-  const digitAt = (at: number): number => (digits.charCodeAt(at) & 0xf) + 9 * (digits.charCodeAt(at) >> 6);
-  const bytes = new Uint8Array(digits.length / 2);
-  for (let i = 0; i < bytes.length; i++) bytes[i] = 16 * digitAt(2 * i) + digitAt(2 * i + 1);
-  return bytes;
 }
 
 function dateLiteral(word: string, text: string): ExpressionNode {

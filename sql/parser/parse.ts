@@ -9,6 +9,7 @@ import { parseQuery } from './parse-query';
 import { SESSION_STATEMENTS } from './parse-session';
 import { parseDescribe, parseShow } from './parse-show';
 import { parseDelete, parseInsert, parseUpdate } from './parse-write';
+import { type Steps, complete } from './steps';
 import { TokenStream } from './token-stream';
 
 class Parser implements ExpressionParser {
@@ -46,7 +47,7 @@ export function parse(source: string | TokenStream): ParsedStatement {
 }
 
 /** As `parse`, but the caller can do other work between the steps of a long statement. */
-export function* parseInSteps(tokens: TokenStream): Generator<void, ParsedStatement> {
+export function* parseInSteps(tokens: TokenStream): Steps<ParsedStatement> {
   const isEmpty = tokens.isAtEnd || tokens.isNext(';');
   if (isEmpty && /^[\s;]*$/.test(tokens.sql)) throw new SqlError(1065, '42000', 'Query was empty');
   const parser = new Parser(tokens);
@@ -59,13 +60,6 @@ export function* parseInSteps(tokens: TokenStream): Generator<void, ParsedStatem
   while (tokens.accept(';'));
   if (!tokens.isAtEnd) throw tokens.error('unexpected text');
   return { node, parameters: tokens.parameters };
-}
-
-function complete<Node>(steps: Generator<void, Node>): Node {
-  for (;;) {
-    const step = steps.next();
-    if (step.done) return step.value;
-  }
 }
 
 /** Parses a text that consists of one expression, for example the condition of a check. */

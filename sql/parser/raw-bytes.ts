@@ -2,8 +2,11 @@
  * A statement is parsed as text, but its literals can have any bytes: dumps write a BLOB as it is. So each byte that
  * is no character becomes a lone surrogate, U+DC80 to U+DCFF, as in Python's PEP 383. No valid text has those.
  */
+import { concatBytes } from '#kit/bytes';
 import { SqlError } from '#kit/sql/errors';
 import { LATIN1, decodeLatin1 } from '#sql/values/character-sets';
+
+import { STEP_LENGTH, type Steps } from './steps';
 
 const RAW_BYTE_BASE = 0xdc00;
 const RAW_BYTE = /[\udc80-\udcff]/u;
@@ -19,6 +22,20 @@ export function hasRawBytes(text: string): boolean {
 /** Decodes what a client has sent, without loss. All supported character sets but latin1 are subsets of UTF-8. */
 export function decodeStatement(bytes: Uint8Array, characterSet: string): string {
   return characterSet === LATIN1.name ? decodeLatin1(bytes) : decodeWithRawBytes(bytes);
+}
+
+/** As `decodeStatement`, for many bytes. */
+export function* decodeInSteps(bytes: Uint8Array, characterSet: string): Steps<string> {
+  const pieces: string[] = [];
+  for (let at = 0; at < bytes.length;) {
+    let end = at + STEP_LENGTH;
+    // A piece must not end inside a character, which has at most three continuation bytes.
+    for (let i = 0; i < 3 && ((bytes[end] ?? 0) & 0xc0) === 0x80; i++) end++;
+    pieces.push(decodeStatement(bytes.subarray(at, end), characterSet));
+    at = end;
+    yield;
+  }
+  return pieces.join('');
 }
 
 /** Decodes UTF-8 without loss. */
@@ -63,6 +80,29 @@ function sequenceLength(bytes: Uint8Array, at: number): number {
 /** The inverse of `decodeStatement`. */
 export function bytesAsSent(text: string, characterSet: string): Uint8Array {
   return characterSet === LATIN1.name ? LATIN1.encode(text) : encodeWithRawBytes(text);
+}
+
+/** As `bytesAsSent`, for a long text. */
+export function* encodeInSteps(text: string, characterSet: string): Steps<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  for (let at = 0; at < text.length;) {
+    let end = at + STEP_LENGTH;
+    if ((text.codePointAt(end - 1) ?? 0) > 0xffff) end++;
+    pieces.push(bytesAsSent(text.slice(at, end), characterSet));
+    at = end;
+    yield;
+  }
+  return concatBytes(...pieces);
+}
+
+/** @param digits two hex digits per byte */
+export function* decodeHexInSteps(digits: string): Steps<Uint8Array> {
+  const digitAt = (at: number): number => (digits.charCodeAt(at) & 0xf) + 9 * (digits.charCodeAt(at) >> 6);
+  const bytes = new Uint8Array(digits.length / 2);
+  for (let at = 0; at < bytes.length; yield)
+    for (const end = Math.min(bytes.length, at + STEP_LENGTH / 2); at < end; at++)
+      bytes[at] = 16 * digitAt(2 * at) + digitAt(2 * at + 1);
+  return bytes;
 }
 
 /** The inverse of `decodeWithRawBytes`. */

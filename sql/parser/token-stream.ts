@@ -3,7 +3,8 @@ import { isCharacterSetName } from '#sql/values/character-sets';
 
 import type { TableName } from './ast';
 import { Lexer, type TextSettings, type Token } from './lexer';
-import { bytesAsSent, hasRawBytes, validText } from './raw-bytes';
+import { bytesAsSent, decodeHexInSteps, hasRawBytes, validText } from './raw-bytes';
+import { complete } from './steps';
 
 /** The reserved words. They need quotes to be used as names, and are never taken for an alias. */
 const RESERVED = new Set(
@@ -147,6 +148,17 @@ export class TokenStream {
     let text = '';
     while (this.next.kind === 'text') text += this.take().text;
     return text;
+  }
+
+  /** Takes a hex literal, or a text as the bytes that the client has sent. */
+  bytes(): Uint8Array {
+    if (this.peek(0).kind === 'hex') {
+      const { bytes, text } = this.take();
+      return bytes ?? complete(decodeHexInSteps(text));
+    }
+    const known = this.peek(1).kind === 'text' ? undefined : this.next.bytes;
+    const text = this.rawText();
+    return known ?? bytesAsSent(text, this.settings.characterSet);
   }
 
   wholeNumber(): number {

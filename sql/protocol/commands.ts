@@ -6,7 +6,8 @@ import { quotedName } from '#sql/introspection/quote';
 import type { ParsedStatement } from '#sql/parser/definition-nodes';
 import { Lexer, type TextSettings } from '#sql/parser/lexer';
 import { parse, parseInSteps } from '#sql/parser/parse';
-import { decodeStatement } from '#sql/parser/raw-bytes';
+import { decodeInSteps, decodeStatement } from '#sql/parser/raw-bytes';
+import { STEP_LENGTH, type Steps } from '#sql/parser/steps';
 import { TokenStream } from '#sql/parser/token-stream';
 import { errorForClient } from '#sql/session/error-for-client';
 import type { Session } from '#sql/session/session';
@@ -22,8 +23,6 @@ import { decodeName, recode } from './wire-text';
 /** Parses a statement, perhaps with a cache. */
 export type Parse = (sql: string, settings: TextSettings) => ParsedStatement;
 
-/** After this many characters of a statement, the lexer lets the other connections work. */
-const SLICE_CHARACTERS = 32 * 1024;
 /** The prepared statements of one connection: MySQL's default of `max_prepared_stmt_count`. */
 const PREPARED_MAX = 16_382;
 /** The protocol counts the parameters in two bytes. */
@@ -66,7 +65,7 @@ export class Commands {
       case COMMAND.query:
         return this.query(reader.rest());
       case COMMAND.prepare:
-        return this.prepare(decodeStatement(reader.rest(), session.characterSets.client));
+        return this.prepare(await decode(reader.rest(), session.characterSets.client));
       case COMMAND.execute: {
         const { sql, statement, parameters } = this.statement(reader);
         const values = parameters.read(payload, this.settings);
@@ -114,7 +113,7 @@ export class Commands {
   private async query(bytes: Buffer): Promise<void> {
     const { session } = this;
     let characterSet = session.characterSets.client;
-    let rest = decodeStatement(withoutLastSemicolons(bytes), characterSet);
+    let rest = await decode(withoutLastSemicolons(bytes), characterSet);
     for (;;) {
       const { statement, sql } = await this.parseFirst(rest, this.allowsSeveral);
       if (statement.parameters > 0) throw syntaxError('? stands for a parameter only in a prepared statement');
@@ -134,14 +133,12 @@ export class Commands {
   /** Parses the first statement of `text`, and returns it with its part of the text. */
   private async parseFirst(text: string, hasSeveral: boolean): Promise<Omit<PreparedStatement, 'parameters'>> {
     try {
-      if (text.length <= SLICE_CHARACTERS && !(hasSeveral && text.includes(';')))
+      if (text.length <= STEP_LENGTH && !(hasSeveral && text.includes(';')))
         return { statement: this.parseShort(text, this.settings), sql: text };
       const lexer = new Lexer(text, this.settings, hasSeveral);
-      while (!lexer.advance(SLICE_CHARACTERS)) await setImmediate();
-      const steps = parseInSteps(new TokenStream(lexer));
-      let step = steps.next();
-      for (; !step.done; step = steps.next()) await setImmediate();
-      return { statement: step.value, sql: text.slice(0, lexer.length) };
+      await withPauses(lexer.steps());
+      const statement = await withPauses(parseInSteps(new TokenStream(lexer)));
+      return { statement, sql: text.slice(0, lexer.length) };
     } catch (error) {
       const found = errorForClient(error);
       this.session.recordError(found);
@@ -180,6 +177,18 @@ export class Commands {
     this.allowsSeveral = option === 0;
     return this.responses.end();
   }
+}
+
+/** Lets the other connections work between the steps. */
+async function withPauses<Result>(steps: Steps<Result>): Promise<Result> {
+  let step = steps.next();
+  for (; !step.done; step = steps.next()) await setImmediate();
+  return step.value;
+}
+
+function decode(bytes: Buffer, characterSet: string): string | Promise<string> {
+  if (bytes.length <= STEP_LENGTH) return decodeStatement(bytes, characterSet);
+  return withPauses(decodeInSteps(bytes, characterSet));
 }
 
 const SEMICOLON = 0x3b;

@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+
 import { Decimal } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
 import { formatTime } from '#kit/sql/times';
@@ -117,7 +119,8 @@ function doubleParameter(value: number): Expression {
 
 /** Some clients send bytes with the type of text. As in a literal, they stay bytes if they are no valid text. */
 function stringParameter(bytes: Buffer, sent: ParameterType, settings: TextSettings): Expression {
-  if (sent.type >= WIRE_TYPE.tinyBlob && sent.type <= WIRE_TYPE.blob) return constant(new Uint8Array(bytes), BINARY);
+  const isBlob = sent.type >= WIRE_TYPE.tinyBlob && sent.type <= WIRE_TYPE.blob;
+  if (isBlob || (settings.characterSet !== 'latin1' && !isUtf8(bytes))) return constant(new Uint8Array(bytes), BINARY);
   const { value, type } = textLiteral(decodeStatement(bytes, settings.characterSet), settings);
   return constant(value, type);
 }

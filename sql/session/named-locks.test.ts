@@ -30,3 +30,19 @@ test('a named lock ends with its connection, and with the lease of its server', 
   await pass(1_000);
   expect(await cutOff.run("SELECT RELEASE_LOCK('b'), IS_FREE_LOCK('b')")).toBe('0 0');
 });
+
+test('a statement that is repeated after a conflict gets or releases its lock only once', async () => {
+  const { first, second, pass } = await twoServers();
+  const [holder, other] = [first.connect(), second.connect()];
+  const withConflict = async (call: string): Promise<string> => {
+    first.link.commitDelayMs = 500;
+    holder.start(`UPDATE t SET v = v + ${call} WHERE id = 1`);
+    await pass(100);
+    await other.run('UPDATE t SET v = 20 WHERE id = 1');
+    await pass(2_000);
+    return holder.run("SELECT v, IS_FREE_LOCK('m') FROM t");
+  };
+  expect(await withConflict("GET_LOCK('m', 0) + GET_LOCK('m', 0)")).toBe('22 0');
+  expect(await withConflict("RELEASE_LOCK('m')")).toBe('21 0');
+  expect(await withConflict('RELEASE_ALL_LOCKS()')).toBe('21 1');
+});

@@ -13,6 +13,7 @@ import { NamedLocks } from './named-locks';
 import { SessionTransaction } from './session-transaction';
 import type { ConnectionCharacterSets, SessionSettings, SqlMode } from './settings';
 import type { SharedState } from './shared-state';
+import { StatementEffects } from './statement-effects';
 import { TableLocks } from './table-locks';
 import { Variables } from './variables';
 import { Warnings } from './warnings';
@@ -40,13 +41,15 @@ export class SessionState implements SessionFacts, SessionSettings {
   readonly tableLocks: TableLocks;
   readonly namedLocks: NamedLocks;
   private insertIdAtStart = 0n;
+  private readonly lockCalls = new StatementEffects();
 
   readonly effects: SessionEffects = {
     setLastInsertId: (id) => void (this.lastInsertId = this.assignedInsertId = id),
     sleep: (ms) => this.interruption.sleep(ms),
-    getLock: (name, timeoutMs) => this.namedLocks.acquire(name, timeoutMs, this.interruption),
-    releaseLock: (name) => this.namedLocks.release(name),
-    releaseAllLocks: () => this.namedLocks.releaseAll(),
+    getLock: (name, timeoutMs) =>
+      this.lockCalls.once(`get ${name}`, () => this.namedLocks.acquire(name, timeoutMs, this.interruption)),
+    releaseLock: (name) => this.lockCalls.once(`release ${name}`, () => this.namedLocks.release(name)),
+    releaseAllLocks: () => this.lockCalls.once('all', () => this.namedLocks.releaseAll()),
     lockHolder: (name) => this.namedLocks.holderOf(name),
   };
 
@@ -131,6 +134,7 @@ export class SessionState implements SessionFacts, SessionSettings {
     this.assignedInsertId = undefined;
     this.insertIdAtStart = this.lastInsertId;
     this.warnings.startStatement();
+    this.lockCalls.startStatement();
     return (this.interruption = new Interruption(this.shared.node.runtime));
   }
 
@@ -138,6 +142,7 @@ export class SessionState implements SessionFacts, SessionSettings {
   startAttempt(): void {
     this.interruption.throwIfAborted();
     this.warnings.clearOwn();
+    this.lockCalls.startAttempt();
     this.lastInsertId = this.insertIdAtStart;
     this.assignedInsertId = undefined;
   }
