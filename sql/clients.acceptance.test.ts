@@ -112,8 +112,8 @@ test('Sequelize creates tables, joins them, and rolls a transaction back', async
       price: DataTypes.DECIMAL(8, 2),
       isSold: DataTypes.BOOLEAN,
     });
-    Author.hasMany(Book, { as: 'books', foreignKey: 'authorId', constraints: false });
-    Book.belongsTo(Author, { as: 'author', foreignKey: 'authorId', constraints: false });
+    Author.hasMany(Book, { as: 'books', foreignKey: 'authorId' });
+    Book.belongsTo(Author, { as: 'author', foreignKey: 'authorId' });
     await sequelize.sync();
     await sequelize.sync({ alter: true });
 

@@ -1,4 +1,4 @@
-import type { AggregateNode, QueryNode } from '#sql/parser/ast';
+import type { AggregateNode, QueryNode, WindowNode } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 import type { SqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
@@ -63,12 +63,14 @@ export interface CompileContext {
   planQuery(query: QueryNode, around: Scope): PlannedSubquery;
   /** Compiles a call of an aggregate function. Missing if the clause does not allow aggregates. */
   readonly aggregate?: (node: AggregateNode) => Expression;
+  /** Compiles a call of a window function. Missing if the clause does not allow them. */
+  readonly window?: (node: WindowNode) => Expression;
   /**
    * Resolves an alias of the select list, as in `ORDER BY`. An alias takes precedence over a column with the same name.
    */
   readonly alias?: (name: string) => Expression | undefined;
   /** Resolves `VALUES(column)` in `ON DUPLICATE KEY UPDATE` to the value that the statement tried to insert. */
-  readonly newValue?: (column: string) => Expression;
+  readonly newValue?: (column: string, table?: string) => Expression;
   /** Resolves `DEFAULT(column)`. */
   readonly defaultValue?: (column: string) => Expression;
   /** The name of the clause, for error messages. */

@@ -70,19 +70,26 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'aggregate':
       if (context.aggregate === undefined) throw new SqlError(1111, 'HY000', 'Invalid use of group function');
       return context.aggregate(node.aggregate);
+    case 'window':
+      if (context.window === undefined) throw misplacedWindow();
+      return context.window(node);
     case 'subquery':
       return scalarSubquery(context.planQuery(node.query, scope), scope);
     case 'exists':
       return existsSubquery(context.planQuery(node.query, scope), scope);
     case 'values':
       if (context.newValue === undefined) throw unsupported('VALUES() outside of ON DUPLICATE KEY UPDATE');
-      return context.newValue(node.column);
+      return context.newValue(node.column, node.table);
     case 'row':
       throw wrongWidth(1);
     case 'default':
       if (node.column === undefined || context.defaultValue === undefined) throw unsupported('DEFAULT here');
       return context.defaultValue(node.column);
   }
+}
+
+export function misplacedWindow(): SqlError {
+  return new SqlError(4015, 'HY000', 'Window function is allowed only in SELECT list and ORDER BY clause');
 }
 
 /** The values of a row, or a single value. */

@@ -72,10 +72,11 @@ export type ExpressionNode =
   | { readonly kind: 'cast'; readonly operand: ExpressionNode; readonly type: SqlType; readonly length?: number }
   | { readonly kind: 'call'; readonly name: string; readonly arguments: readonly ExpressionNode[] }
   | { readonly kind: 'aggregate'; readonly aggregate: AggregateNode }
+  | WindowNode
   | { readonly kind: 'row'; readonly items: readonly ExpressionNode[] }
   | { readonly kind: 'subquery'; readonly query: QueryNode }
   | { readonly kind: 'exists'; readonly query: QueryNode }
-  | { readonly kind: 'values'; readonly column: string }
+  | { readonly kind: 'values'; readonly column: string; readonly table?: string }
   | { readonly kind: 'default'; readonly column?: string };
 
 export interface CaseBranch {
@@ -91,6 +92,13 @@ export interface AggregateNode {
   /** The `ORDER BY` inside `GROUP_CONCAT`. */
   readonly order: readonly OrderNode[];
   readonly separator: string;
+}
+
+export interface WindowNode {
+  readonly kind: 'window';
+  readonly name: 'ROW_NUMBER' | 'RANK' | 'DENSE_RANK';
+  readonly partition: readonly ExpressionNode[];
+  readonly order: readonly OrderNode[];
 }
 
 export interface OrderNode {
@@ -126,6 +134,11 @@ export type SourceNode =
       readonly query: QueryNode;
       readonly alias: string;
       readonly columns?: readonly string[];
+      /**
+       * The outer names that the query can use. Default: those of the queries around its `SELECT`. With `LATERAL`, also
+       * the tables before it. A table of `WITH` sees none.
+       */
+      readonly sees?: 'tables before' | 'nothing';
     }
   | {
       readonly kind: 'join';

@@ -1,4 +1,5 @@
 import type { ExpressionNode, QueryNode } from './ast';
+import type { CommonTables } from './common-tables';
 import type { TokenStream } from './token-stream';
 
 /**
@@ -7,6 +8,7 @@ import type { TokenStream } from './token-stream';
  */
 export interface ExpressionParser {
   readonly tokens: TokenStream;
+  readonly commonTables: CommonTables;
   expression(): ExpressionNode;
   /** Parses an arithmetic expression: one without comparisons, `AND` and `OR`. */
   calculation(): ExpressionNode;

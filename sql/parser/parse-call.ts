@@ -41,8 +41,21 @@ export function parseCall(parser: ExpressionParser): ExpressionNode | undefined 
   if (name === 'MATCH') throw tokens.unsupported('full-text search (MATCH … AGAINST)');
   tokens.take();
   const found = tokens.inParentheses(() => parseArguments(parser, name));
-  if (tokens.isNext('OVER')) throw tokens.unsupported('window functions (OVER)');
-  return found;
+  return tokens.accept('OVER') ? parseWindow(parser, name, found) : found;
+}
+
+function parseWindow(parser: ExpressionParser, name: string, call: ExpressionNode): ExpressionNode {
+  const { tokens } = parser;
+  if (name !== 'ROW_NUMBER' && name !== 'RANK' && name !== 'DENSE_RANK')
+    throw tokens.unsupported(`${name} with OVER: the window functions are ROW_NUMBER, RANK and DENSE_RANK`);
+  if (call.kind !== 'call' || call.arguments.length > 0) throw tokens.error(`${name} takes no argument`);
+  if (!tokens.isNext('(')) throw tokens.unsupported('named windows');
+  return tokens.inParentheses(() => {
+    const partition = tokens.accept('PARTITION', 'BY') ? tokens.list(() => parser.expression()) : [];
+    const order = tokens.accept('ORDER', 'BY') ? parseOrder(parser) : [];
+    if (!tokens.isNext(')')) throw tokens.unsupported('window frames and named windows');
+    return { kind: 'window', name, partition, order };
+  });
 }
 
 function parseArguments(parser: ExpressionParser, name: string): ExpressionNode {
@@ -143,14 +156,22 @@ const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionN
   SUBDATE: parseDateAdd('DATE_SUB'),
   TIMESTAMPDIFF: parseUnitFirst('TIMESTAMPDIFF'),
   TIMESTAMPADD: parseUnitFirst('TIMESTAMPADD'),
-  VALUES: (parser) => ({ kind: 'values', column: parseColumnName(parser.tokens) }),
-  VALUE: (parser) => ({ kind: 'values', column: parseColumnName(parser.tokens) }),
+  VALUES: parseNewValue,
+  VALUE: parseNewValue,
   DEFAULT: (parser) => ({ kind: 'default', column: parseColumnName(parser.tokens) }),
 };
 
+function parseNewValue({ tokens }: ExpressionParser): ExpressionNode {
+  const first = tokens.name();
+  if (!tokens.accept('.')) return { kind: 'values', column: first };
+  const column = tokens.name();
+  if (tokens.isNext('.')) throw tokens.unsupported('the name of a database in VALUES()');
+  return { kind: 'values', table: first, column };
+}
+
 function parseColumnName(tokens: TokenStream): string {
   const name = tokens.name();
-  if (tokens.isNext('.')) throw tokens.unsupported('the name of a table in VALUES() and DEFAULT()');
+  if (tokens.isNext('.')) throw tokens.unsupported('the name of a table in DEFAULT()');
   return name;
 }
 

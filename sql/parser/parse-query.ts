@@ -6,8 +6,11 @@ import type { TokenStream } from './token-stream';
 
 /** Parses a query: a `SELECT` or a `UNION`, possibly in parentheses. */
 export function parseQuery(parser: ExpressionParser): QueryNode {
+  return parser.tokens.accept('WITH') ? parser.commonTables.parse(parser, () => parseUnion(parser)) : parseUnion(parser);
+}
+
+function parseUnion(parser: ExpressionParser): QueryNode {
   const { tokens } = parser;
-  if (tokens.isNext('WITH')) throw tokens.unsupported('WITH: use a subquery in FROM');
   let left = parseOperand(parser);
   for (;;) {
     const other = ['INTERSECT', 'EXCEPT'].find((word) => tokens.isNext(word));
@@ -58,7 +61,7 @@ function parseSelect(parser: ExpressionParser): SelectNode {
   if (tokens.isNext('WITH', 'ROLLUP')) throw tokens.unsupported('WITH ROLLUP');
   if (tokens.isNext('ASC') || tokens.isNext('DESC')) throw tokens.unsupported('a direction in GROUP BY: use ORDER BY');
   const having = parseClause(parser, 'HAVING');
-  if (tokens.isNext('WINDOW')) throw tokens.unsupported('window functions');
+  if (tokens.isNext('WINDOW')) throw tokens.unsupported('named windows');
   const order = tokens.accept('ORDER', 'BY') ? parseOrder(parser) : [];
   const limit = parseLimit(parser);
   const locks = parseLocks(parser);
@@ -177,14 +180,14 @@ function parseJoinWords({ tokens }: ExpressionParser): 'INNER' | 'LEFT' | 'RIGHT
 
 function parseSource(parser: ExpressionParser): SourceNode {
   const { tokens } = parser;
-  if (tokens.accept('LATERAL')) throw tokens.unsupported('LATERAL');
-  if (tokens.isNext('(')) {
-    if (!isQueryNext(tokens)) return tokens.inParentheses(() => parseSources(parser));
+  const isLateral = tokens.accept('LATERAL');
+  if (isLateral || tokens.isNext('(')) {
+    if (!isLateral && !isQueryNext(tokens)) return tokens.inParentheses(() => parseSources(parser));
     const query = tokens.inParentheses(() => parser.query());
     const alias = tokens.alias();
     if (alias === undefined) throw tokens.error('every derived table needs an alias');
     const columns = tokens.isNext('(') ? tokens.inParentheses(() => tokens.list(() => tokens.name())) : undefined;
-    return { kind: 'derived', query, alias, ...(columns && { columns }) };
+    return { kind: 'derived', query, alias, ...(columns && { columns }), ...(isLateral && { sees: 'tables before' }) };
   }
   const { at } = tokens.next;
   const table = tokens.tableName();
@@ -192,8 +195,11 @@ function parseSource(parser: ExpressionParser): SourceNode {
   if (tokens.isNext('(')) throw tokens.unsupported(`the table function ${table.name}`);
   if (tokens.isNext('PARTITION')) throw tokens.unsupported('partitions');
   const alias = tokens.alias() ?? table.name;
+  const isCommon = parser.commonTables.has(table.name);
+  if (isCommon && table.database === undefined) return parser.commonTables.use(table.name, alias);
   skipIndexHints(parser);
-  return { kind: 'table', table, alias, span };
+  // A view must not shorten a name that would then mean a table of `WITH`, so such a name has no span.
+  return { kind: 'table', table, alias, ...(!isCommon && { span }) };
 }
 
 /**

@@ -30,7 +30,7 @@ export function* parseInsert(parser: ExpressionParser): Generator<void, InsertNo
       onDuplicate: parseOnDuplicate(parser, isReplace),
     };
   }
-  const isList = tokens.isNext('(') && !tokens.isNext('(', 'SELECT');
+  const isList = tokens.isNext('(') && !tokens.isNext('(', 'SELECT') && !tokens.isNext('(', 'WITH');
   const columns = isList
     ? tokens.inParentheses(() => (tokens.isNext(')') ? undefined : tokens.list(() => tokens.name())))
     : undefined;

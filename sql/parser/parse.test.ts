@@ -50,8 +50,8 @@ test.each([
 
 test.each([
   ['SELECT 1 FROM a NATURAL JOIN b', 'NATURAL JOIN'],
-  ['WITH x AS (SELECT 1) SELECT * FROM x', 'WITH'],
-  ['SELECT ROW_NUMBER() OVER (ORDER BY a) FROM t', 'window functions'],
+  ['WITH RECURSIVE x AS (SELECT 1) SELECT * FROM x', 'WITH RECURSIVE'],
+  ['SELECT SUM(a) OVER (ORDER BY a) FROM t', 'SUM with OVER'],
   ['GRANT ALL ON t TO u', 'GRANT'],
 ])('%s is refused by name', (sql, what) => {
   expect(() => parse(sql)).toThrow(`TypeKV does not support ${what}`);

@@ -1,6 +1,7 @@
 import { SqlError, syntaxError, unsupported } from '#kit/sql/errors';
 
 import type { ExpressionNode, QueryNode, WriteNode } from './ast';
+import { CommonTables } from './common-tables';
 import type { ParsedStatement, StatementNode } from './definition-nodes';
 import { DEFINITION_STATEMENTS, NON_GOALS } from './definitions/parse-definition';
 import type { ExpressionParser } from './expression-parser';
@@ -13,6 +14,7 @@ import { type Steps, complete } from './steps';
 import { TokenStream } from './token-stream';
 
 class Parser implements ExpressionParser {
+  readonly commonTables = new CommonTables();
   private depth = 0;
 
   constructor(readonly tokens: TokenStream) {}
@@ -83,7 +85,7 @@ function parseStatement(parser: Parser): StatementNode {
 const KNOWN_ELSEWHERE = new Set(
   `
   ANALYZE BACKUP CHANGE CHECK CHECKSUM DEALLOCATE DECLARE EXECUTE HANDLER HELP INSTALL LOAD OPTIMIZE PREPARE
-  PURGE REPAIR RESET RETURN SHUTDOWN SIGNAL UNINSTALL WITH XA
+  PURGE REPAIR RESET RETURN SHUTDOWN SIGNAL UNINSTALL XA
 `
     .trim()
     .split(/\s+/),
@@ -112,7 +114,7 @@ function parseExplain(parser: Parser): StatementNode {
   tokens.take();
   if (tokens.isNext('ANALYZE') || tokens.isNext('FORMAT')) throw unsupported(`EXPLAIN ${tokens.next.text}`);
   const { word } = tokens.next;
-  if (!['SELECT', 'INSERT', 'REPLACE', 'UPDATE', 'DELETE'].includes(word) && !tokens.isNext('('))
+  if (!['SELECT', 'WITH', 'INSERT', 'REPLACE', 'UPDATE', 'DELETE'].includes(word) && !tokens.isNext('('))
     return parseDescribe(parser);
   return { kind: 'explain', statement: parseStatement(parser) as QueryNode | WriteNode };
 }

@@ -31,6 +31,8 @@ export class SourceBuilder {
   private width = 0;
   /** The columns that `USING` has merged with a column of the other table. */
   private readonly merged = new Set<ScopeColumn>();
+  /** The scopes through which the derived tables reach outer names. */
+  private readonly outerScopes: Scope[] = [];
 
   constructor(
     private readonly planner: Planner,
@@ -54,6 +56,11 @@ export class SourceBuilder {
           },
     );
     const scope = new Scope(sources, this.parent);
+    for (const { outerReferences, usesOfParent, usedSlots } of this.outerScopes) {
+      scope.outerReferences += outerReferences;
+      scope.usesOfParent |= usesOfParent;
+      for (const slot of usedSlots) scope.usedSlots.add(slot);
+    }
     const tree = this.finish(draft, sources, scope);
     scope.preferred = -1;
     return { tree, sources, scope, width: this.width, shown: shownColumns(draft, sources) };
@@ -62,11 +69,7 @@ export class SourceBuilder {
   private add(node: SourceNode, depth = 0): Draft {
     if (depth === SOURCES_MAX) throw tooManySources();
     if (node.kind === 'table') return { kind: 'source', position: this.addTable(node) };
-    if (node.kind === 'derived')
-      return {
-        kind: 'source',
-        position: this.addQuery(this.planner.plan(node.query), node.alias, { names: node.columns }),
-      };
+    if (node.kind === 'derived') return { kind: 'source', position: this.addDerived(node) };
     const [first, second] = node.isSwapped ? [node.right, node.left] : [node.left, node.right];
     const added = [this.add(first, depth + 1), this.add(second, depth + 1)] as const;
     const [left, right] = node.isSwapped ? [added[1], added[0]] : added;
@@ -88,7 +91,7 @@ export class SourceBuilder {
     const database = planner.databaseOf(name);
     planner.names?.table(node, database);
     const virtual = planner.virtualTable(name);
-    if (virtual !== undefined) return this.addQuery(virtual, alias, {});
+    if (virtual !== undefined) return this.addQuery(virtual, alias, { isVirtual: true });
     const view = planner.findView(name);
     if (view !== undefined) return this.addQuery(planner.planView(view), alias, { isView: true });
     const table = tableNamed(this.schema, database, name.name);
@@ -100,10 +103,23 @@ export class SourceBuilder {
     });
   }
 
+  private addDerived({ query, alias, columns: names, sees }: SourceNode & { readonly kind: 'derived' }): number {
+    const before = (sees === 'tables before' ? this.sources : []).map((source) => ({
+      ...source,
+      columns: source.columns.map((column) => ({ ...column, isMerged: this.merged.has(column) })),
+    }));
+    const scope = new Scope(before, sees === 'nothing' ? undefined : this.parent);
+    this.outerScopes.push(scope);
+    const planned = this.planner.plan(query, scope);
+    const used = before.filter(({ columns }) => columns.some(({ slot }) => scope.usedSlots.has(slot)));
+    const uses = used.reduce((mask, { bit }) => mask | bit, 0);
+    return this.addQuery(planned, alias, { names, ...(uses !== 0 && { lateral: { scope, uses } }) });
+  }
+
   private addQuery(
     query: PlannedQuery,
     alias: string,
-    { names, isView = false }: { readonly names?: readonly string[] | undefined; readonly isView?: boolean },
+    { names, ...facts }: Pick<QuerySource, 'isView' | 'isVirtual' | 'lateral'> & { readonly names?: readonly string[] | undefined },
   ): number {
     if (names !== undefined && names.length !== query.columns.length)
       throw new SqlError(
@@ -122,7 +138,7 @@ export class SourceBuilder {
     return this.addSource(alias, {
       columns,
       width: columns.length,
-      isView,
+      ...facts,
       derived: (conditions) => withConditions(query, conditions, offset, this.planner.environment.session),
     });
   }

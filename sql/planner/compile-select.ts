@@ -1,11 +1,13 @@
 import { SqlError } from '#kit/sql/errors';
+import type { WindowFunction } from '#sql/executor/ranking';
 import { type Aggregate, type OrderedBy, makeAggregate } from '#sql/expressions/aggregates';
 import { conjunctsOf } from '#sql/expressions/apply';
 import type { CompileContext } from '#sql/expressions/compile-context';
-import { compile } from '#sql/expressions/compile';
+import { compile, misplacedWindow } from '#sql/expressions/compile';
 import type { Expression } from '#sql/expressions/expression';
 import type { Scope } from '#sql/expressions/scope';
-import type { AggregateNode, ExpressionNode, SelectNode } from '#sql/parser/ast';
+import type { AggregateNode, ExpressionNode, SelectNode, WindowNode } from '#sql/parser/ast';
+import { INTEGER } from '#sql/values/sql-type';
 
 import type { BuiltSources } from './build-sources';
 import type { Planner } from './planner';
@@ -20,6 +22,7 @@ export interface CompiledSelect {
   readonly groupBy: readonly Expression[];
   readonly aggregates: readonly Aggregate[];
   readonly isGrouped: boolean;
+  readonly windows: readonly WindowFunction[];
   readonly having: readonly Expression[];
   readonly order: readonly OrderedBy[];
   readonly limit: ReturnType<Planner['limitOf']>;
@@ -31,6 +34,7 @@ export interface CompiledSelect {
 
 interface NamedOutput extends Output {
   readonly hasAggregate: boolean;
+  readonly hasWindow: boolean;
 }
 
 /**
@@ -41,7 +45,10 @@ interface NamedOutput extends Output {
 export class SelectCompiler {
   private readonly scope: Scope;
   private readonly aggregates: Aggregate[] = [];
+  private readonly windows: WindowFunction[] = [];
   private readonly outputs: NamedOutput[] = [];
+  /** False while an expression is compiled that is computed before the window functions. */
+  private allowsWindows = true;
 
   constructor(
     private readonly planner: Planner,
@@ -52,24 +59,24 @@ export class SelectCompiler {
   }
 
   compile(): CompiledSelect {
-    const { node, planner, built, scope, outputs, aggregates } = this;
+    const { node, planner, built, scope, outputs, aggregates, windows } = this;
     const where = planner.conditions(node.where, scope, 'where clause');
     const conditionSlots = scope.takeUsedSlots();
-    scope.alias = (name) => outputNamed(outputs, name, 'field list')?.expression;
+    scope.alias = (name) => this.checked(outputNamed(outputs, name, 'field list'));
     scope.aggregate = (aggregate) => this.aggregate(aggregate);
-    const context = planner.context(scope);
+    const context = { ...planner.context(scope), window: (call: WindowNode) => this.window(call) };
     for (const output of node.output) {
-      const before = aggregates.length;
+      const [before, windowsBefore] = [aggregates.length, windows.length];
       for (const found of outputsOf(planner, built, output, context))
-        outputs.push({ ...found, hasAggregate: aggregates.length > before });
+        outputs.push({ ...found, hasAggregate: aggregates.length > before, hasWindow: windows.length > windowsBefore });
     }
     const groupBy = this.withoutAggregates(() => node.groupBy.map((key) => this.groupKey(key)));
-    const having = node.having ? this.having(node.having, groupBy) : [];
+    const having = this.withoutWindows(() => (node.having ? this.having(node.having, groupBy) : []));
     const order = node.order.map((key) => ({ ...key, expression: this.orderKey(key.expression) }));
     const isGrouped = groupBy.length > 0 || aggregates.length > 0;
     const [limit, resultSlots] = [planner.limitOf(node.limit), scope.takeUsedSlots()];
     const clauses = { where, outputs, groupBy, having, order, limit };
-    return { node, built, aggregates, isGrouped, conditionSlots, resultSlots, ...clauses };
+    return { node, built, aggregates, isGrouped, windows, conditionSlots, resultSlots, ...clauses };
   }
 
   /** Compiles an aggregate call. In a grouped row, its result follows the columns of the tables. */
@@ -91,9 +98,39 @@ export class SelectCompiler {
   private withoutAggregates<Result>(work: () => Result): Result {
     const { aggregate } = this.scope;
     this.scope.aggregate = undefined;
-    const result = work();
+    const result = this.withoutWindows(work);
     this.scope.aggregate = aggregate;
     return result;
+  }
+
+  /** Compiles a call of a window function. In a row, its result follows those of the aggregates. */
+  private window({ name, partition, order }: WindowNode): Expression {
+    if (!this.allowsWindows) throw misplacedWindow();
+    const { built, aggregates, windows } = this;
+    const key = (node: ExpressionNode): Expression =>
+      this.withoutWindows(() => compile(node, this.columnsFirst('order clause')));
+    const position = windows.length;
+    windows.push({
+      name,
+      partition: partition.map(key),
+      order: order.map(({ expression, isDescending }) => ({ expression: key(expression), isDescending })),
+    });
+    const evaluate: Expression['evaluate'] = (row) => row[built.width + aggregates.length + position]!;
+    return { type: INTEGER, evaluate, uses: 0, isConstant: false, subqueries: [] };
+  }
+
+  private withoutWindows<Result>(work: () => Result): Result {
+    const { allowsWindows } = this;
+    this.allowsWindows = false;
+    const result = work();
+    this.allowsWindows = allowsWindows;
+    return result;
+  }
+
+  /** The expression of a column of the select list, for another clause that refers to it. */
+  private checked(output: NamedOutput | undefined): Expression | undefined {
+    if (output?.hasWindow === true && !this.allowsWindows) throw misplacedWindow();
+    return output?.expression;
   }
 
   /** A context in which a name means a column of the select list only if no table has such a column. */
@@ -101,22 +138,22 @@ export class SelectCompiler {
     const alias = (name: string): Expression | undefined => {
       const found = this.scope.countOf(name) === 1 ? undefined : outputNamed(this.outputs, name, place);
       if (found?.hasAggregate === true && this.scope.aggregate === undefined) throw cannotGroup(found);
-      return found?.expression;
+      return this.checked(found);
     };
-    return { ...this.planner.context(this.scope, place), alias };
+    return { ...this.planner.context(this.scope, place), alias, window: (call) => this.window(call) };
   }
 
   private groupKey(node: ExpressionNode): Expression {
     const position = positionIn(node, this.outputs, 'group statement');
     if (position?.hasAggregate === true) throw cannotGroup(position);
-    return position?.expression ?? compile(node, this.columnsFirst('group statement'));
+    return this.checked(position) ?? compile(node, this.columnsFirst('group statement'));
   }
 
   private having(node: ExpressionNode, groupBy: readonly Expression[]): readonly Expression[] {
     const alias = (name: string): Expression | undefined => {
       const slot = this.scope.countOf(name) === 1 ? this.scope.findOwn({ name })!.column.slot : undefined;
       const grouped = slot === undefined ? undefined : groupBy.find((key) => key.slot === slot);
-      return grouped ?? outputNamed(this.outputs, name, 'having clause')?.expression;
+      return grouped ?? this.checked(outputNamed(this.outputs, name, 'having clause'));
     };
     const context = { ...this.planner.context(this.scope, 'having clause'), alias };
     return conjunctsOf(compile(node, context), context.session);

@@ -1,6 +1,8 @@
+import { unsupported } from '#kit/sql/errors';
 import { isPortable } from '#sql/coprocessor/portable-expression';
 import { type Expression, convertedTo } from '#sql/expressions/expression';
 import { type EqualPair, HashJoin } from '#sql/executor/hash-join';
+import { LateralJoin } from '#sql/executor/lateral-join';
 import { LookupJoin } from '#sql/executor/lookup-join';
 import type { PlanLine, PlanNode } from '#sql/executor/plan-node';
 import { Filter, OneRow } from '#sql/executor/simple-steps';
@@ -94,6 +96,7 @@ class JoinPlanner {
   }
 
   private costOf(member: JoinTree, conditions: readonly Expression[], known: number): number {
+    if (member.kind === 'source' && ((member.source.lateral?.uses ?? 0) & ~known) !== 0) return Infinity;
     if (member.kind === 'join' || member.source.table === undefined) return ASSUMED_ROWS;
     const { cost } = this.pathOf(member.source, conditions, known);
     // Penalize a table that no condition connects to the tables joined so far, because it would form a cross product.
@@ -119,6 +122,7 @@ class JoinPlanner {
   ): PlanNode {
     if (member.kind === 'join') return this.outerJoin(member, conditions);
     const { source } = member;
+    if (source.lateral !== undefined) throw lateralAcrossOuterJoin();
     if (source.derived !== undefined)
       return withFilter(new DerivedTable(source.derived(conditions), source, this.request.width), conditions);
     const path = this.pathOf(source, conditions, 0);
@@ -177,6 +181,12 @@ class JoinPlanner {
       isOuter,
     }: { readonly conditions: readonly Expression[]; readonly known: number; readonly isOuter: boolean },
   ): PlanNode {
+    if (next.kind === 'source' && next.source.lateral !== undefined) {
+      const { source } = next;
+      const { scope, uses } = next.source.lateral;
+      if ((uses & ~known) !== 0) throw lateralAcrossOuterJoin();
+      return new LateralJoin({ before, query: source.derived!([]), scope, source, filter: conditions, isOuter });
+    }
     if (next.kind === 'source' && next.source.table !== undefined) {
       const path = this.pathOf(next.source, conditions, known);
       const usesBefore = path.equal.some(({ values }) => values.some(({ uses }) => uses !== 0));
@@ -200,6 +210,10 @@ class JoinPlanner {
     const slots = sourcesOf(next).flatMap(({ offset, width }) => Array.from({ length: width }, (_, i) => offset + i));
     return new HashJoin({ before, inner, slots, pairs, filter: others, isOuter });
   }
+}
+
+function lateralAcrossOuterJoin(): Error {
+  return unsupported('a LATERAL table that uses a table outside of its outer join, or on the left of its RIGHT JOIN');
 }
 
 function backwards(line: PlanLine): PlanLine {

@@ -3,6 +3,7 @@ import { planGroups } from '#sql/executor/grouped-scan';
 import { type LockedHandle, LockRows } from '#sql/executor/lock-rows';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { Project } from '#sql/executor/project';
+import { Ranking } from '#sql/executor/ranking';
 import { Distinct, Filter, Limit } from '#sql/executor/simple-steps';
 import { Sort } from '#sql/executor/sort';
 import { apply } from '#sql/expressions/apply';
@@ -37,7 +38,7 @@ export function planSelect(
   if (isGrouped && String(session.variable('sql_mode', true)).includes('ONLY_FULL_GROUP_BY')) checkFullGroupBy(select);
   const plan = (conditions: readonly Expression[]): PlanNode => operatorsOf({ ...select, where: conditions }, session);
   // Without groups, each row of the result is one row of the sources, so a condition can be tested on either.
-  const canFilter = !isGrouped && !node.isDistinct && limit === undefined;
+  const canFilter = !isGrouped && !node.isDistinct && limit === undefined && select.windows.length === 0;
   return {
     scope: built.scope,
     query: {
@@ -56,15 +57,16 @@ export function planSelect(
 }
 
 function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
-  const { node, built, outputs, aggregates, having, order, limit, isGrouped } = select;
+  const { node, built, outputs, aggregates, having, windows, order, limit, isGrouped } = select;
   const shown = (expression: Expression): Expression => apply({ kind: 'shown' }, [expression], session);
   const handles = node.locks ? handlesOf(built) : [];
   const sources = readSources(select, handles, session);
   // If rows are merged, all of them are locked before that. Otherwise, only the rows within the limit are locked.
-  const locksFirst = isGrouped || node.isDistinct;
+  const locksFirst = isGrouped || node.isDistinct || windows.length > 0;
   let found = node.locks && locksFirst ? new LockRows(sources.node, handles) : sources.node;
   if (isGrouped) found = planGroups(found, { keys: select.groupBy.map(shown), aggregates }, built.width);
   if (having.length > 0) found = new Filter(found, having, { step: 'having' });
+  for (const [i, window] of windows.entries()) found = new Ranking(found, window, built.width + aggregates.length + i);
   const expressions = outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression));
   // A key that is a column of the result is computed only once: `RAND()` would have another value the second time.
   const keys = order.map(({ expression, isDescending }) => {
@@ -78,7 +80,7 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
       found,
       outputs.map(({ expression }) => expression.type),
     );
-  if (order.length > 0 && !sources.isSorted)
+  if (order.length > 0 && (!sources.isSorted || windows.length > 0))
     found = new Sort(found, keys, limit === undefined ? Infinity : limit.count + limit.offset);
   if (limit !== undefined) found = new Limit(found, limit.offset, limit.count);
   const projected = carried.map(({ table }, i) => ({ table, slot: expressions.length + i }));
@@ -86,11 +88,12 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
 }
 
 function readSources(select: CompiledSelect, handles: readonly LockedHandle[], session: SessionFacts): PlannedSources {
-  const { node, built, where, order, limit, isGrouped } = select;
+  const { node, built, where, order, limit } = select;
+  const needsAllRows = select.isGrouped || select.windows.length > 0;
   const columns = order.flatMap(({ expression: { slot }, isDescending }) =>
     slot === undefined ? [] : { slot, isDescending },
   );
-  const wanted = !isGrouped && order.length > 0 && columns.length === order.length ? columns : undefined;
+  const wanted = !needsAllRows && order.length > 0 && columns.length === order.length ? columns : undefined;
   const resultSlots = new Set([...select.resultSlots, ...handles.map(({ slot }) => slot)]);
   const extreme = select.groupBy.length === 0 && !node.locks ? extremeOf(select.aggregates, resultSlots) : undefined;
   const sources = planSources(node.from && built.tree, [...where, ...(extreme?.conditions(session) ?? [])], {
@@ -100,7 +103,7 @@ function readSources(select: CompiledSelect, handles: readonly LockedHandle[], s
     isOrdered: order.length > 0 || extreme !== undefined,
     ...(wanted && { order: wanted }),
     ...(extreme && { order: [extreme.order], limit: 1 }),
-    ...(limit && !node.isDistinct && !isGrouped && { limit: limit.count + limit.offset }),
+    ...(limit && !node.isDistinct && !needsAllRows && { limit: limit.count + limit.offset }),
   });
   return extreme && sources.isSorted ? { ...sources, node: new Limit(sources.node, 0, 1) } : sources;
 }

@@ -1,6 +1,6 @@
 import type { Table } from '#kit/sql/table';
 import type { Expression } from '#sql/expressions/expression';
-import type { ScopeColumn, ScopeSource } from '#sql/expressions/scope';
+import type { Scope, ScopeColumn, ScopeSource } from '#sql/expressions/scope';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 
@@ -11,6 +11,10 @@ export interface QuerySource extends ScopeSource {
   /** Plans a derived table, which can omit rows that fail `conditions`. */
   readonly derived?: (conditions: readonly Expression[]) => PlanNode;
   readonly isView?: boolean;
+  /** Whether the source is a table of `information_schema`. */
+  readonly isVirtual?: boolean;
+  /** For a `LATERAL` derived table: the scope in which it reads the tables before it, and their bit mask. */
+  readonly lateral?: { readonly scope: Scope; readonly uses: number };
   /** The position of the source's first value in the rows of the query. */
   readonly offset: number;
   /** The number of values that the source adds to a row. For a table, these are its columns and the row's handle. */

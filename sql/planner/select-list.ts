@@ -30,7 +30,10 @@ export function outputsOf(
   const expression = compile(node, context);
   const found = node.kind === 'column' ? built.scope.findOwn(node) : undefined;
   const column = found ? resultColumn(found) : { isNotNull: isNeverNull(node) };
-  return [{ column: { ...column, name: alias ?? text, type: expression.type }, expression }];
+  // As in MySQL 8, a column of `information_schema` keeps its upper-case name. Migration tools read it by that name.
+  const keepsName = built.sources.some((source) => source === found?.source && source.isVirtual === true);
+  const name = alias ?? (keepsName ? found!.column.name : text);
+  return [{ column: { ...column, name, type: expression.type }, expression }];
 }
 
 function columnsOfStar({ shown, sources }: BuiltSources, table: string | undefined): readonly SourceColumn[] {

@@ -56,15 +56,18 @@ export class Upsert {
       const isMerged = findColumn(table, name) !== undefined;
       return { alias, columns: [{ name, type, slot: table.columns.length + i, isMerged }], bit: 1 };
     });
+    const columnOf = (column: string, alias = table.name): number => {
+      if (!isSameName(alias, table.name)) throw unknownColumn(`${alias}.${column}`);
+      return values.columnNamed(column);
+    };
     const context = {
       ...planner.context(new Scope([own, ...sources])),
-      newValue: (name: string) => this.newValue(values.columnNamed(name)),
+      newValue: (name: string, alias?: string) => this.newValue(columnOf(name, alias)),
       defaultValue: (name: string) => values.defaultValue(name),
     };
-    this.assignments = node.onDuplicate.map(({ column, table: alias = table.name, value }) => {
-      if (!isSameName(alias, table.name)) throw unknownColumn(`${alias}.${column}`);
+    this.assignments = node.onDuplicate.map(({ column, table: alias, value }) => {
       const isDefault = value.kind === 'default' && value.column === undefined;
-      return { id: values.columnNamed(column), value: isDefault ? undefined : compile(value, context) };
+      return { id: columnOf(column, alias), value: isDefault ? undefined : compile(value, context) };
     });
   }
 

@@ -11,10 +11,9 @@ import { BOOLEAN, INT } from '../integer-types';
 import { tooComplex } from '../like-pattern';
 import { PRINTED, SYSTEM_TEXT, stringForm } from '../strings';
 import { canWarn, warn } from '../warnings';
-import { parsePath } from './json-path';
+import { JSON_CHANGES } from './json-changes';
+import { type Path, parsePath } from './json-path';
 import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from './json-text';
-
-type Path = NonNullable<ReturnType<typeof parsePath>>;
 
 /**
  * Defines a function of documents, which are followed by paths.
@@ -115,6 +114,7 @@ function printObject(values: readonly Value[], types: readonly SqlType[]): strin
 }
 
 export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
+  ...JSON_CHANGES,
   JSON_VALID: strict(['value'], BOOLEAN, (value) => {
     const text = value instanceof Uint8Array ? UTF8MB4.decode(value) : toText(value);
     return booleanOf(text !== undefined && parseJson(text) !== undefined);

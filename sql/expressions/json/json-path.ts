@@ -4,15 +4,26 @@ import { type Json, parseJson, unquoted } from './json-text';
 /** One step of a path. It returns the values that it selects in a value. */
 type Step = (json: Json) => readonly Json[];
 
+/** A step without a wildcard: the name of a member, or the position of an element in an array of some length. */
+export type Leg = string | ((length: number) => number);
+
+export interface Path {
+  readonly select: Step;
+  readonly hasWildcard: boolean;
+  /** The steps, if the path has no wildcard. */
+  readonly legs: readonly Leg[];
+}
+
 const STEP = /\s*(?:(\*\*)|\.\s*(\*|"(?:[^"\\]|\\.)*"|[^\s.[*"]+)|\[\s*(\*|[^\]]*?)\s*\])/y;
 const INDEX = /^(?:(\d+)|last(?:\s*-\s*(\d+))?|-(\d+))$/;
 const PATH_LENGTH_MAX = 1_000;
 
 /** @returns `undefined` if the text is no path */
-export function parsePath(text: string): { readonly select: Step; readonly hasWildcard: boolean } | undefined {
+export function parsePath(text: string): Path | undefined {
   const path = text.trim();
   if (path[0] !== '$' || path.length > PATH_LENGTH_MAX || path.endsWith('**')) return undefined;
   const steps: Step[] = [];
+  const legs: Leg[] = [];
   let [hasWildcard, hasDescendants] = [false, false];
   for (let at = 1; at < path.length;) {
     STEP.lastIndex = at;
@@ -23,9 +34,10 @@ export function parsePath(text: string): { readonly select: Step; readonly hasWi
     steps.push(step);
     hasDescendants ||= anyDepth !== undefined;
     hasWildcard ||= hasDescendants || key === '*' || /\*|to/.test(index ?? '');
+    if (!hasWildcard) legs.push(key === undefined ? (length) => positionOf(INDEX.exec(index!)!, length) : unquoted(key));
     at += all.length;
   }
-  return { select: (json) => steps.reduce<readonly Json[]>((found, step) => found.flatMap(step), [json]), hasWildcard };
+  return { select: (json) => steps.reduce<readonly Json[]>((found, step) => found.flatMap(step), [json]), hasWildcard, legs };
 }
 
 /** The values inside a value, and then the value itself. */
@@ -43,6 +55,10 @@ function member(key: string): Step | undefined {
   };
 }
 
+function positionOf([, fromStart, beforeLast = '0', fromEnd = '1']: RegExpExecArray, length: number): number {
+  return fromStart === undefined ? length - Number(fromEnd) - Number(beforeLast) : Number(fromStart);
+}
+
 /** `[*]`, `[2]`, `[last - 1]` or `[1 to 3]`. For an index, a value that is no array counts as an array of one value. */
 function elements(index: string): Step | undefined {
   const isArray = (json: Json): json is Exclude<Json, string> => typeof json !== 'string' && json.keys === undefined;
@@ -51,10 +67,7 @@ function elements(index: string): Step | undefined {
   if (bounds.length > 2 || bounds.includes(null)) return undefined;
   return (json) => {
     const items = isArray(json) ? json.items : [json];
-    const [from, to = from] = bounds.map((bound) => {
-      const [, fromStart, beforeLast = 0, fromEnd = 1] = bound!;
-      return fromStart === undefined ? items.length - Number(fromEnd) - Number(beforeLast) : Number(fromStart);
-    });
+    const [from, to = from] = bounds.map((bound) => positionOf(bound!, items.length));
     return to! < 0 ? [] : items.slice(Math.max(0, from!), to! + 1);
   };
 }
