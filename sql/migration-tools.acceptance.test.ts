@@ -127,7 +127,10 @@ const KYSELY_MIGRATION: Migration = {
 test('Kysely migrates once from two connections, inspects the schema, nests relations, and migrates down', async () => {
   const pool = createPool({ host, port, user: 'root', database: 'kysely' });
   const db = new Kysely<Tables>({ dialect: new MysqlDialect({ pool }) });
-  const migrator = new Migrator({ db, provider: { getMigrations: () => Promise.resolve({ first: KYSELY_MIGRATION }) } });
+  const migrator = new Migrator({
+    db,
+    provider: { getMigrations: () => Promise.resolve({ first: KYSELY_MIGRATION }) },
+  });
   try {
     const runs = await Promise.all([migrator.migrateToLatest(), migrator.migrateToLatest()]);
     expect(runs.flatMap(({ error, results }): unknown => error ?? results)).toMatchObject([{ status: 'Success' }]);

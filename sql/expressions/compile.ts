@@ -10,7 +10,7 @@ import { apply } from './apply';
 import { isComparison } from './comparisons';
 import type { CompileContext, SessionFacts } from './compile-context';
 import { type Expression, constant } from './expression';
-import { integerType } from './integer-types';
+import { BOOLEAN, integerType } from './integer-types';
 import { SYSTEM_TEXT } from './strings';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
 
@@ -127,6 +127,7 @@ function textOfConnection({ collation }: SessionFacts): SqlType {
 
 /** The length of a short integer literal limits its value. That of a column is only a display width. */
 function typeOfLiteral(type: SqlType): SqlType {
+  if ('isBoolean' in type) return BOOLEAN;
   return type.kind === 'integer' && type.declared?.length !== undefined ? integerType(type.declared.length) : type;
 }
 

@@ -52,8 +52,8 @@ export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
     return { kind: 'parameter', index: tokens.parameters++ };
   }
   if (tokens.accept('NULL')) return literal(null, NULL_TYPE);
-  if (tokens.accept('TRUE')) return numberLiteral('1');
-  if (tokens.accept('FALSE')) return numberLiteral('0');
+  if (tokens.accept('TRUE')) return literal(1n, TRUTH);
+  if (tokens.accept('FALSE')) return literal(0n, TRUTH);
   const second = tokens.peek(1);
   if (second.kind !== 'text' && second.kind !== 'hex') return undefined;
   if (word.startsWith('_') && isCharacterSetName(word.slice(1)))
@@ -91,6 +91,9 @@ function introduced(tokens: TokenStream, characterSet: CharacterSet): Literal {
 
 /** A number with more digits is a double. The limit also keeps the time for parsing it short. */
 const EXACT_DIGITS_MAX = 400;
+
+/** `TRUE` and `FALSE` are 1 and 0, except in JSON. */
+const TRUTH = { ...INTEGER, isBoolean: true };
 
 function numberLiteral(text: string): Literal {
   if (text.length <= EXACT_DIGITS_MAX && /^\d+$/.test(text)) {

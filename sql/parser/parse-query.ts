@@ -6,7 +6,9 @@ import type { TokenStream } from './token-stream';
 
 /** Parses a query: a `SELECT` or a `UNION`, possibly in parentheses. */
 export function parseQuery(parser: ExpressionParser): QueryNode {
-  return parser.tokens.accept('WITH') ? parser.commonTables.parse(parser, () => parseUnion(parser)) : parseUnion(parser);
+  return parser.tokens.accept('WITH')
+    ? parser.commonTables.parse(parser, () => parseUnion(parser))
+    : parseUnion(parser);
 }
 
 function parseUnion(parser: ExpressionParser): QueryNode {

@@ -89,7 +89,7 @@ export class SourceBuilder {
     const { planner } = this;
     const { table: name, alias } = node;
     const database = planner.databaseOf(name);
-    planner.names?.table(node, database);
+    if (node.span !== undefined) planner.names?.table(node, database);
     const virtual = planner.virtualTable(name);
     if (virtual !== undefined) return this.addQuery(virtual, alias, { isVirtual: true });
     const view = planner.findView(name);
@@ -119,7 +119,10 @@ export class SourceBuilder {
   private addQuery(
     query: PlannedQuery,
     alias: string,
-    { names, ...facts }: Pick<QuerySource, 'isView' | 'isVirtual' | 'lateral'> & { readonly names?: readonly string[] | undefined },
+    {
+      names,
+      ...facts
+    }: Pick<QuerySource, 'isView' | 'isVirtual' | 'lateral'> & { readonly names?: readonly string[] | undefined },
   ): number {
     if (names !== undefined && names.length !== query.columns.length)
       throw new SqlError(

@@ -64,9 +64,8 @@ class NameRewriter implements NameObserver {
   };
 
   readonly table: NameObserver['table'] = ({ span, table: { name } }, database) => {
-    if (span === undefined) return;
     const text = isSameName(database, this.database) ? quoted(name) : quoted(database, name);
-    this.edits.set(span.at, { ...span, text });
+    this.edits.set(span!.at, { ...span!, text });
   };
 
   view({ database, name }: View): void {

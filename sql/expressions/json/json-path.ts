@@ -34,10 +34,15 @@ export function parsePath(text: string): Path | undefined {
     steps.push(step);
     hasDescendants ||= anyDepth !== undefined;
     hasWildcard ||= hasDescendants || key === '*' || /\*|to/.test(index ?? '');
-    if (!hasWildcard) legs.push(key === undefined ? (length) => positionOf(INDEX.exec(index!)!, length) : unquoted(key));
+    if (!hasWildcard)
+      legs.push(key === undefined ? (length) => positionOf(INDEX.exec(index!)!, length) : unquoted(key));
     at += all.length;
   }
-  return { select: (json) => steps.reduce<readonly Json[]>((found, step) => found.flatMap(step), [json]), hasWildcard, legs };
+  return {
+    select: (json) => steps.reduce<readonly Json[]>((found, step) => found.flatMap(step), [json]),
+    hasWildcard,
+    legs,
+  };
 }
 
 /** The values inside a value, and then the value itself. */
