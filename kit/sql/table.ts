@@ -12,6 +12,8 @@ export interface Column {
   readonly default?: string | null;
   /** `DEFAULT CURRENT_TIMESTAMP` */
   readonly defaultsToNow?: boolean;
+  /** With `defaultsToNow`: the digits of a second that the default has, if they are fewer than the column's. */
+  readonly defaultDigits?: number;
   /** `ON UPDATE CURRENT_TIMESTAMP` */
   readonly updatesToNow?: boolean;
   readonly isAutoIncrement?: boolean;

@@ -9,7 +9,7 @@ import { BYTES_MAX, INTEGER_BITS } from '#sql/catalogue/column-type';
 import { isSameName, isSameValue } from '#sql/catalogue/schema';
 import { implicitDefault } from '#sql/catalogue/stored-value';
 import type { ColumnPlace, PlacedColumn, TableChange } from '#sql/parser/definition-nodes';
-import { nowFor } from '#sql/statements/column-values';
+import { defaultNowFor } from '#sql/statements/column-values';
 import {
   checkColumns,
   defaultOfNode,
@@ -120,7 +120,7 @@ export class ColumnEditor {
   private setDefault({ name, value }: Change<'setDefault'>): void {
     const id = findColumn(this.table, name);
     if (id === undefined) throw unknownColumn(name, this.table.name);
-    const { default: _, defaultsToNow: __, ...column } = this.table.columns[id]!;
+    const { default: _, defaultsToNow: __, defaultDigits: ___, ...column } = this.table.columns[id]!;
     this.table = withColumn(this.table, id, {
       ...column,
       ...defaultOfNode({ ...column, ...(value && { default: value }) }),
@@ -191,7 +191,7 @@ function withPrefixes({ prefixLengths: _, ...index }: Index, prefixLengths: read
 
 /** Gives a new column the value that it has in the existing rows. */
 export function withOriginal(column: Column, nowMs: number): Column {
-  const given = column.defaultsToNow ? nowFor(column, nowMs) : column.default;
+  const given = column.defaultsToNow ? defaultNowFor(column, nowMs) : column.default;
   return { ...column, original: given ?? (column.isNullable ? null : implicitDefault(column.type)) };
 }
 

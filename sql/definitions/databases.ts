@@ -11,7 +11,8 @@ import { withoutTables } from './tables';
 
 type Node<Kind> = Extract<DefinitionNode, { kind: Kind }>;
 
-export function createDatabase(schema: Schema, { name, ifNotExists, collation }: Node<'createDatabase'>): Plan {
+export function createDatabase({ settings }: DefinitionContext, schema: Schema, node: Node<'createDatabase'>): Plan {
+  const { name, ifNotExists, collation = settings.serverCollation } = node;
   checkName(name, 'database');
   if ([...schema.databases, 'information_schema'].some((other) => isSameName(other, name)))
     return excused(new SqlError(1007, 'HY000', `Can't create database '${name}'; database exists`), ifNotExists);

@@ -32,7 +32,7 @@ function planOf(context: DefinitionContext, schema: Schema, node: Exclude<Defini
     case 'dropView':
       return dropViews(context, schema, node);
     case 'createDatabase':
-      return createDatabase(schema, node);
+      return createDatabase(context, schema, node);
     case 'alterDatabase':
       return alterDatabase(context, schema, node);
     case 'dropDatabase':

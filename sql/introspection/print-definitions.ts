@@ -65,8 +65,8 @@ function printColumn(table: Table, id: number): string {
   );
 }
 
-export function currentTimestamp({ type }: Column): string {
-  return `CURRENT_TIMESTAMP${type.scale ? `(${type.scale})` : ''}`;
+export function currentTimestamp({ type }: Column, digits = type.scale): string {
+  return `CURRENT_TIMESTAMP${digits ? `(${digits})` : ''}`;
 }
 
 function defaultLiteral(column: Column): string | undefined {
@@ -82,7 +82,7 @@ function isShownAsLiteral({ type, defaultsToNow, default: text }: Column): boole
 /** The default as `DESCRIBE` shows it: a text has no quotes. Bytes are in hex, unless they are printable ASCII. */
 export function shownDefault(column: Column): string | null {
   const { type, defaultsToNow, default: text = null } = column;
-  if (defaultsToNow) return currentTimestamp(column);
+  if (defaultsToNow) return currentTimestamp(column, column.defaultDigits);
   if (text === null || !isShownAsLiteral(column)) return text;
   if (type.name === 'bit') return `b'${BigInt(text).toString(2)}'`;
   const digits = Array.from(encodeWithRawBytes(text), (byte) => byte.toString(16).padStart(2, '0'));

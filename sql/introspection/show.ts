@@ -117,7 +117,10 @@ const SHOWN: Readonly<Record<ShowNode['what'], (request: Request) => KnownTable>
     columns: ['Charset', 'Description', 'Default collation', 'Maxlen#'],
     rows: rowsOf(characterSets(), words('CHARACTER_SET_NAME DESCRIPTION DEFAULT_COLLATE_NAME MAXLEN')),
   }),
-  nothing: ({ node }) => ({ columns: node.columns!, rows: [] }),
+  nothing: (request) => {
+    if (request.node.database !== undefined) databaseOf(request);
+    return { columns: request.node.columns!, rows: [] };
+  },
 };
 
 /** @throws SqlError 1049 if the database does not exist */

@@ -43,13 +43,19 @@ export function parseDescribe({ tokens }: ExpressionParser): ShowNode {
   return { ...node, like: tokens.next.kind === 'text' ? tokens.text() : tokens.name('a column') };
 }
 
+const WITH_FULL: readonly (string | undefined)[] = ['TABLES', 'COLUMNS', 'FIELDS', 'PROCESSLIST', 'TRIGGERS'];
+
 /** Parses what follows `SHOW`. */
 export function parseShow(parser: ExpressionParser): ShowNode {
   const { tokens } = parser;
   // EXTENDED adds hidden tables, columns and indexes. There are none.
   tokens.accept('EXTENDED');
   const isFull = tokens.accept('FULL');
-  const isGlobal = tokens.acceptOneOf('SESSION', 'LOCAL', 'GLOBAL') === 'GLOBAL';
+  if (isFull && !WITH_FULL.includes(tokens.next.word)) throw tokens.error('expected TABLES, COLUMNS or PROCESSLIST');
+  const scope = tokens.acceptOneOf('SESSION', 'LOCAL', 'GLOBAL');
+  if (scope !== undefined && !tokens.isNext('VARIABLES') && !tokens.isNext('STATUS'))
+    throw tokens.error('expected VARIABLES or STATUS');
+  const isGlobal = scope === 'GLOBAL';
   const found = SUBJECTS.find(([names]) => names.some((name) => tokens.accept(...name.split(' '))));
   if (found !== undefined) return { kind: 'show', isFull, isGlobal, ...found[1](parser) };
   if (tokens.next.kind !== 'word') throw tokens.error('expected what to show');

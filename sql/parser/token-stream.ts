@@ -18,10 +18,14 @@ const RESERVED = new Set(
     .split(/\s+/),
 );
 
+/** The most levels of parentheses. More could overflow the stack. */
+const PARENTHESES_MAX = 200;
+
 /** The tokens of a statement, and the position of the parser in them. */
 export class TokenStream {
   private readonly tokens: readonly Token[];
   private position = 0;
+  private openParentheses = 0;
   parameters = 0;
 
   readonly sql: string;
@@ -175,7 +179,10 @@ export class TokenStream {
 
   inParentheses<Item>(item: () => Item): Item {
     this.expect('(');
+    if (++this.openParentheses > PARENTHESES_MAX)
+      throw syntaxError(`more than ${PARENTHESES_MAX} parentheses or subqueries inside each other`);
     const found = item();
+    this.openParentheses--;
     this.expect(')');
     return found;
   }

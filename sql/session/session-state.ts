@@ -102,6 +102,14 @@ export class SessionState implements SessionFacts, SessionSettings {
     return this.variables.isOn('check_constraint_checks');
   }
 
+  get hasSafeUpdates(): boolean {
+    return this.variables.isOn('sql_safe_updates');
+  }
+
+  get serverCollation(): string {
+    return this.variables.value('collation_server') as string;
+  }
+
   hasMode(mode: SqlMode): boolean {
     return this.variables.parsed.modes.has(mode);
   }

@@ -25,6 +25,10 @@ export interface SessionSettings {
   readonly characterSets: ConnectionCharacterSets;
   readonly checksForeignKeys: boolean;
   readonly checksConstraints: boolean;
+  /** Whether an `UPDATE` or `DELETE` needs a condition on a key, or a `LIMIT`. */
+  readonly hasSafeUpdates: boolean;
+  /** The collation of a new database that names none. */
+  readonly serverCollation: string;
   hasMode(mode: SqlMode): boolean;
   /** Adds a line to `SHOW WARNINGS`. */
   warn(warning: Pick<SqlError, 'code' | 'message'>, level?: 'Warning' | 'Note'): void;

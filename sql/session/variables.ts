@@ -76,10 +76,12 @@ export class Variables {
     if (name in FIXED && value !== variable.initial)
       throw unsupported(`${name} = ${toText(value!)}: it is always ${toText(variable.initial!)}`);
     const change = [name, value] as const;
-    if (name === 'collation_connection')
-      return [change, ['character_set_connection', collationNamed(value as string).characterSet.name]];
-    if (name === 'character_set_connection')
-      return [change, ['collation_connection', defaultCollationOf(characterSetNamed(value as string)).name]];
+    // A character set and its collation change together.
+    const [, part, scope] = /^(collation|character_set)_(connection|server)$/.exec(name) ?? [];
+    if (part === 'collation')
+      return [change, [`character_set_${scope}`, collationNamed(value as string).characterSet.name]];
+    if (part === 'character_set')
+      return [change, [`collation_${scope}`, defaultCollationOf(characterSetNamed(value as string)).name]];
     return [change];
   }
 

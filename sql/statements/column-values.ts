@@ -9,7 +9,7 @@ import type { Row, Value } from '#kit/sql/value';
 
 /** @throws SqlError 1364 if a column needs a value, and has no default */
 export function defaultOf(column: Column, nowMs: number): Value {
-  if (column.defaultsToNow) return nowFor(column, nowMs);
+  if (column.defaultsToNow) return defaultNowFor(column, nowMs);
   if (column.default !== undefined && column.default !== null) return storedValueOf(column.default, column);
   if (!hasDefault(column)) throw noDefault(column);
   // The default of an `ENUM NOT NULL` is its first member.
@@ -33,6 +33,12 @@ export function cannotBeNull({ name }: Column): SqlError {
 export function nowFor({ type }: Column, nowMs: number): string {
   const now = fromMilliseconds(nowMs);
   return type.name === 'date' ? formatDate(now) : formatDateTime(now, valueTypeOf(type).scale ?? 0);
+}
+
+/** The value of a column whose default is the present time. */
+export function defaultNowFor(column: Column, nowMs: number): string {
+  const unitMs = 10 ** Math.max(0, 3 - (column.defaultDigits ?? 3));
+  return nowFor(column, nowMs - (nowMs % unitMs));
 }
 
 /** @throws SqlError 1048 if a `NOT NULL` column is NULL */

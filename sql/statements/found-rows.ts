@@ -1,4 +1,5 @@
 import { toHex } from '#kit/bytes';
+import { SqlError } from '#kit/sql/errors';
 import { type PlanNode, collectRows } from '#sql/executor/plan-node';
 import { Project } from '#sql/executor/project';
 import { Limit } from '#sql/executor/simple-steps';
@@ -18,6 +19,7 @@ import type { StatementContext } from './statement-context';
 export interface RowsToChange {
   readonly built: BuiltSources;
   readonly node: PlanNode;
+  readonly hasLimit: boolean;
 }
 
 export function planRowsToChange(
@@ -46,7 +48,7 @@ export function planRowsToChange(
     node = new Sort(node, sorted, limits === undefined ? Infinity : limits.count + limits.offset);
   }
   if (limits !== undefined) node = new Limit(node, limits.offset, limits.count);
-  return { built, node };
+  return { built, node, hasLimit: limits !== undefined };
 }
 
 function valueAt(slot: number): Expression {
@@ -56,9 +58,21 @@ function valueAt(slot: number): Expression {
 /**
  * Reads all rows before the first one is written. Otherwise the scan could find rows that the statement itself has
  * changed.
+ * @throws SqlError 1175 if `sql_safe_updates` forbids the statement
  */
-export function findRows({ execution }: StatementContext, { node }: RowsToChange): Promise<Row[]> {
+export function findRows({ execution, settings }: StatementContext, { node, hasLimit }: RowsToChange): Promise<Row[]> {
+  if (settings.hasSafeUpdates && !hasLimit && readsWholeTable(node))
+    throw new SqlError(
+      1175,
+      'HY000',
+      'You are using safe update mode and you tried to update a table without a WHERE that uses a KEY column',
+    );
   return collectRows(node, execution);
+}
+
+function readsWholeTable({ line, stages = [], inputs }: PlanNode): boolean {
+  const isScan = [line, ...stages].some(({ step }) => step === 'full scan' || step === 'index scan');
+  return isScan || inputs.some(readsWholeTable);
 }
 
 /** Extracts one table's row from a joined row. `undefined` if an outer join found no match in that table. */

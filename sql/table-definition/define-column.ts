@@ -6,6 +6,7 @@ import { BYTES_MAX, INTEGER_BITS, valueTypeOf } from '#sql/catalogue/column-type
 import { defaultTextOf, storedValueOf } from '#sql/catalogue/stored-value';
 import type { ColumnNode } from '#sql/parser/definition-nodes';
 import { asNow } from '#sql/parser/definitions/parse-column';
+import { PACKET_BYTES_MAX } from '#sql/session/system-variables';
 import { BINARY_COLLATION, type Collation, collationField, collationNamed, collationOf } from '#sql/values/collations';
 
 import { compileStored, findImpure } from './stored-expression';
@@ -41,6 +42,8 @@ function defineType({ name, type, hasBinaryCollation }: ColumnNode, tableCollati
     if (type.collation === undefined || /^utf8mb4_(0900_)?bin$/.test(type.collation)) return { name: 'json' };
     throw unsupported(`the collation ${type.collation} for JSON`);
   }
+  if (type.name === 'binary' && (type.length ?? 0) > PACKET_BYTES_MAX)
+    throw new SqlError(1074, '42000', `Column length too big for column '${name}'; use BLOB or TEXT instead`);
   if (type.name === 'blob' && type.length !== undefined) return { name: typeForBytes('blob', type.length) };
   if (kindOf(type) !== 'text') return type;
   let collation = collationOf({ collation: type.collation ?? tableCollation });
@@ -105,14 +108,15 @@ export function convertedColumn(column: Column, collationName: string): Column {
 /** Computes a default value. It must be `CURRENT_TIMESTAMP`, or an expression that always has the same value. */
 export function defaultOfNode(
   column: Pick<ColumnNode, 'name' | 'type' | 'isNullable' | 'default'>,
-): Pick<Column, 'default' | 'defaultsToNow'> {
+): Pick<Column, 'default' | 'defaultsToNow' | 'defaultDigits'> {
   const { name, type, default: node } = column;
   if (node === undefined) return {};
   const now = asNow(node);
   if (now !== undefined) {
-    if (kindOf(type) === 'datetime' && (now.scale ?? Infinity) < (type.scale ?? 0))
-      throw unsupported(`a default with fewer digits than column ${name} has: use CURRENT_TIMESTAMP(${type.scale})`);
-    return { defaultsToNow: true };
+    // As in MariaDB, 0 stands for the digits of the column.
+    const digits = now.scale || Infinity;
+    const hasFewer = kindOf(type) === 'datetime' && digits < (type.scale ?? 0);
+    return { defaultsToNow: true, ...(hasFewer && { defaultDigits: digits }) };
   }
   if (type.name === 'date' && node.kind === 'call' && ['CURDATE', 'CURRENT_DATE'].includes(node.name))
     return { defaultsToNow: true };
