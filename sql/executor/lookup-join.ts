@@ -1,6 +1,6 @@
 import type { Row, Value } from '#kit/sql/value';
 
-import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode } from './plan-node';
+import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode, withLookupCache } from './plan-node';
 import { readRange } from './read-table';
 import { filterRows } from './row-filter';
 import { type TableScanOptions, placed } from './table-scan';
@@ -33,11 +33,12 @@ export class LookupJoin implements PlanNode {
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
+    const cached = withLookupCache(execution);
     let atOnce = this.options.readsSingleRows ? AT_ONCE_MAX : FIRST_RANGES_AT_ONCE;
     for await (const batch of this.before.rows(execution)) {
       for (let i = 0; i < batch.length;) {
         const some = batch.slice(i, (i += atOnce));
-        const lookups = { ...execution, memory: execution.memory.temporary() };
+        const lookups = { ...cached, memory: execution.memory.temporary() };
         const partners = await Promise.all(some.map((row) => this.partnersOf(lookups, row)));
         const count = partners.reduce((sum, { length }) => sum + length, 1);
         atOnce = Math.min(AT_ONCE_MAX, Math.ceil((some.length * BATCH_ROWS) / count));

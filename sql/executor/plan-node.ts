@@ -15,6 +15,13 @@ export interface Execution {
   readonly transaction: RowReader;
   readonly memory: MemoryBudget;
   readonly interruption: Interruption;
+  /** The statement's cache of single keys. Missing if `transaction` already reads through it. */
+  readonly lookups?: { inFrontOf(reader: RowReader): RowReader };
+}
+
+/** The context for a step that tends to read the same keys again. */
+export function withLookupCache({ lookups, ...execution }: Execution): Execution {
+  return lookups === undefined ? execution : { ...execution, transaction: lookups.inFrontOf(execution.transaction) };
 }
 
 /** One line of `EXPLAIN`. */

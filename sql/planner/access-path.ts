@@ -33,6 +33,11 @@ const ROWS_PER_RANGE = 20;
 const ROWS_PER_SIDE = 10;
 /** The cost of reading a row by its key, relative to reading one row in a range scan. */
 const LOOKUP_COST = 5;
+/**
+ * The cost of an entry of a covering index. It only breaks a tie between tables: the first column of a primary key
+ * tends to have more distinct values than that of another index, so a join begins there.
+ */
+const ENTRY_COST = 1.001;
 /** The maximum number of combinations of the values of several `IN` lists that are looked up one by one. */
 const COMBINATIONS_MAX = 4_096;
 
@@ -116,7 +121,7 @@ function pathOf(
   else if (start !== undefined) rows /= ROWS_PER_RANGE;
   else if (min !== undefined || max !== undefined)
     rows /= min !== undefined && max !== undefined ? ROWS_PER_RANGE : ROWS_PER_SIDE;
-  const cost = Math.max(1, rows) * (index === undefined || isCovered ? 1 : LOOKUP_COST);
+  const cost = Math.max(1, rows) * (index === undefined ? 1 : isCovered ? ENTRY_COST : LOOKUP_COST);
   return { index, columns, equal, ...(min && { min }), ...(max && { max }), ...(start && { start }), isCovered, cost };
 }
 

@@ -38,6 +38,12 @@ test.each([
   expect(await sorted(sql)).toEqual(await sorted(plain));
 });
 
+test('of two equal choices, a join begins with the range of a primary key', async () => {
+  await session.run('CREATE TABLE pairs (x INT, y INT, PRIMARY KEY (x, y), KEY by_y (y))');
+  const plan = await session.run('EXPLAIN SELECT 1 FROM pairs p JOIN pairs q ON q.y = p.x WHERE p.y = 1 AND q.x = 2');
+  expect(plan).toContain('range q primary key: x = 2');
+});
+
 test('a random value is no bound of an index, because each row gets its own', async () => {
   expect(await session.run('EXPLAIN SELECT * FROM t WHERE id = FLOOR(RAND() * 40)')).toContain('full scan');
 });

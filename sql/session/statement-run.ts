@@ -5,6 +5,7 @@ import { TableBlocked } from '#sql/catalogue/blocked-tables';
 import { findTable, isSameName } from '#sql/catalogue/schema';
 import type { TransactionUse } from '#sql/catalogue/transaction-use';
 import type { Interruption } from '#sql/executor/interruption';
+import { LookupCache } from '#sql/executor/lookup-cache';
 import { MemoryBudget } from '#sql/executor/memory-budget';
 import { type Execution, type RowReader, collectRows, maxKeysOf } from '#sql/executor/plan-node';
 import { singleRead } from '#sql/executor/read-table';
@@ -176,7 +177,7 @@ export class StatementRun {
   }
 
   private execution(transaction: RowReader): Execution {
-    return { transaction, memory: new MemoryBudget(), interruption: this.interruption };
+    return { transaction, memory: new MemoryBudget(), interruption: this.interruption, lookups: new LookupCache() };
   }
 
   private contextFor(use: TransactionUse, allocatedIds: AllocatedIds[] = []): StatementContext {
