@@ -77,13 +77,16 @@ const hasMariadb = spawnSync('mariadb', ['--version']).status === 0;
 if (!hasMariadb) process.stderr.write('Skipped the test of the client mariadb: install mariadb-client (Debian).\n');
 
 /** Runs a program of MariaDB's clients, which must succeed. @returns what it prints */
-async function mariadb(program: string, words: readonly string[], input = ''): Promise<string> {
-  const child = spawn(program, ['--no-defaults', '-h', '127.0.0.1', '-P', String(port), '-u', 'root', ...words]);
+async function mariadb(program: string, words: readonly string[], input: string | Buffer = ''): Promise<Buffer> {
+  const address = ['-h', '127.0.0.1', '-P', String(port), '-u', 'root'];
+  const child = spawn(program, ['--no-defaults', '--default-character-set=utf8mb4', ...address, ...words]);
+  const chunks: Buffer[] = [];
+  child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
   // Ignore write errors: a program that reads no input may have exited already.
   child.stdin.on('error', () => undefined).end(input);
-  const { status, stdout, stderr } = await ended(child);
+  const { status, stderr } = await ended(child);
   if (status !== 0) throw new Error(`${program} has ended with ${status}: ${stderr}`);
-  return stdout;
+  return Buffer.concat(chunks);
 }
 
 (hasMariadb ? test : test.skip)(
@@ -99,23 +102,46 @@ async function mariadb(program: string, words: readonly string[], input = ''): P
       for (const { sql, expected } of BLOCKS) {
         if (sql.startsWith('CREATE INDEX')) loop = insertAgainAndAgain();
         const printed = await mariadb('mariadb', ['--table', 'page'], sql);
-        if (expected !== undefined) expect(printed).toBe(expected);
+        if (expected !== undefined) expect(String(printed)).toBe(expected);
       }
     } finally {
       isLooping = false;
       await loop;
     }
     expect(inserted).toBeGreaterThan(0);
-    await mariadb(
-      'mariadb',
-      ['restored'],
-      await mariadb('mariadb-dump', ['--single-transaction', '--skip-add-locks', 'page', 'visits']),
-    );
+    await mariadb('mariadb', ['restored'], await mariadb('mariadb-dump', ['page', 'visits']));
     const rows = 3 + inserted;
     for (const database of ['page', 'restored'])
-      expect(await mariadb('mariadb', [database], BLOCKS.at(-1)!.sql)).toBe(`by_index\tby_table\n${rows}\t${rows}\n`);
+      expect(String(await mariadb('mariadb', [database], BLOCKS.at(-1)!.sql))).toBe(
+        `by_index\tby_table\n${rows}\t${rows}\n`,
+      );
   },
 );
+
+(hasMariadb ? test : test.skip)('mariadb-dump and mariadb restore every byte, definition and counter', async () => {
+  const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString('hex');
+  const schema = readFileSync(join(PROJECT_ROOT, 'tests', 'cli', 'testing', 'dumped-schema.sql'), 'utf8');
+  const files = `INSERT INTO files VALUES (DEFAULT, 0x${bytes}, _latin1 0x${bytes}), (0xe05c, '', NULL);`;
+  await mariadb('mariadb', [], `CREATE DATABASE library; USE library; ${schema} ${files}`);
+  const contents = ['shelves', '`book ``list```', 'files', 'placed', 'counted']
+    .map((table) => `SHOW CREATE TABLE ${table}; SELECT * FROM ${table} ORDER BY 1;`)
+    .join('');
+  const read = async (database: string): Promise<string> =>
+    (await mariadb('mariadb', [database], contents)).toString('latin1');
+  const before = await read('library');
+
+  await mariadb('mariadb', [], 'CREATE DATABASE copied');
+  await mariadb('mariadb', ['copied'], await mariadb('mariadb-dump', ['library']));
+  const whole = await mariadb('mariadb-dump', ['--single-transaction', '--hex-blob', '--databases', 'library']);
+  await mariadb('mariadb', [], 'DROP DATABASE library');
+  await mariadb('mariadb', [], whole);
+
+  for (const database of ['copied', 'library']) {
+    expect(await read(database)).toBe(before);
+    const query = 'SELECT LOWER(HEX(body)), LOWER(HEX(western)), same FROM files, placed WHERE head = 0x00ff';
+    expect(String(await mariadb('mariadb', ['-N', database], query))).toBe(`${bytes}\t${bytes}\t1\n`);
+  }
+});
 
 test('a student runs the server with some parts of lab6, and the reference provides the others', async () => {
   const solution = join(directory, 'solution');
