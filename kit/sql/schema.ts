@@ -50,6 +50,8 @@ export interface View {
   readonly columns: readonly string[];
   /** The query, as SQL. */
   readonly query: string;
+  /** The collation of the query's text literals: that of the connection that created the view. Missing: the default. */
+  readonly collation?: string;
 }
 
 /** A lock of `LOCK TABLES`. */

@@ -14,6 +14,7 @@ export function createView({ databaseOf, planner }: DefinitionContext, schema: S
     mode,
     columns,
     text,
+    collation,
     view: { name },
   } = node;
   const database = databaseNamed(schema, databaseOf(node.view));
@@ -23,7 +24,7 @@ export function createView({ databaseOf, planner }: DefinitionContext, schema: S
   if (findTable(schema, database, name) !== undefined) throw wrongKind(database, name, 'VIEW');
   const old = findView(schema, database, name);
   if (mode === 'alter' && old === undefined) throw unknownTable(database, name);
-  const view = resolveView(planner(schema), { database, name, columns, query: text });
+  const view = resolveView(planner(schema), { database, name, columns, query: text, ...(collation && { collation }) });
   return { publish: () => ({ ...schema, views: [...(schema.views ?? []).filter((other) => other !== old), view] }) };
 }
 

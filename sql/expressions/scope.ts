@@ -31,6 +31,8 @@ export interface ColumnOrigin {
 /** A table or a derived table of a query. */
 export interface ScopeSource {
   readonly alias: string;
+  /** Missing unless the source is a stored table. */
+  readonly table?: Table;
   readonly columns: readonly ScopeColumn[];
   /** The source's bit in the mask `Expression.uses`. */
   readonly bit: number;
@@ -44,6 +46,7 @@ export interface SourceColumn {
 export interface ColumnReference {
   readonly name: string;
   readonly table?: string;
+  readonly database?: string;
 }
 
 /** The names that the expressions of a query can use. A subquery can also use those of the query around it. */
@@ -78,7 +81,7 @@ export class Scope {
     const found = this.find(reference, place);
     if (found === undefined)
       throw unknownColumn(
-        reference.table === undefined ? reference.name : `${reference.table}.${reference.name}`,
+        [reference.database, reference.table, reference.name].filter((name) => name !== undefined).join('.'),
         place,
       );
     return found;
@@ -131,12 +134,12 @@ export class Scope {
     return this.matches({ name }).length;
   }
 
-  private matches({ name, table }: ColumnReference): readonly SourceColumn[] {
+  private matches({ name, table, database }: ColumnReference): readonly SourceColumn[] {
     const lower = name.toLowerCase();
     const sources =
       table === undefined
         ? this.sources
-        : this.sources.filter(({ alias }) => alias.toLowerCase() === table.toLowerCase());
+        : this.sources.filter((source) => source.alias.toLowerCase() === table.toLowerCase() && isIn(source, database));
     return sources.flatMap((source) =>
       source.columns
         .filter((column) => column.name.toLowerCase() === lower && !(table === undefined && column.isMerged === true))
@@ -154,4 +157,8 @@ export class Scope {
       this.current = before;
     }
   }
+}
+
+function isIn({ table }: ScopeSource, database: string | undefined): boolean {
+  return database === undefined || table === undefined || table.database.toLowerCase() === database.toLowerCase();
 }

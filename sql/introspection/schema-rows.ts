@@ -8,7 +8,7 @@ import { type Column, type Table, autoIncrementColumn } from '#kit/sql/table';
 import { BYTES_MAX, printColumnType } from '#sql/catalogue/column-type';
 import { findTable, isSameName } from '#sql/catalogue/schema';
 import type { ResultColumn } from '#sql/planner/planner';
-import { DEFAULT_COLLATION, collationOf } from '#sql/values/collations';
+import { collationOf } from '#sql/values/collations';
 
 import { characterLength, columnTypeOf, keyOf, numericPrecision } from './column-facts';
 import type { Plain } from './known-table';
@@ -59,7 +59,7 @@ export function viewFields(view: View): Fields {
     DEFINER: 'root@localhost',
     SECURITY_TYPE: 'DEFINER',
     CHARACTER_SET_CLIENT: 'utf8mb4',
-    COLLATION_CONNECTION: DEFAULT_COLLATION.mariadbName,
+    COLLATION_CONNECTION: collationOf(view).mariadbName,
   };
 }
 

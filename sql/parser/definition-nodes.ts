@@ -119,6 +119,8 @@ export interface CreateViewNode {
   readonly query: QueryNode;
   /** The query as SQL, without comments. */
   readonly text: string;
+  /** The collation of the query's text literals. Missing: the default. */
+  readonly collation?: string;
 }
 
 export type DefinitionNode =

@@ -23,6 +23,10 @@ export const IGNORED = {
   },
   indexType: { reason: 'Every index is sorted.', clauses: ['USING BTREE', 'USING HASH'] },
   indexDirection: { reason: 'Every index can be read in both directions.', clauses: ['ASC', 'DESC'] },
+  indexVisibility: {
+    reason: 'The planner can use every index. The result is the same.',
+    clauses: ['INVISIBLE', 'IGNORED'],
+  },
   alterMethod: {
     reason: 'The server chooses how it changes a table. The result is the same.',
     clauses: ['ALGORITHM', 'LOCK', 'FORCE', 'DISABLE KEYS', 'ENABLE KEYS'],

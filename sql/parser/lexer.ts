@@ -43,6 +43,12 @@ const LINE_COMMENT = /(?:--(?=\s|$)|#)[^\n]*/y;
 const EXECUTED = /\/\*!(?:\d{5,6})?/y;
 /** This server's version, 8.0.11 as in `SERVER_VERSION`, in the numeric form of executable comments. */
 const OWN_VERSION = 80_011;
+/**
+ * The versions of MySQL that added spatial indexes to InnoDB (5.7.5), and SRIDs (8.0.3). Portable files such as Sakila
+ * put their spatial columns into comments of these versions, so that a server without the feature gets the rest of the
+ * table. MariaDB skips them too.
+ */
+const SPATIAL_VERSIONS = [50_705, 80_003];
 /** A name has letters, digits, `_`, `$`, and any character outside of ASCII that is no blank. */
 const IN_NAME = String.raw`[^\s\0-#%-/:-@[-^\x60{-\x7f]`;
 const NUMBER = new RegExp(String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?!${IN_NAME})`, 'y');
@@ -212,8 +218,8 @@ export class Lexer {
 
   private enterComment(): void {
     const start = this.at;
-    const executed = this.match(EXECUTED);
-    if (executed !== undefined && Number(executed.slice(3)) <= OWN_VERSION) return void this.openComments++;
+    const version = Number(this.match(EXECUTED)?.slice(3) ?? Infinity);
+    if (version <= OWN_VERSION && !SPATIAL_VERSIONS.includes(version)) return void this.openComments++;
     const end = this.sql.indexOf('*/', start + 2);
     if (end < 0) throw syntaxError(`the comment at position ${start + 1} is not closed`);
     this.at = end + 2;

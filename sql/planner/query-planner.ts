@@ -2,14 +2,16 @@ import { SqlError, unsupported } from '#kit/sql/errors';
 import type { View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { isSameName, tableNamed } from '#sql/catalogue/schema';
-import { collectRows } from '#sql/executor/plan-node';
+import { collectRows, withLookupCache } from '#sql/executor/plan-node';
 import { conjunctsOf } from '#sql/expressions/apply';
 import type { CompileContext, PlannedSubquery } from '#sql/expressions/compile-context';
 import { compile } from '#sql/expressions/compile';
 import type { Expression } from '#sql/expressions/expression';
 import { Scope } from '#sql/expressions/scope';
 import type { AggregateNode, ExpressionNode, LimitNode, QueryNode, TableName } from '#sql/parser/ast';
+import { DEFAULT_TEXT_SETTINGS } from '#sql/parser/lexer';
 import { parse } from '#sql/parser/parse';
+import { TokenStream } from '#sql/parser/token-stream';
 import { toInteger } from '#sql/values/convert';
 
 import type { NameObserver, PlannedQuery, Planner, PlannerEnvironment } from './planner';
@@ -23,6 +25,10 @@ const VIEWS_MAX = 256;
 const UNKNOWN_NAMES = [1146, 1054, 1109, 1305];
 
 const parsedViews = new WeakMap<View, QueryNode>();
+
+export function parseView({ query, collation }: Pick<View, 'query' | 'collation'>): QueryNode {
+  return parse(new TokenStream(query, { ...DEFAULT_TEXT_SETTINGS, collation })).node as QueryNode;
+}
 
 /** Plans the queries of one statement. */
 export class QueryPlanner implements Planner {
@@ -65,7 +71,7 @@ export class QueryPlanner implements Planner {
       throw new SqlError(1462, 'HY000', `\`${database}\`.\`${name}\` contains view recursion`);
     if (this.openViews.length === VIEW_DEPTH_MAX) throw unsupported(`more than ${VIEW_DEPTH_MAX} nested views`);
     if (--this.viewsLeft < 0) throw unsupported(`more than ${VIEWS_MAX} views in a statement`);
-    if (!parsedViews.has(view)) parsedViews.set(view, parse(view.query).node as QueryNode);
+    if (!parsedViews.has(view)) parsedViews.set(view, parseView(view));
     this.openViews.push(view);
     try {
       const query = this.plan(parsedViews.get(view)!);
@@ -129,9 +135,10 @@ export class QueryPlanner implements Planner {
     const { query: planned, scope } = this.planIn(query, around);
     const rows = (maxRows: number): ReturnType<PlannedSubquery['rows']> => {
       const execution = this.environment.execution();
+      if (!scope.isCorrelated) return collectRows(planned.node, execution, maxRows);
       // The rows of a correlated subquery are dropped before it runs again.
-      const memory = scope.isCorrelated ? execution.memory.temporary() : execution.memory;
-      return collectRows(planned.node, { ...execution, memory }, maxRows);
+      const memory = execution.memory.temporary();
+      return collectRows(planned.node, { ...withLookupCache(execution), memory }, maxRows);
     };
     return { columns: planned.columns, scope, rows };
   }

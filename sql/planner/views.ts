@@ -1,12 +1,11 @@
 import { SqlError } from '#kit/sql/errors';
 import type { View } from '#kit/sql/schema';
 import { isSameName } from '#sql/catalogue/schema';
-import type { QueryNode, Span } from '#sql/parser/ast';
-import { parse } from '#sql/parser/parse';
+import type { Span } from '#sql/parser/ast';
 import { TokenStream } from '#sql/parser/token-stream';
 
 import type { NameObserver, Planner, ResultColumn } from './planner';
-import { QueryPlanner } from './query-planner';
+import { QueryPlanner, parseView } from './query-planner';
 
 const NAME_LENGTH_MAX = 64;
 
@@ -20,18 +19,19 @@ export interface ViewDefinition extends Omit<View, 'columns'> {
  * its meaning: it has no `*`, and it names the database of each table that is not in the view's database.
  * @throws SqlError if the query is invalid
  */
-export function resolveView({ environment }: Planner, { database, name, columns, query }: ViewDefinition): View {
+export function resolveView({ environment }: Planner, definition: ViewDefinition): View {
+  const { database, name, columns, query } = definition;
   for (const tokens = new TokenStream(query); !tokens.isAtEnd;)
     if (['variable', 'parameter'].includes(tokens.take().kind))
       throw new SqlError(1351, 'HY000', "View's SELECT contains a variable or parameter");
   const names = new NameRewriter(database, name);
-  const found = new QueryPlanner(environment, names).plan(parse(query).node as QueryNode).columns;
+  const found = new QueryPlanner(environment, names).plan(parseView(definition)).columns;
   if (columns !== undefined && columns.length !== found.length)
     throw new SqlError(1353, 'HY000', "View's SELECT and view's field list have different column counts");
   const chosen = columns ?? found.map((column, i) => (isValidName(column.name) ? column.name : `Name_exp_${i + 1}`));
   const twice = chosen.find((column, i) => chosen.findIndex((other) => isSameName(other, column)) < i);
   if (twice !== undefined) throw new SqlError(1060, '42S21', `Duplicate column name '${twice}'`);
-  return { database, name, query: names.rewrite(query), columns: chosen };
+  return { ...definition, query: names.rewrite(query), columns: chosen };
 }
 
 /** @throws SqlError 1356 if the view refers to a table or column that no longer exists */
@@ -47,10 +47,26 @@ function quoted(...names: readonly string[]): string {
   return names.map((name) => `\`${name.replaceAll('`', '``')}\``).join('.');
 }
 
+/** Turns each `shop.t.id` into `t.id`, so that a dump of the view can be restored into a database with another name. */
+function withoutDatabasesOfColumns(query: string): string {
+  let [shortened, from] = ['', 0];
+  for (const tokens = new TokenStream(query); !tokens.isAtEnd; tokens.take()) {
+    const isPoint = (distance: number): boolean =>
+      tokens.peek(distance).kind === 'symbol' && tokens.peek(distance).text === '.';
+    if (!isPoint(1) || !isPoint(3)) continue;
+    const table = tokens.peek(2);
+    shortened += query.slice(from, tokens.next.at) + quoted(table.text);
+    from = table.end;
+  }
+  return shortened + query.slice(from);
+}
+
 /** Collects what the names of a view's query mean now, and writes that into its text. */
 class NameRewriter implements NameObserver {
   /** The replacements by their offsets, because a node can be planned more than once. */
   private readonly edits = new Map<number, Span & { readonly text: string }>();
+
+  private readsOtherDatabases = false;
 
   constructor(
     private readonly database: string,
@@ -66,6 +82,7 @@ class NameRewriter implements NameObserver {
   readonly table: NameObserver['table'] = ({ span, table: { name } }, database) => {
     const text = isSameName(database, this.database) ? quoted(name) : quoted(database, name);
     this.edits.set(span!.at, { ...span!, text });
+    this.readsOtherDatabases ||= !isSameName(database, this.database);
   };
 
   view({ database, name }: View): void {
@@ -74,8 +91,9 @@ class NameRewriter implements NameObserver {
   }
 
   rewrite(query: string): string {
-    return [...this.edits.values()]
+    const rewritten = [...this.edits.values()]
       .sort((left, right) => right.at - left.at)
       .reduce((sql, { at, end, text }) => sql.slice(0, at) + text + sql.slice(end), query);
+    return this.readsOtherDatabases ? rewritten : withoutDatabasesOfColumns(rewritten);
   }
 }

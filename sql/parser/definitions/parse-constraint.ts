@@ -75,8 +75,12 @@ export function parseIndexColumns(tokens: TokenStream): Omit<IndexNode, 'name' |
   let comment: string | undefined;
   for (;;) {
     if (tokens.accept('COMMENT')) comment = tokens.text();
-    else if (tokens.isNext('INVISIBLE') || tokens.isNext('IGNORED')) throw unsupported('invisible indexes');
-    else if (!tokens.accept('VISIBLE') && acceptIgnored(tokens, 'indexType') === undefined) break;
+    else if (
+      !tokens.accept('VISIBLE') &&
+      !acceptIgnored(tokens, 'indexType') &&
+      !acceptIgnored(tokens, 'indexVisibility')
+    )
+      break;
   }
   return {
     columns: parts.map(({ name }) => name),

@@ -1,5 +1,6 @@
 /** Parses the statements that change the schema. Tables have their own modules. */
 import { SqlError, unsupported } from '#kit/sql/errors';
+import { collationField, collationOf } from '#sql/values/collations';
 
 import type { AlterTableNode, CreateViewNode, DefinitionNode, StatementNode, TableChange } from '../definition-nodes';
 import type { ExpressionParser } from '../expression-parser';
@@ -156,7 +157,8 @@ function parseView(parser: ExpressionParser, mode: CreateViewNode['mode']): Crea
     if (['variable', 'parameter'].includes(tokens.peek(distance).kind))
       throw new SqlError(1351, 'HY000', "View's SELECT contains a variable or parameter");
   if (tokens.isNext('WITH')) throw unsupported('WITH CHECK OPTION: views are read-only');
-  return { kind: 'createView', view, mode, ...listed, query, text: tokens.textSince(mark) };
+  const collation = collationField(collationOf(tokens.settings));
+  return { kind: 'createView', view, mode, ...listed, query, text: tokens.textSince(mark), ...collation };
 }
 
 function parseDrop({ tokens }: ExpressionParser): StatementNode {
