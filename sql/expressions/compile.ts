@@ -104,20 +104,17 @@ function valuesLike(operand: ExpressionNode, item: ExpressionNode): readonly Exp
   return item.items.flatMap((each, i) => valuesLike(operand.items[i]!, each));
 }
 
-/** In a comparison or a calculation, the result of `JSON_EXTRACT` stands for its value: `"5"` for 5, `true` for 1. */
+/** Beside a text that is no JSON, the result of `JSON_EXTRACT` is compared without its quotes. */
 function withJsonScalars(
   node: Extract<ExpressionNode, { kind: 'binary' }>,
   operands: readonly Expression[],
   session: SessionFacts,
 ): readonly Expression[] {
-  if (node.left.kind !== 'call' && node.right.kind !== 'call') return operands;
-  return [node.left, node.right].map((side, i) => {
-    const [operand, other] = [operands[i]!, operands[1 - i]!.type];
-    if (side.kind !== 'call' || side.name !== 'JSON_EXTRACT') return operand;
-    if (isComparison(node.operator) && other.declared?.name === 'json') return operand;
-    if (isComparison(node.operator) && isString(other))
-      return apply({ kind: 'call', name: 'JSON_UNQUOTE' }, [operand], session);
-    return apply({ kind: 'call', name: 'JSON_VALUE' }, [operand, constant('$', TEXT)], session);
+  if (!isComparison(node.operator)) return operands;
+  return operands.map((operand, i) => {
+    const other = operands[1 - i]!.type;
+    const isUnquoted = operand.type.isJsonPart === true && isString(other) && other.declared?.name !== 'json';
+    return isUnquoted ? apply({ kind: 'call', name: 'JSON_UNQUOTE' }, [operand], session) : operand;
   });
 }
 

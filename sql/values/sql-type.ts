@@ -22,6 +22,8 @@ export interface SqlType {
   readonly coercibility?: number;
   /** Bytes that were written as `0x41` or `b'1'`. Beside a number, they are an unsigned integer. */
   readonly isHexLiteral?: boolean;
+  /** The result of `JSON_EXTRACT`. As a number, it stands for its value: `"5"` for 5, and `true` for 1. */
+  readonly isJsonPart?: boolean;
   /**
    * Set by `comparisonType` where a comparison converts differently: a value that is no date becomes the zero date, and
    * a double is rounded to `scale`.

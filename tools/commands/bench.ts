@@ -11,6 +11,7 @@ import type { ClusterFigure } from '#tools/bench/cluster/alternate';
 import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
 import { GrowthBench } from '#tools/bench/cluster/growth-bench';
 import { IdleBench } from '#tools/bench/cluster/idle-bench';
+import { SqlLatencyBench } from '#tools/bench/cluster/sql-latency-bench';
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import { manyRegions } from '#tools/bench/many-regions';
 import { storeSimulation } from '#tools/bench/store-simulation';
@@ -45,6 +46,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'cluster', run: benchCluster },
   { name: 'growth', run: benchGrowth },
   { name: 'idle', run: benchIdle },
+  { name: 'sql', run: benchSql },
   { name: 'protocol', run: benchProtocol },
   { name: 'linearizability', run: benchHistories },
   { name: 'snapshot-isolation', run: async () => benchSnapshotIsolation() },
@@ -200,6 +202,15 @@ async function benchIdle(): Promise<void> {
       `${percents} % of a core; ${wakeUps} wake-ups/s`,
     );
   }
+}
+
+async function benchSql(): Promise<void> {
+  const sql = new SqlLatencyBench();
+  for (const { beside, p50Ms, maxMs, killMs } of await unlessInterrupted(sql.run(), () => sql.cleanUp()))
+    print(
+      `sql: SELECT 1 beside ${beside} that never ends`,
+      `p50 ${p50Ms.toFixed(1)} ms, max ${maxMs.toFixed(0)} ms; KILL QUERY ${killMs.toFixed(0)} ms`,
+    );
 }
 
 function printClusterFigure({

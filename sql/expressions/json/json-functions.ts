@@ -122,7 +122,7 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   JSON_EXTRACT: ofDocuments(
     1,
     [2, Infinity],
-    (operands) => ({ ...textLike(operands), declared: { name: 'json' } }),
+    (operands) => ({ ...textLike(operands), declared: { name: 'json' }, isJsonPart: true }),
     ([json], paths) => {
       const items = paths.flatMap(({ select }) => select(json!));
       if (items.length === 0) return null;
