@@ -113,7 +113,7 @@ export interface Span {
 }
 
 export type OutputNode =
-  | { readonly kind: 'all'; readonly table?: string; readonly span?: Span }
+  | { readonly kind: 'all'; readonly table?: string; readonly database?: string; readonly span?: Span }
   /** `text` is the expression as written. It is the name of the output column if there is no alias. */
   | {
       readonly kind: 'expression';
@@ -189,11 +189,14 @@ export type QueryNode = SelectNode | UnionNode;
 export interface Assignment {
   readonly column: string;
   readonly table?: string;
+  readonly database?: string;
   readonly value: ExpressionNode;
 }
 
 export interface InsertNode {
   readonly kind: 'insert';
+  /** Those of `INSERT … SET`, as written. `columns` and `rows` have their content. */
+  readonly assignments?: readonly Assignment[];
   readonly table: TableName;
   readonly columns?: readonly string[];
   readonly rows?: readonly (readonly ExpressionNode[])[];
@@ -215,7 +218,7 @@ export interface UpdateNode {
 export interface DeleteNode {
   readonly kind: 'delete';
   /** The aliases of the tables whose rows are deleted. */
-  readonly targets: readonly string[];
+  readonly targets: readonly TableName[];
   readonly source: SourceNode;
   readonly where?: ExpressionNode;
   readonly order: readonly OrderNode[];

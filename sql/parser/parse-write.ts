@@ -1,6 +1,4 @@
-import { unknownColumn } from '#kit/sql/errors';
-
-import type { Assignment, DeleteNode, ExpressionNode, InsertNode, SourceNode, UpdateNode } from './ast';
+import type { Assignment, DeleteNode, ExpressionNode, InsertNode, SourceNode, TableName, UpdateNode } from './ast';
 import { parseOrder } from './parse-call';
 import type { ExpressionParser } from './expression-parser';
 import { acceptIgnored } from './ignored';
@@ -20,12 +18,11 @@ export function* parseInsert(parser: ExpressionParser): Generator<void, InsertNo
   const base = { kind: 'insert', table, isReplace, ignoresDuplicates } as const;
   if (tokens.accept('SET')) {
     const assignments = tokens.list(() => parseAssignment(parser));
-    const other = assignments.find((given) => (given.table ?? table.name).toLowerCase() !== table.name.toLowerCase());
-    if (other !== undefined) throw unknownColumn(`${other.table}.${other.column}`);
     const columns = assignments.map(({ column }) => column);
     return {
       ...base,
       columns,
+      assignments,
       rows: [assignments.map(({ value }) => value)],
       onDuplicate: parseOnDuplicate(parser, isReplace),
     };
@@ -62,10 +59,10 @@ function parseNewValue(parser: ExpressionParser): ExpressionNode {
 function parseAssignment(parser: ExpressionParser): Assignment {
   const { tokens } = parser;
   const names = [tokens.name('a column')];
-  while (tokens.accept('.')) names.push(tokens.nameAfterPoint());
-  const [column, table] = names.reverse() as [string, string?];
+  while (names.length < 3 && tokens.accept('.')) names.push(tokens.nameAfterPoint());
+  const [column, table, database] = names.reverse() as [string, string?, string?];
   if (!tokens.acceptOneOf('=', ':=')) throw tokens.error('expected =');
-  return { column, ...(table !== undefined && { table }), value: parseNewValue(parser) };
+  return { column, ...(table !== undefined && { table }), ...(database !== undefined && { database }), value: parseNewValue(parser) };
 }
 
 function parseOnDuplicate(parser: ExpressionParser, isReplace: boolean): readonly Assignment[] {
@@ -104,18 +101,26 @@ export function parseDelete(parser: ExpressionParser): DeleteNode {
   tokens.expect('FROM');
   const start = parseSources(parser);
   const hasUsing = before === undefined && tokens.accept('USING');
+  if (before === undefined && !hasUsing && start.kind === 'join')
+    throw tokens.error('a DELETE with several tables must name those to delete from, as in DELETE a FROM a JOIN b,');
   const source = hasUsing ? parseSources(parser) : start;
-  return { kind: 'delete', targets: before ?? aliasesOf(start), source, ...parseRest(parser) };
+  return { kind: 'delete', targets: before ?? targetsOf(start), source, ...parseRest(parser) };
 }
 
-function parseTargets(parser: ExpressionParser): string[] {
+function parseTargets(parser: ExpressionParser): TableName[] {
   return parser.tokens.list(() => {
-    const { name } = parser.tokens.tableName();
+    const table = parser.tokens.tableName();
     parser.tokens.accept('.', '*');
-    return name;
+    return table;
   });
 }
 
-function aliasesOf(source: SourceNode): string[] {
-  return source.kind === 'join' ? [...aliasesOf(source.left), ...aliasesOf(source.right)] : [source.alias];
+function targetsOf(list: SourceNode): TableName[] {
+  const targets: TableName[] = [];
+  for (const open = [list]; open.length > 0; ) {
+    const source = open.pop()!;
+    if (source.kind === 'join') open.push(source.right, source.left);
+    else targets.push({ ...(source.kind === 'table' && source.table), name: source.alias });
+  }
+  return targets;
 }

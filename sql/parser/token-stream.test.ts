@@ -8,3 +8,7 @@ test.each(['SELECT * FROM @', 'UPDATE @ SET a = 1', 'DELETE t FROM @'])(
     expect(() => parse(nested(20_000))).toThrow('more than 200 parentheses');
   },
 );
+
+test('a long list of the targets of a DELETE cannot overflow the stack', () => {
+  expect(() => parse(`DELETE FROM t${', t'.repeat(30_000)} USING t`)).not.toThrow();
+});

@@ -3,6 +3,8 @@ import type { Expression } from '#sql/expressions/expression';
 import type { Scope, ScopeColumn, ScopeSource } from '#sql/expressions/scope';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { valueTypeOf } from '#sql/catalogue/column-type';
+import { isSameName } from '#sql/catalogue/schema';
+import type { TableName } from '#sql/parser/ast';
 
 /** One source of a `FROM` clause: a table, or a derived table. A view counts as a derived table. */
 export interface QuerySource extends ScopeSource {
@@ -34,6 +36,14 @@ export type JoinTree =
 
 export function sourcesOf(tree: JoinTree): readonly QuerySource[] {
   return tree.kind === 'source' ? [tree.source] : [...sourcesOf(tree.left), ...sourcesOf(tree.right)];
+}
+
+/** Finds a source by its alias. If the name has a database, a stored table must be in it. */
+export function findSource(sources: readonly QuerySource[], { name, database }: TableName): QuerySource | undefined {
+  return sources.find(
+    ({ alias, table }) =>
+      isSameName(alias, name) && (database === undefined || table === undefined || isSameName(table.database, database)),
+  );
 }
 
 /** The bit mask of all sources in the tree: see `Expression.uses`. */

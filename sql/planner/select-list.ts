@@ -7,6 +7,7 @@ import type { ExpressionNode, OutputNode } from '#sql/parser/ast';
 
 import type { BuiltSources } from './build-sources';
 import type { Planner, ResultColumn } from './planner';
+import { findSource } from './query-source';
 
 /** One column of a select list. */
 export interface Output {
@@ -22,7 +23,7 @@ export function outputsOf(
   context: CompileContext,
 ): readonly Output[] {
   if (output.kind === 'all') {
-    const columns = columnsOfStar(built, output.table);
+    const columns = columnsOfStar(built, output);
     planner.names?.star(output, columns);
     return columns.map((found) => ({ column: resultColumn(found), expression: built.scope.read(found) }));
   }
@@ -36,11 +37,11 @@ export function outputsOf(
   return [{ column: { ...column, name, type: expression.type }, expression }];
 }
 
-function columnsOfStar({ shown, sources }: BuiltSources, table: string | undefined): readonly SourceColumn[] {
+function columnsOfStar({ shown, sources }: BuiltSources, { table, database }: Extract<OutputNode, { kind: 'all' }>): readonly SourceColumn[] {
   if (table === undefined && shown.length === 0) throw new SqlError(1096, 'HY000', 'No tables used');
   if (table === undefined) return shown;
-  const source = sources.find(({ alias }) => alias.toLowerCase() === table.toLowerCase());
-  if (source === undefined) throw new SqlError(1051, '42S02', `Unknown table '${table}'`);
+  const source = findSource(sources, { name: table, ...(database !== undefined && { database }) });
+  if (source === undefined) throw new SqlError(1051, '42S02', `Unknown table '${database === undefined ? '' : `${database}.`}${table}'`);
   return source.columns.map((column) => ({ source, column }));
 }
 

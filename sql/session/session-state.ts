@@ -110,6 +110,10 @@ export class SessionState implements SessionFacts, SessionSettings {
     return this.variables.value('collation_server') as string;
   }
 
+  get warningCount(): number {
+    return this.warnings.countOfStatement;
+  }
+
   hasMode(mode: SqlMode): boolean {
     return this.variables.parsed.modes.has(mode);
   }

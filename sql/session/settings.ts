@@ -29,6 +29,8 @@ export interface SessionSettings {
   readonly hasSafeUpdates: boolean;
   /** The collation of a new database that names none. */
   readonly serverCollation: string;
+  /** The number of warnings that the running statement has caused so far. */
+  readonly warningCount: number;
   hasMode(mode: SqlMode): boolean;
   /** Adds a line to `SHOW WARNINGS`. */
   warn(warning: Pick<SqlError, 'code' | 'message'>, level?: 'Warning' | 'Note'): void;

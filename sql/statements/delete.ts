@@ -1,14 +1,16 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import { BATCH_ROWS, ForeignKeyWriter } from '#sql/constraints/foreign-key-writer';
 import type { DeleteNode } from '#sql/parser/ast';
+import { findSource } from '#sql/planner/query-source';
 
 import { SeenRows, findRows, planRowsToChange, storedRowOf } from './found-rows';
 import type { StatementContext, WriteResult } from './statement-context';
 
 export async function deleteRows(context: StatementContext, node: DeleteNode): Promise<WriteResult> {
   const planned = planRowsToChange(context, node);
-  const targets = node.targets.map((name) => {
-    const source = planned.built.sources.find(({ alias }) => alias.toLowerCase() === name.toLowerCase());
+  const targets = node.targets.map((target) => {
+    const { name } = target;
+    const source = findSource(planned.built.sources, target);
     if (source === undefined) throw new SqlError(1109, '42S02', `Unknown table '${name}' in MULTI DELETE`);
     if (source.table === undefined) throw unsupported(`DELETE from a view or a derived table (${name})`);
     return { source, table: source.table };

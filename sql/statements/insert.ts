@@ -1,12 +1,13 @@
 import { compareBytes } from '#kit/bytes';
-import { SqlError } from '#kit/sql/errors';
+import { SqlError, unknownColumn } from '#kit/sql/errors';
 import type { RowConflict, StoredRow } from '#kit/sql/row-change';
 import { type Table, autoIncrementColumn } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
+import { isSameName } from '#sql/catalogue/schema';
 import { toStored } from '#sql/catalogue/stored-value';
 import { BATCH_ROWS, ForeignKeyWriter } from '#sql/constraints/foreign-key-writer';
 import { referencesOf } from '#sql/constraints/references';
-import type { InsertNode } from '#sql/parser/ast';
+import type { Assignment, InsertNode } from '#sql/parser/ast';
 import { changedRow } from '#sql/rows/key-row';
 import { INTEGER } from '#sql/values/sql-type';
 
@@ -27,8 +28,15 @@ const IGNORED_CODES = new Set([1062, 1451, 1452, 1761, 4025]);
 export function insert(context: StatementContext, node: InsertNode): Promise<WriteResult> {
   const { use, planner } = context;
   const table = planner.tableToWrite(node.table);
+  for (const assignment of [...(node.assignments ?? []), ...node.onDuplicate]) checkQualifiers(assignment, table);
   use.willWrite(table, context.node.current);
   return new Inserter(context, node, table).run();
+}
+
+/** @throws SqlError 1054 if the assigned column is qualified with another table or database */
+function checkQualifiers({ database, table, column }: Assignment, target: Table): void {
+  if (isSameName(table ?? target.name, target.name) && isSameName(database ?? target.database, target.database)) return;
+  throw unknownColumn([database, table, column].filter((name) => name !== undefined).join('.'));
 }
 
 /** A row whose values are stored ones. It has no handle yet. */
@@ -48,7 +56,7 @@ class Inserter {
   private readonly columns: readonly number[];
   private readonly automatic: number | undefined;
   private upsert: Upsert | undefined;
-  private readonly counts = { records: 0, inserted: 0, deleted: 0, updated: 0, unchanged: 0, warnings: 0 };
+  private readonly counts = { records: 0, inserted: 0, deleted: 0, updated: 0, unchanged: 0 };
   private insertId: bigint | undefined;
   /** The last row that the statement has tried to insert, or the row that an upsert has found for it. */
   private lastRow: Row = [];
@@ -241,13 +249,13 @@ class Inserter {
   }
 
   private warn(warning: SqlError): void {
-    this.counts.warnings++;
     this.context.settings.warn(warning);
   }
 
   private result(rows: number): WriteResult {
     const { insertId, automatic, node } = this;
-    const { records, inserted, deleted, updated, unchanged, warnings } = this.counts;
+    const { records, inserted, deleted, updated, unchanged } = this.counts;
+    const warnings = this.context.settings.warningCount;
     const affectedRows = inserted + deleted + 2 * updated;
     const duplicates = node.ignoresDuplicates ? records - inserted - updated : deleted + updated;
     const lastId = automatic === undefined || affectedRows === 0 ? null : this.lastRow[automatic];
