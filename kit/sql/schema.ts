@@ -72,6 +72,8 @@ export interface Schema {
   readonly views?: readonly View[];
   /** The collation of new tables, by the lower-case name of each database that has one. */
   readonly collations?: Readonly<Record<string, string>>;
+  /** The comments of databases, by their lower-case names. */
+  readonly comments?: Readonly<Record<string, string>>;
   readonly locks?: readonly TableLock[];
   readonly nextTableId: number;
   readonly jobs: readonly SchemaJob[];

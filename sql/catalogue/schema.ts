@@ -41,6 +41,11 @@ export function collationOfDatabase({ collations = {} }: Schema, database: strin
   return Object.hasOwn(collations, name) ? collations[name] : undefined;
 }
 
+export function commentOfDatabase({ comments = {} }: Schema, database: string): string {
+  const name = database.toLowerCase();
+  return Object.hasOwn(comments, name) ? comments[name]! : '';
+}
+
 /** @throws SqlError 1146 if the table does not exist */
 export function tableNamed(schema: Schema, database: string, name: string): Table {
   const table = findTable(schema, database, name);

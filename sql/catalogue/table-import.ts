@@ -137,9 +137,10 @@ export class TableImport {
       version,
     }));
     const views = (imported.views ?? []).map((view) => ({ ...view, database: spelled(view.database) }));
-    // A database that the cluster already uses keeps its collation.
+    // A database that the cluster already uses keeps its collation and its comment.
     const isUnused = (name: string): boolean => !schema.tables.some(({ database }) => isSameName(name, database));
     const collations = Object.entries(imported.collations ?? {}).filter(([name]) => isUnused(name));
+    const comments = Object.entries(imported.comments ?? {}).filter(([name]) => isUnused(name));
     return {
       ...schema,
       version,
@@ -147,6 +148,7 @@ export class TableImport {
       tables: [...schema.tables, ...tables],
       ...(views.length > 0 && { views: [...(schema.views ?? []), ...views] }),
       ...(collations.length > 0 && { collations: { ...Object.fromEntries(collations), ...schema.collations } }),
+      ...(comments.length > 0 && { comments: { ...Object.fromEntries(comments), ...schema.comments } }),
       jobs: [...schema.jobs, ...imported.jobs.map((job) => movedJob(job, offset))],
       rowFormat: tables.length > 0 ? imported.rowFormat : schema.rowFormat,
     };

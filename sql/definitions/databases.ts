@@ -3,6 +3,7 @@ import type { Schema } from '#kit/sql/schema';
 import { isSameName } from '#sql/catalogue/schema';
 import type { DefinitionNode } from '#sql/parser/definition-nodes';
 import { checkName, storedCollation } from '#sql/table-definition/define-table';
+import { DEFAULT_COLLATION } from '#sql/values/collations';
 
 import type { DefinitionContext } from './definition-context';
 import { databaseNamed } from './names';
@@ -12,19 +13,19 @@ import { withoutTables } from './tables';
 type Node<Kind> = Extract<DefinitionNode, { kind: Kind }>;
 
 export function createDatabase({ settings }: DefinitionContext, schema: Schema, node: Node<'createDatabase'>): Plan {
-  const { name, ifNotExists, collation = settings.serverCollation } = node;
+  const { name, ifNotExists, collation = settings.serverCollation, comment } = node;
   checkName(name, 'database');
   if ([...schema.databases, 'information_schema'].some((other) => isSameName(other, name)))
     return excused(new SqlError(1007, 'HY000', `Can't create database '${name}'; database exists`), ifNotExists);
   return {
-    publish: () => withCollation({ ...schema, databases: [...schema.databases, name] }, name, collation),
+    publish: () => withOptions({ ...schema, databases: [...schema.databases, name] }, name, { collation, comment }),
     affectedRows: () => 1,
   };
 }
 
 export function alterDatabase({ databaseOf }: DefinitionContext, schema: Schema, node: Node<'alterDatabase'>): Plan {
   const name = databaseNamed(schema, node.name ?? databaseOf({ name: '' }));
-  return { publish: () => withCollation(schema, name, node.collation), affectedRows: () => 1 };
+  return { publish: () => withOptions(schema, name, node), affectedRows: () => 1 };
 }
 
 export function dropDatabase(
@@ -36,7 +37,7 @@ export function dropDatabase(
     return excused(new SqlError(1008, 'HY000', `Can't drop database '${name}'; database doesn't exist`), ifExists);
   const tables = schema.tables.filter(({ database }) => isSameName(database, name));
   const left: Schema = {
-    ...withCollation(withoutTables(context, schema, tables), name, undefined),
+    ...withOptions(withoutTables(context, schema, tables), name, { collation: DEFAULT_COLLATION.name, comment: '' }),
     databases: schema.databases.filter((other) => !isSameName(other, name)),
     views: schema.views?.filter(({ database }) => !isSameName(database, name)),
   };
@@ -46,9 +47,20 @@ export function dropDatabase(
   };
 }
 
-function withCollation({ collations = {}, ...schema }: Schema, database: string, name: string | undefined): Schema {
-  const entries = Object.entries(collations).filter(([other]) => !isSameName(other, database));
-  const collation = name && storedCollation(name);
-  if (collation !== undefined) entries.push([database.toLowerCase(), collation]);
-  return entries.length === 0 ? schema : { ...schema, collations: Object.fromEntries(entries) };
+/** Changes the given options of a database. */
+function withOptions(
+  schema: Schema,
+  database: string,
+  { collation, comment }: { readonly collation?: string | undefined; readonly comment?: string | undefined },
+): Schema {
+  const changed = collation === undefined ? schema : withEntry(schema, 'collations', database, storedCollation(collation));
+  return comment === undefined ? changed : withEntry(changed, 'comments', database, comment);
+}
+
+/** An empty value is not stored, and neither is an empty field. */
+function withEntry(schema: Schema, field: 'collations' | 'comments', database: string, value = ''): Schema {
+  const { [field]: old = {}, ...rest } = schema;
+  const entries = Object.entries(old).filter(([other]) => !isSameName(other, database));
+  if (value !== '') entries.push([database.toLowerCase(), value]);
+  return entries.length === 0 ? rest : { ...rest, [field]: Object.fromEntries(entries) };
 }

@@ -1,7 +1,7 @@
 import { SqlError } from '#kit/sql/errors';
 import type { Schema, View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
-import { collationOfDatabase } from '#sql/catalogue/schema';
+import { collationOfDatabase, commentOfDatabase } from '#sql/catalogue/schema';
 import type { PlannedQuery, Planner } from '#sql/planner/planner';
 import { columnsOfView } from '#sql/planner/views';
 import { collationOf } from '#sql/values/collations';
@@ -36,7 +36,7 @@ function perTable(
 
 const TABLES: Readonly<Record<string, InformationTable>> = {
   SCHEMATA: {
-    columns: 'CATALOG_NAME SCHEMA_NAME DEFAULT_CHARACTER_SET_NAME DEFAULT_COLLATION_NAME SQL_PATH',
+    columns: 'CATALOG_NAME SCHEMA_NAME DEFAULT_CHARACTER_SET_NAME DEFAULT_COLLATION_NAME SQL_PATH SCHEMA_COMMENT',
     rows: ({ schema }) => [...schema.databases, INFORMATION_SCHEMA].map((name) => databaseFields(schema, name)),
   },
   TABLES: {
@@ -146,6 +146,7 @@ function databaseFields(schema: Schema, name: string): Fields {
     SCHEMA_NAME: name,
     DEFAULT_CHARACTER_SET_NAME: collation.characterSet.name,
     DEFAULT_COLLATION_NAME: collation.name,
+    SCHEMA_COMMENT: commentOfDatabase(schema, name),
   };
 }
 

@@ -1,18 +1,21 @@
 /** Prints definitions as statements that both TypeKV and MariaDB 10.11 accept: dumps consist of them. */
 import { kindOf } from '#kit/sql/column-type';
-import type { View } from '#kit/sql/schema';
+import type { Schema, View } from '#kit/sql/schema';
 import type { Column, ForeignKey, Table } from '#kit/sql/table';
 import { printColumnType } from '#sql/catalogue/column-type';
-import { isSameName } from '#sql/catalogue/schema';
+import { collationOfDatabase, commentOfDatabase, isSameName } from '#sql/catalogue/schema';
 import { encodeWithRawBytes } from '#sql/parser/raw-bytes';
 import { collationOf } from '#sql/values/collations';
 
 import { type Key, foreignKeysOf, keysOf } from './table-keys';
 import { quotedName, quotedText } from './quote';
 
-export function printCreateDatabase(name: string, collation: string | undefined, ifNotExists: boolean): string {
-  const { characterSet, mariadbName } = collationOf({ collation });
-  const options = `/*!40100 DEFAULT CHARACTER SET ${characterSet.name} COLLATE ${mariadbName} */`;
+export function printCreateDatabase(schema: Schema, name: string, ifNotExists: boolean): string {
+  const { characterSet, mariadbName } = collationOf({ collation: collationOfDatabase(schema, name) });
+  const comment = commentOfDatabase(schema, name);
+  const options =
+    `/*!40100 DEFAULT CHARACTER SET ${characterSet.name} COLLATE ${mariadbName} */` +
+    (comment && ` COMMENT ${quotedText(comment)}`);
   return `CREATE DATABASE ${ifNotExists ? '/*!32312 IF NOT EXISTS*/ ' : ''}${quotedName(name)} ${options}`;
 }
 

@@ -1,7 +1,7 @@
 import { SqlError } from '#kit/sql/errors';
 import type { View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
-import { collationOfDatabase, findView, isSameName, tableNamed } from '#sql/catalogue/schema';
+import { findView, isSameName, tableNamed } from '#sql/catalogue/schema';
 import { Filter } from '#sql/executor/simple-steps';
 import { Scope } from '#sql/expressions/scope';
 import type { ExpressionNode } from '#sql/parser/ast';
@@ -92,8 +92,7 @@ const SHOWN: Readonly<Record<ShowNode['what'], (request: Request) => KnownTable>
   },
   createDatabase(request) {
     const name = databaseOf(request);
-    const collation = collationOfDatabase(request.planner.environment.schema, name);
-    const statement = printCreateDatabase(name, collation, request.node.ifNotExists === true);
+    const statement = printCreateDatabase(request.planner.environment.schema, name, request.node.ifNotExists === true);
     return { columns: ['Database', 'Create Database'], rows: [[name, statement]] };
   },
   variables: ({ node, facts }) => ({

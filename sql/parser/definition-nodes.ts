@@ -137,9 +137,10 @@ export type DefinitionNode =
       readonly name: string;
       readonly ifNotExists: boolean;
       readonly collation?: string;
+      readonly comment?: string;
     }
   /** Without a name, it changes the current database. */
-  | { readonly kind: 'alterDatabase'; readonly name?: string; readonly collation: string }
+  | { readonly kind: 'alterDatabase'; readonly name?: string; readonly collation?: string; readonly comment?: string }
   | { readonly kind: 'dropDatabase'; readonly name: string; readonly ifExists: boolean };
 
 const DEFINITIONS: Readonly<Record<DefinitionNode['kind'], true>> = {

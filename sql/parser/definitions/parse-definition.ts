@@ -100,14 +100,17 @@ function parseOnTable(tokens: TokenStream, parseChange: () => TableChange): Alte
   return node;
 }
 
-function parseDatabaseOptions(tokens: TokenStream): { readonly collation?: string } {
+function parseDatabaseOptions(tokens: TokenStream): { readonly collation?: string; readonly comment?: string } {
   const clauses = new CollationClauses(tokens);
+  let comment: string | undefined;
   for (;;) {
-    if (tokens.isNext('COMMENT')) throw unsupported('comments of databases');
-    if (tokens.accept('ENCRYPTION') || tokens.accept('DEFAULT', 'ENCRYPTION')) {
+    if (tokens.accept('COMMENT')) {
+      tokens.accept('=');
+      comment = tokens.text();
+    } else if (tokens.accept('ENCRYPTION') || tokens.accept('DEFAULT', 'ENCRYPTION')) {
       tokens.accept('=');
       if (tokens.text().toUpperCase() !== 'N') throw unsupported('ENCRYPTION');
-    } else if (!clauses.acceptAsDefault()) return clauses.field;
+    } else if (!clauses.acceptAsDefault()) return { ...clauses.field, ...(comment !== undefined && { comment }) };
   }
 }
 
@@ -117,11 +120,12 @@ function parseAlter(parser: ExpressionParser): DefinitionNode {
   if (tokens.accept('TABLE')) return parseAlterTable(parser);
   if (acceptViewStart(tokens, 'ALTER')) return parseView(parser, 'alter');
   if (!tokens.acceptOneOf('DATABASE', 'SCHEMA')) throw refusal(tokens, 'ALTER');
-  const hasName = !['DEFAULT', 'CHARACTER', 'CHARSET', 'COLLATE'].includes(tokens.next.word);
+  const hasName = !['DEFAULT', 'CHARACTER', 'CHARSET', 'COLLATE', 'COMMENT'].includes(tokens.next.word);
   const named = hasName ? { name: tokens.name() } : {};
-  const { collation } = parseDatabaseOptions(tokens);
-  if (collation === undefined) throw unsupported('ALTER DATABASE without CHARACTER SET or COLLATE');
-  return { kind: 'alterDatabase', ...named, collation };
+  const options = parseDatabaseOptions(tokens);
+  if (options.collation === undefined && options.comment === undefined)
+    throw unsupported('ALTER DATABASE without CHARACTER SET, COLLATE or COMMENT');
+  return { kind: 'alterDatabase', ...named, ...options };
 }
 
 /** Takes `VIEW` and the options before it. A dump also writes `DEFINER` before triggers and stored programs. */
