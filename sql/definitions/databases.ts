@@ -53,7 +53,8 @@ function withOptions(
   database: string,
   { collation, comment }: { readonly collation?: string | undefined; readonly comment?: string | undefined },
 ): Schema {
-  const changed = collation === undefined ? schema : withEntry(schema, 'collations', database, storedCollation(collation));
+  const changed =
+    collation === undefined ? schema : withEntry(schema, 'collations', database, storedCollation(collation));
   return comment === undefined ? changed : withEntry(changed, 'comments', database, comment);
 }
 

@@ -62,7 +62,12 @@ function parseAssignment(parser: ExpressionParser): Assignment {
   while (names.length < 3 && tokens.accept('.')) names.push(tokens.nameAfterPoint());
   const [column, table, database] = names.reverse() as [string, string?, string?];
   if (!tokens.acceptOneOf('=', ':=')) throw tokens.error('expected =');
-  return { column, ...(table !== undefined && { table }), ...(database !== undefined && { database }), value: parseNewValue(parser) };
+  return {
+    column,
+    ...(table !== undefined && { table }),
+    ...(database !== undefined && { database }),
+    value: parseNewValue(parser),
+  };
 }
 
 function parseOnDuplicate(parser: ExpressionParser, isReplace: boolean): readonly Assignment[] {
@@ -117,7 +122,7 @@ function parseTargets(parser: ExpressionParser): TableName[] {
 
 function targetsOf(list: SourceNode): TableName[] {
   const targets: TableName[] = [];
-  for (const open = [list]; open.length > 0; ) {
+  for (const open = [list]; open.length > 0;) {
     const source = open.pop()!;
     if (source.kind === 'join') open.push(source.right, source.left);
     else targets.push({ ...(source.kind === 'table' && source.table), name: source.alias });

@@ -42,7 +42,8 @@ export function sourcesOf(tree: JoinTree): readonly QuerySource[] {
 export function findSource(sources: readonly QuerySource[], { name, database }: TableName): QuerySource | undefined {
   return sources.find(
     ({ alias, table }) =>
-      isSameName(alias, name) && (database === undefined || table === undefined || isSameName(table.database, database)),
+      isSameName(alias, name) &&
+      (database === undefined || table === undefined || isSameName(table.database, database)),
   );
 }
 

@@ -37,11 +37,15 @@ export function outputsOf(
   return [{ column: { ...column, name, type: expression.type }, expression }];
 }
 
-function columnsOfStar({ shown, sources }: BuiltSources, { table, database }: Extract<OutputNode, { kind: 'all' }>): readonly SourceColumn[] {
+function columnsOfStar(
+  { shown, sources }: BuiltSources,
+  { table, database }: Extract<OutputNode, { kind: 'all' }>,
+): readonly SourceColumn[] {
   if (table === undefined && shown.length === 0) throw new SqlError(1096, 'HY000', 'No tables used');
   if (table === undefined) return shown;
   const source = findSource(sources, { name: table, ...(database !== undefined && { database }) });
-  if (source === undefined) throw new SqlError(1051, '42S02', `Unknown table '${database === undefined ? '' : `${database}.`}${table}'`);
+  if (source === undefined)
+    throw new SqlError(1051, '42S02', `Unknown table '${database === undefined ? '' : `${database}.`}${table}'`);
   return source.columns.map((column) => ({ source, column }));
 }
 
