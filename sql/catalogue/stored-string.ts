@@ -2,6 +2,7 @@
 import { bytesOf } from '#kit/bytes';
 import { type ColumnType, kindOf } from '#kit/sql/column-type';
 import { SqlError } from '#kit/sql/errors';
+import type { Column } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
 import { parseJson } from '#sql/expressions/json/json-text';
 import { decodeWithRawBytes } from '#sql/parser/raw-bytes';
@@ -26,7 +27,6 @@ export function toStoredString(value: NotNull, from: SqlType, type: ColumnType, 
     return membersOfText(text, type, place);
   }
   const text = textIn(characterSet, given, from, place);
-  if (type.name === 'json') checkJson(text, place);
   return fitText(type.name === 'char' ? withoutTrailingSpaces(text) : text, type, place);
 }
 
@@ -81,10 +81,14 @@ function utf8Length(codePoint: number): number {
   return codePoint < 0x80 ? 1 : codePoint < 0x800 ? 2 : codePoint < 0x10000 ? 3 : UTF8MB4.bytesPerCharacterMax;
 }
 
-/** MariaDB implements JSON as a text with a check, and so has the error of a check. No other value can replace it. */
-function checkJson(text: string, { column }: Place): void {
-  if (parseJson(text) === undefined)
-    throw new SqlError(4025, '23000', `CONSTRAINT \`${column}\` failed: the value is not valid JSON`);
+/**
+ * MariaDB implements JSON as a text with a check. So a value is tested after all columns of its row are converted, and
+ * `IGNORE` skips the row.
+ * @returns the error 4025 if a stored value is not valid in a `JSON` column
+ */
+export function invalidJson(value: Value, { name, type }: Pick<Column, 'name' | 'type'>): SqlError | undefined {
+  if (type.name !== 'json' || value === null || parseJson(value as string) !== undefined) return undefined;
+  return new SqlError(4025, '23000', `CONSTRAINT \`${name}\` failed: the value is not valid JSON`);
 }
 
 /** An `ENUM` stores the empty text for a value that is no member. A `SET` leaves such a value out. */

@@ -27,15 +27,15 @@ import { BINARY, INTEGER, type SqlType, TEXT, isString, isTemporal } from '#sql/
 
 import { integerRange, valueTypeOf } from './column-type';
 import { type Place, incorrectValue, misfit, outOfRangeAt, tooLongAt, truncatedAt } from '#sql/values/misfit';
-import { toStoredString } from './stored-string';
+import { invalidJson, toStoredString } from './stored-string';
 
 export type { Place };
 
 type NotNull = Exclude<Value, null>;
 
 /**
- * Converts a value to the type of a column.
- * @throws SqlError 1264, 1265, 1292, 1366, 1406, 4025
+ * Converts a value to the type of a column. For JSON, the caller must also ask `invalidJson`.
+ * @throws SqlError 1264, 1265, 1292, 1366, 1406
  */
 export function toStored(value: Value, from: SqlType, type: ColumnType, place: Place): Value {
   if (value === null) return null;
@@ -185,17 +185,25 @@ type NamedType = Pick<Column, 'name' | 'type'>;
  * @throws SqlError 1067 if the value does not fit the column
  */
 export function defaultTextOf(value: Value, from: SqlType, { name, type }: NamedType): string | null {
+  const invalid = (): SqlError => new SqlError(1067, '42000', `Invalid default value for '${name}'`);
   let stored: Value;
   try {
     stored = toStored(value, from, type, { column: name, row: 1 });
   } catch (error) {
-    throw error instanceof SqlError ? new SqlError(1067, '42000', `Invalid default value for '${name}'`) : error;
+    throw error instanceof SqlError ? invalid() : error;
   }
   if (stored === null) return null;
+  if (invalidJson(stored, { name, type }) !== undefined || isChangedDefault(value!, stored, type)) throw invalid();
   if (stored instanceof Uint8Array) return decodeWithRawBytes(stored);
   const shown = toText(stored, valueTypeOf(type));
   // A FLOAT is shown with 6 digits, which may be too few to identify it.
   return typeof stored === 'number' && storedValueOf(shown, { name, type }) !== stored ? toText(stored) : shown;
+}
+
+/** Unlike an `INSERT`, a default cannot name members by their number, and a `VARCHAR` must hold its spaces. */
+function isChangedDefault(given: NotNull, stored: NotNull, { name, members }: ColumnType): boolean {
+  if (members !== undefined) return /^ *\+?\d+ *$/.test(textToParse(given)) && textToParse(given).trim() !== stored;
+  return name === 'varchar' && typeof given === 'string' && given !== stored;
 }
 
 /** The value of a text in the schema: of `Column.default` or `Column.original`. */

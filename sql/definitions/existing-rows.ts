@@ -1,5 +1,6 @@
 /** Copies and checks the rows of a table. Its writes must be blocked, so that each batch can have its own snapshot. */
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import { type ColumnType, kindOf } from '#kit/sql/column-type';
 import { SqlError } from '#kit/sql/errors';
 import { rowPrefix } from '#kit/sql/keys';
 import type { StoredRow } from '#kit/sql/row-change';
@@ -8,12 +9,15 @@ import { type Check, type ForeignKey, type Table, autoIncrementColumn } from '#k
 import type { Row, Value } from '#kit/sql/value';
 import { rangeOfPrefix } from '#kit/store/key-range';
 import { valueTypeOf } from '#sql/catalogue/column-type';
+import { invalidJson } from '#sql/catalogue/stored-string';
 import { storedValueOf, toStored } from '#sql/catalogue/stored-value';
 import { validateRows } from '#sql/constraints/validate-rows';
+import { isParsedAsNumber, truncated } from '#sql/expressions/warnings';
 import { readStoredRow } from '#sql/rows/read-row';
 import { RowWriter } from '#sql/rows/row-writer';
 import { handleFor } from '#sql/statements/column-values';
-import { INTEGER } from '#sql/values/sql-type';
+import { splitNumber, textToParse, toInteger } from '#sql/values/convert';
+import { INTEGER, type SqlType, isTemporal } from '#sql/values/sql-type';
 
 import { keepsValues } from './column-changes';
 import type { DefinitionContext } from './definition-context';
@@ -73,6 +77,25 @@ export async function validateTable(
   return count;
 }
 
+/**
+ * Unlike an `INSERT`, a copy reads a value as a number if its new column holds one. So `'1.5'` is no integer, and `'2'`
+ * becomes the `BIT` value 2.
+ * @throws SqlError 1292
+ */
+function readAs(value: Value, from: SqlType, to: ColumnType): readonly [Value, SqlType] {
+  if (value === null) return [value, from];
+  const kind = kindOf(to);
+  const isParsed = isParsedAsNumber(from) && to.name !== 'year' && ['integer', 'decimal', 'double'].includes(kind);
+  if (isParsed) {
+    const text = textToParse(value);
+    const [number, rest] = splitNumber(text);
+    if (number === '' || rest.trim() !== '' || (kind === 'integer' && /[.e]/i.test(number)))
+      throw truncated(kind.toUpperCase(), text);
+  }
+  const isWhole = to.name === 'bit' ? isParsed || isTemporal(from) : to.members && from.kind === 'decimal';
+  return isWhole ? [toInteger(value, from), INTEGER] : [value, from];
+}
+
 /** Writes the rows of a table, and their index entries, under the id and the definition of another one. */
 export class TableCopy {
   /** The counter of the copy, after `run`. */
@@ -115,6 +138,8 @@ export class TableCopy {
       const value = this.valueOf(old, id);
       row[id] = column.isAutoIncrement ? this.numbered(value as bigint | null, id) : value;
       if (row[id] === null && !column.isNullable) throw this.truncated(id);
+      const error = invalidJson(row[id]!, column);
+      if (error !== undefined) throw error;
     }
     return row;
   }
@@ -124,9 +149,10 @@ export class TableCopy {
     if (from === undefined) return typeof to.original === 'string' ? storedValueOf(to.original, to) : null;
     if (keepsValues(from.type, to.type)) return old[id]!;
     try {
-      return toStored(old[id]!, valueTypeOf(from.type), to.type, { column: to.name, row: this.rows });
+      const [value, type] = readAs(old[id]!, valueTypeOf(from.type), to.type);
+      return toStored(value, type, to.type, { column: to.name, row: this.rows });
     } catch (error) {
-      throw error instanceof SqlError && error.code === 1406 && from.type.name === 'varchar'
+      throw error instanceof SqlError && error.code === 1406 && from.type.name.startsWith('var')
         ? this.truncated(id)
         : error;
     }

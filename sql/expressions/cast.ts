@@ -96,7 +96,8 @@ function castToInteger(from: SqlType, { isUnsigned }: SqlType, session: SessionF
         warn(session, truncated('INTEGER', text));
       return wrapped(found);
     };
-  if (from.kind !== 'decimal' && from.kind !== 'double') return (value) => wrapped(toInteger(value, from));
+  if (from.kind !== 'decimal' && from.kind !== 'double' && from.kind !== 'time')
+    return (value) => wrapped(toInteger(value, from));
   return (value) => {
     const number = toInteger(value, from);
     const found = isUnsigned ? clamped(number, 0n, UNSIGNED_MAX) : clamped(number, SIGNED_MIN, SIGNED_MAX);

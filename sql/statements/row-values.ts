@@ -2,6 +2,7 @@ import { type SqlError, unknownColumn } from '#kit/sql/errors';
 import { type Column, type Table, findColumn } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { valueTypeOf } from '#sql/catalogue/column-type';
+import { invalidJson } from '#sql/catalogue/stored-string';
 import { type Place, implicitDefault, storedValueOf, toStored } from '#sql/catalogue/stored-value';
 import { compileChecks } from '#sql/constraints/checks';
 import { type Expression, constant } from '#sql/expressions/expression';
@@ -16,7 +17,7 @@ export type Given = { readonly value: Value; readonly type: SqlType } | undefine
 
 /** Turns the values that a statement gives into the values of a table's rows. */
 export class RowValues {
-  /** The error for the first `CHECK` that a row violates. */
+  /** The error for the first `CHECK` that a row violates, or for invalid JSON. */
   readonly violationOf: (row: Row) => SqlError | undefined;
   private readonly nowMs: number;
   private readonly hasMode: Place['hasMode'];
@@ -30,7 +31,15 @@ export class RowValues {
     const { session } = planner.environment;
     this.nowMs = session.startedAtMs;
     this.hasMode = (mode) => settings.hasMode(mode);
-    this.violationOf = settings.checksConstraints ? compileChecks(table, session) : () => undefined;
+    const violatedCheck = settings.checksConstraints ? compileChecks(table, session) : () => undefined;
+    const jsonIds = table.order.filter((id) => table.columns[id]!.type.name === 'json');
+    this.violationOf = (row) => {
+      for (const id of jsonIds) {
+        const error = invalidJson(row[id]!, table.columns[id]!);
+        if (error !== undefined) return error;
+      }
+      return violatedCheck(row);
+    };
   }
 
   /** @throws SqlError 1054 */
@@ -63,7 +72,8 @@ export class RowValues {
   private substitute(column: Column, error: SqlError): Value {
     if (this.warn === undefined) throw error;
     this.warn(error);
-    return storedValueOf(implicitDefault(column.type), column);
+    // The empty text is no JSON, so the row is skipped.
+    return column.type.name === 'json' ? '' : storedValueOf(implicitDefault(column.type), column);
   }
 
   /** Compiles `DEFAULT(column)`. */

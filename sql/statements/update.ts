@@ -68,7 +68,10 @@ function compileAssignments(
     targets.set(target.source, target);
     const isDefault = value.kind === 'default' && value.column === undefined;
     const compiled = isDefault ? undefined : compile(value, compileContext);
-    target.assignments.push({ id: target.values.columnNamed(name), value: compiled });
+    const id = target.values.columnNamed(name);
+    // A missing default is an error even if no row matches.
+    if (isDefault) target.values.stored(id, undefined, 1);
+    target.assignments.push({ id, value: compiled });
   }
   return [...targets.values()];
 }

@@ -64,13 +64,26 @@ export function checkColumns({ condition }: Pick<Check, 'condition'>): string[] 
   return nodesIn(parseExpressionText(condition)).flatMap((node) => (node.kind === 'column' ? node.name : []));
 }
 
-/** @throws SqlError if a check uses a missing column, an unknown function, or the `AUTO_INCREMENT` column */
+/**
+ * @throws SqlError if a check uses a missing column, an unknown function, the `AUTO_INCREMENT` column, or a column that
+ * a foreign key changes
+ */
 export function checkChecks(table: Table): void {
   for (const check of table.checks ?? []) {
     compileStored(parseExpressionText(check.condition), table);
     const automatic = checkColumns(check).find((name) => table.columns[findColumn(table, name)!]!.isAutoIncrement);
     if (automatic !== undefined) throw notAllowed('AUTO_INCREMENT', automatic);
+    const cascaded = checkColumns(check).find((name) => isChangedByAction(table, findColumn(table, name)!));
+    if (cascaded !== undefined) throw notAllowed(cascaded, check.name);
   }
+}
+
+/** The action of a foreign key runs no checks, so it could violate them. */
+function isChangedByAction({ foreignKeys = [] }: Table, id: number): boolean {
+  return foreignKeys.some(
+    ({ columns, onDelete, onUpdate }) =>
+      columns.includes(id) && (onUpdate === 'cascade' || [onDelete, onUpdate].includes('set null')),
+  );
 }
 
 /** Returns the table with the new name of a column in all of its checks. */

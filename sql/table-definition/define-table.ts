@@ -58,8 +58,8 @@ export function checkTable(table: Table): void {
   checkColumnNames(table);
   for (const key of [{ columns: table.primaryKey }, ...table.indexes]) checkKeySize(table, key);
   checkAutoIncrement(table);
-  checkChildColumns(table);
   checkChecks(table);
+  checkChildColumns(table);
 }
 
 function checkColumnNames({ columns, order }: Table): void {

@@ -84,7 +84,7 @@ export function timeOfText(given: string): Parsed<number> | undefined {
     return { value: ((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond, hasRest: date.hasRest };
   }
   const [all, sign, days, first = '', minutes, seconds = 0, fraction] = DELIMITED_TIME.exec(text) ?? [];
-  if (all === undefined) return undefined;
+  if (all === undefined || /^e[+-]?\d/i.test(text.slice(all.length))) return undefined;
   const parts =
     days === undefined && minutes === undefined
       ? [first.slice(0, -4), first.slice(-4, -2), first.slice(-2)]

@@ -18,7 +18,7 @@ import { DATE, DATETIME, INTEGER, type SqlType, decimalType, isString } from '#s
 import { asDate, cast, incorrectDate } from '../cast';
 import type { SessionFacts } from '../compile-context';
 import { type Expression, constant, derived, valueIfConstant } from '../expression';
-import { INT } from '../integer-types';
+import { INT, integerType } from '../integer-types';
 import { PRINTED } from '../strings';
 import { canWarn, isParsedAsNumber, warn } from '../warnings';
 import { formatWithPattern, weekOf } from './date-format';
@@ -69,8 +69,8 @@ function ofDate(type: SqlType, compute: (date: DateTime) => Value, allowsZero = 
   });
 }
 
-const part = (read: (date: DateTime) => number, allowsZero = false): SqlFunction =>
-  ofDate(INT, (date) => BigInt(read(date)), allowsZero);
+const part = (digits: number, read: (date: DateTime) => number, allowsZero = false): SqlFunction =>
+  ofDate(integerType(digits), (date) => BigInt(read(date)), allowsZero);
 
 /** The fields of a `TIME`, or of the time of day of a date. The hour can be greater than 23. */
 function timeOf(value: NotNull): (DateTime & { readonly isNegative: boolean }) | undefined {
@@ -237,7 +237,7 @@ const secondsSince1970: SqlFunction = {
   },
 };
 
-const dayOfMonth = part(({ day }) => day, true);
+const dayOfMonth = part(2, ({ day }) => day, true);
 
 export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   NOW: present,
@@ -256,14 +256,14 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   TIME: converting('time'),
   TIMESTAMP: converting('datetime'),
   EXTRACT: extract,
-  YEAR: part(({ year }) => year, true),
-  QUARTER: part(({ month }) => Math.ceil(month / 3), true),
-  MONTH: part(({ month }) => month, true),
+  YEAR: part(4, ({ year }) => year, true),
+  QUARTER: part(1, ({ month }) => Math.ceil(month / 3), true),
+  MONTH: part(2, ({ month }) => month, true),
   DAY: dayOfMonth,
   DAYOFMONTH: dayOfMonth,
-  DAYOFWEEK: part((date) => weekday(date) + 1),
-  WEEKDAY: part((date) => (weekday(date) + 6) % 7),
-  DAYOFYEAR: part((date) => dayNumber(date) - dayNumber({ ...date, month: 1, day: 1 }) + 1),
+  DAYOFWEEK: part(1, (date) => weekday(date) + 1),
+  WEEKDAY: part(1, (date) => (weekday(date) + 6) % 7),
+  DAYOFYEAR: part(3, (date) => dayNumber(date) - dayNumber({ ...date, month: 1, day: 1 }) + 1),
   WEEK: ofDates(INT, [1, 2], (read, value, mode = 0n) => {
     const date = read(value!);
     return date === null ? null : BigInt(weekOf(date, Number(toInteger(mode) & 7n)).week);
@@ -273,11 +273,11 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   SECOND: partOfTime('second'),
   MICROSECOND: partOfTime('microsecond'),
   LAST_DAY: ofDate(DATE, (date) => formatDate({ ...date, day: daysInMonth(date.year, date.month) })),
-  TO_DAYS: part((date) => dayNumber(date) + 719_528),
+  TO_DAYS: part(7, (date) => dayNumber(date) + 719_528),
   DAYNAME: ofDate(PRINTED, (date) => formatWithPattern(date, '%W')),
   MONTHNAME: ofDate(PRINTED, (date) => formatWithPattern(date, '%M')),
   DATE_FORMAT: formatted,
-  DATEDIFF: ofDates(INT, [2, 2], (read, left, right) => {
+  DATEDIFF: ofDates(integerType(7), [2, 2], (read, left, right) => {
     const [first, second] = [read(left!), read(right!)];
     return first === null || second === null ? null : BigInt(dayNumber(first) - dayNumber(second));
   }),

@@ -7,7 +7,7 @@ import type { Value } from '#kit/sql/value';
 
 import { calculation, inRange, numericType } from '../arithmetic';
 import { convertedTo, derived } from '../expression';
-import { INT, integerType, wholeDigitsOf } from '../integer-types';
+import { integerType, wholeDigitsOf } from '../integer-types';
 import { canWarn, checkedNumber, divisionByZero } from '../warnings';
 import { type SqlFunction, strict } from './define-function';
 
@@ -194,7 +194,7 @@ export const NUMBER_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
       });
     },
   },
-  SIGN: strict(['double'], INT, (value) => BigInt(Math.sign(value))),
+  SIGN: strict(['double'], integerType(1), (value) => BigInt(Math.sign(value))),
   CEIL: ceiling,
   CEILING: ceiling,
   FLOOR: floor,

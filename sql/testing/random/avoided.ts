@@ -15,7 +15,7 @@ export interface Operand {
  * The first operand is always a column. `store`, `default` and `alter` put the second operand into it. For `cast`, the
  * second operand is the name of the type.
  */
-export type Use = 'compare' | 'coalesce' | 'cast' | 'store' | 'default' | 'alter';
+export type Use = 'compare' | 'coalesce' | 'union' | 'cast' | 'store' | 'default' | 'alter';
 
 interface Rule {
   readonly reason: string;
@@ -31,7 +31,7 @@ const DATE = /^=?(DATE|TIMESTAMP)/;
 const RULES: readonly Rule[] = [
   {
     reason: 'Stated: a TIME is refused where a date is expected. MariaDB adds the current date.',
-    uses: ['compare', 'coalesce', 'cast', ...STORES],
+    uses: ['compare', 'coalesce', 'union', 'cast', ...STORES],
     pair: [TIME, DATE],
   },
   {
@@ -47,7 +47,63 @@ const RULES: readonly Rule[] = [
   {
     reason: 'Stated: a number of 8 digits or more is no TIME.',
     uses: ['compare', ...STORES],
-    pair: [/^TIME\b/, /^='?-?\d{8}|^(INT|BIGINT|DECIMAL|DOUBLE|FLOAT)/],
+    pair: [/^TIME\b/, /^='?-?(\d{8}|[\d.]+e\d\d)|^(INT|BIGINT|DECIMAL|DOUBLE|FLOAT)/],
+  },
+  {
+    reason:
+      'Stated: COALESCE, MIN and UNION of a BIT give its bytes. MariaDB gives digits or bytes, depending on the plan.',
+    uses: ['coalesce', 'union'],
+    pair: [/^BIT/, /./],
+  },
+  {
+    reason: "MariaDB's UNION pads to BINARY and prints the YEAR 0000 as 0, and its COALESCE does neither.",
+    uses: ['union'],
+    pair: [/^(BINARY|YEAR)/, /./],
+  },
+  {
+    reason: 'MariaDB stores a BIT, YEAR or FLOAT into a VARCHAR with other characters than into a TEXT.',
+    uses: ['store'],
+    pair: [/^(VAR)?(CHAR|BINARY)/, /^(BIT|YEAR|FLOAT)/],
+  },
+  {
+    reason: 'MariaDB converts a BIT to digits for a VARCHAR, and to bytes for a TEXT.',
+    uses: ['alter'],
+    pair: [/^(VAR)?(CHAR|BINARY)/, /^BIT/],
+  },
+  {
+    reason: 'Stated: a DOUBLE whose digits do not fit a short column is an error. MariaDB rounds it.',
+    uses: STORES,
+    pair: [/BINARY\(4/, /^(DOUBLE|FLOAT|=-?[\d.]+e)/],
+  },
+  {
+    reason: 'MariaDB takes the numbers 0 and 0.1 for the zero date in INSERT, but not in ALTER TABLE.',
+    uses: ['alter'],
+    pair: [DATE, /^(DOUBLE|FLOAT|YEAR)/],
+  },
+  {
+    reason: 'Stated: a YEAR or a BIT is a number where a date or a time is expected.',
+    uses: ['compare', 'cast'],
+    pair: [/^(YEAR|BIT)/, /^=?(DATE|TIME)/],
+  },
+  {
+    reason: 'Stated: JSON has the default collation. In MariaDB, it has utf8mb4_bin.',
+    uses: ['compare', 'coalesce', 'union'],
+    pair: [/^JSON/, /CHAR|TEXT|^ENUM|^SET/],
+  },
+  {
+    reason: 'Stated: a default must be valid JSON. MariaDB tests it only when a row gets it.',
+    uses: ['default'],
+    pair: [/^JSON/, /^='(\{a|\[1')/],
+  },
+  {
+    reason: "Stated: bytes that are no text in the column's character set are compared as bytes, or refused.",
+    uses: ['compare', 'coalesce'],
+    pair: [/CHAR|TEXT|^ENUM|^SET|^JSON/, /^=(x'|0x)(..)*[89A-F]|^=0xFFF|^=b'1{8}/],
+  },
+  {
+    reason: 'MariaDB stores a number below the range of BIGINT as the greatest value or as 0, depending on the type.',
+    uses: STORES,
+    pair: [/UNSIGNED|^BIT/, /^='?-\d{19}/],
   },
 ];
 

@@ -14,14 +14,20 @@ type Change = (schema: RandomSchema, table: RandomTable) => Clause;
 export function createTable(schema: RandomSchema): RandomStatement {
   const { random } = schema;
   const columns = random.list(3, 6, () => newColumn(schema));
-  const table: RandomTable = { name: schema.newName('t'), columns, indexes: [], constraints: [] };
+  const table: RandomTable = {
+    name: schema.newName('t'),
+    columns,
+    hasCounter: random.once(3),
+    indexes: [],
+    constraints: [],
+  };
   const parts = [
     ...random.list(0, 3, () => index(schema, table)),
     ...(random.once(4) ? [check(schema, table)] : []),
     ...(schema.tables.length > 0 && random.once(2) ? [foreignKey(schema, table)] : []),
   ];
   const definitions = [
-    `id INT NOT NULL ${random.once(5) ? 'UNIQUE' : 'PRIMARY KEY'}`,
+    `id INT NOT NULL ${table.hasCounter ? 'AUTO_INCREMENT ' : ''}${random.once(5) ? 'UNIQUE' : 'PRIMARY KEY'}`,
     ...table.columns.map((column) => definitionOf(schema, column)),
     ...parts.map(({ sql }) => sql),
   ];
@@ -64,6 +70,7 @@ function index(schema: RandomSchema, table: RandomTable): Clause {
   const columns = new Set(
     random.list(1, 2, () => random.of(table.columns.filter(({ type }) => type.kind !== 'json').concat(ID))),
   );
+  for (const column of columns) column.isInKey = true;
   const parts = [...columns].map(({ name: column, type }) => {
     const hasPrefix = isLong(type) || ((type.kind === 'text' || type.kind === 'binary') && random.once(4));
     return `${column}${hasPrefix ? `(${1 + random.below(3)})` : ''}`;
@@ -75,8 +82,9 @@ function index(schema: RandomSchema, table: RandomTable): Clause {
 function check(schema: RandomSchema, table: RandomTable): Clause {
   const name = schema.newName('k');
   const condition = new RandomExpressions(schema.random, [ID, ...table.columns], []).safeCondition();
+  const alternative = table.hasCounter ? `${schema.random.of(table.columns).name} IS NOT NULL` : 'id < 9';
   return {
-    sql: `CONSTRAINT ${name} CHECK (id < 9 OR ${condition})`,
+    sql: `CONSTRAINT ${name} CHECK (${alternative} OR ${condition})`,
     apply: () => table.constraints.push(`CONSTRAINT ${name}`),
   };
 }
@@ -87,6 +95,7 @@ function foreignKey(schema: RandomSchema, table: RandomTable): Clause {
   if (!tables.includes(table)) table.columns.push({ ...newColumn(schema, ID.type), isNullable: true });
   const name = schema.newName('f');
   const child = table.columns.findLast(({ type }) => type.sql === 'INT') ?? ID;
+  child.isInKey = true;
   const parent = random.of(child === ID ? tables.filter((other) => other !== table) : [...tables, table]);
   const actions = ['DELETE', 'UPDATE'].map(
     (event) => `ON ${event} ${random.of(['CASCADE', 'CASCADE', 'SET NULL', 'RESTRICT', 'NO ACTION'])}`,
@@ -126,7 +135,9 @@ function changeColumn(schema: RandomSchema, table: RandomTable): Clause {
   const type = random.of([old.type, randomType(random, old.type.kind), randomType(random)]);
   if (isAvoided('alter', { sql: old.name, type }, { sql: old.name, type: old.type }))
     return changeColumn(schema, table);
-  const column = { ...newColumn(schema, type), ...(!random.once(3) && { name: old.name }) };
+  // Stated: a key on a TEXT or a BLOB needs a prefix, as in MySQL. MariaDB adds one.
+  if (old.isInKey && isLong(type) && !isLong(old.type)) return changeColumn(schema, table);
+  const column = { ...old, ...newColumn(schema, type), ...(!random.once(3) && { name: old.name }) };
   const start = column.name === old.name ? 'MODIFY' : `CHANGE ${old.name}`;
   const apply = (): unknown => table.columns.splice(table.columns.indexOf(old), 1, column);
   return { sql: `${start} ${definitionOf(schema, column)}${positionIn(schema)}`, apply };
@@ -160,6 +171,7 @@ function dropConstraint({ random }: RandomSchema, { constraints }: RandomTable):
 
 function changePrimaryKey(schema: RandomSchema, table: RandomTable): Clause {
   const column = schema.random.of([ID, ...table.columns.filter(({ type }) => !isLong(type))]);
+  column.isInKey = true;
   const key = column === ID ? 'id' : `${column.name}, id`;
   return { sql: `DROP PRIMARY KEY, ADD PRIMARY KEY (${key}), ADD UNIQUE ${schema.newName('u')} (id)` };
 }

@@ -94,12 +94,11 @@ export class RandomExpressions {
   private mixed(use: 'compare' | 'coalesce', count: number): string[] {
     const { random } = this;
     const first = this.column()!;
-    const others: Operand[] = [];
-    while (others.length < count) {
+    const others = random.list(count, count, (): Operand => {
       const kind = random.once(2) ? first.type!.kind : randomKind(random);
-      const other = (count === 1 && random.once(3) ? this.column() : undefined) ?? { sql: anyLiteral(random, kind) };
-      if (!isAvoided(use, first, other)) others.push(other);
-    }
+      return count === 1 && random.once(3) ? this.column()! : { sql: anyLiteral(random, kind) };
+    });
+    if (others.some((other) => isAvoided(use, first, other))) return this.mixed(use, count);
     return [first, ...others].map(({ sql }) => sql);
   }
 

@@ -2,7 +2,7 @@ import { isAvoided } from './avoided';
 import type { Random } from './random';
 import { RandomExpressions } from './random-expressions';
 import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable } from './random-schema';
-import { KINDS } from './random-values';
+import { KINDS, type Kind } from './random-values';
 
 /** A random `SELECT`. A query with a `LIMIT` also has a total order, so that only one answer is correct. */
 export function randomQuery(schema: RandomSchema): RandomStatement {
@@ -15,7 +15,7 @@ export function columnsOf({ columns }: RandomTable, alias: string): RandomColumn
 }
 
 /** Draws a column of each list, such that the pair is not avoided. */
-function pairOf(random: Random, use: 'compare' | 'coalesce', ...lists: (readonly RandomColumn[])[]): string[] {
+function pairOf(random: Random, use: 'compare' | 'union', ...lists: (readonly RandomColumn[])[]): string[] {
   for (;;) {
     const [a, b] = lists.map((list) => random.of(list)).map(({ name, type }) => ({ sql: name, type }));
     if ((a!.type.kind === b!.type.kind || random.once(4)) && !isAvoided(use, a!, b!)) return [a!.sql, b!.sql];
@@ -24,7 +24,7 @@ function pairOf(random: Random, use: 'compare' | 'coalesce', ...lists: (readonly
 
 function union({ random, tables }: RandomSchema): string {
   const [first, second] = [random.of(tables), random.of(tables)];
-  const [a, b] = pairOf(random, 'coalesce', columnsOf(first, 'a'), columnsOf(second, 'b'));
+  const [a, b] = pairOf(random, 'union', columnsOf(first, 'a'), columnsOf(second, 'b'));
   // SQL leaves open which of several equal texts a UNION keeps. With the ids, only the two sides can be equal.
   return `SELECT a.id, ${a} AS o1 FROM ${first.name} a UNION ${random.of(['', 'ALL '])}SELECT b.id, ${b} FROM ${second.name} b`;
 }
@@ -62,23 +62,26 @@ function plain(random: Random, expressions: RandomExpressions, ids: readonly str
   return `SELECT ${output} ${from} ORDER BY ${keys.join(', ')}${limit}`;
 }
 
-/** SQL leaves open which of several equal texts stands for a group, or is the minimum. So these are not selected. */
-const WITHOUT_COLLATION = KINDS.filter((kind) => kind !== 'text');
+/**
+ * SQL leaves open which of several equal texts stands for a group, or is the minimum. So texts are not
+ * selected. Nor is a BIT, whose type in MariaDB depends on the plan.
+ */
+const SELECTED_KINDS: readonly Kind[] = KINDS.filter((kind) => kind !== 'text' && kind !== 'bit');
 
 function grouped(random: Random, expressions: RandomExpressions, from: string): string {
-  if (random.once(6)) return `SELECT DISTINCT ${expressions.column(WITHOUT_COLLATION)!.sql} AS o0 ${from}`;
+  if (random.once(6)) return `SELECT DISTINCT ${expressions.column(SELECTED_KINDS)!.sql} AS o0 ${from}`;
   const keys = random.list(0, 2, () => expressions.column()!);
   const aggregates = random.list(1, 2, () =>
     random.of<() => string>([
       () => 'COUNT(*)',
       () => `COUNT(${random.of(['', 'DISTINCT '])}${expressions.column()!.sql})`,
-      () => `${random.of(['MIN', 'MAX'])}(${expressions.column(WITHOUT_COLLATION)!.sql})`,
+      () => `${random.of(['MIN', 'MAX'])}(${expressions.column(SELECTED_KINDS)!.sql})`,
       // The sum of doubles depends on the order of the rows.
       () =>
         `${random.of(['SUM', 'AVG'])}(${random.of(['', 'DISTINCT '])}${expressions.simple(['integer', 'decimal'])})`,
     ])(),
   );
-  const shown = keys.filter(({ type }) => type!.kind !== 'text').map(({ sql }) => sql);
+  const shown = keys.filter(({ type }) => SELECTED_KINDS.includes(type!.kind)).map(({ sql }) => sql);
   const output = [...shown, ...aggregates].map((sql, i) => `${sql} AS o${i}`).join(', ');
   if (keys.length === 0) return `SELECT ${output} ${from}`;
   const having = random.once(3) ? ` HAVING COUNT(*) ${random.of(['>', '<', '='])} ${random.below(4)}` : '';

@@ -65,17 +65,20 @@ export async function reset(client: SqlClient, database: string): Promise<void> 
 
 /** The error's code, or the affected rows, or the names and types of the columns and the rows. */
 export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: RandomStatement): Promise<string> {
-  const tags = new Set<Tag>(isOrdered ? ['types'] : ['types', 'sorted']);
+  const tags = new Set<Tag>(isOrdered ? ['types'] : ['types', 'sorted', 'id']);
   const answer = await outputOf(client, { sql: Buffer.from(sql), tags });
   // The affected rows of a definition depend on MariaDB's algorithm.
   if (kind === 'definition' && !isError(answer)) return 'ok';
-  return answer.replace(/^.*/, withoutStatedDifferences);
+  // SQL leaves open whether a duplicate is found in the table itself, or first in a table that a cascade changes.
+  if (isError(answer)) return answer.replace('1761', '1062');
+  return answer.replace(/^.*/, (types) => withoutStatedDifferences(types, sql));
 }
 
 /**
  * JSON has MySQL's type, and MariaDB sends it as a text. A computed string has a fixed length, and MariaDB chooses
- * between VARCHAR and the TEXT types by a derived one.
+ * between VARCHAR and the TEXT types by a derived one. These functions can give a BIGINT for MariaDB's INT.
  */
-function withoutStatedDifferences(types: string): string {
-  return types.replaceAll(': JSON', ': BLOB').replace(/\b(o\d): \w*(STRING|BLOB)/g, '$1: string');
+function withoutStatedDifferences(types: string, sql: string): string {
+  const widened = /SIGNED\)| DIV |CEIL|FLOOR/.test(sql) ? types.replace(/\b(o\d): LONG\b/g, '$1: LONGLONG') : types;
+  return widened.replaceAll(': JSON', ': BLOB').replace(/\b(o\d): \w*(STRING|BLOB)/g, '$1: string');
 }

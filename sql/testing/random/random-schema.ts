@@ -5,6 +5,8 @@ export interface RandomColumn {
   readonly name: string;
   readonly type: RandomType;
   readonly isNullable: boolean;
+  /** Whether a key may have the column. */
+  isInKey?: boolean;
 }
 
 /** What the generator knows of a table or a view. */
@@ -12,6 +14,8 @@ export interface RandomTable {
   name: string;
   /** The columns besides `id`, which every table has. `id` is unique and not NULL, so it gives rows a total order. */
   columns: RandomColumn[];
+  /** Whether `id` has `AUTO_INCREMENT`. */
+  readonly hasCounter: boolean;
   indexes: string[];
   /** Foreign keys and checks, as `DROP` names them: `FOREIGN KEY f1`. */
   constraints: string[];

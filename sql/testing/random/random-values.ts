@@ -27,7 +27,7 @@ const TYPES: Readonly<Record<Kind, readonly string[]>> = {
   bit: items('BIT(4)|BIT(8)|BIT(12)|BIT(64)'),
   text: items('VARCHAR(30)|VARCHAR(30)|VARCHAR(40)|CHAR(30)|TINYTEXT|TEXT|MEDIUMTEXT|LONGTEXT'),
   binary: items('VARBINARY(30)|VARBINARY(4)|BINARY(4)|TINYBLOB|BLOB|MEDIUMBLOB|LONGBLOB'),
-  enum: items("ENUM('b','a','abc')|ENUM('a','b','abc','12')|ENUM('abc','a','b','')"),
+  enum: items("ENUM('b','a','abc')|ENUM('a','b','abc','12')|ENUM('abc','a','b')"),
   set: items("SET('b','a','abc')|SET('a','b','abc','12')"),
   json: ['JSON'],
 };

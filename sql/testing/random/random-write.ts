@@ -33,10 +33,8 @@ function valueFor(random: Random, { name, type, isNullable }: RandomColumn, rari
   if (random.once(isNullable ? 7 : 40)) return 'NULL';
   if (random.once(30)) return 'DEFAULT';
   if (!random.once(rarity)) return ordinaryLiteral(random, type.kind);
-  for (;;) {
-    const sql = anyLiteral(random, random.once(2) ? type.kind : randomKind(random));
-    if (!isAvoided('store', { sql: name, type }, { sql })) return sql;
-  }
+  const sql = anyLiteral(random, random.once(2) ? type.kind : randomKind(random));
+  return isAvoided('store', { sql: name, type }, { sql }) ? ordinaryLiteral(random, type.kind) : sql;
 }
 
 function valuesOf(columns: readonly RandomColumn[], rows: readonly (readonly (string | number)[])[]): string {
@@ -46,15 +44,18 @@ function valuesOf(columns: readonly RandomColumn[], rows: readonly (readonly (st
 
 function insert({ random }: RandomSchema, table: RandomTable): string {
   const columns = table.columns.filter(({ isNullable }) => !random.once(isNullable ? 4 : 20));
-  const rows = random.list(1, random.once(2) ? 3 : 1, () => [
-    1 + random.below(IDS),
+  const generatesIds = table.hasCounter && random.once(2);
+  const rows = random.list(1, 3, () => [
+    generatesIds ? random.of(['NULL', '0']) : 1 + random.below(IDS),
     ...columns.map((column) => valueFor(random, column, 5)),
   ]);
   const into = `INTO ${table.name} ${valuesOf(columns, rows)}`;
   const column = random.of(table.columns);
   const value = random.once(2) ? `VALUES(${column.name})` : valueFor(random, column, 3);
   const upsert = `${into} ON DUPLICATE KEY UPDATE ${column.name} = ${value}`;
-  return random.of([`INSERT ${into}`, `INSERT IGNORE ${into}`, `REPLACE ${into}`, `INSERT ${upsert}`]);
+  // MariaDB's IGNORE skips a row that violates a check only if the statement has several rows.
+  const ignore = rows.length > 1 ? 'IGNORE ' : '';
+  return random.of([`INSERT ${into}`, `INSERT ${ignore}${into}`, `REPLACE ${into}`, `INSERT ${upsert}`]);
 }
 
 /** A column whose values are stored into `target`. */
