@@ -1,4 +1,4 @@
-import { SqlError } from '#kit/sql/errors';
+import { SqlError, unsupported } from '#kit/sql/errors';
 import type { View } from '#kit/sql/schema';
 import { isSameName } from '#sql/catalogue/schema';
 import type { Span } from '#sql/parser/ast';
@@ -31,7 +31,15 @@ export function resolveView({ environment }: Planner, definition: ViewDefinition
   const chosen = columns ?? found.map((column, i) => (isValidName(column.name) ? column.name : `Name_exp_${i + 1}`));
   const twice = chosen.find((column, i) => chosen.findIndex((other) => isSameName(other, column)) < i);
   if (twice !== undefined) throw new SqlError(1060, '42S21', `Duplicate column name '${twice}'`);
-  return { ...definition, query: names.rewrite(query), columns: chosen };
+  const view = { ...definition, query: names.rewrite(query), columns: chosen };
+  try {
+    new QueryPlanner(environment).plan(parseView(view));
+  } catch (error) {
+    // An expression without an alias is named after its text, which the rewriting can have changed.
+    if (!(error instanceof SqlError) || error.code !== 1054) throw error;
+    throw unsupported('this view: give an alias to each expression of its subqueries in FROM');
+  }
+  return view;
 }
 
 /** @throws SqlError 1356 if the view refers to a table or column that no longer exists */
