@@ -102,9 +102,9 @@ function parseOutput(parser: ExpressionParser): OutputNode {
   if (tokens.accept('*')) return { kind: 'all', span: { at: start, end: tokens.lastEnd } };
   const isSymbol = (distance: number, text: string): boolean => isAt(tokens, distance, text);
   if (isSymbol(1, '.') && (isSymbol(2, '*') || (isSymbol(3, '.') && isSymbol(4, '*')))) {
-    const table = isSymbol(2, '*') ? tokens.name() : tokens.tableName().name;
+    const { name: table, ...qualifier } = isSymbol(2, '*') ? { name: tokens.name() } : tokens.tableName();
     tokens.expect('.', '*');
-    return { kind: 'all', table, span: { at: start, end: tokens.lastEnd } };
+    return { kind: 'all', table, ...qualifier, span: { at: start, end: tokens.lastEnd } };
   }
   const expression = parser.expression();
   const isText =
