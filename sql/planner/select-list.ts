@@ -9,6 +9,9 @@ import type { BuiltSources } from './build-sources';
 import type { Planner, ResultColumn } from './planner';
 import { findSource } from './query-source';
 
+/** As in MySQL, a column that is named after its expression has only the start of that text. */
+const NAME_LENGTH_MAX = 255;
+
 /** One column of a select list. */
 export interface Output {
   readonly column: ResultColumn;
@@ -33,7 +36,7 @@ export function outputsOf(
   const column = found ? resultColumn(found) : { isNotNull: isNeverNull(node) };
   // As in MySQL 8, a column of `information_schema` keeps its upper-case name. Migration tools read it by that name.
   const keepsName = built.sources.some((source) => source === found?.source && source.isVirtual === true);
-  const name = alias ?? (keepsName ? found!.column.name : text);
+  const name = alias ?? (keepsName ? found!.column.name : found ? text : text.slice(0, NAME_LENGTH_MAX));
   return [{ column: { ...column, name, type: expression.type }, expression }];
 }
 

@@ -168,7 +168,7 @@ export class SessionState implements SessionFacts, SessionSettings {
 
 /** A user variable holds a number, a text or bytes. A time becomes a text. */
 function storedInVariable({ value, type }: TypedValue): TypedValue {
-  const { declared: _, scale, ...plain } = type;
+  const { declared: _, isJsonPart: __, scale, ...plain } = type;
   if (isTemporal(type)) return { value: value === null ? null : toText(value, type), type: TEXT };
   if (value instanceof Decimal) return { value, type: decimalType(value.scale) };
   return { value, type: type.kind === 'decimal' ? decimalType(scale ?? 0) : plain };
