@@ -45,7 +45,11 @@ export async function update(context: StatementContext, node: UpdateNode): Promi
   const writer = new ForeignKeyWriter(context);
   for (const [i, target] of targets.entries()) affectedRows += await writeAll(context, writer, target, updates[i]!);
   if (failure !== undefined) throw failure;
-  return { affectedRows, matchedRows, info: `Rows matched: ${matchedRows}  Changed: ${affectedRows}  Warnings: 0` };
+  return {
+    affectedRows,
+    matchedRows,
+    info: `Rows matched: ${matchedRows}  Changed: ${affectedRows}  Warnings: ${context.settings.warningCount}`,
+  };
 }
 
 function compileAssignments(
@@ -63,8 +67,12 @@ function compileAssignments(
   };
   const defaultValue = (name: string): Expression => targetOf({ name }).values.defaultValue(name);
   const compileContext = { ...context.planner.context(scope), defaultValue };
-  for (const { column: name, table, value } of assignments) {
-    const target = targetOf({ name, ...(table !== undefined && { table }) });
+  for (const { column: name, table, database, value } of assignments) {
+    const target = targetOf({
+      name,
+      ...(table !== undefined && { table }),
+      ...(database !== undefined && { database }),
+    });
     targets.set(target.source, target);
     const isDefault = value.kind === 'default' && value.column === undefined;
     const compiled = isDefault ? undefined : compile(value, compileContext);

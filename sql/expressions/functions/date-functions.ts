@@ -142,7 +142,7 @@ function now(
 const scaleOfArgument = (operand: Expression | undefined): number =>
   operand === undefined ? 0 : Number(toInteger(valueIfConstant(operand) ?? 0n));
 const present = now(scaleOfArgument, formatDateTime, DATETIME);
-const today = now(() => 0, formatDate, DATE);
+const today: SqlFunction = { ...now(() => 0, formatDate, DATE), count: [0, 0] };
 const timeOfDay = now(scaleOfArgument, (date, scale) => formatDateTime(date, scale).slice(11), {
   kind: 'time',
   scale: 0,
