@@ -22,7 +22,7 @@ import {
   toBinary,
 } from '#sql/values/convert';
 import { ZERO_DATE, formatDate, formatDateTime, parseDateTime, roundFraction } from '#sql/values/dates';
-import { dateOfText, isInMonth, timeOfText } from '#sql/values/parse-temporal';
+import { dateOfText, isInMonth, timeOfNumber, timeOfText } from '#sql/values/parse-temporal';
 import { BINARY, INTEGER, type SqlType, TEXT, isString, isTemporal } from '#sql/values/sql-type';
 
 import { integerRange, valueTypeOf } from './column-type';
@@ -116,9 +116,10 @@ function bitsOf(value: NotNull, from: SqlType): bigint | undefined {
     const bytes = toBinary(value, from);
     return bytes.subarray(0, -8).every((byte) => byte === 0) ? integerOfBytes(bytes) : undefined;
   }
+  if (value instanceof Decimal && value.unscaled < 0n) return undefined;
   const number = toInteger(typeof value === 'number' ? Math.trunc(value) : value, from);
   if (number >= 0n) return number;
-  return value instanceof Decimal || number < -(2n ** 63n) ? undefined : BigInt.asUintN(64, number);
+  return number < -(2n ** 63n) ? undefined : BigInt.asUintN(64, number);
 }
 
 function toStoredDecimal(value: NotNull, from: SqlType, type: ColumnType, place: Place): Decimal {
@@ -170,9 +171,12 @@ function toStoredDate(value: NotNull, from: SqlType, type: ColumnType, place: Pl
 }
 
 function toStoredTime(value: NotNull, from: SqlType, { scale = 0 }: ColumnType, place: Place): string {
-  const parsed = timeOfText(isString(from) || isTemporal(from) ? textToParse(value) : toDecimal(value).toString());
+  const parsed =
+    isString(from) || isTemporal(from)
+      ? timeOfText(textToParse(value))
+      : { value: timeOfNumber(toDecimal(value)), hasRest: false };
   const isDateOnly = isString(from) && /^\s*\d+[-/]\d+[-/]\d+\s*$/.test(textToParse(value));
-  if (parsed === undefined || parsed.hasRest || isDateOnly || Math.abs(parsed.value) >= TIME_MAX_US + 1_000_000)
+  if (parsed?.value === undefined || parsed.hasRest || isDateOnly || Math.abs(parsed.value) >= TIME_MAX_US + 1_000_000)
     misfit(incorrectValue(1292, 'time', printValue(value, from), place), place);
   return toTime(value, scale) ?? formatTime(0, scale);
 }

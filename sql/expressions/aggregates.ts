@@ -6,7 +6,7 @@ import { Decimal } from '#kit/sql/decimal';
 import { INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
-import { numericType, toBits, toWhole } from './arithmetic';
+import { numericType, toWhole } from './arithmetic';
 import type { SessionFacts } from './compile-context';
 import { type Expression, asShown } from './expression';
 import { type OrderedBy, concatenation, distinctKeyOf, isNew, jsonArray, listing } from './list-aggregates';
@@ -135,7 +135,7 @@ const AGGREGATES: Readonly<Record<string, (type: SqlType) => Collected>> = {
 
 /** @param value a value of the type, or the state of another accumulator */
 function bitsOf(value: NotNull, type: SqlType): bigint {
-  return typeof value === 'bigint' ? BigInt.asUintN(64, value) : toBits(toWhole(value, type), type);
+  return BigInt.asUintN(64, toWhole(value, type));
 }
 
 function folded(type: SqlType, first: Value, next: (found: Value, value: NotNull) => Value): Collected {

@@ -1,6 +1,6 @@
 import type { BinaryOperator } from '#sql/parser/ast';
 import { outOfRange } from '#kit/sql/errors';
-import { isMemberType, toDecimal, toDouble, toInteger } from '#sql/values/convert';
+import { isMemberType, textToParse, toDecimal, toDouble, toInteger } from '#sql/values/convert';
 import { type Decimal, power } from '#kit/sql/decimal';
 import {
   DOUBLE,
@@ -18,7 +18,7 @@ import type { Value } from '#kit/sql/value';
 import type { SessionFacts } from './compile-context';
 import { type Expression, convertedTo, derived, truthOf, valueIfConstant } from './expression';
 import { digitsOf, integerType, wholeDigitsOf } from './integer-types';
-import { canWarn, checkedNumber, divisionByZero } from './warnings';
+import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from './warnings';
 
 /** How many more fractional digits a quotient has than its dividend. */
 const DIVISION_DIGITS = 4;
@@ -191,25 +191,40 @@ const BITS: Readonly<Record<string, (left: bigint, right: bigint) => bigint>> = 
   '>>': (left, right) => (right < 64n ? left >> right : 0n),
 };
 
+const [SIGNED_MIN, SIGNED_MAX, UNSIGNED_MAX] = [-(2n ** 63n), 2n ** 63n - 1n, 2n ** 64n - 1n];
+
+function clamped(number: bigint, max: bigint): bigint {
+  return number > max ? max : number < SIGNED_MIN ? SIGNED_MIN : number;
+}
+
 /** Bitwise operations work on unsigned 64-bit integers. A number that does not fit is clamped. */
-export function toBits(value: NotNull, type: SqlType): bigint {
-  const number = typeof value === 'bigint' ? value : toDecimal(value, type).round(0).unscaled;
-  const max = type.kind === 'decimal' || type.kind === 'double' ? 2n ** 63n - 1n : 2n ** 64n - 1n;
-  return BigInt.asUintN(64, number > max ? max : number < -(2n ** 63n) ? -(2n ** 63n) : number);
+function toBits(value: NotNull, type: SqlType): bigint {
+  if (typeof value === 'bigint') return BigInt.asUintN(64, value);
+  return BigInt.asUintN(64, clamped(toDecimal(value, type).round(0).unscaled, UNSIGNED_MAX));
+}
+
+/** MariaDB reads only 32 bits of the distance of a shift. */
+function toDistance(value: NotNull, type: SqlType): bigint {
+  return BigInt.asUintN(32, toWhole(value, type));
 }
 
 function bits(operator: BinaryOperator, left: Expression, right: Expression): Expression {
   const compute = BITS[operator]!;
+  const readRight = operator === '<<' || operator === '>>' ? toDistance : toBits;
   return strict(UNSIGNED, [left, right], (first, second) =>
-    BigInt.asUintN(64, compute(toBits(first, left.type), toBits(second, right.type))),
+    BigInt.asUintN(64, compute(toBits(first, left.type), readRight(second, right.type))),
   );
 }
 
-/** Where a function needs an integer, a number is rounded, but a text is read only up to its point. */
+/**
+ * Where a function needs an integer, a number is rounded, but a text is read only up to its point or its exponent.
+ * The result is clamped to 64 bits.
+ */
 export function toWhole(value: NotNull, type: SqlType): bigint {
-  return isString(type) && typeof value !== 'bigint'
-    ? toDecimal(value, type).truncate(0).unscaled
-    : toInteger(value, type);
+  if (typeof value === 'bigint') return value;
+  if (!isParsedAsNumber(type)) return clamped(toInteger(value, type), isString(type) ? UNSIGNED_MAX : SIGNED_MAX);
+  const [, sign = '', digits = '0'] = /^\s*([+-]?)0*(\d{1,21})/.exec(textToParse(value)) ?? [];
+  return clamped(BigInt(sign + digits), UNSIGNED_MAX);
 }
 
 export function negation(given: Expression, session: SessionFacts): Expression {

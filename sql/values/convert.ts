@@ -8,7 +8,7 @@ import { UTF8MB4, decodeLatin1, decodeOrThrow, printBytes } from './character-se
 import { collationOf } from './collations';
 import { type DateTime, ZERO_DATE, formatDate, formatDateTime } from './dates';
 import { formatDouble, formatFloat } from './format-double';
-import { dateOfNumber, dateOfText, isInMonth, timeOfText } from './parse-temporal';
+import { dateOfNumber, dateOfText, isInMonth, timeOfNumber, timeOfText } from './parse-temporal';
 import { type SqlType, isTemporal } from './sql-type';
 
 type NotNull = Exclude<Value, null>;
@@ -147,8 +147,12 @@ export function toDate(value: NotNull): string | null {
 
 /** @returns `null` if the value is no time. A time beyond the range becomes the nearest one in it */
 export function toTime(value: NotNull, scale: number): string | null {
-  const us = timeOfText(isNumber(value) ? toDecimal(value).toString() : textToParse(value))?.value;
-  if (us === undefined) return null;
+  const us = isNumber(value) ? timeOfNumber(toDecimal(value)) : timeOfText(textToParse(value))?.value;
+  return us === undefined ? null : formatClampedTime(us, scale);
+}
+
+/** Formats microseconds as the nearest time in the range of `TIME`. */
+export function formatClampedTime(us: number, scale: number): string {
   const magnitude = Math.min(Math.abs(us), TIME_MAX_US + 999_999);
   // The digits are cut off first, so that -0.4 seconds do not become -00:00:00.
   return formatTime(Math.sign(us) * (magnitude - (magnitude % 10 ** (6 - scale))), scale);

@@ -80,8 +80,7 @@ export function timeOfText(given: string): Parsed<number> | undefined {
   if (/^(\d{12}|\d{8}T|\d+[-/]\d+[-/]\d|\d+\D\d+\D\d+[ T]+\d)/.test(text)) {
     const date = dateOfText(text);
     if (date === undefined || !isInMonth(date.value)) return undefined;
-    const { hour, minute, second, microsecond } = date.value;
-    return { value: ((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond, hasRest: date.hasRest };
+    return { value: timeOfDay(date.value), hasRest: date.hasRest };
   }
   const [all, sign, days, first = '', minutes, seconds = 0, fraction] = DELIMITED_TIME.exec(text) ?? [];
   if (all === undefined || /^e[+-]?\d/i.test(text.slice(all.length))) return undefined;
@@ -93,4 +92,21 @@ export function timeOfText(given: string): Parsed<number> | undefined {
   if (minute > 59 || second > 59) return undefined;
   const us = ((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecondsOf(fraction);
   return { value: sign === '-' ? -us : us, hasRest: all.length < text.length };
+}
+
+function timeOfDay({ hour, minute, second, microsecond }: DateTime): number {
+  return ((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond;
+}
+
+/**
+ * A number with up to 7 digits is hhhmmss, and one with up to 14 is a date. Any other number is out of range.
+ * @returns microseconds, without a range check; `undefined` if the number is no time
+ */
+export function timeOfNumber(number: Decimal): number | undefined {
+  const whole = number.truncate(0).unscaled;
+  if (whole <= -(10n ** 7n)) return -Infinity;
+  if (whole < 10n ** 7n) return timeOfText(number.toString())?.value;
+  if (whole >= 10n ** 14n) return Infinity;
+  const date = whole < 10_000_101n ? undefined : dateOfNumber(number);
+  return date === undefined ? undefined : timeOfDay(date);
 }

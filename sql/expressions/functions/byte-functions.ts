@@ -5,9 +5,10 @@ import { toHex } from '#kit/bytes';
 import type { Value } from '#kit/sql/value';
 import { coercibilityOf } from '#sql/values/coercibility';
 import { BINARY_COLLATION, type Collation, collationOf } from '#sql/values/collations';
-import { integerOfBytes, textToParse, toBinary, toDecimal, toDouble, toInteger } from '#sql/values/convert';
+import { integerOfBytes, textToParse, toBinary, toDecimal, toDouble } from '#sql/values/convert';
 import { BINARY, INTEGER, type SqlType, isExact } from '#sql/values/sql-type';
 
+import { toWhole } from '../arithmetic';
 import { constant, derived } from '../expression';
 import { INT } from '../integer-types';
 import { PRINTED, offsetAfter, textOfUnits } from '../strings';
@@ -83,7 +84,7 @@ export const BYTE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
       derived(BINARY, operands, (row) => {
         const parts = operands.flatMap(({ evaluate, type }) => {
           const value = evaluate(row);
-          return value === null ? [] : [...bytesOfCode(toInteger(value, type))];
+          return value === null ? [] : [...bytesOfCode(toWhole(value, type))];
         });
         return Uint8Array.from(parts);
       }),

@@ -2,7 +2,7 @@ import { Decimal } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
 import { TIME_MAX_US, formatTime, parseTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
-import { textToParse, toDateParts, toDecimal, toInteger, toText, toTime } from '#sql/values/convert';
+import { formatClampedTime, textToParse, toDateParts, toDecimal, toInteger, toText, toTime } from '#sql/values/convert';
 import {
   type DateTime,
   ZERO_DATE,
@@ -108,7 +108,7 @@ const extract: SqlFunction = {
 };
 
 /** The digits of the fraction of a second that an argument can have. */
-function secondsScale(operand: Expression): number {
+export function secondsScale(operand: Expression): number {
   const { kind, scale } = operand.type;
   if (!isString(operand.type)) return Math.min(6, scale ?? (kind === 'double' ? 6 : 0));
   const value = valueIfConstant(operand);
@@ -165,6 +165,7 @@ function dateStep(sign: 1 | -1): SqlFunction {
               ? 0
               : secondsScale(amount!);
       const type = typeOfStep(date!.type, hasTime, digits);
+      const ownDigits = secondsScale(date!);
       const read = readerOf(session);
       const overflow = (): null =>
         warn(session, new SqlError(1441, '22008', 'Datetime function: datetime field overflow'));
@@ -182,7 +183,7 @@ function dateStep(sign: 1 | -1): SqlFunction {
         if (end === undefined) return overflow();
         const isDate =
           type.kind === 'date' || (type.kind === 'text' && !hasTime && !/:|\d{12}/.test(textToParse(from!)));
-        return isDate ? formatDate(end) : formatDateTime(end, type.scale ?? Math.max(digits, fractionDigits(from!)));
+        return isDate ? formatDate(end) : formatDateTime(end, type.scale ?? Math.max(digits, ownDigits));
       });
       return canWarn(found, session);
     },
@@ -297,7 +298,7 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
       const scale = Math.max(...operands.map(secondsScale));
       return strict(['value', 'value'], { kind: 'time', scale }, (left, right) => {
         const us = microsecondsBetween(right, left);
-        return us === undefined ? null : formatTime(Math.max(-TIME_MAX_US, Math.min(TIME_MAX_US, us)), scale);
+        return us === undefined ? null : formatClampedTime(us, scale);
       }).call(operands, session, name);
     },
   },

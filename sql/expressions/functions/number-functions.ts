@@ -1,15 +1,17 @@
-import { toDecimal, toDouble, toInteger } from '#sql/values/convert';
+import { toDecimal, toDouble } from '#sql/values/convert';
 import { commonType } from '#sql/values/common-type';
-import { DOUBLE, type SqlType, decimalType, isExact, isString, isTemporal } from '#sql/values/sql-type';
+import { DOUBLE, type SqlType, isExact, isString, isTemporal } from '#sql/values/sql-type';
 import { orderOf } from '#sql/values/compare';
 import { outOfRange } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 
 import { calculation, inRange, numericType } from '../arithmetic';
-import { convertedTo, derived } from '../expression';
-import { integerType, wholeDigitsOf } from '../integer-types';
-import { canWarn, checkedNumber, divisionByZero } from '../warnings';
+import { type Expression, convertedTo, derived } from '../expression';
+import { integerType } from '../integer-types';
+import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from '../warnings';
+import { secondsScale } from './date-functions';
 import { type SqlFunction, strict } from './define-function';
+import { ROUNDING_FUNCTIONS } from './rounding';
 
 function ofDouble(compute: (value: number) => number): SqlFunction {
   return strict(['double'], DOUBLE, (value) => {
@@ -18,109 +20,22 @@ function ofDouble(compute: (value: number) => number): SqlFunction {
   });
 }
 
-function typeOfRounded(from: SqlType): SqlType {
-  const type = numericType(from);
-  if (type.kind === 'double') return { ...DOUBLE, scale: 0 };
-  if (type.kind === 'integer') return unchangedInteger(from);
-  const digits = wholeDigitsOf(from) + 1;
-  return digits > 18 && digits !== Infinity ? decimalType(0) : integerType(digits);
-}
-
-/** The type of a function that returns an integer argument as it is. */
-function unchangedInteger(type: SqlType): SqlType {
-  return type.kind === 'integer' && type.declared?.name.endsWith('int') === true ? type : numericType(type);
-}
-
-/** `CEIL` and `FLOOR`. The result is a double for a double, and otherwise an integer if it fits. */
-function rounding(
-  ofDecimal: (value: ReturnType<typeof toDecimal>) => bigint,
-  ofNumber: (value: number) => number,
-): SqlFunction {
-  return {
-    count: [1, 1],
-    call([given], session) {
-      const operand = checkedNumber(given!, DOUBLE, session);
-      const type = numericType(operand.type);
-      const result = typeOfRounded(operand.type);
-      return derived(result, [operand], (row) => {
-        const value = operand.evaluate(row);
-        if (value === null) return null;
-        if (type.kind === 'double') return ofNumber(toDouble(value, operand.type));
-        const whole = ofDecimal(toDecimal(value, operand.type));
-        return result.kind === 'decimal' ? toDecimal(whole) : whole;
-      });
-    },
-  };
-}
-
-/** `ROUND` and `TRUNCATE`. The number of digits can be negative: `ROUND(123, -1)` is 120. */
-function toDigits(method: 'round' | 'truncate', ofNumber: (value: number) => number): SqlFunction {
-  return {
-    count: [1, 2],
-    call([given, digits], session) {
-      const operand = checkedNumber(given!, DOUBLE, session);
-      const from = numericType(operand.type);
-      const operands = digits === undefined ? [operand] : [operand, digits];
-      const constantDigits = digits?.isConstant ? Number(toInteger(digits.evaluate([]) ?? 0n)) : 0;
-      const scale =
-        digits === undefined || digits.isConstant
-          ? Math.max(0, Math.min(constantDigits, from.scale ?? 0))
-          : (from.scale ?? 0);
-      const isFixed = digits === undefined || digits.isConstant;
-      const shown: SqlType = isFixed ? { ...DOUBLE, scale: Math.max(0, Math.min(30, constantDigits)) } : DOUBLE;
-      const type: SqlType =
-        from.kind === 'decimal'
-          ? decimalType(scale)
-          : from.kind === 'double'
-            ? shown
-            : isFixed && constantDigits >= 0
-              ? unchangedInteger(operand.type)
-              : from;
-      return derived(type, operands, (row) => {
-        const [value, by] = [operand.evaluate(row), digits === undefined ? 0n : digits.evaluate(row)];
-        if (value === null || by === null) return null;
-        const count = Math.max(-70, Math.min(30, Number(toInteger(by, digits?.type))));
-        if (from.kind === 'double') return roundDouble(toDouble(value, operand.type), count, ofNumber);
-        const exact = toDecimal(value, operand.type);
-        const found = count >= 0 ? exact[method](Math.min(count, exact.scale)) : toPowerOfTen(exact, -count, method);
-        return from.kind === 'integer' ? found.round(0).unscaled : found;
-      });
-    },
-  };
-}
-
-function toPowerOfTen(
-  value: ReturnType<typeof toDecimal>,
-  zeros: number,
-  method: 'round' | 'truncate',
-): ReturnType<typeof toDecimal> {
-  const factor = 10n ** BigInt(zeros);
-  const shifted = toDecimal(value.unscaled).divide(toDecimal(factor * 10n ** BigInt(value.scale)), 20);
-  return toDecimal(shifted[method](0).unscaled * factor);
-}
-
-function roundDouble(value: number, digits: number, ofNumber: (value: number) => number): number {
-  const factor = 10 ** Math.abs(digits);
-  const found = digits >= 0 ? ofNumber(value * factor) / factor : ofNumber(value / factor) * factor;
-  return Number.isFinite(found) ? found : value;
-}
-
-function roundHalfEven(value: number): number {
-  // Round half to even, like the C function rint, which MySQL uses.
-  const rounded = Math.round(value);
-  return Math.abs(value % 1) === 0.5 && rounded % 2 !== 0 ? rounded - 1 : rounded;
-}
-
 /** `GREATEST` compares a text with a date as a date, and with a number as a number. */
-function typeOfExtreme(types: readonly SqlType[]): SqlType {
-  const dates = types.filter(isTemporal);
-  if (dates.length > 0) {
-    const type = commonType(dates);
-    const scale = types.reduce((max, { kind, scale: own }) => Math.max(max, own ?? (kind === 'double' ? 6 : 0)), 0);
-    return type.kind === 'datetime' || type.kind === 'time' ? { kind: type.kind, scale: Math.min(6, scale) } : type;
+function typeOfExtreme(operands: readonly Expression[]): SqlType {
+  const types = operands.map(({ type }) => type);
+  if (types.some(isTemporal)) {
+    const type = commonType(types.filter(isTemporal));
+    if (type.kind !== 'datetime' && type.kind !== 'time') return type;
+    return { kind: type.kind, scale: operands.reduce((max, operand) => Math.max(max, secondsScale(operand)), 0) };
   }
-  const hasNumber = types.some((type) => isExact(type) || type.kind === 'double');
-  return commonType(hasNumber ? types.map((type) => (isString(type) ? DOUBLE : type)) : types);
+  if (!types.some((type) => isExact(type) || type.kind === 'double')) return commonType(types);
+  const numbers = types.map((type): SqlType => {
+    if (isParsedAsNumber(type)) return DOUBLE;
+    return isString(type) || type.kind === 'null' ? { ...DOUBLE, scale: 0 } : type;
+  });
+  const { declared, ...type } = commonType(numbers);
+  const isWidened = declared?.name === 'float' && numbers.some((number) => number.declared?.name !== 'float');
+  return declared === undefined || isWidened ? type : { ...type, declared };
 }
 
 /** Defines `GREATEST` (sign 1) or `LEAST` (sign -1). */
@@ -128,11 +43,12 @@ function extreme(sign: number): SqlFunction {
   return {
     count: [2, Infinity],
     call(operands) {
-      const type = typeOfExtreme(operands.map((operand) => operand.type));
+      const type = typeOfExtreme(operands);
       // Beside a date, a value that is no date counts as the zero date.
-      const compared: SqlType = isTemporal(type)
-        ? { ...type, kind: type.kind === 'time' ? 'time' : 'datetime', scale: type.scale ?? 0, isForComparison: true }
-        : type;
+      const compared: SqlType =
+        type.kind === 'date' || type.kind === 'datetime'
+          ? { kind: 'datetime', scale: type.scale ?? 0, isForComparison: true }
+          : type;
       const [order, converted] = [
         orderOf(type),
         operands.map((operand) => convertedTo(type, convertedTo(compared, operand))),
@@ -146,16 +62,6 @@ function extreme(sign: number): SqlFunction {
     },
   };
 }
-
-const ceiling = rounding((value) => {
-  const cut = value.truncate(0).unscaled;
-  return value.unscaled > 0n && toDecimal(cut).compare(value) !== 0 ? cut + 1n : cut;
-}, Math.ceil);
-
-const floor = rounding((value) => {
-  const cut = value.truncate(0).unscaled;
-  return value.unscaled < 0n && toDecimal(cut).compare(value) !== 0 ? cut - 1n : cut;
-}, Math.floor);
 
 function finite(value: number, name: string): number {
   if (!Number.isFinite(value)) throw outOfRange('DOUBLE', name);
@@ -195,11 +101,7 @@ export const NUMBER_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     },
   },
   SIGN: strict(['double'], integerType(1), (value) => BigInt(Math.sign(value))),
-  CEIL: ceiling,
-  CEILING: ceiling,
-  FLOOR: floor,
-  ROUND: toDigits('round', roundHalfEven),
-  TRUNCATE: toDigits('truncate', Math.trunc),
+  ...ROUNDING_FUNCTIONS,
   MOD: { count: [2, 2], call: ([left, right], session) => calculation('%', left!, right!, session) },
   POW: power,
   POWER: power,

@@ -1,13 +1,16 @@
 /** Functions of text. Each also works on bytes, and then counts and returns bytes. */
+import { SCALE_MAX } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { DOUBLE, decimalType, isExact, isTemporal } from '#sql/values/sql-type';
 
 import { toWhole } from '../arithmetic';
-import { equalsEach } from '../comparisons';
+import { comparable, equalsEach } from '../comparisons';
 import type { SessionFacts } from '../compile-context';
-import { derived, truthOf } from '../expression';
+import { type Expression, convertedTo, derived, truthOf } from '../expression';
 import { INT } from '../integer-types';
 import {
+  PRINTED,
   type StringForm,
   characterCount,
   folderOf,
@@ -216,6 +219,14 @@ const characterLength = ofStrings(['string'], INT, () => (text) => BigInt(charac
 const upper = changingCase((text) => text.toUpperCase());
 const lower = changingCase((text) => text.toLowerCase());
 
+/** `FIELD` compares all arguments as numbers if one is a number, and otherwise as strings. It knows no dates. */
+function asOneKind(operands: readonly Expression[], session: SessionFacts): readonly Expression[] {
+  const hasDouble = operands.some(({ type }) => type.kind === 'double');
+  if (!hasDouble && !operands.some(({ type }) => isExact(type)))
+    return operands.map((operand) => (isTemporal(operand.type) ? convertedTo(PRINTED, operand) : operand));
+  return operands.map((operand) => comparable(hasDouble ? DOUBLE : decimalType(SCALE_MAX), operand, session));
+}
+
 export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   CHAR_LENGTH: characterLength,
   CHARACTER_LENGTH: characterLength,
@@ -294,7 +305,8 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   FIND_IN_SET: ofStrings(['string', 'string'], INT, findInSet),
   FIELD: {
     count: [2, Infinity],
-    call([operand, ...items], session) {
+    call(operands, session) {
+      const [operand, ...items] = asOneKind(operands, session);
       const tests = equalsEach(operand!, items, 'field', session);
       return derived(INT, tests, (row) => BigInt(tests.findIndex(({ evaluate }) => truthOf(evaluate(row))) + 1));
     },
