@@ -17,7 +17,7 @@ import type { Value } from '#kit/sql/value';
 
 import type { SessionFacts } from './compile-context';
 import { type Expression, convertedTo, derived, truthOf, valueIfConstant } from './expression';
-import { digitsOf, integerType, wholeDigitsOf } from './integer-types';
+import { type ComputedDecimal, digitsOf, integerType, wholeDigitsOf } from './integer-types';
 import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from './warnings';
 
 /** How many more fractional digits a quotient has than its dividend. */
@@ -51,7 +51,7 @@ export function calculation(
 ): Expression {
   const [left, right] = [checkedNumber(first, DOUBLE, session), checkedNumber(second, DOUBLE, session)];
   if (operator in BITS) return bits(operator, left, right);
-  const { type, operandType, compute } = arithmeticOf(operator, left.type, right.type);
+  const { type, operandType, compute } = arithmeticOf(operator, left, right);
   const operands = [convertedTo(operandType, left), convertedTo(operandType, right)];
   if (!['/', 'DIV', '%'].includes(operator)) return strict(type, operands, compute);
   const found = strict(type, operands, (dividend, divisor) => compute(dividend, divisor) ?? divisionByZero(session));
@@ -66,15 +66,15 @@ interface Arithmetic {
   readonly compute: Compute;
 }
 
-function arithmeticOf(operator: BinaryOperator, first: SqlType, second: SqlType): Arithmetic {
-  const [left, right] = [numericType(first), numericType(second)];
+function arithmeticOf(operator: BinaryOperator, first: Expression, second: Expression): Arithmetic {
+  const [left, right] = [numericType(first.type), numericType(second.type)];
   // A remainder has the sign of the dividend. A calculation with a date is signed.
   const hasUnsigned = left.isUnsigned === true || (right.isUnsigned === true && operator !== '%');
-  const isUnsigned = hasUnsigned && (operator === 'DIV' || (!isTemporal(first) && !isTemporal(second)));
+  const isUnsigned = hasUnsigned && (operator === 'DIV' || (!isTemporal(first.type) && !isTemporal(second.type)));
   if (operator === 'DIV')
     return {
       type: integerType(
-        isExact(right) ? wholeDigitsOf(isExact(first) ? first : left) + (right.scale ?? 0) : Infinity,
+        isExact(right) ? wholeDigitsOfOperand(first) + (right.scale ?? 0) : Infinity,
         isUnsigned,
       ),
       operandType: decimalType(0),
@@ -99,7 +99,15 @@ function arithmeticOf(operator: BinaryOperator, first: SqlType, second: SqlType)
   const scales = [left.scale ?? 0, right.scale ?? 0] as const;
   const scale =
     operator === '/' ? scales[0] + DIVISION_DIGITS : operator === '*' ? scales[0] + scales[1] : Math.max(...scales);
-  return { type: decimalType(scale), operandType: decimalType(0), compute: DECIMALS[operator]! };
+  const [a, b] = [wholeDigitsOfOperand(first), wholeDigitsOfOperand(second)];
+  const wholeDigits =
+    operator === '/' ? a + scales[1] : operator === '*' ? a + b : Math.max(a, b) + (operator === '%' ? 0 : 1);
+  const type: ComputedDecimal = { ...decimalType(scale), ...(wholeDigits !== Infinity && { wholeDigits }) };
+  return { type, operandType: decimalType(0), compute: DECIMALS[operator]! };
+}
+
+function wholeDigitsOfOperand(operand: Expression): number {
+  return isExact(operand.type) ? wholeDigitsOf(operand) : digitsOf(numericType(operand.type));
 }
 
 /** A binary operation that returns NULL if either operand is NULL. */

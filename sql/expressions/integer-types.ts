@@ -3,9 +3,14 @@
  * the difference, because some return a `BIGINT` as a string.
  */
 import type { ColumnTypeName } from '#kit/sql/column-type';
+import { Decimal } from '#kit/sql/decimal';
+import { toDecimal } from '#sql/values/convert';
 import { INTEGER, type SqlType, UNSIGNED } from '#sql/values/sql-type';
 
+import { type Expression, valueIfConstant } from './expression';
+
 const INT_DIGITS_MAX = 9;
+const BIGINT_DIGITS = 19;
 const DIGITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
   tinyint: 3,
   smallint: 5,
@@ -37,9 +42,19 @@ export function digitsOf({ kind, declared }: SqlType): number {
   return declared.precision ?? DIGITS[declared.name] ?? Infinity;
 }
 
-/** The most digits before the point that an exact number can have. */
-export function wholeDigitsOf(type: SqlType): number {
-  return type.kind === 'decimal' ? (type.declared?.precision ?? Infinity) - (type.scale ?? 0) : digitsOf(type);
+/** The type of a computed decimal. Its digits before the point decide whether `FLOOR` of it fits an integer. */
+export interface ComputedDecimal extends SqlType {
+  readonly wholeDigits?: number;
+}
+
+/** The most digits before the point that an exact number can have. `Infinity` means that they are not known. */
+export function wholeDigitsOf(operand: Expression): number {
+  const known = valueIfConstant(operand);
+  if (typeof known === 'bigint' || known instanceof Decimal)
+    return `${toDecimal(known).truncate(0).unscaled}`.replace('-', '').length;
+  const type: ComputedDecimal = operand.type;
+  if (type.kind === 'decimal') return type.wholeDigits ?? (type.declared?.precision ?? Infinity) - (type.scale ?? 0);
+  return type.declared?.name === 'bigint' ? BIGINT_DIGITS : digitsOf(type);
 }
 
 /** The type of a condition. JSON prints its values as `true` and `false`. */

@@ -82,6 +82,10 @@ export function timeOfText(given: string): Parsed<number> | undefined {
     if (date === undefined || !isInMonth(date.value)) return undefined;
     return { value: timeOfDay(date.value), hasRest: date.hasRest };
   }
+  return timeOfParts(text);
+}
+
+function timeOfParts(text: string): Parsed<number> | undefined {
   const [all, sign, days, first = '', minutes, seconds = 0, fraction] = DELIMITED_TIME.exec(text) ?? [];
   if (all === undefined || /^e[+-]?\d/i.test(text.slice(all.length))) return undefined;
   const parts =
@@ -99,14 +103,12 @@ function timeOfDay({ hour, minute, second, microsecond }: DateTime): number {
 }
 
 /**
- * A number with up to 7 digits is hhhmmss, and one with up to 14 is a date. Any other number is out of range.
+ * A positive number with 8 to 14 digits is a date. Any other number is hours, followed by mmss.
  * @returns microseconds, without a range check; `undefined` if the number is no time
  */
 export function timeOfNumber(number: Decimal): number | undefined {
   const whole = number.truncate(0).unscaled;
-  if (whole <= -(10n ** 7n)) return -Infinity;
-  if (whole < 10n ** 7n) return timeOfText(number.toString())?.value;
-  if (whole >= 10n ** 14n) return Infinity;
+  if (whole < 10n ** 7n || whole >= 10n ** 14n) return timeOfParts(number.toString())?.value;
   const date = whole < 10_000_101n ? undefined : dateOfNumber(number);
   return date === undefined ? undefined : timeOfDay(date);
 }

@@ -92,8 +92,9 @@ const extract: SqlFunction = {
   count: [2, 2],
   call([unit, operand], session, name) {
     const fields = fieldsOf(toText(unit!.evaluate([])!));
-    if (fields.length === 1) return DATE_FUNCTIONS[fields[0]!]!.call([operand!], session, fields[0]!);
-    return ofDates(fields.includes('MICROSECOND') ? INTEGER : INT, [1, 1], (read, value) => {
+    // Unlike `HOUR()`, `EXTRACT` divides a duration into days and hours, and keeps its sign.
+    if (fields.length === 1 && !/DAY|HOUR|MINUTE|SECOND/.test(fields[0]!)) return DATE_FUNCTIONS[fields[0]!]!.call([operand!], session, fields[0]!);
+    return ofDates(fields.length > 1 && fields.includes('MICROSECOND') ? INTEGER : INT, [1, 1], (read, value) => {
       const isTime = fields[0] !== 'YEAR' && (operand!.type.kind === 'time' || toDateParts(value!) === undefined);
       const time = isTime ? timeOf(value!) : undefined;
       const date =

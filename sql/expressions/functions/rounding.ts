@@ -7,7 +7,7 @@ import { formatDateTime } from '#sql/values/dates';
 import { DOUBLE, type SqlType, decimalType } from '#sql/values/sql-type';
 
 import { numericType, toWhole } from '../arithmetic';
-import { derived, valueIfConstant } from '../expression';
+import { type Expression, derived, valueIfConstant } from '../expression';
 import { digitsOf, integerType, wholeDigitsOf } from '../integer-types';
 import { checkedNumber } from '../warnings';
 import type { SqlFunction } from './define-function';
@@ -72,17 +72,19 @@ function hasSeconds({ kind }: SqlType): boolean {
 }
 
 /** @param digits `undefined` if they differ from row to row */
-function typeOfRounded(from: SqlType, digits: number | undefined, mode: Mode): SqlType {
+function typeOfRounded(operand: Expression, digits: number | undefined, mode: Mode): SqlType {
+  const from = operand.type;
   const scale = Math.max(0, digits ?? from.scale ?? 0);
   if (hasSeconds(from)) return { kind: from.kind, scale: Math.min(6, scale) };
   const type = numericType(from);
   if (type.kind === 'double') return digits === undefined ? DOUBLE : { ...DOUBLE, scale: Math.min(30, scale) };
   if (type.kind === 'decimal') {
     if (mode !== UP && mode !== DOWN) return decimalType(scale);
-    const whole = wholeDigitsOf(from) + 1;
+    const whole = wholeDigitsOf(operand) + 1;
     return whole > 18 && whole !== Infinity ? decimalType(0) : integerType(whole);
   }
-  if (digits !== undefined && digits >= 0) return from.declared?.name.endsWith('int') === true ? from : type;
+  if (mode === TOWARD_ZERO || (digits !== undefined && digits >= 0))
+    return from.declared?.name.endsWith('int') === true ? from : type;
   // Rounding to tens can add a digit, which a BIGINT may not hold.
   return mode === NEAREST && digitsOf(from) > 10 && from.kind === 'integer' ? decimalType(0) : type;
 }
@@ -96,7 +98,7 @@ function rounding(mode: Mode, count: SqlFunction['count']): SqlFunction {
       const countOf = (value: NotNull): number =>
         Math.max(-100, Math.min(SCALE_MAX, Number(toWhole(value, digits?.type ?? DOUBLE))));
       const known = digits === undefined ? 0n : valueIfConstant(digits);
-      const type = typeOfRounded(operand.type, known === undefined ? undefined : countOf(known ?? 0n), mode);
+      const type = typeOfRounded(operand, known === undefined ? undefined : countOf(known ?? 0n), mode);
       return derived(type, digits === undefined ? [operand] : [operand, digits], (row) => {
         const [value, by] = [operand.evaluate(row), digits === undefined ? 0n : digits.evaluate(row)];
         if (value === null || by === null) return null;
