@@ -73,10 +73,7 @@ function arithmeticOf(operator: BinaryOperator, first: Expression, second: Expre
   const isUnsigned = hasUnsigned && (operator === 'DIV' || (!isTemporal(first.type) && !isTemporal(second.type)));
   if (operator === 'DIV')
     return {
-      type: integerType(
-        isExact(right) ? wholeDigitsOfOperand(first) + (right.scale ?? 0) : Infinity,
-        isUnsigned,
-      ),
+      type: integerType(isExact(right) ? wholeDigitsOfOperand(first) + (right.scale ?? 0) : Infinity, isUnsigned),
       operandType: decimalType(0),
       compute: (a, b) => integerQuotient(a as Decimal, b as Decimal, isUnsigned),
     };

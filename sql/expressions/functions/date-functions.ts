@@ -93,7 +93,8 @@ const extract: SqlFunction = {
   call([unit, operand], session, name) {
     const fields = fieldsOf(toText(unit!.evaluate([])!));
     // Unlike `HOUR()`, `EXTRACT` divides a duration into days and hours, and keeps its sign.
-    if (fields.length === 1 && !/DAY|HOUR|MINUTE|SECOND/.test(fields[0]!)) return DATE_FUNCTIONS[fields[0]!]!.call([operand!], session, fields[0]!);
+    if (fields.length === 1 && !/DAY|HOUR|MINUTE|SECOND/.test(fields[0]!))
+      return DATE_FUNCTIONS[fields[0]!]!.call([operand!], session, fields[0]!);
     return ofDates(fields.length > 1 && fields.includes('MICROSECOND') ? INTEGER : INT, [1, 1], (read, value) => {
       const isTime = fields[0] !== 'YEAR' && (operand!.type.kind === 'time' || toDateParts(value!) === undefined);
       const time = isTime ? timeOf(value!) : undefined;
