@@ -2,7 +2,7 @@
 import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { isMemberType, splitNumber, textToParse } from '#sql/values/convert';
-import { type SqlType, TEXT, isString } from '#sql/values/sql-type';
+import { type SqlType, isString } from '#sql/values/sql-type';
 
 import type { SessionFacts } from './compile-context';
 import { type Expression, derived } from './expression';
@@ -34,14 +34,9 @@ export function isParsedAsNumber(type: SqlType): boolean {
   return isString(type) && type.isHexLiteral !== true && !isMemberType(type);
 }
 
-function numberOfJson(json: Value): Value {
-  if (typeof json !== 'string') return json;
-  return json === 'true' ? '1' : splitNumber(json.replace(/^"/, ''))[0] || '0';
-}
-
 /** The same values, with a warning for each text that is no number. */
 export function checkedNumber(operand: Expression, to: SqlType, session: SessionFacts): Expression {
-  if (operand.type.isJsonPart === true) return derived(TEXT, [operand], (row) => numberOfJson(operand.evaluate(row)));
+  if (operand.type.isJsonPart === true) return operand;
   if (!isParsedAsNumber(operand.type) || (session.warn === undefined && session.isStrict !== true)) return operand;
   const check = (value: Value): Value => {
     if (value === null) return null;

@@ -79,6 +79,7 @@ export function splitNumber(text: string): readonly [number: string, rest: strin
 function numberIn(value: string | Uint8Array, type?: SqlType): string {
   if (typeof value !== 'string' && type?.isHexLiteral === true) return `${integerOfBytes(value)}`;
   const text = textToParse(value);
+  if (type?.isJsonPart === true) return text === 'true' ? '1' : splitNumber(text.replace(/^"/, ''))[0] || '0';
   if (type !== undefined && isMemberType(type)) return `${memberNumber(text, type)}`;
   return splitNumber(type !== undefined && isTemporal(type) ? text.replace(/(?!^)[-: ]/g, '') : text)[0] || '0';
 }
