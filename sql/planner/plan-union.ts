@@ -6,6 +6,7 @@ import { Sort } from '#sql/executor/sort';
 import { compile } from '#sql/expressions/compile';
 import { Scope } from '#sql/expressions/scope';
 import type { OrderNode, QueryNode, UnionNode } from '#sql/parser/ast';
+import { Coercibility } from '#sql/values/sql-type';
 import { commonType } from '#sql/values/common-type';
 
 import type { PlannedQuery, Planner, ResultColumn } from './planner';
@@ -45,11 +46,10 @@ function commonColumns(queries: readonly PlannedQuery[]): readonly ResultColumn[
     throw new SqlError(1222, '21000', 'The used SELECT statements have a different number of columns');
   return columns.map(({ name }, i) => {
     const all = queries.map((query) => query.columns[i]!);
-    return {
-      name,
-      type: commonType(all.map(({ type }) => type)),
-      isNotNull: all.every(({ isNotNull }) => isNotNull === true),
-    };
+    const type = commonType(all.map((column) => column.type));
+    if (type.coercibility === Coercibility.NONE)
+      throw new SqlError(1271, 'HY000', "Illegal mix of collations for operation 'UNION'");
+    return { name, type, isNotNull: all.every(({ isNotNull }) => isNotNull === true) };
   });
 }
 

@@ -84,20 +84,25 @@ class Inserter {
     if (node.onDuplicate.length > 0) this.upsert = new Upsert(context, node, table, values, sourceColumns);
     const omitted = this.omittedValues();
     const batch: NewRow[] = [];
+    let skipped: Row | undefined;
     for (const [i, given] of rows.entries()) {
-      let next: NewRow | undefined;
+      let next: NewRow;
       try {
         next = this.newRow(omitted, given, i + 1);
+        const violation = values.violationOf(next.row);
+        skipped = violation && next.row;
+        if (violation !== undefined) this.fail(violation);
       } catch (error) {
         // An error of an earlier row comes first.
         await this.insertAll(batch);
         throw error;
       }
-      if (next === undefined) continue;
+      if (skipped !== undefined) continue;
       if (batch.length === BATCH_ROWS || batch[0]?.needsId === !next.needsId) await this.insertAll(batch.splice(0));
       batch.push(next);
     }
     await this.insertAll(batch);
+    this.lastRow = skipped ?? this.lastRow;
     return this.result(rows.length);
   }
 
@@ -109,14 +114,11 @@ class Inserter {
     return row;
   }
 
-  /** @returns `undefined` if `IGNORE` skips the row */
-  private newRow(omitted: Row, given: readonly Given[], number: number): NewRow | undefined {
+  private newRow(omitted: Row, given: readonly Given[], number: number): NewRow {
     const { automatic, columns, values } = this;
     const row = omitted.slice();
     for (const [i, id] of columns.entries())
       row[id] = id === automatic && (given[i]?.value ?? null) === null ? null : values.stored(id, given[i], number);
-    const violation = values.violationOf(row);
-    if (violation !== undefined) return this.fail(violation);
     const id = automatic === undefined ? undefined : row[automatic];
     // Dump tools set `NO_AUTO_VALUE_ON_ZERO`, so that a row with the id 0 keeps it.
     const needsId = id === null || (id === 0n && !this.context.settings.hasMode('NO_AUTO_VALUE_ON_ZERO'));

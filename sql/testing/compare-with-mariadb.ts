@@ -4,7 +4,7 @@
  *     npm run compare:sql -- [--statements 2000] [--seed 1] [--port TYPEKV] [--mariadb-port PORT] [--no-shrink]
  *
  * Without a port, the program starts that server itself, and TypeKV keeps its data in memory. A running server must be
- * on this machine, and let root in without a password. Its database `typekv_random` is replaced.
+ * on this machine, and let root in without a password. The program creates and drops a database `random_PID`.
  */
 import { parseArgs } from 'node:util';
 
@@ -14,7 +14,7 @@ import { withMariaDb } from './golden/mariadb-server';
 import { withMemoryServer } from './golden/memory-server';
 import { type Step, answerTo, isError, reset, stepsOf } from './random/random-run';
 
-const DATABASE = 'typekv_random';
+const DATABASE = `random_${process.pid}`;
 
 /** TypeKV and MariaDB. */
 type Clients = readonly SqlClient[];
@@ -109,6 +109,7 @@ async function main(): Promise<void> {
       const comparison = new Comparison(clients, !values['no-shrink']);
       try {
         for (let seed = firstSeed; comparison.statements < statements; seed++) await comparison.run(seed);
+        for (const client of clients) await client.query(`DROP DATABASE IF EXISTS ${DATABASE}`);
       } finally {
         for (const client of clients) client.close();
       }

@@ -51,14 +51,14 @@ const RULES: readonly Rule[] = [
   },
   {
     reason:
-      'Stated: COALESCE, MIN and UNION of a BIT give its bytes. MariaDB gives digits or bytes, depending on the plan.',
+      'Stated: COALESCE, MIN and UNION keep the form of a BIT or a YEAR. MariaDB mostly prints a number.',
     uses: ['coalesce', 'union'],
-    pair: [/^BIT/, /./],
+    pair: [/^(BIT|YEAR)/, /./],
   },
   {
-    reason: "MariaDB's UNION pads to BINARY and prints the YEAR 0000 as 0, and its COALESCE does neither.",
+    reason: "MariaDB's UNION pads to BINARY, and prints a FLOAT with more digits. Its COALESCE does neither.",
     uses: ['union'],
-    pair: [/^(BINARY|YEAR)/, /./],
+    pair: [/^(BINARY|FLOAT)/, /./],
   },
   {
     reason: 'MariaDB stores a BIT, YEAR or FLOAT into a VARCHAR with other characters than into a TEXT.',
@@ -103,7 +103,12 @@ const RULES: readonly Rule[] = [
   {
     reason: 'MariaDB stores a number below the range of BIGINT as the greatest value or as 0, depending on the type.',
     uses: STORES,
-    pair: [/UNSIGNED|^BIT/, /^='?-\d{19}/],
+    pair: [/UNSIGNED|^BIT|^SET/, /^='?-\d{19}/],
+  },
+  {
+    reason: 'Stated: a text with only a date is the time 00:00:00.',
+    uses: ['compare', 'cast', ...STORES],
+    pair: [/^=?TIME\b/, /^='\d+-\d+-\d+'/],
   },
 ];
 

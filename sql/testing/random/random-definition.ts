@@ -1,6 +1,6 @@
 import { isAvoided } from './avoided';
 import { RandomExpressions } from './random-expressions';
-import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable } from './random-schema';
+import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable, hasForeignKey } from './random-schema';
 import { COLLATIONS, type RandomType, anyLiteral, ordinaryLiteral, randomType } from './random-values';
 
 /** A part of `CREATE TABLE` or `ALTER TABLE`. */
@@ -137,7 +137,9 @@ function changeColumn(schema: RandomSchema, table: RandomTable): Clause {
     return changeColumn(schema, table);
   // Stated: a key on a TEXT or a BLOB needs a prefix, as in MySQL. MariaDB adds one.
   if (old.isInKey && isLong(type) && !isLong(old.type)) return changeColumn(schema, table);
-  const column = { ...old, ...newColumn(schema, type), ...(!random.once(3) && { name: old.name }) };
+  // MariaDB cannot rename a column of a foreign key while its algorithm copies the table.
+  const keepsName = !random.once(3) || (old.isInKey && hasForeignKey(table));
+  const column = { ...old, ...newColumn(schema, type), ...(keepsName && { name: old.name }) };
   const start = column.name === old.name ? 'MODIFY' : `CHANGE ${old.name}`;
   const apply = (): unknown => table.columns.splice(table.columns.indexOf(old), 1, column);
   return { sql: `${start} ${definitionOf(schema, column)}${positionIn(schema)}`, apply };

@@ -64,9 +64,9 @@ function plain(random: Random, expressions: RandomExpressions, ids: readonly str
 
 /**
  * SQL leaves open which of several equal texts stands for a group, or is the minimum. So texts are not
- * selected. Nor is a BIT, whose type in MariaDB depends on the plan.
+ * selected. Nor is a BIT or a YEAR, whose form in MariaDB depends on the plan.
  */
-const SELECTED_KINDS: readonly Kind[] = KINDS.filter((kind) => kind !== 'text' && kind !== 'bit');
+const SELECTED_KINDS: readonly Kind[] = KINDS.filter((kind) => !['text', 'bit', 'year'].includes(kind));
 
 function grouped(random: Random, expressions: RandomExpressions, from: string): string {
   if (random.once(6)) return `SELECT DISTINCT ${expressions.column(SELECTED_KINDS)!.sql} AS o0 ${from}`;

@@ -6,10 +6,10 @@ import type { Tag } from '#sql/testing/golden/script';
 import { Random } from './random';
 import { createTable, randomDefinition } from './random-definition';
 import { randomQuery } from './random-query';
-import { RandomSchema, type RandomStatement } from './random-schema';
+import { RandomSchema, type RandomStatement, hasForeignKey } from './random-schema';
 import { fill, randomTransactionStatement, randomWrite } from './random-write';
 
-export const STATEMENTS_PER_SEED = 100;
+const STATEMENTS_PER_SEED = 100;
 const TABLES = 3;
 
 /** A statement of the generator, or a query that reads a whole table after such a statement. */
@@ -45,7 +45,7 @@ function changedBy({ sql, table }: RandomStatement, { tables }: RandomSchema): s
     (other) =>
       other === table ||
       sql.startsWith('ROLLBACK') ||
-      (table !== undefined && other.constraints.some((name) => name.startsWith('FOREIGN'))),
+      (table !== undefined && hasForeignKey(other)),
   );
   return changed.map(({ name }) => name);
 }
@@ -76,9 +76,10 @@ export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: Rand
 
 /**
  * JSON has MySQL's type, and MariaDB sends it as a text. A computed string has a fixed length, and MariaDB chooses
- * between VARCHAR and the TEXT types by a derived one. These functions can give a BIGINT for MariaDB's INT.
+ * between VARCHAR and the TEXT types by a derived one. Some functions can give a BIGINT for
+ * MariaDB's INT or DECIMAL.
  */
 function withoutStatedDifferences(types: string, sql: string): string {
-  const widened = /SIGNED\)| DIV |CEIL|FLOOR/.test(sql) ? types.replace(/\b(o\d): LONG\b/g, '$1: LONGLONG') : types;
+  const widened = /SIGNED\)| DIV |CEIL|FLOOR/.test(sql) ? types.replace(/\b(o\d): (LONG|NEWDECIMAL)\b/g, '$1: LONGLONG') : types;
   return widened.replaceAll(': JSON', ': BLOB').replace(/\b(o\d): \w*(STRING|BLOB)/g, '$1: string');
 }

@@ -34,6 +34,10 @@ export interface RandomStatement {
   readonly apply?: () => void;
 }
 
+export function hasForeignKey({ constraints }: RandomTable): boolean {
+  return constraints.some((name) => name.startsWith('FOREIGN'));
+}
+
 /** The tables and views of one run. */
 export class RandomSchema {
   tables: RandomTable[] = [];

@@ -1,7 +1,7 @@
 import { isAvoided } from './avoided';
 import type { Random } from './random';
 import { RandomExpressions } from './random-expressions';
-import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable } from './random-schema';
+import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable, hasForeignKey } from './random-schema';
 import { anyLiteral, ordinaryLiteral, randomKind } from './random-values';
 
 /** Ids are drawn from a small range, so that rows often collide. */
@@ -50,7 +50,8 @@ function insert({ random }: RandomSchema, table: RandomTable): string {
     ...columns.map((column) => valueFor(random, column, 5)),
   ]);
   const into = `INTO ${table.name} ${valuesOf(columns, rows)}`;
-  const column = random.of(table.columns);
+  // MariaDB does not report a missing value of a column that the update names, although it inserts the row.
+  const column = random.of(columns) ?? ID;
   const value = random.once(2) ? `VALUES(${column.name})` : valueFor(random, column, 3);
   const upsert = `${into} ON DUPLICATE KEY UPDATE ${column.name} = ${value}`;
   // MariaDB's IGNORE skips a row that violates a check only if the statement has several rows.
@@ -68,8 +69,10 @@ function sourceFor(random: Random, target: RandomColumn, { columns }: RandomTabl
 
 function insertSelect({ random, tables }: RandomSchema, table: RandomTable): string {
   const [source, column] = [random.of(tables), random.of(table.columns)];
+  // The plan decides whether the query sees what the cascades of a REPLACE do to its table.
+  const verb = random.of(['INSERT', 'INSERT IGNORE', ...(hasForeignKey(source) ? [] : ['REPLACE'])]);
   return (
-    `${random.of(['INSERT', 'INSERT IGNORE', 'REPLACE'])} INTO ${table.name} (id, ${column.name}) ` +
+    `${verb} INTO ${table.name} (id, ${column.name}) ` +
     `SELECT id + ${random.below(IDS)}, ${sourceFor(random, column, source)} FROM ${source.name} ORDER BY id LIMIT 3`
   );
 }

@@ -1,0 +1,41 @@
+/**
+ * A sample of the random comparison that needs no MariaDB: the hashes of MariaDB's answers for a few seeds. After a
+ * change of the generator, `npm run record:random` writes them again.
+ */
+import { createHash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { SqlClient } from '#sql/protocol/sql-client';
+import { withMariaDb } from '#sql/testing/golden/mariadb-server';
+
+import { answerTo, reset, stepsOf } from './random-run';
+
+export const RECORDED_RUNS = join(__dirname, 'recorded-runs.json');
+export const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+
+/** The hash of all statements of a seed and of their answers. */
+export async function hashOfRun(port: number, seed: number): Promise<string> {
+  const client = await SqlClient.connect(port);
+  try {
+    await reset(client, 'recorded');
+    const hash = createHash('sha256');
+    const steps = stepsOf(seed);
+    for (let next = steps.next(); next.done !== true; ) {
+      const answer = await answerTo(client, next.value);
+      hash.update(`${next.value.sql}\n${answer}\n`);
+      next = steps.next(answer);
+    }
+    return hash.digest('hex').slice(0, 16);
+  } finally {
+    client.close();
+  }
+}
+
+async function record(port: number): Promise<void> {
+  const hashes: Record<number, string> = {};
+  for (const seed of SEEDS) hashes[seed] = await hashOfRun(port, seed);
+  writeFileSync(RECORDED_RUNS, `${JSON.stringify(hashes, undefined, 2)}\n`);
+}
+
+if (require.main === module) void withMariaDb(record);
