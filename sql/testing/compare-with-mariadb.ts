@@ -44,7 +44,10 @@ function printDifference(answers: readonly string[]): string {
     const only = lines.filter((line) => !others.includes(line));
     return (only.length > 0 ? only : lines.slice(first < 0 ? own.length : first)).slice(0, 2).join(' ¶ ');
   };
-  return `-- TypeKV  (${own.length} lines): ${shown(own, other)}\n-- MariaDB (${other.length} lines): ${shown(other, own)}`;
+  return [
+    `-- TypeKV  (${own.length} lines): ${shown(own, other)}`,
+    `-- MariaDB (${other.length} lines): ${shown(other, own)}`,
+  ].join('\n');
 }
 
 class Comparison {

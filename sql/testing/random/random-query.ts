@@ -26,7 +26,8 @@ function union({ random, tables }: RandomSchema): string {
   const [first, second] = [random.of(tables), random.of(tables)];
   const [a, b] = pairOf(random, 'union', columnsOf(first, 'a'), columnsOf(second, 'b'));
   // SQL leaves open which of several equal texts a UNION keeps. With the ids, only the two sides can be equal.
-  return `SELECT a.id, ${a} AS o1 FROM ${first.name} a UNION ${random.of(['', 'ALL '])}SELECT b.id, ${b} FROM ${second.name} b`;
+  const all = random.of(['', 'ALL ']);
+  return `SELECT a.id, ${a} AS o1 FROM ${first.name} a UNION ${all}SELECT b.id, ${b} FROM ${second.name} b`;
 }
 
 function select({ random, tables, views }: RandomSchema): string {
