@@ -20,6 +20,8 @@ export function toStoredString(value: NotNull, from: SqlType, type: ColumnType, 
   if (kindOf(type) === 'binary') return fitBytes(toBinary(value, from), type, place);
   if (type.members !== undefined && !isString(from) && !isTemporal(from))
     return membersOfNumber(toDecimal(value, from).truncate(0).unscaled, type, place);
+  // `IGNORE` stores the empty text in an `ENUM`, although it is no member. It can be copied to another `ENUM`.
+  if (value === '' && type.name === 'enum' && from.declared?.name === 'enum') return value;
   const { characterSet } = collationOf(type);
   const given = from.declared?.name === 'bit' ? toBinary(value, from) : value;
   if (type.members !== undefined) {

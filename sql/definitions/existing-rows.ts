@@ -148,8 +148,6 @@ export class TableCopy {
     const [from, to] = [this.old.columns[id], this.copy.columns[id]!];
     if (from === undefined) return typeof to.original === 'string' ? storedValueOf(to.original, to) : null;
     if (keepsValues(from.type, to.type)) return old[id]!;
-    // `IGNORE` stores the empty text in an `ENUM`, although it is no member.
-    if (old[id] === '' && from.type.name === 'enum' && to.type.name === 'enum') return '';
     try {
       const [value, type] = readAs(old[id]!, valueTypeOf(from.type), to.type);
       return toStored(value, type, to.type, { column: to.name, row: this.rows });

@@ -15,6 +15,7 @@ import { withMemoryServer } from './golden/memory-server';
 import { type Step, answerTo, isError, reset, stepsOf } from './random/random-run';
 
 const DATABASE = `random_${process.pid}`;
+const PROGRESS_STATEMENTS = 500;
 
 /** TypeKV and MariaDB. */
 type Clients = readonly SqlClient[];
@@ -71,10 +72,18 @@ class Comparison {
       const [own, other] = await answersTo(this.clients, step);
       this[step.isProbe ? 'probes' : 'statements']++;
       if (isError(other)) this.failed++;
+      if (!step.isProbe && this.statements % PROGRESS_STATEMENTS === 0) console.error(this.summary());
       if (own !== other) return this.report(seed, history, step, [own, other]);
       if (step.kind !== 'query') history.push(step);
       next = steps.next(other);
     }
+  }
+
+  summary(): string {
+    return (
+      `-- ${this.statements} statements (${this.failed} failed in MariaDB), ${this.probes} reads of whole tables: ` +
+      `${this.differences} differences`
+    );
   }
 
   private async report(seed: number, history: readonly Step[], step: Step, answers: string[]): Promise<void> {
@@ -116,12 +125,8 @@ async function main(): Promise<void> {
       } finally {
         for (const client of clients) client.close();
       }
-      const { failed, probes, differences } = comparison;
-      console.log(
-        `${comparison.statements} statements (${failed} failed in MariaDB), ${probes} reads of whole tables: ` +
-          `${differences} differences`,
-      );
-      if (differences > 0) process.exitCode = 1;
+      console.log(comparison.summary());
+      if (comparison.differences > 0) process.exitCode = 1;
     }),
   );
 }

@@ -35,23 +35,12 @@ const RULES: readonly Rule[] = [
     pair: [TIME, DATE],
   },
   {
-    reason: 'Stated: a text that the character set of a column lacks finds nothing. MariaDB reports 1267.',
-    uses: ['compare', 'coalesce'],
-    pair: [/latin1|ascii|utf8mb3/, /^=.*[^ -~]/],
-  },
-  {
     reason: 'Stated: TIMESTAMP has the range of DATETIME.',
     uses: STORES,
     pair: [/^TIMESTAMP/, /^(?!TIMESTAMP|=('|DATE '|TIMESTAMP ')?(20[0-3]\d-|1970-|0000-))/],
   },
   {
-    reason: 'Stated: a number of 8 digits or more is no TIME.',
-    uses: ['compare', ...STORES],
-    pair: [/^TIME\b/, /^='?-?(\d{8}|[\d.]+e\d\d)|^(INT|BIGINT|DECIMAL|DOUBLE|FLOAT)/],
-  },
-  {
-    reason:
-      'Stated: COALESCE, MIN and UNION keep the form of a BIT or a YEAR. MariaDB mostly prints a number.',
+    reason: 'Stated: COALESCE, MIN and UNION keep the form of a BIT or a YEAR. MariaDB mostly prints a number.',
     uses: ['coalesce', 'union'],
     pair: [/^(BIT|YEAR)/, /./],
   },

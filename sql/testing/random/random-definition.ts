@@ -1,6 +1,13 @@
 import { isAvoided } from './avoided';
 import { RandomExpressions } from './random-expressions';
-import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable, hasForeignKey } from './random-schema';
+import {
+  ID,
+  type RandomColumn,
+  type RandomSchema,
+  type RandomStatement,
+  type RandomTable,
+  hasForeignKey,
+} from './random-schema';
 import { COLLATIONS, type RandomType, anyLiteral, ordinaryLiteral, randomType } from './random-values';
 
 /** A part of `CREATE TABLE` or `ALTER TABLE`. */

@@ -42,10 +42,7 @@ function nextStatement(schema: RandomSchema): RandomStatement {
 /** The tables that a statement can have changed, even if it has failed. */
 function changedBy({ sql, table }: RandomStatement, { tables }: RandomSchema): string[] {
   const changed = tables.filter(
-    (other) =>
-      other === table ||
-      sql.startsWith('ROLLBACK') ||
-      (table !== undefined && hasForeignKey(other)),
+    (other) => other === table || sql.startsWith('ROLLBACK') || (table !== undefined && hasForeignKey(other)),
   );
   return changed.map(({ name }) => name);
 }
@@ -80,6 +77,8 @@ export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: Rand
  * MariaDB's INT or DECIMAL.
  */
 function withoutStatedDifferences(types: string, sql: string): string {
-  const widened = /SIGNED\)| DIV |CEIL|FLOOR/.test(sql) ? types.replace(/\b(o\d): (LONG|NEWDECIMAL)\b/g, '$1: LONGLONG') : types;
+  const widened = /SIGNED\)| DIV |CEIL|FLOOR/.test(sql)
+    ? types.replace(/\b(o\d): (LONG|NEWDECIMAL)\b/g, '$1: LONGLONG')
+    : types;
   return widened.replaceAll(': JSON', ': BLOB').replace(/\b(o\d): \w*(STRING|BLOB)/g, '$1: string');
 }

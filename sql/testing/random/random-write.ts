@@ -1,7 +1,14 @@
 import { isAvoided } from './avoided';
 import type { Random } from './random';
 import { RandomExpressions } from './random-expressions';
-import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable, hasForeignKey } from './random-schema';
+import {
+  ID,
+  type RandomColumn,
+  type RandomSchema,
+  type RandomStatement,
+  type RandomTable,
+  hasForeignKey,
+} from './random-schema';
 import { anyLiteral, ordinaryLiteral, randomKind } from './random-values';
 
 /** Ids are drawn from a small range, so that rows often collide. */
@@ -31,7 +38,8 @@ export function randomTransactionStatement({ random }: RandomSchema): RandomStat
 /** @param rarity one of so many values is a boundary value, or has another type */
 function valueFor(random: Random, { name, type, isNullable }: RandomColumn, rarity: number): string {
   if (random.once(isNullable ? 7 : 40)) return 'NULL';
-  if (random.once(30)) return 'DEFAULT';
+  // In MariaDB, an ENUM NOT NULL has its first member as a default in INSERT, but has no default in UPDATE.
+  if (type.kind !== 'enum' && random.once(30)) return 'DEFAULT';
   if (!random.once(rarity)) return ordinaryLiteral(random, type.kind);
   const sql = anyLiteral(random, random.once(2) ? type.kind : randomKind(random));
   return isAvoided('store', { sql: name, type }, { sql }) ? ordinaryLiteral(random, type.kind) : sql;

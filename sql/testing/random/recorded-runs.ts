@@ -21,7 +21,7 @@ export async function hashOfRun(port: number, seed: number): Promise<string> {
     await reset(client, 'recorded');
     const hash = createHash('sha256');
     const steps = stepsOf(seed);
-    for (let next = steps.next(); next.done !== true; ) {
+    for (let next = steps.next(); next.done !== true;) {
       const answer = await answerTo(client, next.value);
       hash.update(`${next.value.sql}\n${answer}\n`);
       next = steps.next(answer);
