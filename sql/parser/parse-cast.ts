@@ -7,6 +7,7 @@ import {
   type Collation,
   collationField,
   collationNamed,
+  collationOf,
   defaultCollationOf,
 } from '#sql/values/collations';
 import { BINARY, DATE, DOUBLE, INTEGER, type SqlType, TEXT, UNSIGNED, decimalType } from '#sql/values/sql-type';
@@ -64,8 +65,13 @@ function checkedDecimal(precision: number, scale: number): SqlType {
 
 /** Without a character set, the type is `TEXT` itself, which stands for the collation of the connection. */
 function parseCharacterSet(tokens: TokenStream, to: (type: SqlType) => ExpressionNode): ExpressionNode {
+  const isBinaryFirst = tokens.accept('BINARY');
   const hasSet = tokens.accept('CHARACTER', 'SET') || tokens.accept('CHARSET');
   const set = hasSet ? characterSetNamed(tokens.take().text) : undefined;
+  if (isBinaryFirst || tokens.accept('BINARY')) {
+    const { name } = set ?? collationOf(tokens.settings).characterSet;
+    return to(name === 'binary' ? BINARY : typeOf(collationNamed(`${name}_bin`)));
+  }
   if (tokens.accept('COLLATE')) return to(typeOf(collationNamed(tokens.take().text, set)));
   return to(set === undefined ? TEXT : typeOf(defaultCollationOf(set)));
 }
