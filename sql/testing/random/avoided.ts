@@ -99,6 +99,11 @@ const RULES: readonly Rule[] = [
     uses: ['compare', 'cast', ...STORES],
     pair: [/^=?TIME\b/, /^='\d+-\d+-\d+'/],
   },
+  {
+    reason: 'Stated: a column refuses bytes that its character set lacks. MariaDB stores any bytes in ascii.',
+    uses: STORES,
+    pair: [/ascii/, /^=(x'|0x|b')|BINARY|BLOB|^BIT/],
+  },
 ];
 
 /** Only the rules for storing depend on the order of the operands. */
