@@ -74,7 +74,7 @@ export function columnsOfQuery(view: Named, columns: readonly ResultColumn[]): r
 }
 
 function columnFields(table: Named, column: Column, position: number, key: string): Fields {
-  const { type, isAutoIncrement, updatesToNow } = column;
+  const { type } = column;
   const kind = kindOf(type);
   const collation = kind === 'text' && type.name !== 'json' ? collationOf(type) : undefined;
   const length = type.name === 'json' ? undefined : characterLength(type);
@@ -96,11 +96,18 @@ function columnFields(table: Named, column: Column, position: number, key: strin
     COLLATION_NAME: collation?.name,
     COLUMN_TYPE: printColumnType(type),
     COLUMN_KEY: key,
-    EXTRA: isAutoIncrement ? 'auto_increment' : updatesToNow ? `on update ${currentTimestamp(column)}` : '',
+    EXTRA: extraOf(column),
     PRIVILEGES: 'select,insert,update,references',
     COLUMN_COMMENT: column.comment ?? '',
     GENERATION_EXPRESSION: '',
   };
+}
+
+/** `DEFAULT_GENERATED` tells a tool that the default is an expression, and not a text. */
+function extraOf(column: Column): string {
+  if (column.isAutoIncrement) return 'auto_increment';
+  const onUpdate = column.updatesToNow ? `on update ${currentTimestamp(column)}` : '';
+  return column.defaultsToNow ? `DEFAULT_GENERATED ${onUpdate}`.trim() : onUpdate;
 }
 
 /** One row for each column of each key. */
