@@ -3,8 +3,8 @@ import { SqlError, unsupported } from '#kit/sql/errors';
 import type { QueryNode, SourceNode } from './ast';
 import type { TokenStream } from './token-stream';
 
-/** Each use is planned by itself, and tables that use each other twice would double the work at each level. */
-const USES_MAX = 256;
+/** Each use is planned by itself, without a pause. The work grows quickly if the tables use each other. */
+const USES_MAX = 64;
 
 interface QueryParser {
   readonly tokens: TokenStream;
