@@ -1,5 +1,5 @@
 /**
- * Goal: the migration tools of Knex, Kysely and Sequelize work, and so do the libraries' queries on the migrated tables.
+ * Goal: the migration tools of Knex, Kysely and Sequelize work, and so do their queries on the migrated tables.
  * Method: each migrates a database of a server in memory up, uses it, and migrates it down.
  */
 import { execFile } from 'node:child_process';

@@ -4,7 +4,7 @@ import type { QueryNode, SourceNode } from './ast';
 import type { TokenStream } from './token-stream';
 
 /** Each use is planned by itself, without a pause. The work grows quickly if the tables use each other. */
-const USES_MAX = 64;
+const USES_MAX = 32;
 
 interface QueryParser {
   readonly tokens: TokenStream;
