@@ -142,6 +142,7 @@ export function between(
     bounds.map(({ type }) => type),
     pairs.types,
   );
+  for (const type of pairs.types) checkRepertoire(shared ?? type, operands, 'between');
   const [first, again] = evaluatedOnce(operand);
   const above = comparedAs(shared ?? pairs.types[0]!, '>=', [first, bounds[0]!], session);
   const below = comparedAs(shared ?? pairs.types[1]!, '<=', [again, bounds[1]!], session);

@@ -13,6 +13,7 @@ import {
   runsBefore,
   truthOf,
 } from './expression';
+import { checkRepertoire } from './strings';
 
 export interface Branch {
   readonly when: Expression;
@@ -26,6 +27,7 @@ function hasLaterSubqueries(operands: readonly Expression[]): boolean {
 /** `CASE`: the value of the first branch whose condition is true. */
 export function chosen(branches: readonly Branch[], otherwise: Expression, session: SessionFacts): Expression {
   const type = commonType([...branches.map(({ then }) => then.type), otherwise.type]);
+  checkRepertoire(type, [...branches.map(({ then }) => then), otherwise], 'case');
   const converted = branches.map(({ when, then }) => ({
     when: asCondition(when, session),
     then: convertedTo(type, then),
@@ -47,6 +49,7 @@ export function chosen(branches: readonly Branch[], otherwise: Expression, sessi
 /** `COALESCE`: the first value that is not NULL. */
 export function firstNotNull(values: readonly Expression[]): Expression {
   const type = commonType(values.map((value) => value.type));
+  checkRepertoire(type, values, 'coalesce');
   const converted = values.map((value) => convertedTo(type, value));
   if (hasLaterSubqueries(converted))
     return runsBefore(type, converted, async (row) => {

@@ -92,7 +92,7 @@ export function isIn(
         others: [],
       });
     const item = types.map((type, at) => {
-      checkRepertoire(type, [operand[at]!, items[i * width + at]!], 'in');
+      checkRepertoire(type, [operand[at]!, items[i * width + at]!], 'in', 1 + items.length / width);
       return comparable(type, items[i * width + at]!, session);
     });
     const values = item.map(valueIfConstant);

@@ -4,7 +4,7 @@
  */
 import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
-import { stringComparisonType, stringTypeOf } from '#sql/values/coercibility';
+import { stringComparisonType, stringTypeOf, illegalMixCode } from '#sql/values/coercibility';
 import { BINARY_COLLATION, type Collation, collationOf } from '#sql/values/collations';
 import { convert, toBinary } from '#sql/values/convert';
 import { BINARY, Coercibility, type SqlType, isString } from '#sql/values/sql-type';
@@ -52,15 +52,16 @@ export function stringForm(operands: readonly Expression[], operation: string, i
   return { type, collation: collationOf(type), read, write: (text) => text };
 }
 
-/** @throws SqlError 1267 if a constant has a character that the character set of the operation does not have */
-export function checkRepertoire(type: SqlType, operands: readonly Expression[], operation: string): void {
+/** @throws SqlError 1267, 1270 or 1271 if a constant has a character that the operation's character set lacks */
+export function checkRepertoire(type: SqlType, operands: readonly Expression[], operation: string, count = operands.length): void {
   if (type.collation === undefined) return;
   const { characterSet } = collationOf(type);
   for (const operand of operands) {
     const value = valueIfConstant(operand);
     if (typeof value !== 'string' || characterSet.indexOfMissing(value) < 0) continue;
+    const code = illegalMixCode(count);
     const mix = `(${type.collation}) and (${collationOf(operand.type).name}) for operation '${operation}'`;
-    throw new SqlError(1267, 'HY000', `Illegal mix of collations ${mix}: ${characterSet.name} cannot hold the text`);
+    throw new SqlError(code, 'HY000', `Illegal mix of collations ${mix}: ${characterSet.name} cannot hold the text`);
   }
 }
 

@@ -102,7 +102,7 @@ class Inserter {
       batch.push(next);
     }
     await this.insertAll(batch);
-    this.lastRow = skipped ?? this.lastRow;
+    if (node.query === undefined) this.lastRow = skipped ?? this.lastRow;
     return this.result(rows.length);
   }
 

@@ -69,11 +69,15 @@ function merge(left: Candidate, right: Candidate, operation: string): Candidate 
   return { collation: collationNamed(`${leftSet.name}_bin`), coercibility: Coercibility.NONE };
 }
 
+export function illegalMixCode(operands: number): number {
+  return operands <= 2 ? 1267 : operands === 3 ? 1270 : 1271;
+}
+
 function illegalMix(candidates: readonly Candidate[], operation: string): SqlError {
   const names = Object.keys(Coercibility);
   const shown = candidates
     .slice(0, 3)
     .map(({ collation, coercibility }) => `(${collation.name},${names[coercibility]})`);
-  const code = candidates.length <= 2 ? 1267 : candidates.length === 3 ? 1270 : 1271;
+  const code = illegalMixCode(candidates.length);
   return new SqlError(code, 'HY000', `Illegal mix of collations ${shown.join(' and ')} for operation '${operation}'`);
 }

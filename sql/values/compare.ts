@@ -6,7 +6,7 @@ import type { Row, Value } from '#kit/sql/value';
 import { stringComparisonType } from './coercibility';
 import { collationOf } from './collations';
 import { compareText } from './compare-text';
-import { convert, isMemberType, memberNumber, needsConversion, rejectTimeAsDate, toDouble } from './convert';
+import { convert, isMemberType, memberNumber, needsConversion, rejectTimeAsDate, splitNumber, toInteger } from './convert';
 import { BINARY, DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, isTemporal } from './sql-type';
 
 /**
@@ -54,10 +54,10 @@ function comparisonOfDoubles(left: SqlType, right: SqlType): SqlType {
  */
 export function yearOfConstant(value: Value, type: SqlType): bigint | undefined {
   if (value === null || isTemporal(type)) return undefined;
-  const number = toDouble(value, type);
-  const isYear2000 = typeof value === 'string' && /^00?$/.test(value);
-  if (!isYear2000 && !(Number.isInteger(number) && number >= 1 && number <= 99)) return undefined;
-  return BigInt(number + (number < 70 ? 2000 : 1900));
+  const year = toInteger(typeof value === 'number' ? Math.trunc(value) : value, type);
+  const isYear2000 = typeof value === 'string' && value.length !== 4 && splitNumber(value)[0] !== '';
+  if (year < 0n || year > 99n || (year === 0n && !isYear2000)) return undefined;
+  return year + (year < 70n ? 2000n : 1900n);
 }
 
 /** Compares two values of the same type, and texts by their code points. Neither is NULL. */

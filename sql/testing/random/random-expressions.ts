@@ -155,7 +155,8 @@ export class RandomExpressions {
     const outer = this.simple(['integer']);
     const not = random.of(['', 'NOT ']);
     return random.of([
-      `${outer} ${not}IN (SELECT ${inner} FROM ${name} s WHERE s.id < ${random.below(20)})`,
+      // If the subquery has a NULL and no match, some plans of MariaDB give 0 instead of NULL.
+      `${outer} ${not}IN (SELECT ${inner} FROM ${name} s WHERE ${inner} < ${random.below(20)})`,
       `${not}EXISTS (SELECT 1 FROM ${name} s WHERE ${inner} = ${outer})`,
       `${outer} < (SELECT ${random.of(['MAX', 'MIN', 'COUNT'])}(${inner}) FROM ${name} s WHERE s.id <> ${outer})`,
     ]);

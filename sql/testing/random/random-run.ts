@@ -66,18 +66,18 @@ export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: Rand
   const answer = await outputOf(client, { sql: Buffer.from(sql), tags });
   // The affected rows of a definition depend on MariaDB's algorithm.
   if (kind === 'definition' && !isError(answer)) return 'ok';
-  // SQL leaves open whether a duplicate is found in the table itself, or first in a table that a cascade changes.
-  if (isError(answer)) return answer.replace('1761', '1062');
+  // A changed id can be a duplicate, and also violate a foreign key. SQL leaves open which error is reported.
+  if (isError(answer)) return /(SET|UPDATE) id = /.test(sql) ? answer.replace(/1451|1761/, '1062') : answer;
   return answer.replace(/^.*/, (types) => withoutStatedDifferences(types, sql));
 }
 
 /**
  * JSON has MySQL's type, and MariaDB sends it as a text. A computed string has a fixed length, and MariaDB chooses
- * between VARCHAR and the TEXT types by a derived one. Some functions can give a BIGINT for
- * MariaDB's INT or DECIMAL.
+ * between VARCHAR and the TEXT types by a derived one. The numbers of some operations have
+ * another width than in MariaDB.
  */
 function withoutStatedDifferences(types: string, sql: string): string {
-  const widened = /SIGNED\)| DIV |CEIL|FLOOR/.test(sql)
+  const widened = /SIGNED\)| DIV |CEIL|FLOOR|\(-/.test(sql)
     ? types.replace(/\b(o\d): (LONG|NEWDECIMAL)\b/g, '$1: LONGLONG')
     : types;
   return widened.replaceAll(': JSON', ': BLOB').replace(/\b(o\d): \w*(STRING|BLOB)/g, '$1: string');
