@@ -53,7 +53,12 @@ export function stringForm(operands: readonly Expression[], operation: string, i
 }
 
 /** @throws SqlError 1267, 1270 or 1271 if a constant has a character that the operation's character set lacks */
-export function checkRepertoire(type: SqlType, operands: readonly Expression[], operation: string, count = operands.length): void {
+export function checkRepertoire(
+  type: SqlType,
+  operands: readonly Expression[],
+  operation: string,
+  count = operands.length,
+): void {
   if (type.collation === undefined) return;
   const { characterSet } = collationOf(type);
   for (const operand of operands) {

@@ -6,7 +6,15 @@ import type { Row, Value } from '#kit/sql/value';
 import { stringComparisonType } from './coercibility';
 import { collationOf } from './collations';
 import { compareText } from './compare-text';
-import { convert, isMemberType, memberNumber, needsConversion, rejectTimeAsDate, splitNumber, toInteger } from './convert';
+import {
+  convert,
+  isMemberType,
+  memberNumber,
+  needsConversion,
+  rejectTimeAsDate,
+  splitNumber,
+  toInteger,
+} from './convert';
 import { BINARY, DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, isTemporal } from './sql-type';
 
 /**

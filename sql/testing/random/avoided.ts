@@ -104,6 +104,11 @@ const RULES: readonly Rule[] = [
     uses: STORES,
     pair: [/ascii/, /^=(x'|0x|b')|BINARY|BLOB|^BIT/],
   },
+  {
+    reason: 'MariaDB compares a BIT with a string as a number, but with its bytes if it uses an index.',
+    uses: ['compare'],
+    pair: [/^BIT/, /^=(_binary|x)?'|CHAR|TEXT|BINARY|BLOB|^JSON/],
+  },
 ];
 
 /** Only the rules for storing depend on the order of the operands. */
