@@ -101,6 +101,12 @@ const TABLES: Readonly<Record<string, InformationTable>> = {
   ...Object.fromEntries(Object.entries(EMPTY_TABLES).map(([name, columns]) => [name, { columns }])),
 };
 
+/**
+ * MySQL 8 returns `SELECT table_name` as `TABLE_NAME`. drizzle-kit and Kysely depend on that for these tables. The
+ * others keep the spelling of the statement, as in MariaDB and in earlier releases.
+ */
+const UPPER_CASE_RESULTS = ['SCHEMATA', 'TABLE_CONSTRAINTS', 'KEY_COLUMN_USAGE'];
+
 /** The tables that each statement has planned. Tools read a table once per user table, in one long `UNION`. */
 const PLANNED = new WeakMap<Planner, Map<InformationTable, PlannedQuery>>();
 
@@ -113,10 +119,8 @@ export function planInformationTable(planner: Planner, name: string, facts: Serv
   if (!planned.has(table)) {
     const columns = words(table.columns);
     const sources = { planner, facts, schema: planner.environment.schema };
-    planned.set(
-      table,
-      planKnownTable({ columns, rows: async () => rowsOf((await table.rows?.(sources)) ?? [], columns) }),
-    );
+    const query = planKnownTable({ columns, rows: async () => rowsOf((await table.rows?.(sources)) ?? [], columns) });
+    planned.set(table, { ...query, keepsNames: UPPER_CASE_RESULTS.includes(name.toUpperCase()) });
   }
   return planned.get(table)!;
 }

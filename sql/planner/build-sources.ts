@@ -91,7 +91,7 @@ export class SourceBuilder {
     const database = planner.databaseOf(name);
     if (node.span !== undefined) planner.names?.table(node, database);
     const virtual = planner.virtualTable(name);
-    if (virtual !== undefined) return this.addQuery(virtual, alias, { isVirtual: true });
+    if (virtual !== undefined) return this.addQuery(virtual, alias, { keepsNames: virtual.keepsNames });
     const view = planner.findView(name);
     if (view !== undefined) return this.addQuery(planner.planView(view), alias, { isView: true });
     const table = tableNamed(this.schema, database, name.name);
@@ -122,7 +122,7 @@ export class SourceBuilder {
     {
       names,
       ...facts
-    }: Pick<QuerySource, 'isView' | 'isVirtual' | 'lateral'> & { readonly names?: readonly string[] | undefined },
+    }: Pick<QuerySource, 'isView' | 'keepsNames' | 'lateral'> & { readonly names?: readonly string[] | undefined },
   ): number {
     if (names !== undefined && names.length !== query.columns.length)
       throw new SqlError(

@@ -36,14 +36,14 @@ export class DerivedTable implements PlanNode {
  * @param offset the position of the query's first column in the rows of the enclosing query
  */
 export function withConditions(
-  { node, filtered }: PlannedQuery,
+  query: PlannedQuery,
   conditions: readonly Expression[],
   offset: number,
   session: SessionFacts,
 ): PlanNode {
   const simple = conditions.filter(({ test }) => test !== undefined);
-  if (filtered === undefined || simple.length === 0) return node;
-  return filtered((outputs) =>
+  if (query.filtered === undefined || simple.length === 0) return query.node;
+  return query.filtered((outputs) =>
     simple.flatMap(({ origin }) => {
       if (origin === undefined) return [];
       const operands = origin.operands.flatMap((operand) => {

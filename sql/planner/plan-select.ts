@@ -39,6 +39,7 @@ export function planSelect(
   const plan = (conditions: readonly Expression[]): PlanNode => operatorsOf({ ...select, where: conditions }, session);
   // Without groups, each row of the result is one row of the sources, so a condition can be tested on either.
   const canFilter = !isGrouped && !node.isDistinct && limit === undefined && select.windows.length === 0;
+  let unfiltered: PlanNode | undefined;
   return {
     scope: built.scope,
     query: {
@@ -48,7 +49,10 @@ export function planSelect(
           ? { ...column, isNotNull: false }
           : column,
       ),
-      node: plan(where),
+      // Lazy, because a derived table may need only `filtered`. Otherwise each level would plan all inner ones again.
+      get node() {
+        return (unfiltered ??= plan(where));
+      },
       ...(canFilter && {
         filtered: (conditionsOn) => plan([...where, ...conditionsOn(outputs.map(({ expression }) => expression))]),
       }),

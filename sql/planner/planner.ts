@@ -23,6 +23,8 @@ export interface ResultColumn {
 export interface PlannedQuery {
   readonly columns: readonly ResultColumn[];
   readonly node: PlanNode;
+  /** Whether a selected column has its own spelling in the result, instead of the spelling in the statement. */
+  readonly keepsNames?: boolean;
   /**
    * Plans the query again with more conditions. Missing if they would change the other rows, as with a limit.
    * @param conditionsOn builds the conditions from the expressions of the columns

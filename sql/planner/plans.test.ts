@@ -1,6 +1,8 @@
 import { MemoryBudget } from '#sql/executor/memory-budget';
 import { type TestSession, testSession } from '#sql/testing/memory-sql';
 
+import { QueryPlanner } from './query-planner';
+
 let session: TestSession;
 
 beforeAll(async () => {
@@ -68,4 +70,19 @@ test('a statement that would keep too many rows in memory is refused', () => {
   const budget = new MemoryBudget(1_000);
   budget.take([[1n, 'x'.repeat(500)]]);
   expect(() => budget.take([[1n, 'x'.repeat(500)]])).toThrow(expect.objectContaining({ code: 1038 }));
+});
+
+test('each of many nested derived tables with conditions is planned once', async () => {
+  let query = 'SELECT * FROM t';
+  for (let i = 0; i < 20; i++) query = `SELECT * FROM (${query}) d WHERE id < ${23 - i}`;
+  const expected = await session.run('SELECT * FROM t WHERE id < 4');
+  const plan = QueryPlanner.prototype.plan;
+  let filtered = 0;
+  const spy = jest.spyOn(QueryPlanner.prototype, 'plan').mockImplementation(function (this: QueryPlanner, ...all) {
+    const planned = plan.apply(this, all);
+    const inner = planned.filtered!;
+    return Object.assign(planned, { filtered: (on: Parameters<typeof inner>[0]) => (filtered++, inner(on)) });
+  });
+  const found = await session.run(query).finally(() => spy.mockRestore());
+  expect([found, filtered]).toEqual([expected, 20]);
 });

@@ -133,14 +133,15 @@ export class QueryPlanner implements Planner {
   private subquery(query: QueryNode, around: Scope): PlannedSubquery {
     this.hasSubqueries = true;
     const { query: planned, scope } = this.planIn(query, around);
+    const { node, columns } = planned;
     const rows = (maxRows: number): ReturnType<PlannedSubquery['rows']> => {
       const execution = this.environment.execution();
-      if (!scope.isCorrelated) return collectRows(planned.node, execution, maxRows);
+      if (!scope.isCorrelated) return collectRows(node, execution, maxRows);
       // The rows of a correlated subquery are dropped before it runs again.
       const memory = execution.memory.temporary();
-      return collectRows(planned.node, { ...withLookupCache(execution), memory }, maxRows);
+      return collectRows(node, { ...withLookupCache(execution), memory }, maxRows);
     };
-    return { columns: planned.columns, scope, rows };
+    return { columns, scope, rows };
   }
 
   /** Splits a condition at its top-level `AND`s, and compiles each part. */

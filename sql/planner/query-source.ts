@@ -13,8 +13,8 @@ export interface QuerySource extends ScopeSource {
   /** Plans a derived table, which can omit rows that fail `conditions`. */
   readonly derived?: (conditions: readonly Expression[]) => PlanNode;
   readonly isView?: boolean;
-  /** Whether the source is a table of `information_schema`. */
-  readonly isVirtual?: boolean;
+  /** See `PlannedQuery`. */
+  readonly keepsNames?: boolean | undefined;
   /** For a `LATERAL` derived table: the scope in which it reads the tables before it, and their bit mask. */
   readonly lateral?: { readonly scope: Scope; readonly uses: number };
   /** The position of the source's first value in the rows of the query. */

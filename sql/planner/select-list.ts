@@ -34,8 +34,7 @@ export function outputsOf(
   const expression = compile(node, context);
   const found = node.kind === 'column' ? built.scope.findOwn(node) : undefined;
   const column = found ? resultColumn(found) : { isNotNull: isNeverNull(node) };
-  // As in MySQL 8, a column of `information_schema` keeps its upper-case name. Migration tools read it by that name.
-  const keepsName = built.sources.some((source) => source === found?.source && source.isVirtual === true);
+  const keepsName = built.sources.some((source) => source === found?.source && source.keepsNames === true);
   const name = alias ?? (keepsName ? found!.column.name : found ? text : text.slice(0, NAME_LENGTH_MAX));
   return [{ column: { ...column, name, type: expression.type }, expression }];
 }
