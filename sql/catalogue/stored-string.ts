@@ -101,6 +101,7 @@ function membersOfNumber(number: bigint, { name, members = [] }: ColumnType, pla
     return member ?? '';
   }
   if (number >> BigInt(members.length) !== 0n) misfit(truncatedAt(place), place);
+  if (number < -(2n ** 63n) || number >= 2n ** 64n) return '';
   return members.filter((_, i) => ((number >> BigInt(i)) & 1n) === 1n).join(',');
 }
 
@@ -114,7 +115,7 @@ function membersOfText(text: string, type: ColumnType, place: Place): string {
     return members.includes(trimmed) ? trimmed : members.find((member) => compare(member, trimmed) === 0);
   });
   if (found.includes(undefined)) {
-    if (/^ *\+?\d{1,20} *$/.test(text)) return membersOfNumber(BigInt(text), type, place);
+    if (/^ *[+-]?\d{1,20} *$/.test(text)) return membersOfNumber(BigInt(text), type, place);
     misfit(truncatedAt(place), place);
   }
   return name === 'enum' ? (found[0] ?? '') : members.filter((member) => found.includes(member)).join(',');

@@ -104,6 +104,10 @@ function toStoredYear(value: NotNull, from: SqlType, place: Place): bigint {
 /** A string is stored as its bytes, so `'1'` is 49. */
 function toStoredBits(value: NotNull, from: SqlType, type: ColumnType, place: Place): bigint {
   const [, max] = integerRange(type);
+  if (value instanceof Decimal && (value.unscaled < 0n || toInteger(value) >= 2n ** 64n)) {
+    misfit(outOfRangeAt(place), place);
+    return value.unscaled < 0n ? 0n : max;
+  }
   const bits = bitsOf(value, from);
   if (bits !== undefined && bits <= max) return bits;
   misfit(place.warn === undefined ? tooLongAt(place) : outOfRangeAt(place), place);
@@ -116,7 +120,6 @@ function bitsOf(value: NotNull, from: SqlType): bigint | undefined {
     const bytes = toBinary(value, from);
     return bytes.subarray(0, -8).every((byte) => byte === 0) ? integerOfBytes(bytes) : undefined;
   }
-  if (value instanceof Decimal && value.unscaled < 0n) return undefined;
   const number = toInteger(typeof value === 'number' ? Math.trunc(value) : value, from);
   if (number >= 0n) return number;
   return number < -(2n ** 63n) ? undefined : BigInt.asUintN(64, number);
