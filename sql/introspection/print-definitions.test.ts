@@ -17,7 +17,7 @@ const CHILD = `CREATE TABLE \`a\`\`b\` (
   UNIQUE KEY \`by_name\` (\`name\`(3),\`size\`) COMMENT 'short',
   KEY \`by_parent\` (\`parent\`),
   CONSTRAINT \`to_parent\` FOREIGN KEY (\`parent\`) REFERENCES \`other\`.\`parent\` (\`id\`) ON DELETE SET NULL,
-  CONSTRAINT \`small\` CHECK (parent < 100)
+  CONSTRAINT \`small\` CHECK (price < 100)
 ) AUTO_INCREMENT=7 DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci COMMENT='children'`;
 
 test('SHOW CREATE prints every part of a definition', () =>

@@ -33,10 +33,10 @@ export function resolveView({ environment }: Planner, definition: ViewDefinition
   if (twice !== undefined) throw new SqlError(1060, '42S21', `Duplicate column name '${twice}'`);
   const view = { ...definition, query: names.rewrite(query), columns: chosen };
   try {
-    new QueryPlanner(environment).plan(parseView(view));
+    new QueryPlanner(environment).planView(view);
   } catch (error) {
     // An expression without an alias is named after its text, which the rewriting can have changed.
-    if (!(error instanceof SqlError) || error.code !== 1054) throw error;
+    if (!(error instanceof SqlError) || error.code !== 1356) throw error;
     throw unsupported('this view: give an alias to each expression of its subqueries in FROM');
   }
   return view;
