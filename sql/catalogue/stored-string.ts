@@ -115,8 +115,20 @@ function membersOfText(text: string, type: ColumnType, place: Place): string {
     return members.includes(trimmed) ? trimmed : members.find((member) => compare(member, trimmed) === 0);
   });
   if (found.includes(undefined)) {
-    if (/^ *[+-]?\d{1,20} *$/.test(text)) return membersOfNumber(BigInt(text), type, place);
+    const number = memberNumberOf(text, type);
+    if (number !== undefined) return membersOfNumber(number, type, place);
     misfit(truncatedAt(place), place);
   }
   return name === 'enum' ? (found[0] ?? '') : members.filter((member) => found.includes(member)).join(',');
+}
+
+/**
+ * MariaDB reads at most 5 characters as the number of an `ENUM` member, and 21 as the bits of a `SET`. The number is
+ * unsigned and has 64 bits, so `'-1'` has all bits set.
+ */
+function memberNumberOf(text: string, { name }: ColumnType): bigint | undefined {
+  const [digits, lengthMax] = name === 'enum' ? [withoutTrailingSpaces(text), 5] : [text, 21];
+  if (digits.length > lengthMax || !/^[ \t-\r]*[+-]?\d+$/.test(digits)) return undefined;
+  const number = BigInt(digits);
+  return (number < 0n ? -number : number) < 2n ** 64n ? BigInt.asUintN(64, number) : undefined;
 }
