@@ -17,7 +17,7 @@ import type { Value } from '#kit/sql/value';
 
 import type { SessionFacts } from './compile-context';
 import { type Expression, convertedTo, derived, truthOf, valueIfConstant } from './expression';
-import { type ComputedDecimal, digitsOf, integerType, wholeDigitsOf } from './integer-types';
+import { type ComputedDecimal, digitsOf, integerType, isUnsignedNumber, wholeDigitsOf } from './integer-types';
 import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from './warnings';
 
 /** How many more fractional digits a quotient has than its dividend. */
@@ -99,7 +99,11 @@ function arithmeticOf(operator: BinaryOperator, first: Expression, second: Expre
   const [a, b] = [wholeDigitsOfOperand(first), wholeDigitsOfOperand(second)];
   const wholeDigits =
     operator === '/' ? a + scales[1] : operator === '*' ? a + b : Math.max(a, b) + (operator === '%' ? 0 : 1);
-  const type: ComputedDecimal = { ...decimalType(scale), ...(wholeDigits !== Infinity && { wholeDigits }) };
+  const type: ComputedDecimal = {
+    ...decimalType(scale),
+    ...(wholeDigits !== Infinity && { wholeDigits }),
+    isUnsigned: operator !== '-' && isUnsignedNumber(first.type) && (operator === '%' || isUnsignedNumber(second.type)),
+  };
   return { type, operandType: decimalType(0), compute: DECIMALS[operator]! };
 }
 

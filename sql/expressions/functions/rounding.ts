@@ -8,7 +8,7 @@ import { DOUBLE, type SqlType, decimalType } from '#sql/values/sql-type';
 
 import { numericType, toWhole } from '../arithmetic';
 import { type Expression, derived, valueIfConstant } from '../expression';
-import { digitsOf, integerType, wholeDigitsOf } from '../integer-types';
+import { digitsOf, integerType, isUnsignedNumber, wholeDigitsOf } from '../integer-types';
 import { checkedNumber } from '../warnings';
 import type { SqlFunction } from './define-function';
 import { addInterval } from './intervals';
@@ -79,9 +79,10 @@ function typeOfRounded(operand: Expression, digits: number | undefined, mode: Mo
   const type = numericType(from);
   if (type.kind === 'double') return digits === undefined ? DOUBLE : { ...DOUBLE, scale: Math.min(30, scale) };
   if (type.kind === 'decimal') {
-    if (mode !== UP && mode !== DOWN) return decimalType(scale);
+    const isUnsigned = isUnsignedNumber(from);
+    if (mode !== UP && mode !== DOWN) return { ...decimalType(scale), isUnsigned };
     const whole = wholeDigitsOf(operand) + 1;
-    return whole > 18 && whole !== Infinity ? decimalType(0) : integerType(whole);
+    return whole > 18 && whole !== Infinity ? { ...decimalType(0), isUnsigned } : integerType(whole, isUnsigned);
   }
   if (mode === TOWARD_ZERO || (digits !== undefined && digits >= 0))
     return from.declared?.name.endsWith('int') === true ? from : type;
