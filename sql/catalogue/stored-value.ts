@@ -209,7 +209,8 @@ export function defaultTextOf(value: Value, from: SqlType, { name, type }: Named
 
 /** Unlike an `INSERT`, a default cannot name members by their number, and a `VARCHAR` must hold its spaces. */
 function isChangedDefault(given: NotNull, stored: NotNull, { name, members }: ColumnType): boolean {
-  if (members !== undefined) return /^ *\+?\d+ *$/.test(textToParse(given)) && !members.includes(textToParse(given).trim());
+  if (members !== undefined)
+    return /^ *\+?\d+ *$/.test(textToParse(given)) && !members.includes(textToParse(given).trim());
   return name === 'varchar' && typeof given === 'string' && given !== stored;
 }
 

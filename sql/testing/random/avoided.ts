@@ -65,6 +65,11 @@ const RULES: readonly Rule[] = [
     pair: [/BINARY\(4/, /^(DOUBLE|FLOAT|=-?[\d.]+e)/],
   },
   {
+    reason: 'Stated: a huge DOUBLE does not fit a BIT(64). MariaDB stores another number.',
+    uses: STORES,
+    pair: [/^BIT\(64/, /^(DOUBLE|FLOAT|=-?[\d.]+e(19|[2-9]\d|\d{3}))/],
+  },
+  {
     reason: 'MariaDB takes the numbers 0 and 0.1 for the zero date in INSERT, but not in ALTER TABLE.',
     uses: ['alter'],
     pair: [DATE, /^(DOUBLE|FLOAT|YEAR)/],
@@ -75,9 +80,9 @@ const RULES: readonly Rule[] = [
     pair: [/^(YEAR|BIT)/, /^=?(DATE|TIME)/],
   },
   {
-    reason: 'Stated: JSON has the default collation. In MariaDB, it has utf8mb4_bin.',
+    reason: 'Stated: JSON has the default collation. In MariaDB, it has utf8mb4_bin until a CONVERT TO changes it.',
     uses: ['compare', 'coalesce', 'union'],
-    pair: [/^JSON/, /CHAR|TEXT|^ENUM|^SET/],
+    pair: [/^JSON/, /CHAR|TEXT|^ENUM|^SET|^JSON/],
   },
   {
     reason: 'Stated: a default must be valid JSON. MariaDB tests it only when a row gets it.',
