@@ -178,6 +178,7 @@ class Inserter {
       this.lastRow = next.row;
       const conflict = await this.writer.tryToWrite(table, { next });
       if (conflict === undefined) break;
+      await this.countDuplicate(next.row);
       if (conflict.index === undefined && table.primaryKey.length === 0) {
         // Imported rows have these numbers. Skip more and more of them.
         skip *= 2n;
@@ -206,6 +207,14 @@ class Inserter {
   private useId(row: Row): Promise<void> | undefined {
     const id = this.automatic === undefined ? null : row[this.automatic];
     return typeof id === 'bigint' ? this.ids.use(id) : undefined;
+  }
+
+  /** In InnoDB, the id of a duplicate row raises the table's counter only in `REPLACE` and `INSERT … SELECT`. */
+  private async countDuplicate(row: Row): Promise<void> {
+    const { automatic, node } = this;
+    const id = automatic === undefined ? null : row[automatic];
+    if (typeof id === 'bigint' && (node.isReplace || node.query !== undefined))
+      await this.context.ids.used(this.table, id);
   }
 
   /** `REPLACE`: deletes the row that is in the way. */
