@@ -17,6 +17,8 @@ const DELIMITED_DATE = new RegExp(
 );
 const COMPACT_DATE = /^(\d{5,14})(?:T(\d{6}))?(?!\d)(?:\.(\d*))?/;
 const DELIMITED_TIME = /^(-?)(?:(\d+) +(?=\d))?(\d+)(?::(\d+)(?::(\d+))?)?(?:\.(\d*))?/;
+/** A text with more days or hours is no time. Smaller ones are only out of range. */
+const TIME_PART_MAX = 2 ** 32 - 2;
 
 /**
  * @returns `undefined` if the text does not begin with a date. Each month has 31 days here, because a comparison allows
@@ -77,12 +79,14 @@ export function dateOfNumber(number: Decimal): DateTime | undefined {
  */
 export function timeOfText(given: string): Parsed<number> | undefined {
   const text = given.trim();
-  if (/^(\d{12}|\d{8}T|\d+[-/]\d+[-/]\d|\d+\D\d+\D\d+[ T]+\d)/.test(text)) {
+  if (/^(-?\d{12}|\d{8}T|\d+[-/]\d+[-/]\d|\d+\D\d+\D\d+[ T]+\d)/.test(text)) {
     const date = dateOfText(text);
     if (date === undefined || !isInMonth(date.value)) return undefined;
     return { value: timeOfDay(date.value), hasRest: date.hasRest };
   }
-  return timeOfParts(text);
+  const [, , days = 0, first, minutes] = DELIMITED_TIME.exec(text) ?? [];
+  const isTooLarge = Number(days) > TIME_PART_MAX || (minutes !== undefined && Number(first) > TIME_PART_MAX);
+  return isTooLarge ? undefined : timeOfParts(text);
 }
 
 function timeOfParts(text: string): Parsed<number> | undefined {
