@@ -1,3 +1,5 @@
+import { dateOfText, isInMonth } from '#sql/values/parse-temporal';
+
 import { type Operand, isAvoided } from './avoided';
 import type { Random } from './random';
 import { ID, type RandomColumn, type RandomTable } from './random-schema';
@@ -5,6 +7,18 @@ import { DATES, KINDS, type Kind, NUMBERS, anyLiteral, ordinaryLiteral, randomKi
 
 const OPERATORS = ['=', '=', '<>', '<', '<=', '>', '>=', '<=>'];
 const CASTS = ['SIGNED', 'UNSIGNED', 'DECIMAL(20,2)', 'DOUBLE', 'CHAR', 'BINARY', 'DATE', 'DATETIME(3)', 'TIME'];
+
+/**
+ * Whether a literal is a string that is not written as a date or a time of this kind. In an `IN` list, MariaDB reads it
+ * as the zero value, but skips it if it uses an index.
+ */
+function isMalformed(kind: Kind, literal: string): boolean {
+  if (!/^(_binary|x|b)?'|^0x/.test(literal)) return false;
+  if (kind === 'time') return !/^'-?(\d )?\d+:[0-5]\d/.test(literal);
+  if (kind !== 'date' && kind !== 'datetime') return false;
+  const date = dateOfText(literal.slice(1, -1));
+  return date === undefined || date.hasRest || !isInMonth(date.value) || !literal.includes('-');
+}
 
 /** Random expressions over the columns of a statement. */
 export class RandomExpressions {
@@ -110,7 +124,9 @@ export class RandomExpressions {
     const not = random.of(['', '', 'NOT ']);
     if (!random.once(3)) return this.mixed('compare', 1).join(` ${random.of(OPERATORS)} `);
     const [column, a, b] = this.mixed('compare', 2);
-    return random.once(2) ? `${column} ${not}IN (${a}, ${b})` : `${column} ${not}BETWEEN ${a} AND ${b}`;
+    const { kind } = this.columns.find(({ name }) => name === column)!.type;
+    const isList = random.once(2) && !isMalformed(kind, a!) && !isMalformed(kind, b!);
+    return isList ? `${column} ${not}IN (${a}, ${b})` : `${column} ${not}BETWEEN ${a} AND ${b}`;
   }
 
   /** A condition that cannot fail: it compares a column with ordinary values of its kind. */
