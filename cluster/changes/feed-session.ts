@@ -15,6 +15,9 @@ export interface ChangesPage {
 /** The maximum size of the keys and values in one page, in bytes. A larger change gets a page of its own. */
 const PAGE_BYTES = 4 * 1024 * 1024;
 
+/** The maximum number of changes in one page. Deletes have no values, so `PAGE_BYTES` alone would allow millions. */
+const PAGE_CHANGES = 16_384;
+
 /**
  * A store's state for one reader of one region's feed. It buffers changes until the reader acknowledges them, because
  * the reader repeats its request if a response is lost. A request acknowledges all changes before its position.
@@ -80,7 +83,7 @@ export class FeedSession {
 function endOfPage(changes: readonly Change[]): number {
   let bytes = 0;
   const end = changes.findIndex(
-    ({ key, value }, i) => (bytes += key.length + (value?.length ?? 0)) > PAGE_BYTES && i > 0,
+    ({ key, value }, i) => i === PAGE_CHANGES || ((bytes += key.length + (value?.length ?? 0)) > PAGE_BYTES && i > 0),
   );
   return end < 0 ? changes.length : end;
 }

@@ -90,7 +90,7 @@ export class RegionChanges {
       });
       if (reply.kind !== 'answered') return undefined;
       const { response } = reply;
-      changes.push(...response.changes.map(decodeChange));
+      for (const change of response.changes) changes.push(decodeChange(change));
       if (response.hasMore) from = afterChange(changes.at(-1)!);
       else {
         this.merger.add(range!, { changes, resolved: response.resolvedVersion });

@@ -50,7 +50,11 @@ export class RegionFeeds {
   session(name: string, request: FeedRequest): FeedSession {
     for (const [other, { follower }] of this.open) if (follower()?.isLost === true) this.open.delete(other);
     const known = this.open.get(name);
-    if (known?.session.canContinue(request.from) === true) return known.session;
+    if (known?.session.canContinue(request.from) === true) {
+      // The first scan of a region can outlast many requests. If its subscription expired, it would begin again.
+      known.follower()?.renew();
+      return known.session;
+    }
     this.forget(name);
     const opened = this.start(request);
     this.open.set(name, opened);

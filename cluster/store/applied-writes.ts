@@ -45,6 +45,11 @@ export class WriteFollower {
     return batches;
   }
 
+  /** Keeps the subscription for a subscriber that is still busy with earlier data. */
+  renew(): void {
+    this.ticks = 0;
+  }
+
   get isLost(): boolean {
     return this.batches === undefined;
   }

@@ -30,6 +30,7 @@ import type {
 } from '#kit/wire/kvrpc';
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
+import { boundedScan } from './bounded-scan';
 import { kvCheckSecondaryLocks } from './check-secondary-locks';
 import { checkStart, checkedCommit, checkedResolveLock } from './check-timestamps';
 import { kvGC } from './collect-garbage';
@@ -249,9 +250,16 @@ async function get(store: MvccStore, request: GetRequest, { barrier }: RequestEn
   return kvGet(store, request);
 }
 
-async function scan(store: MvccStore, request: ScanRequest, { barrier }: RequestEnvironment): Promise<ScanResponse> {
+async function scan(
+  whole: MvccStore,
+  request: ScanRequest,
+  { barrier, storage }: RequestEnvironment,
+): Promise<ScanResponse> {
   await barrier.pass();
-  return kvScan(request.endKey === undefined ? store : endingBefore(request.endKey, store), request);
+  const store = request.endKey === undefined ? whole : endingBefore(request.endKey, whole);
+  // A client that does not ask for a resumable scan takes a short page for the end of the region.
+  const isBounded = request.isResumable === true && storage.profile === 'production';
+  return isBounded ? boundedScan(store, request) : kvScan(store, request);
 }
 
 /**

@@ -62,7 +62,8 @@ export class SnapshotReads {
 
   /**
    * Reads at most `maxEntries` entries from the first region of the range. If the range has no end, the result can
-   * include keys with another key prefix.
+   * include keys with another key prefix. A store that meets many deleted keys stops early, so only `after` tells
+   * whether more entries can follow.
    */
   scan(range: KeyRange & { readonly start: Uint8Array }, maxEntries: number): Promise<StoredEntries> {
     return this.entryLimit.fit(maxEntries, (limit) => this.scanOnce(range, limit));
@@ -81,6 +82,7 @@ export class SnapshotReads {
         startKey,
         limit,
         version,
+        isResumable: true,
         ...(endKey && { endKey }),
       }));
       if (reply.kind !== 'answered') throw new Unavailable('a region of the scan does not answer');
@@ -90,7 +92,7 @@ export class SnapshotReads {
     });
     const entries = response!.pairs;
     if (entries.length === limit) return { entries, after: nextUserKey(entries.at(-1)!.key) };
-    return { entries, after: firstKeyAfter({ endKey: regionEnd }) };
+    return { entries, after: response!.resumeKey ?? firstKeyAfter({ endKey: regionEnd }) };
   }
 
   /**

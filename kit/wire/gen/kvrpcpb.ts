@@ -152,13 +152,19 @@ export interface ScanRequest {
   limit: number;
   version: bigint;
   /** The host ends the scan before this key. Missing: at the end of the region. */
-  endKey?: Uint8Array | undefined;
+  endKey?:
+    | Uint8Array
+    | undefined;
+  /** The client reads `ScanResponse.resume_key`, so the host may end the scan early to bound its work. */
+  isResumable?: boolean | undefined;
 }
 
 /** A pair whose key is locked carries the error instead of the value. */
 export interface ScanResponse {
   regionError?: Error | undefined;
   pairs: KvPair[];
+  /** Set by the host if it has ended a resumable scan early: the keys from this one on were not read. `pairs` may be empty. */
+  resumeKey?: Uint8Array | undefined;
 }
 
 /** Rolls these keys back, and leaves a mark so that a late prewrite of the same transaction fails. */
@@ -1696,7 +1702,14 @@ export const CommitResponse: MessageFns<CommitResponse> = {
 };
 
 function createBaseScanRequest(): ScanRequest {
-  return { context: undefined, startKey: new Uint8Array(0), limit: 0, version: 0n, endKey: undefined };
+  return {
+    context: undefined,
+    startKey: new Uint8Array(0),
+    limit: 0,
+    version: 0n,
+    endKey: undefined,
+    isResumable: undefined,
+  };
 }
 
 export const ScanRequest: MessageFns<ScanRequest> = {
@@ -1718,6 +1731,9 @@ export const ScanRequest: MessageFns<ScanRequest> = {
     }
     if (message.endKey !== undefined) {
       writer.uint32(58).bytes(message.endKey);
+    }
+    if (message.isResumable !== undefined) {
+      writer.uint32(128).bool(message.isResumable);
     }
     return writer;
   },
@@ -1775,6 +1791,14 @@ export const ScanRequest: MessageFns<ScanRequest> = {
             message.endKey = reader.bytes();
             continue;
           }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.isResumable = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1799,12 +1823,13 @@ export const ScanRequest: MessageFns<ScanRequest> = {
     message.limit = object.limit ?? 0;
     message.version = (object.version !== undefined && object.version !== null) ? BigInt(object.version) : 0n;
     message.endKey = object.endKey ?? undefined;
+    message.isResumable = object.isResumable ?? undefined;
     return message;
   },
 };
 
 function createBaseScanResponse(): ScanResponse {
-  return { regionError: undefined, pairs: [] };
+  return { regionError: undefined, pairs: [], resumeKey: undefined };
 }
 
 export const ScanResponse: MessageFns<ScanResponse> = {
@@ -1814,6 +1839,9 @@ export const ScanResponse: MessageFns<ScanResponse> = {
     }
     for (const v of message.pairs) {
       KvPair.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.resumeKey !== undefined) {
+      writer.uint32(130).bytes(message.resumeKey);
     }
     return writer;
   },
@@ -1847,6 +1875,14 @@ export const ScanResponse: MessageFns<ScanResponse> = {
             message.pairs.push(KvPair.decode(reader, reader.uint32()));
             continue;
           }
+          case 16: {
+            if (tag !== 130) {
+              break;
+            }
+
+            message.resumeKey = reader.bytes();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1868,6 +1904,7 @@ export const ScanResponse: MessageFns<ScanResponse> = {
       ? Error.fromPartial(object.regionError)
       : undefined;
     message.pairs = object.pairs?.map((e) => KvPair.fromPartial(e)) || [];
+    message.resumeKey = object.resumeKey ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,79 @@
+import { kvScan } from '#labs/lab4c/scan';
+import { compareBytes } from '#kit/bytes';
+import type { EngineIterator, EngineSnapshot, IteratorRange } from '#kit/engine';
+import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';
+import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
+import type { StorageReader } from '#kit/storage';
+import type { ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
+
+/** The number of write records after which a scan stops at the next key. A scan reads about two for each key. */
+const RECORDS_MAX = 4_096;
+
+/**
+ * Runs `kvScan` with bounded work. `request.limit` counts only live keys, and any number of deleted keys can lie
+ * between two of them. A request that crossed them all could time out in every attempt.
+ * @returns a response with a `resumeKey` if the scan has stopped before its limit and before the end of its range
+ */
+export function boundedScan(store: MvccStore, request: ScanRequest): Promise<ScanResponse> {
+  const budget = new ScanBudget(request.startKey);
+  const metered: MvccStore = {
+    read: (version, run) =>
+      store.read(version, (transaction) => run({ ...transaction, reader: budget.meter(transaction.reader) })),
+    update: (version, keys, run) => store.update(version, keys, run),
+  };
+  return kvScan(metered, request).then((response) => {
+    const { resumeKey } = budget;
+    if (resumeKey === undefined) return response;
+    // The handler may have seen later keys before the budget ran out, but not all of their records.
+    const pairs = response.pairs.filter(({ key }) => compareBytes(key, resumeKey) < 0);
+    return { ...response, pairs, ...(pairs.length < request.limit && { resumeKey }) };
+  });
+}
+
+/**
+ * Counts the write records that a scan reads. When the budget runs out, the region appears to end after the current
+ * user key. All records before that point stay visible, so the result is right for those keys, in whichever way the
+ * handler reads them.
+ */
+class ScanBudget {
+  /** The user key at which the region appears to end; `undefined` while the budget lasts. */
+  resumeKey: Uint8Array | undefined;
+  /** `resumeKey`, encoded. */
+  private end: Uint8Array | undefined;
+  private left = RECORDS_MAX;
+  private readonly start: Uint8Array;
+
+  constructor(startKey: Uint8Array) {
+    this.start = lockKey(startKey);
+  }
+
+  meter(reader: StorageReader): EngineSnapshot {
+    return {
+      get: (cf, key) => reader.get(cf, key),
+      iterator: (cf, range) => this.iterator(reader, cf, range),
+      close: () => reader.close(),
+    };
+  }
+
+  private iterator(reader: StorageReader, cf: string, range: IteratorRange | undefined): EngineIterator {
+    const entries = reader.iterator(cf, range);
+    if (range?.isDescending === true) return entries;
+    return {
+      next: async () => {
+        const entry = await entries.next();
+        if (entry === undefined) return undefined;
+        if (this.end !== undefined) return compareBytes(entry.key, this.end) < 0 ? entry : undefined;
+        if (cf === 'write') this.count(entry.key);
+        return entry;
+      },
+      close: () => entries.close(),
+    };
+  }
+
+  private count(recordKey: Uint8Array): void {
+    // The scan must pass at least its first key, or the next request would be the same.
+    if (--this.left > 0 || compareBytes(recordKey, this.start) < 0) return;
+    this.resumeKey = nextUserKey(decodeUserKey(recordKey));
+    this.end = lockKey(this.resumeKey);
+  }
+}
