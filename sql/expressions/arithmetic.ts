@@ -12,12 +12,13 @@ import {
   isExact,
   isString,
   isTemporal,
+  isUnsignedNumber,
 } from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
 
 import type { SessionFacts } from './compile-context';
 import { type Expression, convertedTo, derived, truthOf, valueIfConstant } from './expression';
-import { type ComputedDecimal, digitsOf, integerType, isUnsignedNumber, wholeDigitsOf } from './integer-types';
+import { type ComputedDecimal, digitsOf, integerType, wholeDigitsOf } from './integer-types';
 import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from './warnings';
 
 /** How many more fractional digits a quotient has than its dividend. */

@@ -47,11 +47,6 @@ export interface ComputedDecimal extends SqlType {
   readonly wholeDigits?: number;
 }
 
-/** Whether a number is unsigned. A decimal column has this only in its declaration. */
-export function isUnsignedNumber({ isUnsigned, declared }: SqlType): boolean {
-  return isUnsigned === true || declared?.isUnsigned === true;
-}
-
 /** The most digits before the point that an exact number can have. `Infinity` means that they are not known. */
 export function wholeDigitsOf(operand: Expression): number {
   const known = valueIfConstant(operand);

@@ -11,6 +11,7 @@ import {
   isExact,
   isString,
   isTemporal,
+  isUnsignedNumber,
 } from './sql-type';
 
 /**
@@ -30,7 +31,8 @@ function commonKind(types: readonly SqlType[], operation: string): SqlType {
   const scale = types.reduce((max, type) => Math.max(max, type.scale ?? 0), 0);
   const areAll = (kind: SqlType['kind']): boolean => types.every((type) => type.kind === kind);
   if (areAll('integer')) return commonInteger(types);
-  if (types.every(isExact)) return decimalType(scale);
+  if (types.every(isExact))
+    return { ...decimalType(scale), ...(types.every(isUnsignedNumber) && { isUnsigned: true }) };
   if (types.every((type) => isExact(type) || type.kind === 'double')) return doubleOf(types, () => scale);
   if (areAll('date')) return { kind: 'date' };
   if (areAll('time')) return { kind: 'time', scale };

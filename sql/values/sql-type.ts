@@ -80,3 +80,8 @@ export function isExact({ kind }: SqlType): boolean {
 export function isString({ kind }: SqlType): boolean {
   return kind === 'text' || kind === 'binary';
 }
+
+/** Whether a number is unsigned. A decimal column has this only in its declaration. */
+export function isUnsignedNumber({ isUnsigned, declared }: SqlType): boolean {
+  return isUnsigned === true || declared?.isUnsigned === true;
+}

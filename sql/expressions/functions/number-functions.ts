@@ -1,6 +1,6 @@
 import { toDecimal, toDouble } from '#sql/values/convert';
 import { commonType } from '#sql/values/common-type';
-import { DOUBLE, type SqlType, isExact, isString, isTemporal } from '#sql/values/sql-type';
+import { DOUBLE, type SqlType, isExact, isString, isTemporal, isUnsignedNumber } from '#sql/values/sql-type';
 import { orderOf } from '#sql/values/compare';
 import { outOfRange } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
@@ -89,7 +89,8 @@ export const NUMBER_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     count: [1, 1],
     call([given], session) {
       const operand = checkedNumber(given!, DOUBLE, session);
-      const type = numericType(operand.type);
+      const number = numericType(operand.type);
+      const type = number.kind === 'decimal' ? { ...number, isUnsigned: isUnsignedNumber(operand.type) } : number;
       return derived(type, [operand], (row) => {
         const value = operand.evaluate(row);
         if (value === null) return null;

@@ -4,11 +4,11 @@ import { TIME_MAX_US, formatTime, parseTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
 import { toDateParts, toDecimal, toDouble, toInteger } from '#sql/values/convert';
 import { formatDateTime } from '#sql/values/dates';
-import { DOUBLE, type SqlType, decimalType } from '#sql/values/sql-type';
+import { DOUBLE, type SqlType, decimalType, isUnsignedNumber } from '#sql/values/sql-type';
 
 import { numericType, toWhole } from '../arithmetic';
 import { type Expression, derived, valueIfConstant } from '../expression';
-import { digitsOf, integerType, isUnsignedNumber, wholeDigitsOf } from '../integer-types';
+import { digitsOf, integerType, wholeDigitsOf } from '../integer-types';
 import { checkedNumber } from '../warnings';
 import type { SqlFunction } from './define-function';
 import { addInterval } from './intervals';
