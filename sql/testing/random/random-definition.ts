@@ -179,14 +179,21 @@ function dropConstraint({ random }: RandomSchema, { constraints }: RandomTable):
 }
 
 function changePrimaryKey(schema: RandomSchema, table: RandomTable): Clause {
+  // Stated: a foreign key keeps its last index. MariaDB lets a new primary key replace it.
+  if (table.hasCompositeKey && hasForeignKey(table)) return addColumn(schema, table);
   const column = schema.random.of([ID, ...table.columns.filter(({ type }) => !isLong(type))]);
   column.isInKey = true;
   const key = column === ID ? 'id' : `${column.name}, id`;
-  return { sql: `DROP PRIMARY KEY, ADD PRIMARY KEY (${key}), ADD UNIQUE ${schema.newName('u')} (id)` };
+  return {
+    sql: `DROP PRIMARY KEY, ADD PRIMARY KEY (${key}), ADD UNIQUE ${schema.newName('u')} (id)`,
+    apply: () => (table.hasCompositeKey = column !== ID),
+  };
 }
 
-function changeCollation({ random }: RandomSchema): Clause {
-  const collation = random.of(COLLATIONS);
+function changeCollation({ random }: RandomSchema, { columns }: RandomTable): Clause {
+  // Stated: JSON stays in utf8mb4. MariaDB converts it like a text.
+  const hasJson = columns.some(({ type }) => type.kind === 'json');
+  const collation = random.of(COLLATIONS.filter((name) => !hasJson || name.startsWith('utf8mb4')));
   return { sql: `CONVERT TO CHARACTER SET ${collation.split('_')[0]} COLLATE ${collation}` };
 }
 

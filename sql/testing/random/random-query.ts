@@ -69,6 +69,9 @@ function plain(random: Random, expressions: RandomExpressions, ids: readonly str
  */
 const SELECTED_KINDS: readonly Kind[] = KINDS.filter((kind) => !['text', 'bit', 'year'].includes(kind));
 
+/** MariaDB finds the minimum of an ENUM or a SET by its text, but by its number if it uses an index. */
+const EXTREME_KINDS = SELECTED_KINDS.filter((kind) => kind !== 'enum' && kind !== 'set');
+
 function grouped(random: Random, expressions: RandomExpressions, from: string): string {
   if (random.once(6)) return `SELECT DISTINCT ${expressions.column(SELECTED_KINDS)!.sql} AS o0 ${from}`;
   const keys = random.list(0, 2, () => expressions.column()!);
@@ -76,7 +79,7 @@ function grouped(random: Random, expressions: RandomExpressions, from: string): 
     random.of<() => string>([
       () => 'COUNT(*)',
       () => `COUNT(${random.of(['', 'DISTINCT '])}${expressions.column()!.sql})`,
-      () => `${random.of(['MIN', 'MAX'])}(${expressions.column(SELECTED_KINDS)!.sql})`,
+      () => `${random.of(['MIN', 'MAX'])}(${expressions.column(EXTREME_KINDS)!.sql})`,
       // The sum of doubles depends on the order of the rows.
       () =>
         `${random.of(['SUM', 'AVG'])}(${random.of(['', 'DISTINCT '])}${expressions.simple(['integer', 'decimal'])})`,

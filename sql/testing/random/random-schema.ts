@@ -16,6 +16,8 @@ export interface RandomTable {
   columns: RandomColumn[];
   /** Whether `id` has `AUTO_INCREMENT`. */
   readonly hasCounter: boolean;
+  /** Whether the primary key begins with another column than `id`. */
+  hasCompositeKey?: boolean;
   indexes: string[];
   /** Foreign keys and checks, as `DROP` names them: `FOREIGN KEY f1`. */
   constraints: string[];
