@@ -65,6 +65,11 @@ const RULES: readonly Rule[] = [
     pair: [/BINARY\(4/, /^(DOUBLE|FLOAT|=-?[\d.]+e)/],
   },
   {
+    reason: 'MariaDB reads a BIT(64) as signed if it needs a DOUBLE, and as unsigned if it needs a DECIMAL.',
+    uses: ['compare', 'cast'],
+    pair: [/^BIT\(64/, /^(=?DOUBLE|FLOAT|=-?[\d.]+e)/],
+  },
+  {
     reason: 'Stated: a huge DOUBLE does not fit a BIT(64). MariaDB stores another number.',
     uses: STORES,
     pair: [/^BIT\(64/, /^(DOUBLE|FLOAT|=-?[\d.]+e(19|[2-9]\d|\d{3}))/],

@@ -147,6 +147,8 @@ function changeColumn(schema: RandomSchema, table: RandomTable): Clause {
   // MariaDB cannot rename a column of a foreign key while its algorithm copies the table.
   const keepsName = !random.once(3) || (old.isInKey && hasForeignKey(table));
   const column = { ...old, ...newColumn(schema, type), ...(keepsName && { name: old.name }) };
+  // Stated: a column with a NULL cannot become NOT NULL. In a TIMESTAMP, MariaDB stores the current time instead.
+  if (type.sql.startsWith('TIMESTAMP') && old.isNullable && !column.isNullable) return changeColumn(schema, table);
   const start = column.name === old.name ? 'MODIFY' : `CHANGE ${old.name}`;
   const apply = (): unknown => table.columns.splice(table.columns.indexOf(old), 1, column);
   return { sql: `${start} ${definitionOf(schema, column)}${positionIn(schema)}`, apply };
@@ -191,9 +193,9 @@ function changePrimaryKey(schema: RandomSchema, table: RandomTable): Clause {
 }
 
 function changeCollation({ random }: RandomSchema, { columns }: RandomTable): Clause {
-  // Stated: JSON stays in utf8mb4. MariaDB converts it like a text.
+  // Stated: JSON keeps the default collation. MariaDB converts it like a text.
   const hasJson = columns.some(({ type }) => type.kind === 'json');
-  const collation = random.of(COLLATIONS.filter((name) => !hasJson || name.startsWith('utf8mb4')));
+  const collation = hasJson ? 'utf8mb4_nopad_bin' : random.of(COLLATIONS);
   return { sql: `CONVERT TO CHARACTER SET ${collation.split('_')[0]} COLLATE ${collation}` };
 }
 
