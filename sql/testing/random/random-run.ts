@@ -68,7 +68,13 @@ export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: Rand
   if (kind === 'definition' && !isError(answer)) return 'ok';
   // A changed id can be a duplicate, and also violate a foreign key. SQL leaves open which error is reported.
   if (isError(answer)) return /(SET|UPDATE) id = /.test(sql) ? answer.replace(/1451|1761/, '1062') : answer;
+  if (canUpsertNull(sql)) return answer.replace(/^ok \d+/, 'ok');
   return answer.replace(/^.*/, (types) => withoutStatedDifferences(types, sql));
+}
+
+/** MariaDB counts an upsert of NULL over NULL as one affected row if the column has a default, and else as none. */
+function canUpsertNull(sql: string): boolean {
+  return /KEY UPDATE \w+ = NULL$|, NULL\b.* KEY UPDATE \w+ = VALUES\(/.test(sql);
 }
 
 /**
