@@ -112,8 +112,10 @@ export class RandomExpressions {
       const kind = random.once(2) ? first.type!.kind : randomKind(random);
       return count === 1 && random.once(3) ? this.column()! : { sql: anyLiteral(random, kind) };
     });
-    // In a list, MariaDB reads '0' as the year 2000 or as 0, depending on the other items.
-    const isYearList = count > 1 && first.type!.kind === 'year' && others.some(({ sql }) => !/^\d+$/.test(sql));
+    // In a list, MariaDB reads '0' as the year 2000 or as 0, depending on the other items. If it uses an index, it
+    // reads a bound beyond the range of YEAR as 0.
+    const isYearList =
+      count > 1 && first.type!.kind === 'year' && others.some(({ sql }) => !/^(\d\d?|19[1-9]\d|20\d\d)$/.test(sql));
     if (isYearList || others.some((other) => isAvoided(use, first, other))) return this.mixed(use, count);
     return [first, ...others].map(({ sql }) => sql);
   }
