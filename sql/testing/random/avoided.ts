@@ -85,9 +85,9 @@ const RULES: readonly Rule[] = [
     pair: [/^(YEAR|BIT)/, /^=?(DATE|TIME)/],
   },
   {
-    reason: 'Stated: JSON has the default collation. In MariaDB, it has utf8mb4_bin until a CONVERT TO changes it.',
+    reason: 'Stated: JSON has the default collation. In MariaDB, it has utf8mb4_bin.',
     uses: ['compare', 'coalesce', 'union'],
-    pair: [/^JSON/, /CHAR|TEXT|^ENUM|^SET|^JSON/],
+    pair: [/^JSON/, /CHAR|TEXT|^ENUM|^SET/],
   },
   {
     reason: 'Stated: a default must be valid JSON. MariaDB tests it only when a row gets it.',

@@ -192,11 +192,19 @@ function changePrimaryKey(schema: RandomSchema, table: RandomTable): Clause {
   };
 }
 
-function changeCollation({ random }: RandomSchema, { columns }: RandomTable): Clause {
+function changeCollation({ random }: RandomSchema, table: RandomTable): Clause {
   // Stated: JSON keeps the default collation. MariaDB converts it like a text.
-  const hasJson = columns.some(({ type }) => type.kind === 'json');
+  const hasJson = table.columns.some(({ type }) => type.kind === 'json');
   const collation = hasJson ? 'utf8mb4_nopad_bin' : random.of(COLLATIONS);
-  return { sql: `CONVERT TO CHARACTER SET ${collation.split('_')[0]} COLLATE ${collation}` };
+  const converted = (column: RandomColumn): RandomColumn => {
+    const { kind, sql } = column.type;
+    if (kind !== 'text' && kind !== 'enum' && kind !== 'set') return column;
+    return { ...column, type: { kind, sql: sql.replace(/( COLLATE \w+)?$/, ` COLLATE ${collation}`) } };
+  };
+  return {
+    sql: `CONVERT TO CHARACTER SET ${collation.split('_')[0]} COLLATE ${collation}`,
+    apply: () => (table.columns = table.columns.map(converted)),
+  };
 }
 
 const CHANGES: readonly Change[] = [
