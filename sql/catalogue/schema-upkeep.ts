@@ -58,7 +58,9 @@ export class SchemaUpkeep {
     return ++this.statements;
   }
 
+  /** Does nothing if the job is already running: the caller that has started it reports its error. */
   runInBackground(job: SchemaJob): void {
+    if (findJob({ jobs: [...this.running.keys()] }, job) !== undefined) return;
     this.run(job).catch((error: Error) => this.logError(error));
   }
 
