@@ -152,9 +152,9 @@ export class TableCopy {
       const [value, type] = readAs(old[id]!, valueTypeOf(from.type), to.type);
       return toStored(value, type, to.type, { column: to.name, row: this.rows });
     } catch (error) {
-      throw error instanceof SqlError && error.code === 1406 && from.type.name.startsWith('var')
-        ? this.truncated(id)
-        : error;
+      const { name, collation } = from.type;
+      const isShortened = name.startsWith('var') && name === to.type.name && collation === to.type.collation;
+      throw error instanceof SqlError && error.code === 1406 && isShortened ? this.truncated(id) : error;
     }
   }
 

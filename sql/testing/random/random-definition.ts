@@ -183,7 +183,9 @@ function dropConstraint({ random }: RandomSchema, { constraints }: RandomTable):
 function changePrimaryKey(schema: RandomSchema, table: RandomTable): Clause {
   // Stated: a foreign key keeps its last index. MariaDB lets a new primary key replace it.
   if (table.hasCompositeKey && hasForeignKey(table)) return addColumn(schema, table);
-  const column = schema.random.of([ID, ...table.columns.filter(({ type }) => !isLong(type))]);
+  // Stated: NULL in a TIMESTAMP that becomes NOT NULL is an error. MariaDB stores the present time.
+  const allowed = table.columns.filter(({ type }) => !isLong(type) && !type.sql.startsWith('TIMESTAMP'));
+  const column = schema.random.of([ID, ...allowed]);
   column.isInKey = true;
   const key = column === ID ? 'id' : `${column.name}, id`;
   return {

@@ -87,7 +87,8 @@ function grouped(random: Random, expressions: RandomExpressions, from: string): 
   );
   const shown = keys.filter(({ type }) => SELECTED_KINDS.includes(type!.kind)).map(({ sql }) => sql);
   const output = [...shown, ...aggregates].map((sql, i) => `${sql} AS o${i}`).join(', ');
-  if (keys.length === 0) return `SELECT ${output} ${from}`;
+  // If MariaDB reads MIN or MAX from an index, it rounds the constants of WHERE: 1.5 then equals 2.
+  if (keys.length === 0) return `SELECT ${output} ${/MIN|MAX/.test(output) ? from.split(' WHERE ')[0] : from}`;
   const having = random.once(3) ? ` HAVING COUNT(*) ${random.of(['>', '<', '='])} ${random.below(4)}` : '';
   return `SELECT ${output} ${from} GROUP BY ${keys.map(({ sql }) => sql).join(', ')}${having}`;
 }

@@ -66,6 +66,8 @@ export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: Rand
   const answer = await outputOf(client, { sql: Buffer.from(sql), tags });
   // The affected rows of a definition depend on MariaDB's algorithm.
   if (kind === 'definition' && !isError(answer)) return 'ok';
+  // One row can violate a check, and another one NOT NULL. SQL leaves open which error is reported.
+  if (isError(answer) && /(MODIFY|CHANGE) .* NOT NULL/.test(sql)) return answer.replace('4025 (23000)', '1265 (01000)');
   // A changed id can be a duplicate, and also violate a foreign key. SQL leaves open which error is reported.
   if (isError(answer)) return /(SET|UPDATE) id = /.test(sql) ? answer.replace(/1451|1761/, '1062') : answer;
   if (canUpsertNull(sql)) return answer.replace(/^ok \d+/, 'ok');
