@@ -8,7 +8,7 @@ import { parseJson } from '#sql/expressions/json/json-text';
 import { decodeWithRawBytes } from '#sql/parser/raw-bytes';
 import { type CharacterSet, UTF8MB4, printBytes } from '#sql/values/character-sets';
 import { collationOf } from '#sql/values/collations';
-import { toBinary, toDecimal, toText } from '#sql/values/convert';
+import { toBinary, toDouble, toText } from '#sql/values/convert';
 import { type Place, incorrectValue, misfit, tooLongAt, truncatedAt } from '#sql/values/misfit';
 import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
@@ -18,8 +18,11 @@ type NotNull = Exclude<Value, null>;
 
 export function toStoredString(value: NotNull, from: SqlType, type: ColumnType, place: Place): string | Uint8Array {
   if (kindOf(type) === 'binary') return fitBytes(toBinary(value, from), type, place);
-  if (type.members !== undefined && !isString(from) && !isTemporal(from))
-    return membersOfNumber(toDecimal(value, from).truncate(0).unscaled, type, place);
+  if (type.members !== undefined && !isString(from) && !isTemporal(from)) {
+    // As in MariaDB, only an integer is exact.
+    const number = typeof value === 'bigint' ? value : BigInt(Math.trunc(toDouble(value, from)));
+    return membersOfNumber(number, type, place);
+  }
   // `IGNORE` stores the empty text in an `ENUM`, although it is no member. It can be copied to another `ENUM`.
   if (value === '' && type.name === 'enum' && from.declared?.name === 'enum') return value;
   const { characterSet } = collationOf(type);

@@ -194,10 +194,10 @@ function changePrimaryKey(schema: RandomSchema, table: RandomTable): Clause {
   };
 }
 
-function changeCollation({ random }: RandomSchema, table: RandomTable): Clause {
+function changeCollation(schema: RandomSchema, table: RandomTable): Clause {
   // Stated: JSON keeps the default collation. MariaDB converts it like a text.
-  const hasJson = table.columns.some(({ type }) => type.kind === 'json');
-  const collation = hasJson ? 'utf8mb4_nopad_bin' : random.of(COLLATIONS);
+  if (table.columns.some(({ type }) => type.kind === 'json')) return addColumn(schema, table);
+  const collation = schema.random.of(COLLATIONS);
   const converted = (column: RandomColumn): RandomColumn => {
     const { kind, sql } = column.type;
     if (kind !== 'text' && kind !== 'enum' && kind !== 'set') return column;

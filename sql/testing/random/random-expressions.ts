@@ -9,8 +9,8 @@ const OPERATORS = ['=', '=', '<>', '<', '<=', '>', '>=', '<=>'];
 const CASTS = ['SIGNED', 'UNSIGNED', 'DECIMAL(20,2)', 'DOUBLE', 'CHAR', 'BINARY', 'DATE', 'DATETIME(3)', 'TIME'];
 
 /**
- * Whether a literal is a string that is not written as a date or a time of this kind. In an `IN` list, MariaDB reads it
- * as the zero value, but skips it if it uses an index.
+ * Whether a literal is a string that is not written as a date or a time of this kind. With `IN` and `<=>`, MariaDB reads
+ * it as the zero value, but skips it if it uses an index.
  */
 function isMalformed(kind: Kind, literal: string): boolean {
   if (!/^(_binary|x|b)?'|^0x/.test(literal)) return false;
@@ -124,10 +124,13 @@ export class RandomExpressions {
   mixedCondition(): string {
     const { random } = this;
     const not = random.of(['', '', 'NOT ']);
-    if (!random.once(3)) return this.mixed('compare', 1).join(` ${random.of(OPERATORS)} `);
-    const [column, a, b] = this.mixed('compare', 2);
+    const [column, a, b] = this.mixed('compare', random.once(3) ? 2 : 1);
     const { kind } = this.columns.find(({ name }) => name === column)!.type;
-    const isList = random.once(2) && !isMalformed(kind, a!) && !isMalformed(kind, b!);
+    if (b === undefined) {
+      const operator = random.of(OPERATORS);
+      return `${column} ${operator === '<=>' && isMalformed(kind, a!) ? '=' : operator} ${a}`;
+    }
+    const isList = random.once(2) && !isMalformed(kind, a!) && !isMalformed(kind, b);
     return isList ? `${column} ${not}IN (${a}, ${b})` : `${column} ${not}BETWEEN ${a} AND ${b}`;
   }
 
