@@ -9,6 +9,8 @@
  *
  * The conditions are `checkout`, `reference` (of any part), `reference lab1,lab2a` (of all these parts), and `live`
  * (figures run the reference and have buttons; otherwise they play recorded runs).
+ *
+ * The blocks `::: answer` are for instructors: only a checkout with the reference keeps them.
  */
 import { CLUSTER_LABS, type Edition, hasReferenceOf } from '#grader/edition';
 import { LABS } from '#kit/parts';
@@ -16,12 +18,15 @@ import { LABS } from '#kit/parts';
 const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
 /** Matches an innermost conditional passage. Passages can be nested. */
 const PASSAGE = /<!-- if ([^>]*?) -->((?:(?!<!-- if )[^])*?)<!-- (?:end|else: ([^>]*?)) -->/g;
+/** Matches an answer, which may be indented in a list, and the empty line after it. */
+const ANSWER = /^ *::: answer\b[^]*?^ *::: *$\n{0,2}/gm;
 
 /**
  * The text of a page in an edition. For a checkout, line numbers are preserved. A malformed comment stays in the text.
  */
 export function pageFor(edition: Edition, page: string): string {
-  const lines = page.replace(
+  const hasAnswers = edition.isCheckout && edition.reference.size > 0;
+  const lines = (hasAnswers ? page : page.replace(ANSWER, '')).replace(
     MARKED_LINE,
     (line, before: string, condition: string, after: string) => choose(edition, condition, before + after, '') ?? line,
   );

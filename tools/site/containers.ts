@@ -10,7 +10,8 @@ import type { Markdown, Token } from './markdown-types';
 /**
  * Adds the containers, which are blocks between `:::` lines:
  *
- * - `note`, `question` and `hint` contain Markdown and may have a title. A hint is collapsed until the reader opens it.
+ * - `note`, `question`, `hint` and `answer` contain Markdown and may have a title. A hint or an answer is collapsed
+ *   until the reader opens it.
  * - `simulation NAME` begins with a small running system.
  * - `parts` becomes a table of the parts with their points, and `parts optional` a table of the optional parts.
  * - `graded-tests PART` becomes a table of the part's tests.
@@ -27,6 +28,10 @@ export function addContainers(markdown: Markdown): void {
     '</aside>\n',
   ]);
   add(markdown, 'hint', 'Hint', (title) => [`<details class="hint"><summary>${title}</summary>\n`, '</details>\n']);
+  add(markdown, 'answer', 'Answer', (title) => [
+    `<details class="hint answer"><summary>${title}</summary>\n`,
+    '</details>\n',
+  ]);
   addFigure(markdown);
   for (const [name, table] of Object.entries(TABLES)) addTable(markdown, name, table);
 }

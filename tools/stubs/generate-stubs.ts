@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
+import { withoutHints } from '#grader/next/hint-tag';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/tree-files';
@@ -20,6 +21,8 @@ export interface StubOptions {
 export interface StubResult {
   /** The text of every file of labs/, by its path from the root: `labs/lab1/raw-api.ts`. */
   readonly files: Map<string, string>;
+  /** The same files with the hints of their doc comments. */
+  readonly guided: Map<string, string>;
   /** How labs/ differed from the generated files, one line per file. Without `check`, these files were updated. */
   readonly differences: string[];
 }
@@ -32,7 +35,8 @@ export interface StubResult {
  * @throws UnsavedWork if writing would lose changes in labs/ that git does not have, unless `force` is set
  */
 export async function generateStubs(options: StubOptions): Promise<StubResult> {
-  const files = stubsOf(options.root);
+  const guided = stubsOf(options.root);
+  const files = new Map([...guided].map(([name, text]) => [name, withoutHints(text)]));
   const present = await readTree(options.root);
   const names = [...new Set([...files.keys(), ...present.keys()])].sort();
   const changed = names.filter((name) => files.get(name) !== present.get(name));
@@ -40,7 +44,7 @@ export async function generateStubs(options: StubOptions): Promise<StubResult> {
     if (!options.force) refuseToLose(unsavedWork(options.root).filter((name) => !isTest(name)));
     for (const name of changed) replace(path.join(options.root, name), files.get(name));
   }
-  return { files, differences: changed.map((name) => difference(name, files.get(name), present.get(name))) };
+  return { files, guided, differences: changed.map((name) => difference(name, files.get(name), present.get(name))) };
 }
 
 function stubsOf(root: string): Map<string, string> {
@@ -62,6 +66,7 @@ function stubOf(root: string, name: string): string {
   const part = name.split('/')[1]!;
   try {
     const stub = stubFile(part, decodeText(fs.readFileSync(path.join(root, name))));
+    refuseMisplacedTags(stub);
     const complaints = checkStub(stub);
     assert(complaints.length === 0, `the stub contains more than it should: ${complaints.join('; ')}`);
     return stub;
@@ -69,6 +74,15 @@ function stubOf(root: string, name: string): string {
     if (error instanceof Error) error.message = `${name}: ${error.message}`;
     throw error;
   }
+}
+
+/** Throws if a hint would stay in the plain stub, or if a tag of the contract would be removed with a hint. */
+function refuseMisplacedTags(stub: string): void {
+  const stray = /^.*@hint\b.*$/m.exec(withoutHints(stub))?.[0];
+  if (stray !== undefined)
+    throw new UnstubbableReference(`put @hint on a line of its own in a doc comment, not in "${stray.trim()}"`);
+  const late = /@hint\b(?:(?!\*\/)[^])*?\* (@(?:given|param|returns|throws))\b/.exec(stub)?.[1];
+  if (late !== undefined) throw new UnstubbableReference(`move ${late} before @hint, which ends a doc comment`);
 }
 
 async function readTree(root: string): Promise<Map<string, string>> {
