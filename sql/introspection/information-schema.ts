@@ -105,7 +105,7 @@ const TABLES: Readonly<Record<string, InformationTable>> = {
  * MySQL 8 returns `SELECT table_name` as `TABLE_NAME`. drizzle-kit and Kysely depend on that for these tables. The
  * others keep the spelling of the statement, as in MariaDB and in earlier releases.
  */
-const UPPER_CASE_RESULTS = ['SCHEMATA', 'TABLE_CONSTRAINTS', 'KEY_COLUMN_USAGE'];
+const UPPER_CASE_RESULTS = ['SCHEMATA', 'TABLE_CONSTRAINTS', 'KEY_COLUMN_USAGE', 'CHECK_CONSTRAINTS'];
 
 /** The tables that each statement has planned. Tools read a table once per user table, in one long `UNION`. */
 const PLANNED = new WeakMap<Planner, Map<InformationTable, PlannedQuery>>();
