@@ -85,21 +85,26 @@ test.each([
       'after gets: expected no open snapshots or iterators of the engine, found 8 snapshots.',
     ),
   ],
+  [
+    'another family that is refused',
+    /^Follow the key, the value and the column family/,
+    hintFor('requests', 'last put', 'found the error "UnknownColumnFamily: there is no column family \\"raft\\"".'),
+  ],
+  [
+    'a reader that is no snapshot',
+    /^At which line of your code is the moment fixed/,
+    hintFor('readers', 'snapshot', 'the reader: expected "old", found "new".'),
+  ],
+  [
+    'the order of a batch',
+    /^Does the engine receive the operations/,
+    hintFor('atomicity', 'changes of a batch', 'get "a": expected "2", found "1".'),
+  ],
 ])('the hint for %s is about it', (_, expected, hint) => {
   expect(hint).toMatch(expected);
 });
 
-test.each([
-  [
-    'another error that was thrown',
-    hintFor('requests', 'exception', 'TypeError: x\n    at rawGet (labs/lab1/raw-api.ts:3:1)', true),
-  ],
-  [
-    'another family that is refused',
-    hintFor('requests', 'last put', 'found the error "UnknownColumnFamily: there is no column family \\"raft\\"".'),
-  ],
-  ['a reader that is no snapshot', hintFor('readers', 'snapshot', 'the reader: expected "old", found "new".')],
-  ['the order of a batch', hintFor('atomicity', 'changes of a batch', 'get "a": expected "2", found "1".')],
-])('there is no hint for %s', (_, hint) => {
-  expect(hint).toBeUndefined();
+test('there is no hint for another error that was thrown', () => {
+  const message = 'TypeError: x\n    at rawGet (labs/lab1/raw-api.ts:3:1)';
+  expect(hintFor('requests', 'exception', message, true)).toBeUndefined();
 });
