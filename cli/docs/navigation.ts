@@ -20,14 +20,13 @@ const CHEAT_SHEETS = pagesOf(PARTS).map((page) => page.replace('docs/', 'docs/ch
 
 /** The pages of the site in their order. The sidebar shows this order, and "Next" follows it. */
 export const NAVIGATION: readonly NavigationGroup[] = [
+  { title: 'Start', files: ['docs/index.md', 'docs/playground.md', 'docs/course.md', 'docs/start.md'] },
+  { title: 'The labs', files: LAB_PAGES },
+  { title: 'Optional labs', files: OPTIONAL_PAGES },
+  { title: 'While you work', files: ['docs/kit.md', 'docs/debugging.md'] },
   {
-    title: 'The course',
+    title: 'Run the database',
     files: [
-      'docs/index.md',
-      'docs/start.md',
-      ...LAB_PAGES,
-      'docs/kit.md',
-      'docs/debugging.md',
       'docs/cluster.md',
       'docs/cluster-operation.md',
       'docs/cluster-internals.md',
@@ -36,7 +35,6 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/production-suite.md',
     ],
   },
-  { title: 'Optional labs', files: OPTIONAL_PAGES },
   { title: 'Cheat sheets', files: CHEAT_SHEETS },
   { title: 'How it works', files: ['docs/tour.md', 'docs/architecture.md', 'docs/performance.md'] },
   {
@@ -76,7 +74,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const CHECKOUT_PAGES = 'architecture|course-file|gradebook|instructors|performance|submissions|decisions/.*';
+const CHECKOUT_PAGES = 'architecture|course-file|gradebook|instructors|performance|playground|submissions|decisions/.*';
 const FOR_CHECKOUTS = new RegExp(`^(?:docs/(?:${CHECKOUT_PAGES})|CONTRIBUTING|SECURITY)\\.md$`);
 
 /** The pages of the npm package: those for students. */

@@ -49,7 +49,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const highlight = options.highlight ?? (output === undefined ? () => undefined : await shikiHighlighter());
   const library = await readDocuments({ root, navigation, highlight, edition });
   if (library.problems.length > 0) throw new BrokenDocs(library.problems);
-  const sidebar = sidebarOf(library.published, navigation, playground !== undefined);
+  const sidebar = sidebarOf(library.published, navigation);
   const pages = renderPages(library, sidebar, root, edition);
   if (playground !== undefined) pages.set(PLAYGROUND_PAGE, playgroundPage(sidebar));
   if (output === undefined) return pages.size;

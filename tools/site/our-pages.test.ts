@@ -69,8 +69,8 @@ test.each(PARTS.map((part) => [part.name, part.page]))(
   },
 );
 
-test('the home page shows the points of every part', () => {
-  const html = readFileSync(join(output, 'index.html'), 'utf8');
+test('the page on the course shows the points of every part', () => {
+  const html = readFileSync(join(output, 'course.html'), 'utf8');
   const points = [...html.matchAll(/<a href="\w+\.html">(\w+)<\/a><\/td>.*<td class="number">(\d+)<\/td><\/tr>/g)].map(
     (row) => [row[1], Number(row[2])],
   );

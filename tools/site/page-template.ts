@@ -31,6 +31,7 @@ export interface PageParts {
 /** A complete page. It uses only files of the site: no server and no other host. */
 export function pageTemplate(parts: PageParts): string {
   const { page, title, body, sidebar } = parts;
+  if (page === 'index.html') return firstPage(parts);
   const content = `<div class="columns${parts.wide === true ? ' wide' : ''}">
 ${pagesMenu(sidebar, page)}
 <main id="content">
@@ -43,15 +44,33 @@ ${contents(parts.headings)}
   return pageShell({ page, title, content });
 }
 
+/** The first page. What precedes its first section fills the first screen, and the menu stays closed. */
+function firstPage(parts: PageParts): string {
+  const { page, title, body, sidebar } = parts;
+  const [opening, ...sections] = body.split(/(?=<h2 )/);
+  const content = `<div class="first-page">
+${pagesMenu(sidebar, page)}
+<main id="content">
+<div class="opening">
+${opening}</div>
+<article>
+${sections.join('')}</article>
+</main>
+</div>`;
+  return pageShell({ page, title, content, styles: ['assets/first-page.css'] });
+}
+
 export interface ShellParts extends Pick<PageParts, 'page' | 'title'> {
   /** Everything below the header. */
   readonly content: string;
   /** More elements for the head. They come before the scripts. */
   readonly head?: string;
+  /** More style sheets, by their paths in the site. They override the common one. */
+  readonly styles?: readonly string[];
 }
 
 /** What all pages have: the header with search and theme. */
-export function pageShell({ page, title, content, head = '' }: ShellParts): string {
+export function pageShell({ page, title, content, head = '', styles = [] }: ShellParts): string {
   const to = (target: string): string => escapeMarkup(relativeAddress(page, target));
   return `<!doctype html>
 <html lang="en">
@@ -60,7 +79,7 @@ export function pageShell({ page, title, content, head = '' }: ShellParts): stri
 ${head}<meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escapeMarkup(title === 'TypeKV' ? title : `${title} · TypeKV`)}</title>
 <link rel="icon" href="data:,">
-<link rel="stylesheet" href="${to('assets/style.css')}">
+${['assets/style.css', ...styles].map((path) => `<link rel="stylesheet" href="${to(path)}">`).join('\n')}
 <script src="${to('assets/theme.js')}"></script>
 </head>
 <body data-root="${to('.') || '.'}">

@@ -7,7 +7,7 @@ import type { Document } from './document';
 import { searchEntries, searchIndexScript } from './search';
 
 /** Our own assets, from `assets/`. */
-const OWN_ASSETS = ['style.css', 'theme.js', 'site.js'];
+const OWN_ASSETS = ['style.css', 'first-page.css', 'theme.js', 'site.js'];
 
 /** All files of the site except the pages, by their paths in the site. */
 export function siteAssets(documents: readonly Document[]): Map<string, string> {
