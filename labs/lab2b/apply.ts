@@ -13,20 +13,20 @@ export interface Committed {
 }
 
 /**
- * Applies the entries of all peers in *one* batch. The batch also has each peer's new applied index, so that after a crash the
- * index and the data match, and no entry is applied twice or skipped. The batch is not synced: if a crash loses it, the
- * entries are applied again from the log, which is durable.
+ * Applies the committed entries of all peers, in their order, with one write that is not synced. After a crash at any
+ * moment, the data of each peer are the result of exactly the entries up to its stored applied index.
  *
- * A command for which `peer.checkApply` returns an error has no effect: only its index counts as applied.
+ * A command for which `peer.checkApply` returns an error has no effect, but counts as applied. An admin command is
+ * applied by `peer.applyAdmin`; the `afterWrite` of its result runs after the write and before the command's answer.
  *
- * After the batch is written, entry by entry, `afterWrite` of an admin command is called, and then each proposal that the entry
- * decides is answered exactly once:
+ * Each proposal whose outcome these entries settle leaves `peer.proposals` and is answered once, in the order of the
+ * entries, when a new reader sees their effects:
  *
- * - success, or the error of `checkApply`, if the applied entry is the proposal's own (same index and term);
- * - `StaleCommand`, if another entry took its index, or an entry of a higher term comes before it: it is lost for good;
- * - outcome unknown, if its index was skipped, which only a snapshot does.
+ * - with success, or the error of `checkApply`, if its own entry was applied;
+ * - with `StaleCommand`, if its entry can never be applied;
+ * - with outcome unknown, if its index was skipped, which only a snapshot does.
  *
- * The answer to a read has a reader that was opened after the batch was written.
+ * The answer to a read has a reader of its own, which sees the effects of all earlier entries.
  *
  * @throws TypeKVError `DiskError` of the engine; nothing is answered then
  */

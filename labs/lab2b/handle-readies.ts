@@ -6,22 +6,19 @@ import { NotImplemented } from '#kit/errors';
 import type { StorePeer } from '#kit/store/store-peer';
 
 /**
- * Takes one ready from each peer's Raft node (`Ready`, kit/raft/ready) and processes them. Completes when all of it is done.
+ * Takes one ready from each peer's Raft node (`Ready`, kit/raft/ready), and completes when all its work is done: its
+ * snapshot (`peer.installSnapshot`), entries and hard state are stored, its messages are sent, its committed entries
+ * are applied, and the node has been told so with `advance`.
  *
- * 1. Persist the snapshots, entries and hard states of all readies in *one* synced batch. Syncing a hundred peers together
- *    takes as long as syncing one (group commit). A snapshot comes before the entries of its ready. An empty batch is not
- *    written.
- * 2. Send the messages, only after the batch is durable: a message promises state that a crash must not undo (Raft, figure
- *    2: "updated on stable storage before responding to RPCs").
- * 3. Apply the committed entries of all peers (`applyCommitted`).
- * 4. Call `advance` on each peer's Raft node.
+ * No message or answer depends on state that a crash could undo. All peers share at most one synced write, and there is
+ * none if there is nothing to persist.
  *
  * The store calls this function again only after it has completed. Meanwhile the Raft nodes accept ticks, messages and
  * proposals; the resulting work waits for the next call.
  *
  * @param peers every peer with pending work, in ascending order of region ids
- * @throws TypeKVError `DiskError` of the engine, passed through. The state of the disk is then unknown, so nothing is sent
- *   or answered after it. The store stops
+ * @throws TypeKVError `DiskError` of the engine, passed through. The state of the disk is then unknown, so nothing is
+ *   sent or answered after it. The store stops
  */
 export async function handleReadies(engine: Engine, peers: readonly StorePeer[]): Promise<void> {
   throw new NotImplemented('lab2b: handleReadies');

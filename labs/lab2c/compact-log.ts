@@ -8,13 +8,11 @@ import type { AdminResponse, CompactLogRequest } from '#kit/wire/raft-command';
 
 /**
  * Applies a CompactLog command: discards the entries up to and including `compactIndex`, whose term is `compactTerm`.
+ * They leave the disk through `batch`, and memory through `peer.raft.compact`. `peer.applyState` records the
+ * truncation; the caller writes it at the end of the batch.
  *
- * - On disk: adds their deletions to `batch`.
- * - In memory: calls `peer.raft.compact`.
- * - In `peer.applyState`: sets the truncated index and term. The caller writes the apply state at the end of the batch.
- *
- * The command changes nothing if those entries were already discarded (it was proposed twice, or by an earlier leader), or if
- * `compactIndex` is above `applyState.appliedIndex`: an entry must stay in the log until the data contain its effect.
+ * A command changes nothing if it has no entry left to discard, or if it would discard an entry that is not applied.
+ * The batch does not grow with the number of entries that were discarded before.
  *
  * @returns the response for the client, in every case
  */

@@ -7,16 +7,12 @@ import type { StorePeer } from '#kit/store/store-peer';
 import type { Snapshot } from '#kit/wire/raft';
 
 /**
- * Adds to `batch` everything that installing `snapshot` changes. The batch is atomic, so after a crash the peer has either
- * its state from before or the snapshot's:
+ * Adds to `batch` everything that turns this peer into one that has applied and discarded all entries up to the
+ * snapshot's index. It writes nothing itself. Once the batch is written, the region and its data are exactly the
+ * snapshot's, and the log is empty. `peer.region`, `peer.raftState` and `peer.applyState` agree with the disk. The hard
+ * state, other regions and open readers are not affected.
  *
- * - the region's data are the snapshot's; keys of the region that the snapshot does not have are deleted;
- * - the log is empty and starts after the snapshot's last entry, and all old entries are deleted; `peer.raftState` and
- *   `peer.applyState` have that entry's index and term; the hard state stays;
- * - the region is the snapshot's, on disk and in `peer.region`.
- *
- * For proposals up to the snapshot's index it is no longer known whether the snapshot contains them. They are removed, and
- * their callbacks get `outcomeUnknown`. Open readers are not affected: they are snapshots of the engine.
+ * Proposals up to the snapshot's index are removed, and get the answer for a skipped index.
  *
  * @param snapshot with its complete `data`; see kit/store/snapshot-data
  * @throws TypeKVError `DiskError` of the engine

@@ -9,28 +9,24 @@ import type { RaftState } from '#kit/raft/state';
 import type { Message, Snapshot } from '#kit/wire/raft';
 
 /**
- * A leader sends a snapshot to each follower whose next entry was discarded, unless one is already in flight to it.
+ * A leader sends a snapshot to each follower whose next entry was discarded, unless one is already in flight to it. The
+ * host calls this after every event of a leader whose log was compacted.
  *
- * The message's metadata has the index and term of the last applied entry, and the members. Its data is empty: the host adds
- * the data when it sends the message. If the data is newer by then, the host also updates the metadata.
+ * The message's metadata has the index and term of the last applied entry, and the members. Its data is empty: the host
+ * adds the data when it sends the message. If the data is newer by then, the host also updates the metadata.
  *
- * The snapshot counts as one append in flight, up to its index, and the follower is probed. So a response to it ends it. If
- * it is lost, a response to a heartbeat does (`resumeAppends`).
- *
- * The host calls this after every event of a leader whose log was compacted.
+ * The snapshot counts as one append in flight, up to its index, and the follower is probed.
  */
 export function sendSnapshots(state: RaftState): void {
   throw new NotImplemented('lab2c: sendSnapshots');
 }
 
 /**
- * A follower handles a snapshot of the current term. It recognizes the leader, and responds with its commit index, up to
- * which its log is now known to match the leader's. There are three cases:
+ * A follower handles a snapshot of the current term, as a message from its leader. Afterwards everything up to the
+ * snapshot's index is committed. The snapshot replaces the log (`restore`) only if the follower lacks an entry that the
+ * snapshot stands for. The commit index never decreases.
  *
- * - Its index is not above the commit index: the snapshot is stale (late or duplicated) and is ignored.
- * - The log has the snapshot's last entry, with the same term: only the commit index moves to it. The log stays, because
- *   the leader may have counted this node's copies of the entries after it.
- * - Otherwise the snapshot replaces the log: see `restore`.
+ * The follower always responds with a `MsgAppendResponse` that has its commit index after the call.
  */
 export function handleSnapshot(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2c: handleSnapshot');
