@@ -18,7 +18,7 @@ export interface Checkout {
   buildDist(dist: string, edition: Edition): Promise<void>;
   checkParts(parts: readonly Part[]): Promise<readonly Finding[]>;
   debuggerPrograms(): Promise<DebuggerPrograms>;
-  generateStubs(options: { check: true; root: string }): Promise<{ readonly files: ReadonlyMap<string, string> }>;
+  generateStubs(options: { check: true; root: string }): Promise<{ readonly guided: ReadonlyMap<string, string> }>;
   queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
   renderSite(options: RenderOptions): Promise<number | undefined>;
   tryOwnTests(course: string): void;

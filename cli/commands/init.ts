@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
 import type { Command } from 'commander';
@@ -6,17 +6,22 @@ import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { installPackages, packageManagerOf } from '#cli/package-manager';
+import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
+import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
+import { mergeFile } from '#cli/project/merge/merge-file';
 import { addOwnPackage } from '#cli/project/own-package';
 import { projectFiles } from '#cli/project/project-files';
 import { saveBase } from '#cli/project/saved-base';
 import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
+import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PART_FOLDERS } from '#kit/parts';
 
 interface InitFlags {
   readonly from?: string;
+  readonly guided?: boolean;
   readonly install: boolean;
 }
 
@@ -24,24 +29,31 @@ export function define(command: Command): Action {
   command
     .argument('<folder>', 'the new folder')
     .option('--from <PATH>', 'a checkout of TypeKV, or another folder with labs/, whose work moves into the project')
+    .option('--guided', 'write hints into the comments of the stubs')
+    .option('--no-guided', 'write only the contract into the comments of the stubs')
     .option('--no-install', 'do not install the packages');
   return init;
 }
 
 /** Makes a small project: the stubs, settings, and TypeKV as a package. */
-async function init(name: string, { from, install }: InitFlags): Promise<ExitCode> {
+async function init(name: string, { from, guided: flag, install }: InitFlags): Promise<ExitCode> {
   const project = resolve(name);
   if (existsSync(project) && readdirSync(project).length > 0)
     throw new UsageError(`${name} already has files. Nothing was changed. Choose a new folder.`);
   const work = from === undefined ? undefined : findSolution(resolve(from)).folder;
+  const guided = chooseGuidance(project, flag);
   const dependency = await addOwnPackage(project);
-  const files = await projectFiles(packageName(project), dependency);
+  const files = await projectFiles(packageName(project), dependency, guided);
   for (const [path, text] of files) {
     makeFolder(dirname(join(project, path)));
     writeFileSync(join(project, path), text);
   }
   saveBase(project, files);
-  if (work !== undefined) copyWork(work, join(project, 'labs'));
+  saveGuidance(project, guided);
+  if (work !== undefined) {
+    copyWork(work, join(project, 'labs'));
+    await updateComments(project, files);
+  }
   if (install) installPackages(project);
   const folder = relative('', project);
   print(`Your project is in ${folder === '' ? 'this folder' : folder}. Your code is in its folder labs/. Begin:\n`);
@@ -67,4 +79,13 @@ function packageName(project: string): string {
 function copyWork(from: string, to: string): void {
   for (const part of PART_FOLDERS)
     if (existsSync(join(from, part))) cpSync(join(from, part), join(to, part), { recursive: true });
+}
+
+/** Gives copied work the comments of this project's stubs. The work may have begun with those of an earlier release. */
+async function updateComments(project: string, files: ReadonlyMap<string, string>): Promise<void> {
+  for (const [path, base] of await stubTexts()) {
+    const own = decodeText(readFileSync(join(project, path)));
+    const { text = own } = mergeFile(path, { base, own, given: files.get(path)! });
+    if (text !== own) writeFileSync(join(project, path), text);
+  }
 }

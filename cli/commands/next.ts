@@ -11,6 +11,7 @@ import { PARTS } from '#kit/parts';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { findNext } from '#cli/next/find-next';
+import { hintsOfPart } from '#cli/next/hints-of-part';
 import { printHint } from '#cli/next/print-hint';
 import { type NextTest, printAllPass, printNext } from '#cli/next/print-next';
 import { ShownHints } from '#cli/next/shown-hints';
@@ -75,7 +76,7 @@ function describe(test: TestResult, { solution, assumed }: GradedCode): NextTest
   const part = PARTS.find(({ name }) => test.id.startsWith(`${name}/`))!;
   return {
     test,
-    ...nextStep(test, Object.values(foldersFor(solution, [part], assumed))),
+    ...nextStep(test, Object.values(foldersFor(solution, [part], assumed)), hintsOfPart(part)),
     // Remove the seed from the replay command, so that it runs all seeds of this test.
     command: test.failure!.replay.replace(/ --seed \d+/, ''),
     columns: styleFor(process.stdout).columns,

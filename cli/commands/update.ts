@@ -11,6 +11,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { installPackages, runNpm } from '#cli/package-manager';
 import { print, printError } from '#cli/print';
+import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import type { Conflict } from '#cli/project/merge/merge-result';
 import { addOwnPackage, withOwnPackage } from '#cli/project/own-package';
@@ -22,15 +23,18 @@ import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 
 interface UpdateFlags {
+  readonly guided?: boolean;
   readonly install: boolean;
 }
 
 export function define(command: Command): Action {
   command
     .argument('[file]', 'a newer TypeKV: typekv.tgz (default: the TypeKV that runs)')
+    .option('--guided', 'write hints into the comments of the stubs')
+    .option('--no-guided', 'write only the contract into the comments of the stubs')
     .option('--no-install', 'do not install the packages');
-  return (file: string | undefined, { install }: UpdateFlags) =>
-    file === undefined ? update(install) : updateTo(file, install);
+  return (file: string | undefined, flags: UpdateFlags) =>
+    file === undefined ? update(flags) : updateTo(file, flags);
 }
 
 /**
@@ -38,7 +42,7 @@ export function define(command: Command): Action {
  * installed in a temporary folder first. So a damaged archive changes nothing, and only the project's own package
  * manager touches the project's packages.
  */
-function updateTo(file: string, install: boolean): ExitCode {
+function updateTo(file: string, { guided, install }: UpdateFlags): ExitCode {
   readBase(resolve('.'));
   if (!existsSync(file)) throw new UsageError(noSuchFile(file, existsSync(join('..', basename(file)))));
   const folder = mkdtempSync(join(tmpdir(), 'typekv-update-'));
@@ -50,7 +54,9 @@ function updateTo(file: string, install: boolean): ExitCode {
     );
     printError(`Unpacking ${file} …`);
     runNpm(folder, ['install', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts']);
-    const words = [join(folder, 'node_modules', 'typekv', 'typekv'), 'update', ...(install ? [] : ['--no-install'])];
+    const words = [join(folder, 'node_modules', 'typekv', 'typekv'), 'update'];
+    if (guided !== undefined) words.push(guided ? '--guided' : '--no-guided');
+    if (!install) words.push('--no-install');
     return (spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -58,12 +64,13 @@ function updateTo(file: string, install: boolean): ExitCode {
 }
 
 /** Updates the student's project in the current folder with the files of the running version of TypeKV. */
-async function update(install: boolean): Promise<ExitCode> {
+async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode> {
   const project = resolve('.');
   const base = readBase(project);
   const { name } = JSON.parse(base.get('package.json')!) as { name: string };
+  const guided = chooseGuidance(project, flag);
   const dependency = await addOwnPackage(project);
-  const files = await projectFiles(name, dependency);
+  const files = await projectFiles(name, dependency, guided);
   const unmerged: UnmergedFile[] = [];
   let changes = 0;
   for (const [path, given] of files) {
@@ -81,6 +88,7 @@ async function update(install: boolean): Promise<ExitCode> {
   }
   const declined = unmerged.filter(({ beside }) => beside === undefined).map(({ path }) => path);
   saveBase(project, withoutDeclined(files, base, declined));
+  saveGuidance(project, guided);
   removeOtherPackages(project, dependency);
   if (install && changes > 0) installPackages(project);
   print(changes === 0 ? 'Your project is up to date.' : summary(unmerged));

@@ -31,3 +31,10 @@ test('a comment with an unknown condition stays, so that somebody sees it', () =
   const page = '<!-- if chekout -->a<!-- end -->\n';
   expect(pageFor(withReference(), page)).toBe(page);
 });
+
+test('only a checkout with the reference has the answers', () => {
+  const page = '1. Why?\n\n::: answer\nBecause.\n:::\n\n2. How?\n\n   ::: answer\n   So.\n   :::\n';
+  expect(pageFor({ ...withReference('lab1'), isCheckout: true }, page)).toBe(page);
+  for (const edition of [withReference('lab1'), { ...withReference(), isCheckout: true }])
+    expect(pageFor(edition, page)).toBe('1. Why?\n\n2. How?\n\n');
+});

@@ -13,18 +13,24 @@ import { makeFolder } from '#kit/engines/make-folder';
 
 import { stubTexts } from './stub-texts';
 
+export interface PackOptions {
+  /** The folders of the parts whose reference is in the package. Default: all that this TypeKV has. */
+  readonly reference?: ReadonlySet<string> | undefined;
+  /** The tests that a checkout adds to the package. An installed package keeps the ones that it has. */
+  readonly extraTests?: ExtraTestFiles | undefined;
+  /** Whether projects get guided stubs by default. An installed package keeps its setting. */
+  readonly guided?: boolean | undefined;
+}
+
 /**
  * Writes an npm package of this TypeKV. Its `labs/` contains the stubs, even if the `labs/` of this checkout has been
  * edited.
  *
- * @param reference the folders of the parts whose reference is in the package. Default: all that this TypeKV has
- * @param extraTests the tests that a checkout adds to the package. An installed package keeps the ones that it has
  * @throws UsageError if npm fails
  */
 export async function packEdition(
   file: string,
-  reference = thisEdition().reference,
-  extraTests?: ExtraTestFiles,
+  { reference = thisEdition().reference, extraTests, guided = false }: PackOptions = {},
 ): Promise<void> {
   const edition = { isCheckout: false, reference };
   const stubs = await stubTexts();
@@ -36,7 +42,7 @@ export async function packEdition(
     if (!IS_INSTALLED) await fromCheckout('buildDist')(join(folder, 'dist'), edition);
     for (const [path, text] of stubs) write(join(folder, path), text);
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
-    writeFileSync(join(folder, 'package.json'), packageFile());
+    writeFileSync(join(folder, 'package.json'), packageFile(guided));
     makeFolder(dirname(resolve(file)));
     copyFileSync(packFolder(folder), file);
   } finally {
@@ -87,12 +93,12 @@ export function listedFiles(output: string): readonly string[] {
 const ONLY_IN_A_CHECKOUT = 'grpc-tools';
 
 /** The `package.json` of the package. It omits the scripts, which need a checkout. */
-function packageFile(): string {
+function packageFile(guided: boolean): string {
   const file = JSON.parse(textOf('package.json')) as {
     readonly optionalDependencies: Readonly<Record<string, string>>;
   };
   const optional = Object.entries(file.optionalDependencies).filter(([name]) => name !== ONLY_IN_A_CHECKOUT);
-  const packed = { ...file, scripts: undefined, optionalDependencies: Object.fromEntries(optional) };
+  const packed = { ...file, ...(guided && { typekv: { guided } }), scripts: undefined, optionalDependencies: Object.fromEntries(optional) };
   return `${JSON.stringify(packed, null, 2)}\n`;
 }
 

@@ -2,24 +2,35 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { fromCheckout } from '#cli/checkout';
+import { withoutHints } from '#grader/next/hint-tag';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import { treeFiles } from '#server/system/tree-files';
 
-/**
- * The stubs by their paths: `labs/lab1/raw-api.ts`. In a checkout they are generated, because `labs/` may have been
- * edited.
- */
-export function stubTexts(): Promise<ReadonlyMap<string, string>> {
-  return (texts ??= readOrGenerate());
+/** The text of each stub by its path: `labs/lab1/raw-api.ts`. */
+export type Stubs = ReadonlyMap<string, string>;
+
+/** The file in the package's `dist/` that has the guided stubs. An edition without the reference has it too. */
+export const GUIDED_STUBS = 'guided-stubs.json';
+
+/** The stubs whose comments have only the contract. */
+export async function stubTexts(): Promise<Stubs> {
+  return new Map([...(await guidedStubs())].map(([path, text]) => [path, withoutHints(text)]));
 }
 
-let texts: Promise<ReadonlyMap<string, string>> | undefined;
+let guided: Promise<Stubs> | undefined;
 
-async function readOrGenerate(): Promise<ReadonlyMap<string, string>> {
-  if (IS_INSTALLED)
-    return new Map(
-      treeFiles(PROJECT_ROOT, 'labs').map((name) => [name, decodeText(readFileSync(join(PROJECT_ROOT, name)))]),
-    );
-  return (await fromCheckout('generateStubs')({ check: true, root: PROJECT_ROOT })).files;
+/** The stubs whose comments also have hints. In a checkout they are generated, because `labs/` may have been edited. */
+export function guidedStubs(): Promise<Stubs> {
+  return (guided ??= readOrGenerate());
+}
+
+async function readOrGenerate(): Promise<Stubs> {
+  if (IS_INSTALLED) return packedGuidedStubs();
+  return (await fromCheckout('generateStubs')({ check: true, root: PROJECT_ROOT })).guided;
+}
+
+/** The guided stubs of an installed package. */
+export function packedGuidedStubs(): Stubs {
+  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'dist', GUIDED_STUBS)));
+  return new Map(Object.entries(JSON.parse(text) as Record<string, string>));
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { stubTexts } from '#cli/pack/stub-texts';
+import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
@@ -27,11 +27,12 @@ interface PackageFile {
  *
  * @param name the name of the project
  * @param dependency where npm finds TypeKV: `file:.typekv/typekv-0.2.0.tgz`
+ * @param guided whether the comments of the stubs have hints
  */
-export async function projectFiles(name: string, dependency: string): Promise<ReadonlyMap<string, string>> {
+export async function projectFiles(name: string, dependency: string, guided = false): Promise<ReadonlyMap<string, string>> {
   const copied = Object.entries(COPIED).map(([path, source]) => [path, textOf(source)] as const);
   return new Map([
-    ...(await stubTexts()),
+    ...(await (guided ? guidedStubs() : stubTexts())),
     ...copied,
     ['package.json', json(packageFile(name, dependency))],
     ['pnpm-workspace.yaml', PNPM_SETTINGS],

@@ -3,37 +3,28 @@ import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import type { TestResult } from '#grader/run/results';
 
-import { nextStep } from './next-step';
+import { type NextStep, nextStep } from './next-step';
 
-function hintsFor(name: string): readonly string[] {
-  const failure = {
-    docs: 'docs/lab1.md#readers',
-    rule: 'not implemented',
-    message: `not implemented yet: lab1: ${name}`,
-  };
-  return nextStep({ verdict: 'crash', failure } as TestResult, [join(PROJECT_ROOT, 'labs', 'lab1')]).hints;
+const OF_COMMENTS = [{ name: 'StandaloneStorage.write', file: 'standalone-storage.ts', text: 'SECRET' }];
+
+function stepFor(verdict: string, message: string): NextStep {
+  const failure = { docs: 'docs/lab1.md#durability', rule: 'durability', message };
+  const result = { id: 'lab1/acknowledged-survives-crash', verdict, failure } as TestResult;
+  return nextStep(result, [join(PROJECT_ROOT, 'labs', 'lab1')], OF_COMMENTS);
 }
 
-test('hints for an unwritten function begin with its comment and task, and end with the property of the test', () => {
-  expect(hintsFor('StandaloneStorage.constructor')).toEqual([
-    expect.stringMatching(/^The comment above StandaloneStorage\.constructor says:\n@param engine not open yet\./),
-    expect.stringMatching(
-      /^Read "Task 1: the storage", docs\/lab1\.md:\d+\. It says:\nThe constructor takes an engine/,
-    ),
-    expect.stringMatching(
-      /^For later, when StandaloneStorage\.constructor is written:\nIn how many ways can a request/,
-    ),
-    expect.stringMatching(/^For later, /),
-    expect.stringMatching(/^For later, /),
+test('an unwritten function gets its comment, its task and its contract, but not the way to write it', () => {
+  const { section, hints } = stepFor('crash', 'not implemented yet: lab1: StandaloneStorage.write');
+  expect(section?.hint).toBeUndefined();
+  expect(hints[0]).toMatch(/^The comment above StandaloneStorage\.write says:\n/);
+  expect(hints[1]).toMatch(/^Read "Task 1/);
+  expect(hints.slice(2).filter((hint) => !hint.startsWith('Read "'))).toEqual([
+    expect.stringMatching(/^Write a first version of StandaloneStorage\.write/),
   ]);
 });
 
-test('they contain the section of the page that explains the function', () => {
-  expect(hintsFor('StandaloneStorage.write').slice(0, 3)).toEqual([
-    expect.stringContaining(
-      'Completes when they survive a crash.\n@throws TypeKVError, as a rejection and with nothing changed: ',
-    ),
-    expect.stringContaining('Task 1'),
-    expect.stringMatching(/^Read "Requests", docs\/lab1\.md:\d+\. It says:\n/),
-  ]);
+test('a failure gets the hints of the page, and then those of the comments', () => {
+  const { section, hints } = stepFor('fail', 'the write is lost');
+  expect(section!.hints.length).toBeGreaterThan(0);
+  expect(hints).toEqual([...section!.hints, 'One way to write StandaloneStorage.write:\nSECRET']);
 });

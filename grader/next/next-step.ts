@@ -6,9 +6,11 @@ import { PROJECT_ROOT } from '#grader/root';
 import type { TestResult } from '#grader/run/results';
 import { decodeText } from '#kit/decode-text';
 
+import { commentHints } from './comment-hints';
 import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
 import { functionHints } from './function-hints';
+import type { CommentHint } from './hint-tag';
 import { type PageSection, anchorAbout, findSection } from './page-section';
 import { slug } from './slug';
 import { findTask } from './task-section';
@@ -24,14 +26,17 @@ export interface NextStep {
   /** The stub that the test called. */
   readonly stub: StubPlace | undefined;
   /**
-   * The hints, from a guiding question to the algorithm in words. For an unwritten function, the help for writing it
-   * comes first.
+   * The hints, from a guiding question to the algorithm in words, and then those of the doc comments. An unwritten
+   * function has not failed yet, so its hints only quote the contract.
    */
   readonly hints: readonly string[];
 }
 
-/** @param folders the solution's folders for the test's part */
-export function nextStep({ verdict, failure }: TestResult, folders: readonly string[]): NextStep {
+/**
+ * @param folders the solution's folders for the test's part
+ * @param ofComments the hints in the doc comments of the test's part
+ */
+export function nextStep({ id, verdict, failure }: TestResult, folders: readonly string[], ofComments: readonly CommentHint[] = []): NextStep {
   const { docs, message } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];
   const text = decodeText(readFileSync(join(PROJECT_ROOT, page)));
@@ -39,21 +44,18 @@ export function nextStep({ verdict, failure }: TestResult, folders: readonly str
   const missing = stub?.name ?? missingExport(message);
   if (missing === undefined) {
     const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash' });
-    return { docs: `${page}#${anchor}`, page, section, stub, hints: section?.hints ?? [] };
+    const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, message })];
+    return { docs: `${page}#${anchor}`, page, section, stub, hints };
   }
-  const sections = [anchorAbout(text, anchor, missing), anchor].map((name) =>
-    findSection(text, name, { isMissing: true }),
-  );
-  const section = findTask(text, missing) ?? withoutHint(sections[0]);
-  const ofTest = sections.find((each) => each !== undefined && each.hints.length > 0)?.hints ?? [];
+  const section = findTask(text, missing) ?? withoutHints(findSection(text, anchorAbout(text, anchor, missing)));
   const hints = [
     ...functionHints({ name: missing, stub }, page, text),
-    ...ofTest.map((hint) => `For later, when ${missing} is written:\n${hint}`),
+    `Write a first version of ${missing}, and run the test. If it fails, you get hints about that failure.`,
   ];
   return { docs: `${page}#${section === undefined ? anchor : slug(section.heading)}`, page, section, stub, hints };
 }
 
-/** Removes the hint from a section. Hints are about mistakes, so they do not fit a function that is not written yet. */
-function withoutHint(section: PageSection | undefined): PageSection | undefined {
-  return section && { ...section, hint: undefined };
+/** Removes the hints from a section: they are for a student whose own attempt has failed. */
+function withoutHints(section: PageSection | undefined): PageSection | undefined {
+  return section && { ...section, hint: undefined, hints: [] };
 }

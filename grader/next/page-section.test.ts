@@ -50,7 +50,7 @@ const PROPERTIES = `## Tasks
 
 Write \`start\`.
 
-## The properties in detail
+## The contract
 
 ### Starting
 
@@ -59,6 +59,12 @@ Write \`start\`.
 ### Stopping
 
 \`stop\` ends what \`start\` began.
+
+## Hints
+
+### It hangs
+
+Call \`restart\`.
 `;
 
 test('a function is explained by the section of its test if that names it, else by the first one that does', () => {
@@ -91,10 +97,12 @@ test('a hint belongs to the error or the property that its group names, and othe
   expect(findSection(page, 'group-commit', { topics: ['exception'], isCrash: true })?.hint).toBeUndefined();
 });
 
-test('a function that is not written yet gets hints about its section, whatever their topics', () => {
-  const page = PAGE.replaceAll(/^About: (.*)\.$/gm, 'About: $1: last put.');
-  expect(findSection(page, 'group-commit')?.hints).toEqual([]);
-  expect(findSection(page, 'group-commit', { isMissing: true })?.hints).toEqual(['Which one?', 'Nothing.']);
+test('a hint keeps its steps, the rows of its table and the lines of its code', () => {
+  const hint = ['Do `a * b * c`', 'now:', '', '1. One', '   more.', '2. Two.', '', '| Lock | Result |', '| --- | --- |'];
+  const text = [...hint, '| none | **roll `back`** |', '', '```ts', 'if (a)', '  b();', '```'].join('\n');
+  expect(findSection(PAGE.replace('Nothing.', text), 'group-commit')?.hints[1]).toBe(
+    'Do a * b * c now:\n1. One more.\n2. Two.\n- Lock: none; Result: roll back\nif (a)\n  b();',
+  );
 });
 
 test('a paragraph that announces a list is shown with the list, and one that announces a table names the page', () => {

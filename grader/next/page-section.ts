@@ -1,4 +1,5 @@
 import { hintsAsBlocks } from './closed-hints';
+import { plain, plainBlocks } from './plain-text';
 import { slug } from './slug';
 
 /** A section of a page, with its first hint. */
@@ -25,11 +26,6 @@ export interface AboutFailure {
    * with a matching topic fits.
    */
   readonly isCrash?: boolean;
-  /**
-   * Whether a function is not written yet. No topic is known then, so any group of hints that links to the heading
-   * fits.
-   */
-  readonly isMissing?: boolean;
 }
 
 /**
@@ -42,20 +38,20 @@ export interface AboutFailure {
 export function findSection(
   page: string,
   anchor: string,
-  { topics = [], isCrash = false, isMissing = false }: AboutFailure = {},
+  { topics = [], isCrash = false }: AboutFailure = {},
 ): PageSection | undefined {
   const lines = hintsAsBlocks(page).split('\n');
   const at = lines.findIndex((line) => line.startsWith('#') && slug(headingOf(line)) === anchor);
   if (at < 0) return undefined;
-  const hints = hintsFor(lines, isCrash ? undefined : anchor, topics, isMissing);
+  const hints = hintsFor(lines, isCrash ? undefined : anchor, topics);
   return { heading: headingOf(lines[at]!), line: at + 1, beginning: paragraphAfter(lines, at), hint: hints[0], hints };
 }
 
 /** The part of a page whose sections say what the functions must do. */
-const PROPERTIES = '## The properties in detail';
+const CONTRACT = /^## The contract$[^]*?(?=^## Hints$|(?![^]))/m;
 
 /**
- * Returns the anchor of the section that explains a function. Of the sections below "The properties in detail" that
+ * Returns the anchor of the section that explains a function. Of the sections below "The contract" that
  * mention the function, it prefers the section `anchor`, and otherwise takes the first. If no section mentions the
  * function, it returns `anchor`.
  *
@@ -63,10 +59,7 @@ const PROPERTIES = '## The properties in detail';
  */
 export function anchorAbout(page: string, anchor: string, name: string): string {
   const code = `\`${name.split('.').at(-1)!}\``;
-  const properties = page
-    .slice(page.indexOf(PROPERTIES))
-    .split(/^(?=### )/m)
-    .slice(1);
+  const properties = (CONTRACT.exec(page)?.[0] ?? '').split(/^(?=### )/m).slice(1);
   const naming = properties
     .filter((section) => section.includes(code))
     .map((section) => slug(headingOf(section.split('\n')[0]!)));
@@ -108,7 +101,6 @@ function hintsFor(
   lines: readonly string[],
   anchor: string | undefined,
   topics: readonly string[],
-  isMissing: boolean,
 ): readonly string[] {
   const groups = lines.flatMap((line, at) =>
     line.startsWith('About: ') ? { at, links: line, topics: topicsOf(line) } : [],
@@ -116,26 +108,15 @@ function hintsFor(
   const byTopic = topics.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
   const about = groups.filter(({ links }) => links.includes(`](#${anchor})`));
   const group =
-    byTopic[0] ?? about.find(({ topics: named }) => named.length === 0) ?? (isMissing ? about[0] : undefined);
+    byTopic[0] ?? about.find(({ topics: named }) => named.length === 0);
   if (group === undefined) return [];
-  const length = lines.slice(group.at).findIndex((line) => line.startsWith('#'));
+  const length = lines.slice(group.at).findIndex((line) => /^#{2,} /.test(line));
   const ofGroup = lines.slice(group.at, length < 0 ? undefined : group.at + length);
   return ofGroup.flatMap((line, begin) =>
-    line.startsWith('::: hint ') ? [plain(ofGroup.slice(begin + 1, ofGroup.indexOf(':::', begin)))] : [],
+    line.startsWith('::: hint ') ? [plainBlocks(ofGroup.slice(begin + 1, ofGroup.indexOf(':::', begin)))] : [],
   );
 }
 
 function topicsOf(about: string): readonly string[] {
   return /\): (.*)\.$/.exec(about)?.[1]?.split(', ') ?? [];
-}
-
-/** Joins lines and strips their Markdown syntax. */
-export function plain(lines: readonly string[]): string {
-  return lines
-    .join(' ')
-    .trim()
-    .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-    .replace(/\*\*([^*]*)\*\*/g, '$1')
-    .replace(/\*([^*]*)\*/g, '$1')
-    .replaceAll('`', '');
 }

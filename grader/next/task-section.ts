@@ -1,4 +1,5 @@
-import { type PageSection, plain } from './page-section';
+import type { PageSection } from './page-section';
+import { plain } from './plain-text';
 
 /**
  * Finds the task on a page that asks for a function, with the sentences about that function. For a student who has not

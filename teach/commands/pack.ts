@@ -15,6 +15,7 @@ interface PackFlags extends CourseFlags {
   readonly out: string;
   readonly withoutSolutions?: boolean;
   readonly reveal?: string;
+  readonly guided?: boolean;
 }
 
 export function define(command: Command): Action {
@@ -22,6 +23,7 @@ export function define(command: Command): Action {
     .requiredOption('--out <FILE>', 'the file to write: typekv.tgz')
     .option('--without-solutions', 'leave out the reference')
     .addOption(listOption('--reveal <parts>', 'with --without-solutions: parts whose reference stays, for --assume'))
+    .option('--guided', 'the stubs of projects get hints in their comments')
     .option('--course <file>', 'add the public tests that this course file lists')
     .option('--assignment <name>', 'with --course: only the tests of this assignment (default: of all)');
   return pack;
@@ -29,12 +31,12 @@ export function define(command: Command): Action {
 
 /** Writes TypeKV as an npm package into a file that a class can install. */
 async function pack(flags: PackFlags): Promise<ExitCode> {
-  const { out, withoutSolutions = false, reveal, course } = flags;
+  const { out, withoutSolutions = false, reveal, course, guided } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
   if (reveal !== undefined && !withoutSolutions) throw new UsageError('--reveal needs --without-solutions.');
   const revealed = revealedFolders(reveal ?? '');
   const tests = publicTests(flags);
-  await packEdition(out, withoutSolutions ? revealed : undefined, tests);
+  await packEdition(out, { reference: withoutSolutions ? revealed : undefined, extraTests: tests, guided });
   if (tests !== undefined) print(`Students get these files of ${course}: ${Object.keys(tests.sources).join(', ')}.`);
   else if (course !== undefined) print(`${course} lists no public tests, so the edition has nothing of it.`);
   const solutions = !withoutSolutions

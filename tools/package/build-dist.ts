@@ -3,13 +3,14 @@ import { join } from 'node:path';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { BUILT } from '#cli/debug/programs';
+import { GUIDED_STUBS, guidedStubs } from '#cli/pack/stub-texts';
 import type { Edition } from '#grader/edition';
 import { buildSite } from '#tools/site/build-site';
 
 import { compilePrograms } from './build';
 
 /**
- * Builds what only the npm package has: compiled programs, and the rendered pages.
+ * Builds what only the npm package has: compiled programs, the rendered pages, and the guided stubs.
  *
  * @param dist the folder, as an absolute path. Its files are replaced.
  */
@@ -23,4 +24,5 @@ export async function buildDist(dist: string, edition: Edition): Promise<void> {
   ]);
   writeFileSync(join(dist, BUILT.page), page);
   writeFileSync(join(dist, BUILT.worker), worker);
+  writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs())));
 }

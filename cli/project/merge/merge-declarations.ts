@@ -1,3 +1,4 @@
+import { mergeDoc, splitAtDoc } from './merge-doc-comment';
 import { mergeImports } from './merge-imports';
 import { mergeLines } from './merge-lines';
 import type { Conflict, Merge } from './merge-result';
@@ -59,11 +60,16 @@ class Merging {
   /** Merges the comment of a declaration. A comment that the student has deleted stays deleted. */
   private mergeComment(own: Piece, base: Piece, given: Piece): string {
     if (own.comment.trim() === '' && base.comment.trim() !== '') return own.comment;
-    return this.mergeText(own.name === IMPORTS ? 'the comment at the beginning' : `the comment above ${own.name}`, {
-      base: base.comment,
-      own: own.comment,
-      given: given.comment,
-    });
+    const name = own.name === IMPORTS ? 'the comment at the beginning' : `the comment above ${own.name}`;
+    const [older, newer] = [splitAtDoc(base.comment), splitAtDoc(given.comment)];
+    const mine = splitAtDoc(own.comment, older?.doc);
+    if (older === undefined || mine === undefined || newer === undefined) {
+      const isDeleted = older !== undefined && mine === undefined;
+      return isDeleted ? own.comment : this.mergeText(name, { base: base.comment, own: own.comment, given: given.comment });
+    }
+    const around = (side: 'before' | 'after'): string =>
+      this.mergeText(name, { base: older[side], own: mine[side], given: newer[side] });
+    return around('before') + mergeDoc(older.doc, mine.doc, newer.doc) + around('after');
   }
 
   private mergeCode(own: Piece, base: Piece, given: Piece): string {
@@ -106,7 +112,7 @@ class Merging {
     const [base = '', own = '', given = ''] = [this.base, this.own, this.given].map(
       (pieces) => pieces.get(IMPORTS)?.code,
     );
-    return mergeImports({ base, own, given }, code);
+    return base === given ? own : mergeImports({ base, own, given }, code);
   }
 
   /** Whether code that the student has changed uses a declaration. */

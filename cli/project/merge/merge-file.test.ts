@@ -39,14 +39,21 @@ test('changes of different declarations and comments are merged, no matter who m
   expect(merge(STUB, own(WRITTEN), all(given, STUB))).toEqual({ text: all(given, own(WRITTEN)), conflicts: [] });
 });
 
-test('a comment that both have changed is the only conflict of its file, and the rest is merged', () => {
+test('a comment that both have changed is replaced, and the lines of the student stay above it', () => {
   const own = edit('Sets a value.', 'Mine.')(WRITTEN);
   const given = edit('Returns a value.', 'Returns it.')(edit('Sets a value.', 'Sets it.')(STUB));
   const { text, conflicts } = merge(STUB, own, given);
-  expect(text).toBe(edit('Returns a value.', 'Returns it.')(own));
-  expect(conflicts).toEqual([
-    { name: 'the comment above put', before: '\n\n/** Sets a value. */\n', now: '\n\n/** Sets it. */\n' },
-  ]);
+  const noted = edit('/** Mine. */', '// Your notes from the earlier comment:\n// Mine.\n/** Sets it. */');
+  expect([text, conflicts]).toEqual([noted(edit('Returns a value.', 'Returns it.')(own)), []]);
+});
+
+test('other comments stay where they are, and a comment that was only wrapped again leaves no notes', () => {
+  const around = (doc: string): Edit => edit('/** Sets a value. */', `// old();\n${doc}\n/** Mine. */\n// TODO`);
+  const own = around('/**\n * Sets\n * a value.\n */')(WRITTEN);
+  expect(merge(STUB, own, edit('Sets a value.', 'Sets it.')(STUB))).toEqual({
+    text: around('/** Sets it. */')(WRITTEN),
+    conflicts: [],
+  });
 });
 
 test('a comment that the student has deleted stays deleted', () => {

@@ -18,12 +18,15 @@ export interface FileVersions {
  * only one side made is accepted. A function that the student has written is never changed.
  */
 export function mergeFile(path: string, { base, own, given }: FileVersions): Merge {
-  if (own === given || base === given) return { text: own, conflicts: [] };
+  if (own === given) return { text: own, conflicts: [] };
   if (own === base) return { text: given, conflicts: [] };
   if (own === undefined) return { text: undefined, conflicts: [] };
-  const whole = { text: own, conflicts: [{ name: undefined, before: base ?? '', now: given }] };
-  if (base === undefined) return whole;
-  if (path.endsWith('.ts')) return mergeDeclarations({ base, own, given }) ?? whole;
+  const conflict = { name: undefined, before: base ?? '', now: given };
+  const kept = { text: own, conflicts: base === given ? [] : [conflict] };
+  if (base === undefined) return kept;
+  // Code is merged even if TypeKV has not changed the file, because its comments may be older than the base.
+  if (path.endsWith('.ts')) return mergeDeclarations({ base, own, given }) ?? kept;
+  if (base === given) return kept;
   const fields = path.endsWith('.json') ? mergeJson({ base, own, given }) : undefined;
   if (fields !== undefined) return fields;
   const { text, conflicts } = mergeLines(base, own, given);

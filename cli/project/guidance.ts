@@ -1,0 +1,46 @@
+/** Whether the stubs of a project are guided: their comments have hints in addition to the contract. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import { decodeText } from '#kit/decode-text';
+
+import { OWN_FOLDER } from './saved-base';
+
+const SETTINGS = `${OWN_FOLDER}/settings.json`;
+
+/**
+ * The command line decides first, then the project's saved choice, then the edition (`pack --guided`).
+ *
+ * @returns `undefined` if nobody has chosen. The stubs are then plain, and a later edition may still choose.
+ * @throws UsageError if the project's settings are damaged
+ */
+export function chooseGuidance(project: string, flag: boolean | undefined): boolean | undefined {
+  return flag ?? savedGuidance(project) ?? editionGuidance();
+}
+
+export function saveGuidance(project: string, guided: boolean | undefined): void {
+  if (guided !== undefined) writeFileSync(join(project, SETTINGS), `${JSON.stringify({ guided }, null, 2)}\n`);
+}
+
+function savedGuidance(project: string): boolean | undefined {
+  const file = join(project, SETTINGS);
+  if (!existsSync(file)) return undefined;
+  const guided = guidedIn(decodeText(readFileSync(file)));
+  if (typeof guided === 'boolean') return guided;
+  throw new UsageError(`${SETTINGS} is damaged. Nothing was changed. Run update with --guided or --no-guided.`);
+}
+
+function guidedIn(settings: string): unknown {
+  try {
+    return (JSON.parse(settings) as { guided?: unknown }).guided;
+  } catch {
+    return undefined;
+  }
+}
+
+function editionGuidance(): boolean | undefined {
+  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'package.json')));
+  return (JSON.parse(text) as { typekv?: { guided?: boolean } }).typekv?.guided;
+}

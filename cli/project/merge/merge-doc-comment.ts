@@ -1,0 +1,64 @@
+/**
+ * A doc comment of a stub is the assignment, so the newer one replaces it as a whole. Lines that the student wrote into
+ * it are kept as line comments above it.
+ */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { decodeText } from '#kit/decode-text';
+
+/** The text before a declaration, split at its doc comment. `doc` includes the indentation. */
+export interface SplitComment {
+  readonly before: string;
+  readonly doc: string;
+  readonly after: string;
+}
+
+const DOC = /^[ \t]*\/\*\*[^]*?\*\//gm;
+
+/**
+ * Splits at the last doc comment. If the student has added others, it splits at the one that is most like `original`.
+ * @returns `undefined` if there is no doc comment
+ */
+export function splitAtDoc(text: string, original = ''): SplitComment | undefined {
+  const shared = (doc: string): number => linesOf(doc).filter((line) => isIn(original, line) || isReleased(line)).length;
+  const match = [...text.matchAll(DOC)].sort((left, right) => shared(left[0]) - shared(right[0])).at(-1);
+  return (
+    match && { before: text.slice(0, match.index), doc: match[0], after: text.slice(match.index + match[0].length) }
+  );
+}
+
+/** Merges three versions of a doc comment. There is never a conflict. */
+export function mergeDoc(base: string, own: string, given: string): string {
+  const others = linesOf(own).filter((line) => !isIn(base, line) && !isIn(given, line));
+  if (own === given || (base === given && !others.some(isReleased))) return own;
+  const notes = others.filter((line) => !isReleased(line));
+  const indentation = /^[ \t]*/.exec(own)![0];
+  const above = notes.length === 0 ? [] : ['Your notes from the earlier comment:', ...notes];
+  const doc = given.split('\n').map((line) => line.trimStart().replace(/^\*/, ' *'));
+  return [...above.map((line) => `// ${line}`), ...doc].map((line) => indentation + line).join('\n');
+}
+
+/** The lines of a doc comment that have text, without the comment's syntax. */
+function linesOf(doc: string): readonly string[] {
+  const lines = doc.replace(/^\s*\/\*\*|\*\/$/g, '').split('\n');
+  return lines.map((line) => line.replace(/^\s*\*?/, '').trim()).filter((line) => line !== '');
+}
+
+/** Whether a comment has the words of a line, wherever its own lines break. */
+function isIn(doc: string, line: string): boolean {
+  return ` ${linesOf(doc).join(' ')} `.includes(` ${line} `);
+}
+
+let released: ReadonlySet<string> | undefined;
+
+/**
+ * Whether a line is from the stubs of a release. Work that `init --from` has copied may be older than the project's
+ * base, and its comments are not the student's notes. `released-comments.txt` has the first 8 digits of the SHA-256 of
+ * each such line, for the commits 09afe4b, 154c0e9 and fd4f6c0a.
+ */
+function isReleased(line: string): boolean {
+  released ??= new Set(decodeText(readFileSync(join(__dirname, 'released-comments.txt'))).split(/\s+/));
+  return released.has(createHash('sha256').update(line).digest('hex').slice(0, 8));
+}

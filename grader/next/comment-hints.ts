@@ -1,0 +1,42 @@
+import type { CommentHint } from './hint-tag';
+import { slug } from './slug';
+import { taskOf } from './task-order';
+
+export interface FailedTest {
+  readonly id: string;
+  /** The heading of the violated property. */
+  readonly anchor: string;
+  /** The failure's message, which may have a stack. */
+  readonly message: string;
+}
+
+/**
+ * Selects the hints of doc comments that fit a failure: those of the functions that its stack, the section of its
+ * property, or the task of its test names, in this order. The hints of their classes and files follow. If no function
+ * is named, all hints fit.
+ *
+ * @param all the hints of the test's part
+ * @param page the text of the page that explains the property
+ */
+export function commentHints(
+  all: readonly CommentHint[],
+  page: string,
+  { id, anchor, message }: FailedTest,
+): readonly string[] {
+  const sections = page.split(/^(?=###? )/m);
+  const property = sections.find((section) => slug(/^#+ (.*)/.exec(section)?.[1] ?? '') === anchor);
+  const task = sections.filter((section) => section.startsWith('### Task '))[taskOf(page, id)];
+  const named = [
+    ...all.filter(({ name }) => message.includes(` ${name} (`)),
+    ...[property, task].flatMap((text = '') => all.filter(({ name }) => isNamedIn(text, name))),
+  ];
+  const enclosing = all.filter(({ name }) => named.some((each) => each.file === name || each.name.startsWith(`${name}.`)));
+  const fitting = named.length === 0 ? all : [...new Set([...named, ...enclosing])];
+  return fitting.map(({ name, text }) => `One way to write ${name}:\n${text}`);
+}
+
+/** Whether a text has the name as inline code, with or without its class and its arguments. */
+function isNamedIn(text: string, name: string): boolean {
+  const forms = name.endsWith('.ts') ? [name] : [name, name.split('.').at(-1)!];
+  return forms.some((form) => text.includes(`\`${form}\``) || text.includes(`\`${form}(`));
+}
