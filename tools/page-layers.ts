@@ -1,5 +1,58 @@
+/** Checks that the page of a part has its layers: see "The page of a part" in CONTRIBUTING.md. */
+import type { Finding } from '#cli/checkout';
 import { pageFor } from '#cli/docs/edition-page';
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import { hintsAsBlocks } from '#grader/next/closed-hints';
 import { PART_FOLDERS } from '#kit/parts';
+
+const CONTRACT = '## The contract';
+const HINTS = '## Hints';
+const QUESTIONS = '## Questions about what you built';
+
+const ANSWERS_MIN = 3;
+const ANSWERS_MAX = 5;
+
+/** The most words that a student must read in labs 1 to 4. */
+const OPEN_WORDS_MAX = 28_000;
+
+/** Finds what a page lacks. Each problem continues a sentence that begins with the page's name. */
+export function missingLayers(
+  page: string,
+  tests: readonly Pick<GradedTest, 'id' | 'docsAnchor'>[],
+): readonly Omit<Finding, 'where'>[] {
+  const [contract, hints, questions] = [CONTRACT, HINTS, QUESTIONS].map((heading) =>
+    page.indexOf(`\n${heading}\n`),
+  ) as [number, number, number];
+  if (!(0 <= contract && contract < hints && hints < questions))
+    return [{ problem: 'lacks a layer', action: `add "${CONTRACT}", "${HINTS}" and "${QUESTIONS}", in this order` }];
+  const findings: Omit<Finding, 'where'>[] = [];
+  if (!/^::: simulation /m.test(page.slice(0, contract)))
+    findings.push({ problem: 'has no figure in its lesson', action: 'add a block "::: simulation NAME"' });
+  const answers = page.slice(questions).match(/^ *::: answer\b/gm)?.length ?? 0;
+  if (answers < ANSWERS_MIN || answers > ANSWERS_MAX) {
+    const action = `write ${ANSWERS_MIN} to ${ANSWERS_MAX} questions, each with a block "::: answer"`;
+    findings.push({ problem: `has the wrong number of answers (${answers})`, action });
+  }
+  const groups = hintsAsBlocks(page.slice(hints, questions)).split(/^(?=### )/m);
+  const links = groups
+    .filter((group) => /^::: hint /m.test(group))
+    .flatMap((group) => group.match(/^About: .*/m) ?? []);
+  for (const { id, docsAnchor } of tests)
+    if (!links.some((line) => line.includes(`](#${docsAnchor})`)))
+      findings.push({
+        problem: `has no hints for ${id}`,
+        action: `link #${docsAnchor} in the "About:" line of a group`,
+      });
+  return findings;
+}
+
+/** @param pages the texts of the pages of labs 1 to 4 */
+export function checkLength(pages: readonly string[]): readonly Finding[] {
+  const words = pages.reduce((sum, page) => sum + openWords(page), 0);
+  if (words <= OPEN_WORDS_MAX) return [];
+  const problem = `the pages have ${words} words outside of closed blocks and generated tables`;
+  return [{ where: 'labs 1 to 4', problem, action: `shorten them to ${OPEN_WORDS_MAX}: algorithms belong in hints` }];
+}
 
 /** Matches what a reader does not have to read: closed blocks, generated tables, pictures and `About:` lines. */
 const NOT_READ =

@@ -33,8 +33,7 @@ export function define(command: Command): Action {
     .option('--guided', 'write hints into the comments of the stubs')
     .option('--no-guided', 'write only the contract into the comments of the stubs')
     .option('--no-install', 'do not install the packages');
-  return (file: string | undefined, flags: UpdateFlags) =>
-    file === undefined ? update(flags) : updateTo(file, flags);
+  return (file: string | undefined, flags: UpdateFlags) => (file === undefined ? update(flags) : updateTo(file, flags));
 }
 
 /**

@@ -98,7 +98,12 @@ function packageFile(guided: boolean): string {
     readonly optionalDependencies: Readonly<Record<string, string>>;
   };
   const optional = Object.entries(file.optionalDependencies).filter(([name]) => name !== ONLY_IN_A_CHECKOUT);
-  const packed = { ...file, ...(guided && { typekv: { guided } }), scripts: undefined, optionalDependencies: Object.fromEntries(optional) };
+  const packed = {
+    ...file,
+    ...(guided && { typekv: { guided } }),
+    scripts: undefined,
+    optionalDependencies: Object.fromEntries(optional),
+  };
   return `${JSON.stringify(packed, null, 2)}\n`;
 }
 

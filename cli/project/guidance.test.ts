@@ -19,8 +19,11 @@ test('a project remembers its choice, and the command line overrides it', () => 
   expect([undefined, false].map((flag) => chooseGuidance(project, flag))).toEqual([true, false]);
 });
 
-test.each(['{', 'null', '{ "guided": "yes" }'])('the settings %s are refused, unless an option replaces them', (text) => {
-  writeFileSync(join(project, '.typekv', 'settings.json'), text);
-  expect(() => chooseGuidance(project, undefined)).toThrow('.typekv/settings.json is damaged');
-  expect(chooseGuidance(project, true)).toBe(true);
-});
+test.each(['{', 'null', '{ "guided": "yes" }'])(
+  'the settings %s are refused, unless an option replaces them',
+  (text) => {
+    writeFileSync(join(project, '.typekv', 'settings.json'), text);
+    expect(() => chooseGuidance(project, undefined)).toThrow('.typekv/settings.json is damaged');
+    expect(chooseGuidance(project, true)).toBe(true);
+  },
+);

@@ -29,7 +29,11 @@ interface PackageFile {
  * @param dependency where npm finds TypeKV: `file:.typekv/typekv-0.2.0.tgz`
  * @param guided whether the comments of the stubs have hints
  */
-export async function projectFiles(name: string, dependency: string, guided = false): Promise<ReadonlyMap<string, string>> {
+export async function projectFiles(
+  name: string,
+  dependency: string,
+  guided = false,
+): Promise<ReadonlyMap<string, string>> {
   const copied = Object.entries(COPIED).map(([path, source]) => [path, textOf(source)] as const);
   return new Map([
     ...(await (guided ? guidedStubs() : stubTexts())),

@@ -30,7 +30,9 @@ export function commentHints(
     ...all.filter(({ name }) => message.includes(` ${name} (`)),
     ...[property, task].flatMap((text = '') => all.filter(({ name }) => isNamedIn(text, name))),
   ];
-  const enclosing = all.filter(({ name }) => named.some((each) => each.file === name || each.name.startsWith(`${name}.`)));
+  const enclosing = all.filter(({ name }) =>
+    named.some((each) => each.file === name || each.name.startsWith(`${name}.`)),
+  );
   const fitting = named.length === 0 ? all : [...new Set([...named, ...enclosing])];
   return fitting.map(({ name, text }) => `One way to write ${name}:\n${text}`);
 }

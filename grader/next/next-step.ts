@@ -36,7 +36,11 @@ export interface NextStep {
  * @param folders the solution's folders for the test's part
  * @param ofComments the hints in the doc comments of the test's part
  */
-export function nextStep({ id, verdict, failure }: TestResult, folders: readonly string[], ofComments: readonly CommentHint[] = []): NextStep {
+export function nextStep(
+  { id, verdict, failure }: TestResult,
+  folders: readonly string[],
+  ofComments: readonly CommentHint[] = [],
+): NextStep {
   const { docs, message } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];
   const text = decodeText(readFileSync(join(PROJECT_ROOT, page)));

@@ -98,7 +98,17 @@ test('a hint belongs to the error or the property that its group names, and othe
 });
 
 test('a hint keeps its steps, the rows of its table and the lines of its code', () => {
-  const hint = ['Do `a * b * c`', 'now:', '', '1. One', '   more.', '2. Two.', '', '| Lock | Result |', '| --- | --- |'];
+  const hint = [
+    'Do `a * b * c`',
+    'now:',
+    '',
+    '1. One',
+    '   more.',
+    '2. Two.',
+    '',
+    '| Lock | Result |',
+    '| --- | --- |',
+  ];
   const text = [...hint, '| none | **roll `back`** |', '', '```ts', 'if (a)', '  b();', '```'].join('\n');
   expect(findSection(PAGE.replace('Nothing.', text), 'group-commit')?.hints[1]).toBe(
     'Do a * b * c now:\n1. One more.\n2. Two.\n- Lock: none; Result: roll back\nif (a)\n  b();',

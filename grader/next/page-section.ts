@@ -97,18 +97,13 @@ function blockAfter(lines: readonly string[], at: number, skipped = 0): readonly
 }
 
 /** A group of hints is a heading, a line of links to the sections that it is about, and the hints. */
-function hintsFor(
-  lines: readonly string[],
-  anchor: string | undefined,
-  topics: readonly string[],
-): readonly string[] {
+function hintsFor(lines: readonly string[], anchor: string | undefined, topics: readonly string[]): readonly string[] {
   const groups = lines.flatMap((line, at) =>
     line.startsWith('About: ') ? { at, links: line, topics: topicsOf(line) } : [],
   );
   const byTopic = topics.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
   const about = groups.filter(({ links }) => links.includes(`](#${anchor})`));
-  const group =
-    byTopic[0] ?? about.find(({ topics: named }) => named.length === 0);
+  const group = byTopic[0] ?? about.find(({ topics: named }) => named.length === 0);
   if (group === undefined) return [];
   const length = lines.slice(group.at).findIndex((line) => /^#{2,} /.test(line));
   const ofGroup = lines.slice(group.at, length < 0 ? undefined : group.at + length);

@@ -68,7 +68,7 @@ async function packedEdition(reference: ReadonlySet<string>): Promise<Uint8Array
   try {
     const file = join(folder, 'typekv.tgz');
     // Hidden tests are included: students cannot download an autograder.
-    await packEdition(file, reference, extraTestFiles());
+    await packEdition(file, { reference, extraTests: extraTestFiles() });
     return readFileSync(file);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -65,7 +65,9 @@ class Merging {
     const mine = splitAtDoc(own.comment, older?.doc);
     if (older === undefined || mine === undefined || newer === undefined) {
       const isDeleted = older !== undefined && mine === undefined;
-      return isDeleted ? own.comment : this.mergeText(name, { base: base.comment, own: own.comment, given: given.comment });
+      return isDeleted
+        ? own.comment
+        : this.mergeText(name, { base: base.comment, own: own.comment, given: given.comment });
     }
     const around = (side: 'before' | 'after'): string =>
       this.mergeText(name, { base: older[side], own: mine[side], given: newer[side] });

@@ -22,7 +22,8 @@ const DOC = /^[ \t]*\/\*\*[^]*?\*\//gm;
  * @returns `undefined` if there is no doc comment
  */
 export function splitAtDoc(text: string, original = ''): SplitComment | undefined {
-  const shared = (doc: string): number => linesOf(doc).filter((line) => isIn(original, line) || isReleased(line)).length;
+  const shared = (doc: string): number =>
+    linesOf(doc).filter((line) => isIn(original, line) || isReleased(line)).length;
   const match = [...text.matchAll(DOC)].sort((left, right) => shared(left[0]) - shared(right[0])).at(-1);
   return (
     match && { before: text.slice(0, match.index), doc: match[0], after: text.slice(match.index + match[0].length) }

@@ -1,0 +1,53 @@
+import { checkLength, missingLayers, openWords } from './page-layers';
+
+const ANSWER = 'Why?\n\n::: answer\nFor a reason.\n:::\n\n';
+
+const PAGE = `# Title
+
+::: simulation lost-write
+:::
+
+## The contract
+
+::: graded-tests lab1
+| a table |
+:::
+
+## Hints
+
+### Lost
+
+About: [Durability](#durability).
+
+<details>
+<summary>1. A question</summary>
+
+Is it synced?
+
+</details>
+
+## Questions about what you built
+
+${ANSWER.repeat(3)}`;
+
+test.each([
+  ['nothing', '', []],
+  ['the contract', '## The contract', ['lacks a layer']],
+  ['the figure', '::: simulation lost-write', ['has no figure in its lesson']],
+  ['an answer', ANSWER, ['has the wrong number of answers (2)']],
+  ['the link of its hints', '(#durability)', ['has no hints for lab1/crash']],
+  ['the hints of a group', '<details>', ['has no hints for lab1/crash']],
+])('the check of a page that lacks %s reports exactly that', (_, removed, problems) => {
+  const findings = missingLayers(PAGE.replace(removed, ''), [{ id: 'lab1/crash', docsAnchor: 'durability' }]);
+  expect(findings.map(({ problem }) => problem)).toEqual(problems);
+});
+
+test('hints, answers and generated tables do not count as words', () => {
+  expect(openWords(PAGE)).toBe(13);
+});
+
+test('the limit of words applies to the sum of the pages', () => {
+  const half = 'word '.repeat(14_000);
+  expect(checkLength([half, half])).toEqual([]);
+  expect(checkLength([half, half, 'more'])).toMatchObject([{ where: 'labs 1 to 4' }]);
+});
