@@ -29,10 +29,9 @@ export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
 }
 
 /**
- * The value of `key` that the transaction reads: the one of the newest version whose commit timestamp is at most the start timestamp of
- * the transaction. `undefined` if there is no such version, or if it is a delete. Locks do not matter here.
- *
- * Records of the kinds `Rollback` and `Lock` are not versions: they change nothing, so an older record decides.
+ * The value of `key` that the transaction reads: that of the newest version whose commit timestamp is at most the start
+ * timestamp of the transaction. `undefined` if there is no such version, or if it is a delete. Puts and deletes are
+ * versions. Other records and the lock of the key do not affect the result.
  */
 export async function getValue(transaction: MvccTransaction, key: Uint8Array): Promise<Uint8Array | undefined> {
   throw new NotImplemented('lab4a: getValue');
@@ -57,8 +56,8 @@ export function putWrite({ batch }: MvccTransaction, key: Uint8Array, commitTime
 }
 
 /**
- * The record of this transaction for `key`: the one with its start timestamp, whatever the commit timestamp and the kind. `undefined` if the
- * transaction has neither committed the key nor rolled it back.
+ * The record of this transaction for `key`: the one with its start timestamp, whatever the commit timestamp and the kind.
+ * `undefined` if the transaction has neither committed the key nor rolled it back.
  */
 export function currentWrite(transaction: MvccTransaction, key: Uint8Array): Promise<CommittedWrite | undefined> {
   throw new NotImplemented('lab4a: currentWrite');

@@ -6,12 +6,11 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { GetRequest, GetResponse } from '#kit/wire/kvrpc';
 
 /**
- * Returns the value of `request.key` that a transaction with the start timestamp `request.version` reads. `notFound` is true if the key
- * does not exist at that timestamp; an empty value is found.
+ * Returns the value of `request.key` that a transaction with the start timestamp `request.version` reads. `notFound` is
+ * true if the key does not exist at that timestamp; an empty value is found.
  *
- * If the key has a lock with a start timestamp of at most `request.version`, the response has the error `locked` and no value: the
- * transaction that has the lock may get a commit timestamp that this read must see. A lock with a later start timestamp does not
- * matter, because the commit timestamp will be even later. (Percolator, section 2.2.)
+ * If the key has a lock with a start timestamp of at most `request.version`, the response has the error `locked` and no
+ * value. No other lock stops the read. (Percolator, section 2.2.)
  */
 export function kvGet(store: MvccStore, { key, version }: GetRequest): Promise<GetResponse> {
   throw new NotImplemented('lab4b: kvGet');

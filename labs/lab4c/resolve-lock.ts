@@ -6,11 +6,11 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 /**
- * Ends the transaction `request.startVersion` on all keys of the region that have its lock: commits them at `request.commitVersion`, or rolls
- * them back if that is 0. The client has asked for the status of the transaction before (`kvCheckTxnStatus`).
+ * Ends the transaction `request.startVersion` on all keys of the region that have its lock, in one batch: commits them at
+ * `request.commitVersion`, or rolls them back if that is 0. The client got this decision from `kvCheckTxnStatus`.
  *
- * The keys are not in the request. They must be read before their latches can be acquired. Between the two, another request may end the
- * transaction on some of them, which is not an error.
+ * It is not an error if the transaction has no lock here, or if another request ends it in the same way meanwhile. The
+ * locks of other transactions stay.
  */
 export async function kvResolveLock(store: MvccStore, { startVersion, commitVersion }: ResolveLockRequest): Promise<ResolveLockResponse> {
   throw new NotImplemented('lab4c: kvResolveLock');

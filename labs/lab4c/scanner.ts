@@ -5,10 +5,8 @@ import { NotImplemented } from '#kit/errors';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
 /**
- * The first user key from `start` on that has a lock or a record of a write, whatever its timestamp; `undefined` if the region has none.
- *
- * Both column families count. The first write of a key is only a lock until it is committed, and a scan that did not see it could miss a
- * key that is already committed.
+ * The first user key from `start` on that has a lock or a record of a write, whatever its timestamp; `undefined` if the
+ * region has none.
  */
 export async function nextKey(transaction: MvccTransaction, start: Uint8Array): Promise<Uint8Array | undefined> {
   throw new NotImplemented('lab4c: nextKey');

@@ -29,10 +29,13 @@ export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
 }
 
 /**
- * The value of `key` that the transaction reads: the one of the newest version whose commit timestamp is at most the start timestamp of
- * the transaction. `undefined` if there is no such version, or if it is a delete. Locks do not matter here.
+ * The value of `key` that the transaction reads: that of the newest version whose commit timestamp is at most the start
+ * timestamp of the transaction. `undefined` if there is no such version, or if it is a delete. Puts and deletes are
+ * versions. Other records and the lock of the key do not affect the result.
  *
- * Records of the kinds `Rollback` and `Lock` are not versions: they change nothing, so an older record decides.
+ * @hint
+ * Iterate over the records of the key from the start timestamp on, the newest first, and skip those of the kinds
+ * `Rollback` and `Lock`. If the next one is a put, the value is in `default`, under the start timestamp in that record.
  */
 export async function getValue(transaction: MvccTransaction, key: Uint8Array): Promise<Uint8Array | undefined> {
   const { reader, startTimestamp } = transaction;
@@ -60,8 +63,12 @@ export function putWrite({ batch }: MvccTransaction, key: Uint8Array, commitTime
 }
 
 /**
- * The record of this transaction for `key`: the one with its start timestamp, whatever the commit timestamp and the kind. `undefined` if the
- * transaction has neither committed the key nor rolled it back.
+ * The record of this transaction for `key`: the one with its start timestamp, whatever the commit timestamp and the kind.
+ * `undefined` if the transaction has neither committed the key nor rolled it back.
+ *
+ * @hint
+ * The commit timestamp is unknown, so search from the newest record down to the start timestamp. Records of other
+ * transactions can lie on both sides, and they are not in the order of their start timestamps.
  */
 export function currentWrite(transaction: MvccTransaction, key: Uint8Array): Promise<CommittedWrite | undefined> {
   const { startTimestamp } = transaction;

@@ -6,19 +6,20 @@ import { WriteKind, writeKindOf } from '#kit/mvcc/write';
 import { type KeyError, type Mutation, type PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
 
 /**
- * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores the values of those that put. The writes become
- * visible later, with the commit. (Percolator, figure 6, `Prewrite`.)
+ * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores the values of those
+ * that put. The writes become visible later, with the commit. (Percolator, figure 6, `Prewrite`.)
  *
- * A mutation fails, with an error in the response, if
+ * The response has one error per mutation that fails, in the order of the mutations. If there is one, nothing is written.
  *
- * - another transaction has a lock on its key, whatever its start timestamp: `locked`;
- * - the newest record of the key has a commit timestamp of at least `request.startVersion`: `conflict`, with that timestamp. Another
- *   transaction has written the key since this one started, or this one was rolled back or has committed.
+ * - `locked`: another transaction has a lock on the key. This error takes precedence.
+ * - `conflict`: the key has a record at or after the start of this transaction. `conflictTs` is the newest one's timestamp.
  *
- * The response has one error per mutation that fails, in the order of the mutations. It is `locked` if both are true. If one mutation fails, the
- * request writes nothing.
+ * A request can be repeated. A key that already has the lock of this transaction succeeds, and stays as it is.
  *
- * A request can be repeated, because its response was lost. A key that already has the lock of this transaction stays as it is.
+ * @hint
+ * Work inside one `store.update` with all keys. For each key, look for your own lock first, then for another lock, and
+ * then compare the commit timestamp of `mostRecentWrite` with the start timestamp. Equal is a conflict: that record is the
+ * rollback of this transaction. Add locks and values to the batch only after all keys have passed.
  */
 export function kvPrewrite(store: MvccStore, request: PrewriteRequest): Promise<PrewriteResponse> {
   const { mutations, startVersion } = request;

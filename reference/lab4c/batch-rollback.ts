@@ -7,8 +7,11 @@ import { WriteKind } from '#kit/mvcc/write';
 import type { BatchRollbackRequest, BatchRollbackResponse, KeyError } from '#kit/wire/kvrpc';
 
 /**
- * Rolls back `request.keys` of the transaction `request.startVersion`, each as `rollbackKey` says. If that fails for a key, the response has its error,
- * and the request writes nothing.
+ * Rolls back `request.keys` of the transaction `request.startVersion`, each as `rollbackKey` says. If that fails for a
+ * key, the response has its error, and nothing is written.
+ *
+ * @hint
+ * Call `rollbackKey` for each key inside one `store.update`. At the first error, empty `transaction.batch`.
  */
 export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchRollbackRequest): Promise<BatchRollbackResponse> {
   return store.update(startVersion, keys, async (transaction) => {
@@ -23,12 +26,15 @@ export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchR
 }
 
 /**
- * Rolls back one key: deletes the lock and the value of the transaction, and adds a record of kind `Rollback` at its start timestamp.
- *
- * The record is also added if the key has no lock of this transaction: the prewrite may still be in flight, and must then fail. The lock
- * of another transaction stays. If the transaction was already rolled back on the key, nothing is written.
+ * Rolls back one key. Afterwards the key has no lock and no value of the transaction, and a record of kind `Rollback` at
+ * its start timestamp: the transaction can never lock or commit the key again. What other transactions have on the key
+ * stays. A repeated rollback writes nothing.
  *
  * @returns `aborted` if the transaction has committed the key, which nobody can undo; `undefined` if it is rolled back
+ * @hint
+ * Ask `currentWrite` first: if the transaction has a record, it has ended on this key. Otherwise delete the lock and the
+ * value if the lock is that of this transaction. Add the record even without such a lock: the prewrite may still be in
+ * flight, and must then fail.
  */
 export async function rollbackKey(transaction: MvccTransaction, key: Uint8Array): Promise<KeyError | undefined> {
   const { startTimestamp } = transaction;

@@ -9,22 +9,27 @@ import { Action, type CheckTxnStatusRequest, type CheckTxnStatusResponse } from 
 import { rollbackKey } from './batch-rollback';
 
 /**
- * The status of the transaction `request.lockTs`, whose primary key is `request.primaryKey`. Clients that meet a lock of the transaction ask
- * for it. The lock and the records of the primary key decide:
+ * The status of the transaction `request.lockTs`, judged by its primary key `request.primaryKey`. Clients that meet a lock
+ * of the transaction ask for it. The response is one of three, and its unused fields are 0:
  *
- * | the primary key has | response | written |
- * | --- | --- | --- |
- * | a lock of the transaction that is not expired | its TTL as `lockTtl` | nothing |
- * | a lock of the transaction that is expired | `TTLExpireRollback` | rollback of the key |
- * | a commit of the transaction | its commit timestamp as `commitVersion` | nothing |
- * | a rollback of the transaction | nothing but zeros | nothing |
- * | none of these | `LockNotExistRollback` | rollback of the key |
+ * - `lockTtl`, the whole TTL of the lock: the transaction holds a lock that is not expired.
+ * - `commitVersion`: the transaction has committed at this timestamp.
+ * - Neither: the transaction is rolled back, and can never commit.
  *
- * All other fields of the response are 0 and `NoAction`. In the last case the prewrite of the primary key was lost or is late; after the
- * rollback it cannot succeed any more.
+ * `action` says whether this request rolled the transaction back: `TTLExpireRollback` if it removed an expired lock,
+ * `LockNotExistRollback` if there was no lock to remove. With `NoAction`, nothing is written.
  *
- * A lock is **expired** if more milliseconds than its TTL have passed between the physical parts of its start timestamp and of
- * `request.currentTs`.
+ * A lock is **expired** if more milliseconds than its TTL have passed between the physical parts of its start timestamp
+ * and of `request.currentTs`.
+ *
+ * @hint
+ * Read and decide inside `store.update`. The lock of another transaction counts as no lock. There are five cases:
+ *
+ * - A lock of the transaction that is not expired: answer with its TTL.
+ * - A lock of the transaction that is expired: roll back the key, and answer `TTLExpireRollback`.
+ * - A commit of the transaction: answer with its commit timestamp.
+ * - A rollback of the transaction: answer with zeros.
+ * - None of these: the prewrite is lost or late. Roll back the key so that it fails, and answer `LockNotExistRollback`.
  */
 export function kvCheckTxnStatus(store: MvccStore, request: CheckTxnStatusRequest): Promise<CheckTxnStatusResponse> {
   const { primaryKey: key, lockTs, currentTs } = request;

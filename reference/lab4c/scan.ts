@@ -9,11 +9,15 @@ import type { KvPair, ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
 import { nextKey } from './scanner';
 
 /**
- * Returns the first `request.limit` keys from `request.startKey` on that exist at the timestamp `request.version`, with their values, in
- * ascending order. A scan sees what `kvGet` sees for each key of the region.
+ * Returns the first `request.limit` keys from `request.startKey` on that exist at the timestamp `request.version`, with
+ * their values, in ascending order. A scan sees what `kvGet` sees for each key of the region.
  *
- * A key for which `kvGet` answers `locked` is in the response too: with this error and without a value. It counts for the limit, and the scan
- * continues after it.
+ * A key for which `kvGet` answers `locked` is in the response too: with this error and an empty value. It counts for the
+ * limit, and the scan continues after it.
+ *
+ * @hint
+ * Inside one `store.read`, find a key with `nextKey` and read it as `kvGet` does. Continue from `nextUserKey` of that key,
+ * which skips its older records. A key without a value and without an error does not count, and does not end the scan.
  */
 export function kvScan(store: MvccStore, { startKey, limit, version }: ScanRequest): Promise<ScanResponse> {
   return store.read(version, async (transaction) => {

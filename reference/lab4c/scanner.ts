@@ -4,10 +4,12 @@ import { decodeUserKey, lockKey } from '#kit/mvcc/keys';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
 /**
- * The first user key from `start` on that has a lock or a record of a write, whatever its timestamp; `undefined` if the region has none.
+ * The first user key from `start` on that has a lock or a record of a write, whatever its timestamp; `undefined` if the
+ * region has none.
  *
- * Both column families count. The first write of a key is only a lock until it is committed, and a scan that did not see it could miss a
- * key that is already committed.
+ * @hint
+ * Take the first entry of `lock` and that of `write`, and return the smaller user key. Both column families count: the
+ * first write of a key is only a lock until it is resolved, even if its transaction has committed.
  */
 export async function nextKey(transaction: MvccTransaction, start: Uint8Array): Promise<Uint8Array | undefined> {
   const withLock = await firstKey(transaction, 'lock', start);

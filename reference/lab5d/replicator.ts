@@ -8,18 +8,23 @@ function isEarly({ msgType }: Message): boolean {
 }
 
 /**
- * Replicates the commands of one store: takes them, gives them to Raft, and does what Raft asks for. How it does that is your design. `ReplicatorHost`
- * says what each call does, and what it waits for.
+ * Replicates the commands of one store: takes them, gives them to Raft, and does what Raft asks for. How it does that is
+ * your design. `ReplicatorHost` says what each call does, and what it waits for.
  *
  * It must keep these rules, whatever happens to the stores and the network:
  *
- * - **Persisted before sent.** A message may leave only when the term, the vote and the entries that it depends on are on disk.
- * - **Committed before applied.** An entry may be applied only when a majority of the disks has it. Raft counts the copy of a leader when it is proposed,
- *   before it is on disk.
- * - **A commit index is true.** A message may tell others only of entries that a majority of the disks has.
+ * - **Persisted before sent.** A message may leave only when the term, the vote and the entries that it promises are on disk.
+ * - **Committed before applied.** An entry may be applied only when a majority of the disks has it.
+ * - **A commit index is true.** A message may call an entry committed only when a majority of the disks has it.
  * - **No more than its memory.** `pending()` must never exceed `maxPending`.
  *
  * The graded figures are messages, syncs and time per 1,000 commands.
+ *
+ * @hint
+ * Propose as many commands as there is room for, as one entry. Send the appends of a leader before the sync, and all other
+ * messages after it. Skip the sync if only the commit index is new. Do not await `apply`, but look for waiting commands
+ * when it is done. Raft counts the leader's copy of an entry before it is on disk, so call `advance` only after the sync:
+ * then the committed entries and the commit index of the next ready are true.
  */
 export class Replicator {
   private readonly host: ReplicatorHost;
