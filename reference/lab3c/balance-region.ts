@@ -4,21 +4,24 @@ import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 
 /**
- * Chooses the next move: one peer, from a full store to an emptier one.
+ * Chooses the next move: one peer, from a full store to an emptier one. The scheduler then adds a peer on the target,
+ * transfers the leadership if the old peer has it, and removes the old peer. `input` is not modified.
  *
- * - **Stores.** Only stores that are up are sources or targets. The source is the fullest store from which a move is possible. The
- *   target of a region is the emptiest store that has no peer of it. Of stores with the same size, the one with the lower id.
- * - **Regions of a source.** First those whose peer on the source is pending, because it has little to lose; then those whose peer
- *   there is a follower; then those whose peer there is the leader, because the leadership has to move first. Within each of these
- *   groups, in the order of `input.regions`.
- * - **Replicas.** A region with more or fewer than `input.maxReplicas` peers is not moved. It has to be corrected first.
- * - **Tolerance.** A move is possible only if the source's size is larger than the target's by at least twice the size of the region.
- *   So the source is still at least as full as the target after the move, and no move is ever undone: the regions of a balanced
- *   cluster do not move.
+ * A move is possible if both stores are up, the region has exactly `input.maxReplicas` peers and none on the target,
+ * and the source is afterwards still at least as full as the target. Among the possible moves, this order decides:
  *
- * The scheduler then adds a peer on the target, transfers the leadership if the old peer has it, and removes the old peer.
+ * - the fullest source, by `size`;
+ * - the role of the peer on the source: pending, then follower, then leader; then the order of `input.regions`;
+ * - the emptiest target.
+ *
+ * Among stores of equal size, the lower id wins.
  *
  * @returns `undefined` if no move is possible
+ *
+ * @hint
+ * Sort two copies of the stores that are up. For each source, list its regions by role. For each region, find the
+ * emptiest store without a peer of it. The source loses the region's size and the target gains it, so their difference
+ * must be at least twice that size. If it is not, try the next region, and then the next source.
  */
 export function balanceRegion(input: BalanceInput): RegionMove | undefined {
   const fullestFirst = input.stores.filter(({ isUp }) => isUp).sort((left, right) => right.size - left.size || left.id - right.id);
