@@ -1,10 +1,10 @@
 // Part lab3a: write what throws NotImplemented, then run `npx typekv grade lab3a`. `npx typekv docs lab3a` opens the page.
 /**
- * Part 3a: leader transfer (Raft thesis, section 3.10). The leader brings another member up to date, and tells it to start an election
- * at once. That member wins: its log is complete, and no other member campaigns.
+ * Part 3a: leader transfer (Raft thesis, section 3.10). The leader brings another member, the target, up to date, and
+ * tells it to start an election at once.
  *
- * While a transfer is in progress (`transferTarget` is not 0), `propose` refuses proposals: otherwise the target might never
- * have the whole log.
+ * A transfer is in progress while `transferTarget` is not 0. `propose` refuses proposals meanwhile: otherwise the
+ * target might never have the whole log.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -14,28 +14,28 @@ import type { Message } from '#kit/wire/raft';
 /**
  * Starts a transfer of the leadership to `target`. The host calls it on a leader only.
  *
- * - It is ignored if `target` is this node or not a member. A transfer in progress continues.
- * - It is ignored if a transfer to `target` is in progress: its time limit does not start again.
- * - A transfer to another member ends, and the new one replaces it with a new time limit.
+ * The target is sent `MsgTimeoutNow` as soon as the leader knows that it has the whole log, and never earlier. A target
+ * that lags is sent an append at once.
  *
- * If the target has the whole log (its match is the last index), this sends `MsgTimeoutNow` at once. Otherwise it sends an append
- * (`resumeAppends`), and `continueTransfer` sends `MsgTimeoutNow` later.
+ * A request for this node, for a non-member or for the current target changes nothing, not even the time limit of a
+ * running transfer. A request for another member replaces the running transfer, with a new time limit.
  */
 export function transferLeader(state: RaftState, target: number): void {
   throw new NotImplemented('lab3a: transferLeader');
 }
 
 /**
- * Called when a leader that is transferring its leadership has handled an append response. If it came from the target, and the
- * target now has the whole log, sends `MsgTimeoutNow`.
+ * Sends `MsgTimeoutNow` if `message` shows that the target has caught up. The host calls it after a leader that is
+ * transferring its leadership has handled an append response, from any member.
  */
 export function continueTransfer(state: RaftState, message: Message): void {
   throw new NotImplemented('lab3a: continueTransfer');
 }
 
 /**
- * One tick of a leader that is transferring its leadership. The transfer has a time limit of `electionTicks` ticks. After it the
- * transfer ends without success, and this node accepts proposals again: the target may be down, or the message to it was lost.
+ * One tick of a leader that is transferring its leadership. A transfer ends without success exactly `electionTicks`
+ * ticks after it began. This node then still leads, and accepts proposals again. A transfer does not delay the quorum
+ * check.
  */
 export function tickTransfer(state: RaftState): void {
   throw new NotImplemented('lab3a: tickTransfer');

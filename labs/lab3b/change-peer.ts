@@ -10,14 +10,14 @@ import type { Entry } from '#kit/wire/raft';
 import type { ChangePeerRequest, RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes a ChangePeer command: an entry for a membership change (`raft.proposeConfChange`), whose data is the command. Adds the
- * proposal to `peer.proposals`. The host calls it on a leader, after `checkEpoch`.
+ * Proposes a ChangePeer command as a membership change (`raft.proposeConfChange`), whose data is the encoded command,
+ * and adds the proposal to `peer.proposals`. The host calls it on a leader, after `checkEpoch`.
  *
- * If the change is not possible, nothing is proposed, and the callback is answered at once:
+ * If the change is not possible, nothing is proposed, and the callback is answered at once, with the current term:
  *
  * - `NotLeader` without a peer, if this leader is transferring its leadership;
- * - `NotLeader` with the other peer, if the leader of two peers is to be removed. This function starts a transfer of the leadership
- *   to the other peer, which can then remove this one;
+ * - `NotLeader` with the other peer, if the leader of two peers is to be removed. A transfer to that peer has then
+ *   started;
  * - `adminRefused`, if the store of a new peer already has a peer of the region, or if Raft refuses the change
  *   (`ConfChangeRefused`).
  */
@@ -26,14 +26,12 @@ export function proposeChangePeer(peer: RegionPeer, command: RaftCmdRequest, cal
 }
 
 /**
- * Applies a ChangePeer command: `peer.region` has the new peers, in ascending order of their ids, and a confVer that is higher by 1. The version
- * stays. The record of the region is added to `batch`. The members of the Raft node change at once (`raft.applyConfChange`).
+ * Applies a ChangePeer command. On return, `peer.region` and Raft's members (`raft.applyConfChange`) have changed
+ * together, and `batch` has the region's record. The new region has its peers in ascending order of their ids, a
+ * confVer that is higher by 1, and the same version. The old epoch object and the old list of peers are not modified.
  *
- * So in memory, region and members change together. On disk, only the region is stored: after a crash, Raft's members are the peers of the
- * region on disk. That is the region as of the applied index, since both are in one batch.
- *
- * If this peer itself was removed, the record is a tombstone (`putTombstone`), and `afterWrite` discards the region. The tombstone
- * has the range of the region: the store deletes these keys.
+ * If this peer is not in the new region, its record is a tombstone (`putTombstone`) that names it, with the region's
+ * range and the new epoch. That region is discarded (`peer.discard`), but not before the tombstone is on disk.
  *
  * @returns the response with the new region
  */

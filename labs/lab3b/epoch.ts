@@ -10,26 +10,17 @@ import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Checks whether `command` is valid for `region`. The host calls it twice: before the command is proposed, and again when its entry is
- * applied, with the region as of that entry. Both checks are needed: another command can change the region between the two.
+ * Checks whether `command` is valid for `region`. The host calls it twice: before the command is proposed, and again
+ * when its entry is applied, with the region as of that entry. The result depends on the arguments alone, so all peers
+ * decide alike about the same entry.
  *
- * The header has the epoch of the region that the sender knows. These numbers of it must equal those of `region`:
+ * The header has the epoch that the sender knew; a missing epoch counts as version 0 and confVer 0. A command depends
+ * on the version if it concerns the region's keys, and on the confVer if it concerns its peers. Reads and writes
+ * concern the keys alone, and TransferLeader the peers alone. Split and ChangePeer concern both, and CompactLog
+ * neither.
  *
- * | command | version | confVer |
- * | --- | --- | --- |
- * | data (put, delete, read) | equal | |
- * | Split | equal | equal |
- * | ChangePeer | equal | equal |
- * | TransferLeader | | equal |
- * | CompactLog | | |
- *
- * A header without an epoch counts as version 0 and confVer 0. Besides, all keys of the command must be in the region: those that
- * a put or delete writes, and the key of a split.
- *
- * The result depends on the arguments alone, so all peers of a region decide the same way about the same entry.
- *
- * @returns `undefined` if the command is valid; `EpochNotMatch` with `region` as the current region, if the epoch is another one;
- *   otherwise `KeyNotInRegion` with the first key that is not in the region
+ * @returns `EpochNotMatch` with `region`, if a number on which the command depends differs; otherwise `KeyNotInRegion`
+ *   with the first key of a put, delete or split that is outside the region; otherwise `undefined`
  */
 export function checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
   throw new NotImplemented('lab3b: checkEpoch');

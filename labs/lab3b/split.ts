@@ -21,21 +21,21 @@ export function proposeSplit(peer: RegionPeer, command: RaftCmdRequest, callback
 /**
  * Applies a Split command.
  *
- * - The left half keeps the id, the peers and the log. Its end is the split key. `peer.region` becomes the left half.
- * - The right half is a new region from the split key to the old end. Its id and the ids of its peers are in the request: the new
- *   peer at a position is on the store of the old peer at that position. Its log starts as `initialLog` says.
- * - Both halves have a version that is higher by 1. Their confVer stays.
+ * - The left half keeps the id, the peers and the log, and ends at the split key. On return, it is `peer.region`.
+ * - The right half has the rest of the range. Its id and the ids of its peers are in the request: the new peer at a
+ *   position is on the store of the old peer at that position. Its log starts as `initialLog` says.
+ * - Both halves have a version that is higher by 1, and the old confVer.
  *
- * All records of both halves are added to `batch`, so after a crash a store has one region or both halves. `afterWrite`
- * starts the peer of the right half.
+ * After a crash, a store has the whole region or both halves. The new peer starts (`peer.startPeer`) once its records
+ * are on disk.
  *
- * The other peers of the right half may have been created earlier, and have sent messages. So this store may already have:
+ * Other stores may have split earlier, so this store's peer of the right half can already have a past:
  *
- * - a hard state (`peer.hardStateOf`). The new peer must not forget its term and vote: it could vote twice in a term. It starts with
- *   the higher term of both states, and with the vote of that term. Its commit index is that of `initialLog`.
- * - a tombstone (`peer.tombstoneOf`): the right half's peer on this store was removed. It must not be created again. In place of its
- *   records, a tombstone with the range of the right half and the epoch of the removal is added to `batch`, and `afterWrite`
- *   discards that region. It does not name the other peers of the split: the region may have had others at the removal.
+ * - It may have voted (`peer.hardStateOf`). Its term is the higher of that term and the term of `initialLog`, and its
+ *   vote is the one that it cast in that very term, if any. Its commit index is that of `initialLog`.
+ * - It may have been removed (`peer.tombstoneOf`). Then it is not created. Its record is a tombstone that lists only
+ *   this peer, with the right half's range and the old tombstone's epoch. That region is discarded once the tombstone
+ *   is on disk.
  *
  * @returns the response with both halves, the left one first
  */

@@ -5,19 +5,17 @@ import { NotImplemented } from '#kit/errors';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 
 /**
- * Chooses the next move: one peer, from a full store to an emptier one.
+ * Chooses the next move: one peer, from a full store to an emptier one. The scheduler then adds a peer on the target,
+ * transfers the leadership if the old peer has it, and removes the old peer. `input` is not modified.
  *
- * - **Stores.** Only stores that are up are sources or targets. The source is the fullest store from which a move is possible. The
- *   target of a region is the emptiest store that has no peer of it. Of stores with the same size, the one with the lower id.
- * - **Regions of a source.** First those whose peer on the source is pending, because it has little to lose; then those whose peer
- *   there is a follower; then those whose peer there is the leader, because the leadership has to move first. Within each of these
- *   groups, in the order of `input.regions`.
- * - **Replicas.** A region with more or fewer than `input.maxReplicas` peers is not moved. It has to be corrected first.
- * - **Tolerance.** A move is possible only if the source's size is larger than the target's by at least twice the size of the region.
- *   So the source is still at least as full as the target after the move, and no move is ever undone: the regions of a balanced
- *   cluster do not move.
+ * A move is possible if both stores are up, the region has exactly `input.maxReplicas` peers and none on the target,
+ * and the source is afterwards still at least as full as the target. Among the possible moves, this order decides:
  *
- * The scheduler then adds a peer on the target, transfers the leadership if the old peer has it, and removes the old peer.
+ * - the fullest source, by `size`;
+ * - the role of the peer on the source: pending, then follower, then leader; then the order of `input.regions`;
+ * - the emptiest target.
+ *
+ * Among stores of equal size, the lower id wins.
  *
  * @returns `undefined` if no move is possible
  */

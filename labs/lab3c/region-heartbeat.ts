@@ -11,18 +11,11 @@ import type { ClusterInfo } from '#kit/scheduler/cluster-info';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 
 /**
- * Handles a heartbeat: if it is not stale, `info` replaces all regions that it overlaps in the region tree, and the counters of all
- * stores that have a peer of a region added or removed are updated. A stale heartbeat changes nothing.
+ * Handles a heartbeat. It is **stale** if the scheduler knows a higher version or a higher confVer for its region id or
+ * for any of its keys, or a higher term for its region id. A stale heartbeat changes nothing.
  *
- * A heartbeat is **stale** if the scheduler knows something newer. Compare it with the region of the same id and with every region
- * that it overlaps. It is stale if
- *
- * - its `version` or its `confVer` is lower than that of one of them, or
- * - its term is lower than that of the region of the same id: its sender was deposed. Terms of different regions have nothing to do
- *   with each other.
- *
- * A repeated heartbeat is not stale. It changes nothing either, because the counters are sums over the known regions.
- * If heartbeats have the same epoch and the same term, the last one counts: nothing tells which one is newer.
+ * Any other heartbeat, also a repeated one, replaces the region with its id and every region that it overlaps.
+ * Afterwards the counters of each store are the sums over the regions in the tree. `info` is not modified.
  *
  * @param info checked by the caller: the region has an epoch, and the leader and the pending peers are among its peers
  * @returns whether the heartbeat was accepted; false if it is stale
