@@ -30,12 +30,16 @@ export async function rawGet(storage: Storage, request: RawGetRequest): Promise<
   throw new NotImplemented('lab1: rawGet');
 }
 
-/** Sets `request.key` to `request.value`, whether or not the key exists. Responds only when the write survives a crash. */
+/**
+ * Sets `request.key` to `request.value`, whether or not the key exists. Responds only when the write survives a crash.
+ */
 export async function rawPut(storage: Storage, request: RawPutRequest): Promise<RawPutResponse> {
   throw new NotImplemented('lab1: rawPut');
 }
 
-/** Deletes `request.key`. A key that does not exist is not an error. Responds only when the deletion survives a crash. */
+/**
+ * Deletes `request.key`. A key that does not exist is not an error. Responds only when the deletion survives a crash.
+ */
 export async function rawDelete(storage: Storage, request: RawDeleteRequest): Promise<RawDeleteResponse> {
   throw new NotImplemented('lab1: rawDelete');
 }

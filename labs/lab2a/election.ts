@@ -16,8 +16,8 @@ export function quorum(state: RaftState): number {
 }
 
 /**
- * Becomes a follower of `leader` in `term`. All candidate and leader state is discarded. If the term is new, this node has
- * not voted in it; otherwise its vote stays.
+ * Becomes a follower of `leader` in `term`. Afterwards nothing is left of a candidacy or a leadership (`votes`,
+ * `progress`, `transferTarget`), and the election timer has restarted. The node still has one vote per term.
  *
  * @param term at least the current term
  * @param leader the leader's id; 0 if it is not known
@@ -32,16 +32,16 @@ export function becomeCandidate(state: RaftState): void {
 }
 
 /**
- * Becomes the leader of the current term. Initializes `progress` for every member: `next` is the index after the leader's last
- * entry, `match` is 0, except for the leader's own match, which is its last index (section 5.3, figure 2).
+ * Becomes the leader of the current term. Afterwards `progress` has a record for every member, this node included. It
+ * claims only what a new leader knows, and probing begins at the end of the log (section 5.3, figure 2). Sends nothing.
  */
 export function becomeLeader(state: RaftState): void {
   throw new NotImplemented('lab2a: becomeLeader');
 }
 
 /**
- * Restarts the election timer with a new random timeout from [electionTicks, 2 · electionTicks), in ticks. Randomized timeouts
- * make split votes rare (section 5.2). A new timeout each time prevents the same nodes from splitting the vote again.
+ * Restarts the election timer with a new random timeout from [electionTicks, 2 · electionTicks), in ticks (section
+ * 5.2).
  */
 export function resetElectionTimer(state: RaftState): void {
   throw new NotImplemented('lab2a: resetElectionTimer');
@@ -53,8 +53,7 @@ export function tickElection(state: RaftState): void {
 }
 
 /**
- * Starts an election at once: becomes a candidate and sends a vote request to every other member. The request has the index
- * and term of this node's last entry (section 5.4.1). The only member of a group wins at once. A node that is not a member
+ * Starts an election in the next term at once, and requests the vote of every other member. A node that is not a member
  * sends nothing and keeps its term; it only restarts its election timer.
  */
 export function campaign(state: RaftState): void {
@@ -62,12 +61,9 @@ export function campaign(state: RaftState): void {
 }
 
 /**
- * Compares the term of an incoming message with our own, before the message is handled (section 5.1).
- *
- * - Higher term: this node becomes a follower in that term, whatever its role is. It knows the leader of that term only if
- *   the message is one that only leaders send.
- * - Lower term: the message is stale and must not be handled. If it is a request, it is rejected, so that the sender
- *   learns the current term. Stale responses are dropped.
+ * Applies the rules for terms to an incoming message, before the message is handled (section 5.1). Afterwards this
+ * node's term is at least that of the message. A stale message changes nothing, but the sender of a stale request is
+ * told the current term.
  *
  * @returns true if the caller should handle the message
  */
@@ -84,23 +80,18 @@ export function recognizeLeader(state: RaftState, leader: number): void {
 }
 
 /**
- * Handles a vote request of the current term. Grants the vote if both hold:
- *
- * - this node has not voted for another candidate in this term (section 5.2);
- * - the candidate's log is at least as up to date as its own (section 5.4.1).
- *
- * A node that grants its vote restarts its election timer. A node that rejects the request does not. Both respond.
+ * Handles a vote request of the current term, in any role, and responds. The vote is granted unless that could give
+ * this term a second leader (section 5.2), or the candidate's log is less up to date (section 5.4.1). A request can
+ * arrive twice. Only a granted vote restarts the election timer.
  */
 export function handleRequestVote(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleRequestVote');
 }
 
 /**
- * Handles a response to a vote request. Only a candidate counts it, once per member; it ignores nodes that are not members.
- *
- * A granted vote replaces an earlier rejection of the same member, and never the other way round: a voter does not take its vote
- * back. The rejection can be the response to a request of an earlier term (`checkTerm`): the host stamps it with the voter's
- * current term, and this node may have entered that term in the meantime.
+ * Handles a response to a vote request, in any role. A candidate becomes leader if a majority of the members has
+ * granted its vote, and follower if a majority has rejected it. Responses can arrive twice. A member's vote outweighs
+ * its rejection, in either order.
  */
 export function handleRequestVoteResponse(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleRequestVoteResponse');
@@ -115,22 +106,25 @@ export function tickHeartbeat(state: RaftState): void {
 }
 
 /**
- * Sends a heartbeat to every other member and restarts the heartbeat interval. The heartbeat carries the commit index, but
- * at most the follower's match index: after that index, the follower's entries can differ from the leader's.
+ * Sends a heartbeat to every other member and restarts the heartbeat interval. Each heartbeat carries the highest
+ * commit index that its receiver is known to be able to adopt safely.
  */
 export function broadcastHeartbeat(state: RaftState): void {
   throw new NotImplemented('lab2a: broadcastHeartbeat');
 }
 
 /**
- * Handles a heartbeat of the current term: recognizes the leader, moves the commit index, and responds. It calls `commitTo`
- * (part 2ab) only if the commit index increases.
+ * Handles a heartbeat of the current term, and responds. Afterwards the node follows the sender, and its commit index
+ * is at least that of the message. In part 2aa this must work while `commitTo` (part 2ab) is not written.
  */
 export function handleHeartbeat(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleHeartbeat');
 }
 
-/** Handles a response to a heartbeat: marks the follower as active. The host then calls `resumeAppends` (part 2ab). */
+/**
+ * Handles a response to a heartbeat: it counts for the next quorum check, if it is from a member. The host then calls
+ * `resumeAppends` (part 2ab).
+ */
 export function handleHeartbeatResponse(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleHeartbeatResponse');
 }

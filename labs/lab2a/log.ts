@@ -30,8 +30,8 @@ export function termAt(log: LogState, index: number): number | undefined {
 }
 
 /**
- * Whether a log whose last entry has this index and term is at least as up to date as `log`. The log with the higher last term
- * is more up to date. If the terms are equal, the longer log is (Raft, section 5.4.1). (2aa)
+ * Whether a log whose last entry has this index and term is at least as up to date as `log` (Raft, section 5.4.1).
+ * (2aa)
  */
 export function isUpToDate(log: LogState, index: number, term: number): boolean {
   throw new NotImplemented('lab2a: isUpToDate');
@@ -58,29 +58,26 @@ export function append(log: LogState, entries: readonly Entry[]): void {
 }
 
 /**
- * A follower appends `entries` of the leader, which follow the entry with `previousIndex` and `previousTerm` (section 5.3, and
- * the receiver's rules 2 to 4 for AppendEntries in figure 2). (2ab)
+ * A follower receives `entries` of the leader, which follow the entry with `previousIndex` and `previousTerm` (section
+ * 5.3). The append can be old or a duplicate. Everything up to `snapshotIndex` counts as matching. (2ab)
  *
- * - If the log has no entry with that index and term, the append is rejected and nothing changes.
- * - An entry that the log already has stays. An append that arrives late can be shorter than the log, so the entries
- *   after the append stay too.
- * - From the first conflict on, that is, an index with a different term, the log is replaced by the leader's entries.
- *   `stable` moves back before the first replaced entry. Committed entries never conflict: if one does, an assertion fails
- *   and nothing changes.
- * - Everything up to `snapshotIndex` was committed, so an append that starts before it matches there.
+ * If the log lacks the previous entry, the append is rejected and nothing changes. Otherwise the log has the entries
+ * afterwards. It has lost only entries that this append proves wrong, and `stable` covers only entries that are on
+ * disk. Committed entries stay in any case; a conflict with one may fail an assertion.
  *
- * @returns the last index up to which the log is now known to match the leader's; `undefined` if the append is rejected
+ * @returns the last index up to which this append proves a match with the leader's log, at least `snapshotIndex`;
+ *   `undefined` if the append is rejected
  */
 export function maybeAppend(log: LogState, previousIndex: number, previousTerm: number, entries: readonly Entry[]): number | undefined {
   throw new NotImplemented('lab2a: maybeAppend');
 }
 
 /**
- * The last entry of `log` that can match a log which has an entry `index` of term `term`: the last one at or before `index`
- * whose term is at most `term`. Terms never decrease in a log, so an entry of a higher term cannot be in the other log at
- * or before `index` (the optimization at the end of section 5.3). Both the follower and the leader use it. (2ab)
+ * The last entry of `log` that can match a log which has an entry `index` of term `term`: the last one at or before
+ * `index` whose term is at most `term` (the optimization at the end of section 5.3). (2ab)
  *
- * @returns its index and term; the term is 0 if the entry was discarded and its term is not known
+ * @returns its index and term. If no entry from `snapshotIndex` on qualifies: an index before `snapshotIndex`, at most
+ *   `index`, and term 0
  */
 export function findConflictByTerm(log: LogState, index: number, term: number): { index: number; term: number } {
   throw new NotImplemented('lab2a: findConflictByTerm');

@@ -10,7 +10,9 @@ import { NotImplemented } from '#kit/errors';
 import type { Ready } from '#kit/raft/ready';
 import type { RaftState } from '#kit/raft/state';
 
-/** Whether `ready` would return anything to do. The host calls it after every event, so it must be cheap. */
+/**
+ * Whether `ready` would return anything to do. The host calls it after every event, so it must be cheap.
+ */
 export function hasReady(state: RaftState): boolean {
   throw new NotImplemented('lab2a: hasReady');
 }
@@ -27,15 +29,12 @@ export function ready(state: RaftState): Ready {
 }
 
 /**
- * The host has processed `done`: its entries and hard state are durable, its committed entries are applied, its snapshot is
- * installed. Moves `stable`, `applied` and `persisted`, and clears the snapshot.
+ * The host has processed `done`: its entries and hard state are durable, its committed entries are applied, its
+ * snapshot is installed. Afterwards `stable`, `applied`, `persisted` and `pendingSnapshot` record exactly that, so that
+ * the next ready has all remaining work and repeats none.
  *
- * The state may have changed since `ready` returned:
- *
- * - A new leader may have replaced entries of `done`. They are not in the log any more, so `stable` must not cover their
- *   indexes: the replacements must still be persisted.
- * - A snapshot may have arrived that is further ahead than `done`. `stable` and `applied` never move back, and the new
- *   snapshot stays pending.
+ * Ticks, messages and proposals may have changed the state since `ready` returned. `stable` and `applied` never move
+ * back here.
  */
 export function advance(state: RaftState, done: Ready): void {
   throw new NotImplemented('lab2a: advance');
