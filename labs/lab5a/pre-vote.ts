@@ -48,10 +48,11 @@ export function ignoresCampaign(state: RaftState, message: Message): boolean {
 }
 
 /**
- * Compares the term of an incoming message with our own, as `checkTerm` of part 2aa does. The host calls it instead of that function.
+ * Compares the term of an incoming message with our own, as `checkTerm` of part 2aa does. The host calls it instead of
+ * that function.
  *
- * A pre-vote and the answer yes have the term of an election that may never take place. So they never change the term of this node, and are
- * always handled. The answer no has the term of the voter: it is checked like any other message.
+ * A message whose term is only that of a possible election changes nothing here, and is always handled. A term that the
+ * sender is really in is checked as before.
  *
  * @returns true if the caller should handle the message
  */
@@ -60,34 +61,30 @@ export function checkTermWithPreVote(state: RaftState, message: Message): boolea
 }
 
 /**
- * Answers a pre-vote of any term. This node agrees if both hold:
+ * Answers a pre-vote of any term. This node agrees exactly if the term of the request is higher than its own, and the
+ * log of the sender is at least as up to date as its own (Raft, section 5.4.1).
  *
- * - the term of the request is higher than its own;
- * - the log of the sender is at least as up to date as its own (Raft, section 5.4.1).
- *
- * The answer yes has the term of the request. The answer no (`reject`) has the term of this node: if the sender is in a lower term, it enters this
- * one, and can win later. Both have the context of the request. Nothing else changes: the answer is no promise, and several nodes can get a yes.
+ * The answer yes has the term of the request. The answer no (`reject`) has the term of this node. Both have the context
+ * of the request. Nothing else changes.
  */
 export function handlePreVote(state: RaftState, { from, term, index, logTerm, context }: Message): void {
   throw new NotImplemented('lab5a: handlePreVote');
 }
 
 /**
- * Handles the answer to a pre-vote. When a majority of the members agrees, this node starts an election. An answer counts once per member, and
- * only if
+ * Handles the answer to a pre-vote. This node starts an election as soon as a majority of the present members has
+ * agreed to its latest question, unless it has heard from a leader since it asked, or may not campaign (part 3a).
+ * Answers can arrive late and twice.
  *
- * - it is a yes, for the term after the present one;
- * - it has the context of the latest round;
- * - this node has heard from no leader since that round began. When a node forgets its leader, a new round begins, or the host increases
- *   `preVoteRound`.
+ * When a node forgets its leader, a new round begins, or the host increases `preVoteRound`.
  */
 export function handlePreVoteResponse(state: RaftState, message: Message): void {
   throw new NotImplemented('lab5a: handlePreVoteResponse');
 }
 
 /**
- * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. It starts an election as in part 3a, without a pre-vote: the others
- * still hear from the leader, and would say no. So that they do not ignore the vote requests, these have the context `TRANSFER_CONTEXT`.
+ * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. It starts an election as in part 3a,
+ * without a pre-vote. The vote requests of this election, and no other messages, have the context `TRANSFER_CONTEXT`.
  */
 export function campaignForTransfer(state: RaftState): void {
   throw new NotImplemented('lab5a: campaignForTransfer');

@@ -21,8 +21,9 @@ export function promiseMs({ config }: RaftState): number {
 }
 
 /**
- * How long a lease lasts, in milliseconds on the leader's clock. It must be over when the first promise ends, also if the clock of that node is the fastest
- * possible one, and the leader's the slowest: in one real millisecond they count `1 + maxDrift` and `1 - maxDrift` ms.
+ * How long a lease lasts, in milliseconds on the leader's clock. It must be over when the first promise ends, for all
+ * clocks that count between `1 - maxDrift` and `1 + maxDrift` ms in one real millisecond. It is at most `tickMs`
+ * shorter than this requires.
  */
 export function leaseMs(state: RaftState): number {
   throw new NotImplemented('lab5b: leaseMs');
@@ -44,7 +45,10 @@ export function ignoresForPromise(state: RaftState, message: Message): boolean {
   throw new NotImplemented('lab5b: ignoresForPromise');
 }
 
-/** A majority has answered in the latest round. The lease begins when the round began, and not when the answers came: the promises are older than the answers. */
+/**
+ * A majority has answered in the latest round. Afterwards the lease ends `leaseMs` after the earliest moment at which a
+ * member can have made its promise for that round.
+ */
 export function extendLease(state: RaftState): void {
   throw new NotImplemented('lab5b: extendLease');
 }

@@ -35,20 +35,17 @@ export function handleReadIndexResponse(state: RaftState, message: Message): voi
 }
 
 /**
- * The host calls this after each event of a leader: a message, a tick, a read. It
+ * The host calls this after each event of a leader: a message, a tick, a read. Afterwards, every read that can safely
+ * have an index has it, and a round is in flight if a read needs one and one can begin.
  *
- * - ends the round in flight if a majority of the members has answered, this node included;
- * - then begins the next round if reads wait. They are the reads of this round. The leader remembers its commit index, and sends heartbeats with
- *   the context of the round (`contextOf`) to all other members. The only member of a group needs no answer.
+ * A round sends heartbeats with `contextOf` its number to all other members. It confirms the reads that arrived before
+ * it began, once a majority of the members has answered, this node included. Their index is the commit index at its
+ * beginning. The read of a follower gets its index in a `MsgReadIndexResp`, with the context of the read.
  *
- * The index of each read is the commit index at the beginning of its round. For a read of a follower, the leader sends it in a `MsgReadIndexResp`, with the
- * context of the read.
+ * No read gets an index before an entry of the leader's term is committed.
  *
- * No read gets an index before an entry of the leader's term is committed. Until then, the leader may not know which of its last entries its
- * predecessor has committed: its own commit index can be too low.
- *
- * With leases (`config.lease`), a round that begins sets `reads.roundBeganAt`, and a round that ends extends the lease. While the leader has a lease, reads
- * need no round: their index is the present commit index.
+ * With leases (`config.lease`), a round that begins sets `reads.roundBeganAt`, and a round that ends extends the lease.
+ * While the leader has a lease, reads need no round: their index is the present commit index.
  */
 export function continueReads(state: RaftState): void {
   throw new NotImplemented('lab5b: continueReads');
@@ -71,8 +68,8 @@ export function handleHeartbeatWithContext(state: RaftState, message: Message): 
 }
 
 /**
- * A leader has received the response to a heartbeat. The sender has answered in the latest round only if the response has the context of that round.
- * The response to an earlier heartbeat does not tell whether this node still led when the round began.
+ * A leader has received the response to a heartbeat. Records its sender in `reads.answered` if it is a response to the
+ * latest round.
  */
 export function countResponse(state: RaftState, message: Message): void {
   throw new NotImplemented('lab5b: countResponse');

@@ -19,8 +19,13 @@ export function promiseMs({ config }: RaftState): number {
 }
 
 /**
- * How long a lease lasts, in milliseconds on the leader's clock. It must be over when the first promise ends, also if the clock of that node is the fastest
- * possible one, and the leader's the slowest: in one real millisecond they count `1 + maxDrift` and `1 - maxDrift` ms.
+ * How long a lease lasts, in milliseconds on the leader's clock. It must be over when the first promise ends, for all
+ * clocks that count between `1 - maxDrift` and `1 + maxDrift` ms in one real millisecond. It is at most `tickMs`
+ * shorter than this requires.
+ *
+ * @hint
+ * In the worst case the clock of the promising node is the fastest possible one, and the leader's is the slowest.
+ * Divide the promise by the first rate to get real time, and multiply by the second.
  */
 export function leaseMs(state: RaftState): number {
   const { maxDrift } = state.config.lease!;
@@ -45,7 +50,14 @@ export function ignoresForPromise(state: RaftState, message: Message): boolean {
   return asksForVote && isPromised && !hasContext(message, TRANSFER_CONTEXT);
 }
 
-/** A majority has answered in the latest round. The lease begins when the round began, and not when the answers came: the promises are older than the answers. */
+/**
+ * A majority has answered in the latest round. Afterwards the lease ends `leaseMs` after the earliest moment at which a
+ * member can have made its promise for that round.
+ *
+ * @hint
+ * The lease begins when the round began (`reads.roundBeganAt`), and not when the answers came: the promises are older
+ * than the answers.
+ */
 export function extendLease(state: RaftState): void {
   state.reads.leaseEndsAt = state.reads.roundBeganAt + leaseMs(state);
 }
