@@ -31,28 +31,21 @@ export function hasMajority({ voters, votersOutgoing }: ConfStateV2, agrees: (no
 }
 
 /**
- * The configuration after `change`. There are three kinds of changes, as in etcd's raft:
+ * The configuration after `change`. The arguments are not modified. There are three kinds of changes, as in etcd's
+ * raft:
  *
- * - **Leave**: the change has no `changes`, and its transition is `Auto`. The old voters do not vote any more, and `learnersNext` become learners.
- * - **Simple**: one entry in `changes`, and the transition `Auto`. It takes effect at once. At most one voter differs, so the majorities of
- *   both configurations have a member in common.
- * - **Enter**: all others. The present `voters` become `votersOutgoing`, and `changes` are applied to `voters`, one after the other. `autoLeave` is
+ * - **Leave**: no `changes`, and the transition `Auto`. The old voters stop voting, `learnersNext` become learners, and
+ *   `autoLeave` is false.
+ * - **Simple**: one entry in `changes`, and the transition `Auto`. It takes effect at once.
+ * - **Enter**: all others. The present `voters` become `votersOutgoing`, and `changes` apply in order. `autoLeave` is
  *   true unless the transition is `Explicit`.
  *
- * What each entry of `changes` does to a node:
+ * In the new configuration, the node of an `AddNode` is a voter, that of an `AddLearnerNode` is a learner, and that of
+ * a `RemoveNode` is neither, whatever it was before. No node is a learner while it votes: an old voter waits in
+ * `learnersNext`. A change without effect is no error.
  *
- * - `AddNode`: it votes in the new configuration, and is no learner any more.
- * - `RemoveNode`: it does not vote in the new configuration, and is no learner any more.
- * - `AddLearnerNode`: it learns, and does not vote in the new configuration. As long as it votes in the old one, it is in `learnersNext`
- *   instead of `learners`.
- *
- * A change that a node has already gone through has no effect on it, and is no error.
- *
- * @throws TypeKVError `ConfChangeRefused` for one of these changes. The message says why:
- *
- * - it is to leave a configuration that is not joint;
- * - it is simple or is to enter, and the configuration is already joint;
- * - the new configuration would have no voters.
+ * @throws TypeKVError `ConfChangeRefused`, with the reason as its message, if there is no joint configuration to leave,
+ *   if a joint configuration gets any other change, or if `voters` would be empty
  */
 export function changeConfiguration(confState: ConfStateV2, { transition, changes }: ConfChangeV2): ConfStateV2 {
   throw new NotImplemented('lab5c: changeConfiguration');

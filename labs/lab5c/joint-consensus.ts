@@ -13,16 +13,18 @@ import type { RaftState } from '#kit/raft/state';
 import type { ConfState, ConfChangeV2 } from '#kit/wire/raft';
 
 /**
- * Commits the highest index that a majority has, if that entry has the leader's current term (Raft, section 5.4.2). It replaces `maybeCommit` of
- * part 2ab: the host calls it after each event of a leader, and lets nothing else move a leader's commit index.
+ * Commits the highest index that a majority has, if that entry has the leader's current term (Raft, section 5.4.2). It
+ * replaces `maybeCommit` of part 2ab: the host calls it after each event of a leader, and lets nothing else move a
+ * leader's commit index.
  */
 export function maybeCommitJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: maybeCommitJoint');
 }
 
 /**
- * Decides an election: this candidate becomes the leader if a majority has voted for it, and a follower that knows no leader if a majority is no
- * longer possible. The host calls it after each event of a candidate. `state.votes` has all answers so far, also those of learners.
+ * Decides an election: this candidate becomes the leader if a majority has voted for it, and a follower that knows no
+ * leader if a majority is no longer possible. The host calls it after each event of a candidate. `state.votes` has all
+ * answers so far, also those of learners.
  */
 export function countVotesJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: countVotesJoint');
@@ -37,40 +39,33 @@ export function mayCampaignJoint({ config, confState, log }: RaftState): boolean
 }
 
 /**
- * Appends an entry for `change` to the leader's log, with `propose`, and remembers its index in `pendingConfIndex`. The entry has the type
- * `EntryConfChangeV2`, and its data is the encoded change. The configuration does not change yet.
+ * Appends an `EntryConfChangeV2` to the leader's log, whose data is the encoded `change`. The configuration does not
+ * change yet. A refusal appends nothing.
  *
  * @returns the index and term of the entry
  * @throws TypeKVError `NotLeader` if this node is not the leader, or is transferring its leadership
- * @throws TypeKVError `ConfChangeRefused` if an earlier change may not be applied yet (`pendingConfIndex` is above the applied index), or if
- *   `changeConfiguration` refuses the change. Nothing is appended
+ * @throws TypeKVError `ConfChangeRefused` if an entry that could be an earlier change is not applied yet, or if
+ *   `changeConfiguration` refuses the change
  */
 export function proposeConfChangeV2(state: RaftState, change: ConfChangeV2): { index: number; term: number } {
   throw new NotImplemented('lab5c: proposeConfChangeV2');
 }
 
 /**
- * The host applies the entry of `change`: the configuration of this node changes, and `members` with it. The host calls `advance` for the entry
- * afterwards.
+ * Changes `confState`, and `members` with it. The host calls it when it applies the entry of `change`, and calls
+ * `advance` for the entry afterwards.
  *
- * A leader also
- *
- * - starts the progress of each new member: match 0, next after the last entry, probing, and active, so that the next quorum check does not count
- *   it as lost;
- * - deletes the progress of each node that is no member any more;
- * - ends a transfer to a node that does not vote any more;
- * - if it does not vote any more itself, sends the members a last heartbeat with the commit index, so that they learn of the change, and becomes a
- *   follower that knows no leader. In a joint configuration, a leader that votes only in the old one still leads (Raft, section 6).
+ * A leader treats added and removed members as in part 3a, and keeps the progress of all others. A transfer ends
+ * exactly if its target no longer votes. A leader that no longer votes, in either group, sends the members a last
+ * heartbeat and ends as a follower that knows no leader (Raft, section 6).
  */
 export function applyConfChangeV2(state: RaftState, change: ConfChangeV2): void {
   throw new NotImplemented('lab5c: applyConfChangeV2');
 }
 
 /**
- * Leaves a joint configuration that has `autoLeave`: proposes the change that leaves it. The host calls this on a leader after each event.
- *
- * It does nothing while a transfer is in progress, or while an earlier change may not be applied yet. So it proposes once, and a new leader proposes
- * again if its predecessor could not.
+ * Proposes to leave a joint configuration that has `autoLeave`: once, and as soon as the leader can accept a change. A
+ * new leader does so if its predecessor could not. The host calls this on a leader after each event.
  */
 export function maybeLeaveJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: maybeLeaveJoint');
