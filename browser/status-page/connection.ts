@@ -20,9 +20,9 @@ export class Connection {
     return this.send('GET', '/page-state');
   }
 
-  /** @param action `kill`, `pause`, `resume` or `restart` */
-  async change(storeId: number, action: string): Promise<void> {
-    await this.send('POST', `/stores/${storeId}/${action}`);
+  /** @param path for example `/stores/2/kill` or `/load/start` */
+  async change(path: string): Promise<void> {
+    await this.send('POST', path);
   }
 
   /** @throws Error whose message says what to do */

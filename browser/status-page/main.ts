@@ -6,6 +6,7 @@ import { quantity } from '#kit/quantity';
 
 import { Connection } from './connection';
 import { KeyedList, setText } from './keyed-list';
+import { LoadButton } from './load-button';
 import { RateChart } from './rate-chart';
 import { type Rates, ratesBetween } from './rates';
 import { RegionMap } from './region-map';
@@ -19,7 +20,8 @@ const RATE_MS = 500;
 /** Polls the state of the cluster while the page is visible, and shows it. */
 class StatusPage {
   private readonly connection = new Connection();
-  private readonly stores = new StoreCards((storeId, action) => this.change(storeId, action));
+  private readonly stores = new StoreCards((storeId, action) => this.change(`/stores/${storeId}/${action}`));
+  private readonly load = new LoadButton((action) => this.change(`/load/${action}`));
   private readonly regions = new RegionMap();
   private readonly chart = new RateChart();
   private readonly activities = new KeyedList<Activity>(byId('activities'), ({ id }) => id, activityView);
@@ -52,6 +54,7 @@ class StatusPage {
     }
     this.stores.show(state, this.rates?.stores ?? new Map());
     this.regions.show(state);
+    this.load.show(state.load);
     if (this.rates !== undefined) this.chart.show(this.rates, state.activities);
     this.activities.show(state.activities.toReversed());
     const { regions, warnings } = state.cluster;
@@ -66,11 +69,11 @@ class StatusPage {
       );
   }
 
-  private async change(storeId: number, action: string): Promise<void> {
+  private async change(path: string): Promise<void> {
     const problem = byId('problem');
     problem.hidden = true;
     try {
-      await this.connection.change(storeId, action);
+      await this.connection.change(path);
       await this.look();
     } catch (error) {
       problem.textContent = (error as Error).message;

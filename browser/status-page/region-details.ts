@@ -13,6 +13,11 @@ export function keyRange({ startKey, endKey }: RegionStatus): string {
   );
 }
 
+/** The first key of a region, and the key at which the next region begins. */
+export function rangeEnds({ startKey, endKey }: RegionStatus): [string, string] {
+  return [startKey === '' ? 'first' : shownKey(startKey), endKey === '' ? 'last' : shownKey(endKey)];
+}
+
 /** The selected region in a sentence or two. @param silent the stores that do not answer now */
 export function describeRegion(region: RegionStatus, silent: ReadonlySet<number>): (Node | string)[] {
   const { id, leader, term, bytes, stores, pending, learners, joint, lag } = region;

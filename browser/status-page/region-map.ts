@@ -3,7 +3,7 @@ import type { PageState } from '#cli/cluster/status-page/page-state';
 import type { RegionStatus } from '#server/supervisor/cluster-status';
 
 import { type ItemView, KeyedList, setText } from './keyed-list';
-import { describeRegion, keyRange } from './region-details';
+import { describeRegion, keyRange, rangeEnds } from './region-details';
 import { storeColor } from './store-color';
 
 /** The key space from left to right: a column for each region, a row for each store. */
@@ -32,7 +32,7 @@ export class RegionMap {
     );
     this.regions = cluster.regions;
     if (!this.regions.some(({ id }) => id === this.selected)) this.selected = this.regions[0]?.id;
-    const names = ['Regions', ...this.stores.map((id) => `Store ${id}`)];
+    const names = ['Region', 'From key', 'To key', ...this.stores.map((id) => `Store ${id}`)];
     if (byId('rows').children.length !== names.length || byId('rows').textContent !== names.join(''))
       byId('rows').replaceChildren(...names.map((name) => element('div', {}, name)));
     this.showRegions();
@@ -47,8 +47,10 @@ export class RegionMap {
   private column(regionId: number): ItemView<RegionStatus> {
     const label = element('span');
     const range = element('div', {}, label);
+    const ends = [0, 1].map(() => element('span'));
+    const keys = ends.map((end) => element('div', { class: 'key' }, end));
     const cells = element('div');
-    const node = element('button', { type: 'button', class: 'region' }, range, cells);
+    const node = element('button', { type: 'button', class: 'region' }, range, ...keys, cells);
     node.addEventListener('click', () => this.select(regionId));
     return {
       node,
@@ -60,6 +62,8 @@ export class RegionMap {
         node.tabIndex = isSelected ? 0 : -1;
         range.className = region.leader === null ? 'range none' : `range ${storeColor(region.leader)}`;
         setText(label, String(region.id));
+        node.title = `Region ${region.id}: keys ${keyRange(region)}`;
+        rangeEnds(region).forEach((key, i) => setText(ends[i]!, key));
         this.showCells(cells, region);
       },
     };

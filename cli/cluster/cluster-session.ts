@@ -1,6 +1,7 @@
 import { quantity } from '#kit/quantity';
 
 import { tryToListen } from '#server/grpc/listen-address';
+import { connect } from '#server/connect/connect';
 import { ClusterError } from '#server/system/cluster-error';
 import { StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
@@ -22,6 +23,7 @@ import { pendingStart } from './cluster-waits';
 import { EndedStores } from './ended-stores';
 import { RegionNews } from './region-news';
 import { ActivityLog } from './status-page/activity-log';
+import { SampleLoad } from './status-page/sample-load';
 import { pageAddress, pageRoutes, publicFiles } from './status-page/status-page';
 import { type Fault, StoreFaults } from './status-page/store-faults';
 
@@ -65,6 +67,7 @@ export class ClusterSession {
   private readonly changes: StoreChanges;
   private readonly news = new RegionNews();
   private readonly log = new ActivityLog(() => Date.now());
+  private readonly load = new SampleLoad((timeoutMs) => connect({ directory: this.flags.directory, timeoutMs }));
   private readonly ended: EndedStores;
   private readonly timers = new Set<NodeJS.Timeout>();
   private state: 'starting' | 'electing' | 'up' | 'stopping' = 'starting';
@@ -194,7 +197,7 @@ export class ClusterSession {
   private serveControl(): Promise<ControlServer> {
     const faults = new StoreFaults(this.cluster, (fault, storeId) => this.disturbed(fault, storeId));
     const routes = {
-      ...pageRoutes(this.cluster, this.log, faults),
+      ...pageRoutes(this.cluster, this.log, faults, this.load),
       'GET /status': () => this.cluster.status(),
       'POST /stores': async () => ({ store: await this.changes.add() }),
       'POST /stores/:id/remove': async (storeId: number) => (await this.changes.remove(storeId), {}),
@@ -224,6 +227,7 @@ export class ClusterSession {
     this.state = 'stopping';
     for (const timer of this.timers) clearTimeout(timer);
     this.changes.close();
+    this.load.stop();
     await this.cluster.stop();
     this.hasStopped();
     await this.control?.close();

@@ -70,6 +70,16 @@ describeInBrowser('the status page', () => {
     await store(2).getByText('up').waitFor(SLOW);
   });
 
+  test('a button makes load until it is stopped, and the page fits a projector of 720 lines', async () => {
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await press('Start load');
+    await page.getByText(/^Requests: [1-9][\d,]* answered/).waitFor(SLOW);
+    expect(await page.locator('.region .key').allTextContents()).toEqual(['first', 'last']);
+    expect(await page.evaluate('document.documentElement.scrollHeight')).toBe(720);
+    await press('Stop load');
+    await page.getByRole('button', { name: 'Start load' }).waitFor(SLOW);
+  });
+
   test('the token is not in the address bar, and only this user can read the files that have it', async () => {
     expect(page.url()).toBe(new URL('/', address).href);
     await page.reload();

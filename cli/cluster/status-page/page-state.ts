@@ -3,6 +3,7 @@ import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { requestCount, type StoreMetrics } from '#server/store-process/store-metrics';
 
 import type { Activity, ActivityLog } from './activity-log';
+import type { LoadState, SampleLoad } from './sample-load';
 import type { StoreWatch } from './store-watch';
 
 /** The data that the status page shows. The page's script polls for it. */
@@ -13,6 +14,7 @@ export interface PageState {
   /** The stores that have a process, by their ids. */
   readonly processes: Readonly<Record<number, ProcessState>>;
   readonly activities: readonly Activity[];
+  readonly load: LoadState;
 }
 
 export interface ProcessState {
@@ -24,7 +26,12 @@ export interface ProcessState {
   readonly memoryBytes: number;
 }
 
-export async function pageState(cluster: LocalCluster, watch: StoreWatch, log: ActivityLog): Promise<PageState> {
+export async function pageState(
+  cluster: LocalCluster,
+  watch: StoreWatch,
+  log: ActivityLog,
+  load: SampleLoad,
+): Promise<PageState> {
   const stores = await watch.look();
   const processes = stores.flatMap(({ id, answers, inspection }) =>
     inspection === undefined ? [] : [[id, processState(answers, inspection.metrics)] as const],
@@ -34,6 +41,7 @@ export async function pageState(cluster: LocalCluster, watch: StoreWatch, log: A
     cluster: cluster.statusFrom(stores),
     processes: Object.fromEntries(processes),
     activities: log.activities,
+    load: load.state,
   };
 }
 

@@ -6,6 +6,7 @@ import { htmlBundle } from '#grader/output/html-bundle';
 import type { ActivityLog } from './activity-log';
 import { ICON, PAGE, STYLE } from './page';
 import { pageState } from './page-state';
+import type { SampleLoad } from './sample-load';
 import type { StoreFaults } from './store-faults';
 import { StoreWatch } from './store-watch';
 
@@ -39,10 +40,17 @@ const PAGE_FILES: PublicFiles = {
 };
 
 /** The HTTP routes that the page's script calls. */
-export function pageRoutes(cluster: LocalCluster, log: ActivityLog, faults: StoreFaults): ControlRoutes {
+export function pageRoutes(
+  cluster: LocalCluster,
+  log: ActivityLog,
+  faults: StoreFaults,
+  load: SampleLoad,
+): ControlRoutes {
   const watch = new StoreWatch(cluster);
   return {
-    'GET /page-state': () => pageState(cluster, watch, log),
+    'GET /page-state': () => pageState(cluster, watch, log, load),
+    'POST /load/start': async () => (load.start(), {}),
+    'POST /load/stop': async () => (load.stop(), {}),
     'POST /stores/:id/kill': async (storeId) => (await faults.kill(storeId), {}),
     'POST /stores/:id/pause': async (storeId) => (faults.pause(storeId), {}),
     'POST /stores/:id/resume': async (storeId) => (faults.resume(storeId), {}),
