@@ -44,7 +44,11 @@ function drawFault(frame: Frame, fault: ReportFault, row: number): void {
   context.fillStyle = palette.color(color);
   context.fillRect(from, top + FAULT_ROW_HEIGHT - 4, Math.max(1, to - from), 2);
   context.font = font(11, 600);
-  context.fillText(fit(context, fault.label, to - from - 8), from + 4, top + 11);
+  // The label of a short fault continues beyond its end, up to the next fault of its row.
+  const later = frame.view.run.report.faults
+    .filter(({ fromMicros }, i) => layout.faultRows[i] === row && fromMicros > fault.fromMicros)
+    .map(({ fromMicros }) => x(fromMicros));
+  context.fillText(fit(context, fault.label, Math.min(width, ...later) - from - 8), from + 4, top + 11);
 }
 
 function drawWalls(frame: Frame): void {

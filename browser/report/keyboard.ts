@@ -1,5 +1,3 @@
-import { interestingWindow } from '#harness/report/model/interesting-events';
-
 import { byId } from './element';
 import type { TimeZoom } from './time-zoom';
 import type { View } from './view';
@@ -74,7 +72,7 @@ export class Keyboard {
   }
 
   showEnd(): void {
-    const { from, to } = interestingWindow(this.view.run, this.view.routine);
+    const { from, to } = this.view.endWindow();
     this.zoom.show(from, to);
   }
 }

@@ -13,7 +13,7 @@ import { View } from './view';
 /** The entry point of the page's script. */
 function main(): void {
   const report = JSON.parse(byId(DATA_ID).textContent ?? '') as FailureReport;
-  const view = new View(report);
+  const view = new View(report, innerWidth);
   const palette = new Palette();
   const picture = new Picture(view, palette);
   const keyboard = new Keyboard(view, picture.zoom);

@@ -1,4 +1,5 @@
 import { actorLabel, isSimulation } from '#harness/report/model/event-data';
+import { SIMILAR_MAX, lastEvents } from '#harness/report/model/first-view';
 import { dropReason } from '#harness/report/model/messages';
 import { describeOperation } from '#harness/report/model/operations';
 import { describeEvent } from '#harness/report/model/describe-event';
@@ -13,6 +14,9 @@ import type { View } from './view';
 
 /** The number of listed events before and after the selected one. */
 const AROUND = 7;
+
+/** The number of listed events if none is selected. */
+const LAST_EVENTS = 10;
 
 /** The maximum number of status fields that get a table column. The list of events shows all fields. */
 const COLUMNS_MAX = 5;
@@ -39,7 +43,10 @@ export class Panel {
   private fill(): void {
     const index = this.view.selected ?? this.view.events.length - 1;
     if (index < 0) return this.panel.replaceChildren(element('p', {}, 'This run has no events.'));
-    this.panel.replaceChildren(this.stepper(index), this.now(index), ...this.states(index), ...this.around(index));
+    // The page opens with what happened last. While the reader steps through the run, the states stay in one place.
+    const [states, events] = [this.states(index), this.around(index)];
+    const details = this.view.selected === undefined ? [...events, ...states] : [...states, ...events];
+    this.panel.replaceChildren(this.stepper(index), this.now(index), ...details);
     if (this.view.selected === undefined) return;
     const { actor } = this.view.events[index]!;
     const description = describeEvent(this.view.run, index);
@@ -91,7 +98,7 @@ export class Panel {
   }
 
   private states(index: number): HTMLElement[] {
-    const states = statesAt(this.view.run, index);
+    const states = statesAt(this.view.run, index).filter((state) => !this.view.hiddenActors.has(state.actor));
     const { actor } = this.view.events[index]!;
     const rows = (kind: ActorState['kind']): HTMLElement[] =>
       states
@@ -109,7 +116,11 @@ export class Panel {
   }
 
   private around(index: number): HTMLElement[] {
-    const indexes = [...this.towards(index, -1).reverse(), index, ...this.towards(index, 1)];
+    const { selected, run, routine } = this.view;
+    const indexes =
+      selected === undefined
+        ? lastEvents(run, routine, { count: LAST_EVENTS, shows: (i) => this.view.showsEvent(i) })
+        : [...this.towards(index, -1).reverse(), index, ...this.towards(index, 1)];
     const items = indexes.map((i) => {
       const { actor } = this.view.events[i]!;
       const text = describeEvent(this.view.run, i);
@@ -121,7 +132,8 @@ export class Panel {
       );
       return element('li', {}, made);
     });
-    return [element('h2', {}, 'Events around it'), element('ol', { class: 'around' }, ...items)];
+    const title = selected === undefined ? `The last events, at most ${SIMILAR_MAX} of a kind` : 'Events around it';
+    return [element('h2', {}, title), element('ol', { class: 'around' }, ...items)];
   }
 
   private towards(index: number, direction: 1 | -1): number[] {

@@ -6,6 +6,7 @@ import type { View } from './view';
 /** The switches for lanes, messages and events, and the zoom buttons. */
 export function fillToolbar(view: View, zoom: TimeZoom, showEnd: () => void): void {
   byId('actors').append(...view.run.report.actors.map((actor) => setSwitch(view, view.hiddenActors, actor)));
+  countLanes(view);
   byId('groups').append(
     ...view.groups.map((group) => setSwitch(view, view.hiddenGroups, group, swatch(colorOfGroup(group, view.groups)))),
     diskSwitch(view),
@@ -20,9 +21,20 @@ export function fillToolbar(view: View, zoom: TimeZoom, showEnd: () => void): vo
   );
 }
 
+/** The menu of the lanes says how many are shown, and closes after a click elsewhere. */
+function countLanes(view: View): void {
+  const menu = byId<HTMLDetailsElement>('lane-menu');
+  const show = (): void => {
+    byId('lane-count').textContent = `Lanes: ${view.actors.length} of ${view.run.report.actors.length}`;
+  };
+  view.onChange((change) => change === 'filters' && show());
+  show();
+  document.addEventListener('pointerdown', ({ target }) => (menu.open &&= menu.contains(target as Node)));
+}
+
 /** A button that hides and shows `name`. */
 function setSwitch(view: View, hidden: Set<string>, name: string, mark?: HTMLElement): HTMLButtonElement {
-  const made = button('', { 'aria-pressed': 'true' }, () => {
+  const made = button('', { 'aria-pressed': String(!hidden.has(name)) }, () => {
     if (!hidden.delete(name)) hidden.add(name);
     made.setAttribute('aria-pressed', String(!hidden.has(name)));
     view.changed('filters');
@@ -63,12 +75,12 @@ function diskSwitch(view: View): HTMLButtonElement {
 /** Dims the events on which the selected event cannot depend. */
 function pastSwitch(view: View): HTMLButtonElement {
   const made = button(
-    'causal past',
+    'possible causes',
     {
       'aria-pressed': 'false',
       class: 'option',
       id: 'past',
-      title: 'Dim the events on which the selected event cannot depend (p)',
+      title: 'Select an event. This dims all events that cannot have influenced it (p)',
     },
     () => {
       view.onlyPast = !view.onlyPast;

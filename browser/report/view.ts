@@ -1,6 +1,7 @@
 import { causalPast } from '#harness/report/model/causal-past';
 import { dataOf, isSimulation } from '#harness/report/model/event-data';
-import { FEW_EVENTS, type Routine, interestingWindow, routineEvents } from '#harness/report/model/interesting-events';
+import { type FirstView, firstView } from '#harness/report/model/first-view';
+import { type Routine, routineEvents } from '#harness/report/model/interesting-events';
 import { type SentMessage, messageGroup, messageGroups } from '#harness/report/model/messages';
 import { operationKey } from '#harness/report/model/operations';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
@@ -18,7 +19,7 @@ export type ViewChange = 'window' | 'selection' | 'filters' | 'axis' | 'theme';
 export class View {
   readonly routine: readonly (Routine | undefined)[];
   readonly groups: readonly string[];
-  readonly hiddenActors = new Set<string>();
+  readonly hiddenActors: Set<string>;
   readonly hiddenGroups = new Set<string>();
   showsDisk: boolean;
   onlyPast = false;
@@ -32,16 +33,32 @@ export class View {
   window: { readonly from: number; readonly to: number };
   /** The index of the selected event. */
   selected: number | undefined;
+  private readonly first: FirstView;
   private pastOfSelected: Uint8Array | undefined;
   private readonly listeners: ((change: ViewChange) => void)[] = [];
 
-  constructor(private readonly report: FailureReport) {
-    this.axis = report.axis;
-    this.showsDisk = report.events.length <= FEW_EVENTS;
-    this.run = this.runOnAxis();
-    this.routine = routineEvents(this.run);
+  /** @param width the width of the page, in pixels */
+  constructor(
+    private readonly report: FailureReport,
+    width: number,
+  ) {
+    const timed = runModelOf(report);
+    this.routine = routineEvents(timed);
+    this.first = firstView(timed, this.routine, width);
+    this.axis = this.first.axis;
+    this.showsDisk = this.first.showsDisk;
+    this.hiddenActors = new Set(report.actors.filter((actor) => !this.first.actors.includes(actor)));
+    this.run = this.axis === 'time' ? timed : this.runOnAxis();
     this.groups = messageGroups(this.run.messages);
-    this.window = interestingWindow(this.run, this.routine);
+    this.window = this.endWindow();
+  }
+
+  /** The window with the events that led to the failure, on the current axis. */
+  endWindow(): View['window'] {
+    const { endOfRun } = this.run;
+    const from = this.events[this.first.firstIndex]?.at ?? 0;
+    const margin = Math.max(1, (endOfRun - from) * 0.04);
+    return { from: Math.max(0, from - margin), to: endOfRun + margin };
   }
 
   private runOnAxis(): RunModel {
@@ -53,7 +70,7 @@ export class View {
     this.axis = axis;
     this.run = this.runOnAxis();
     this.pastOfSelected = undefined;
-    this.window = interestingWindow(this.run, this.routine);
+    this.window = this.endWindow();
     this.changed('axis');
   }
 

@@ -5,6 +5,7 @@ import { isInEdition } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { firstFrame } from '#grader/run/explain/reasons';
 import type { TestResult } from '#grader/run/results';
+import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
@@ -48,6 +49,7 @@ function printReason(tests: readonly TestResult[], maxMessageLines: number, styl
     ...printTitle(shown, style),
     `${INDENT}${colors.red(`${shown.verdict}: ${rule}`)}`,
     ...printMessage(message, maxMessageLines, style),
+    ...entryNotation(message).flatMap((note) => indented(note, style).map((line) => colors.dim(line))),
     ...printOtherPlaces(shown, tests, style),
     // Keep the command on one line, so that it can be copied.
     `${INDENT}${colors.dim(seed === null ? 'replay:' : `seed ${seed}:`)} ${colors.cyan(replay || NO_REPLAY)}`,

@@ -55,7 +55,7 @@ function printTypeErrors(errors: readonly string[], { colors, columns }: Paint):
   if (errors.length === 0) return [];
   const { title, lines } = firstTypeErrors(errors);
   const shown = lines.flatMap((error) => wrap(error, columns - INDENT.length).map((line) => `${INDENT}${line}`));
-  return [colors.yellow(title), ...shown, ''];
+  return [...wrap(title, columns).map((line) => colors.yellow(line)), ...shown, ''];
 }
 
 const REMEMBERED = 'remembered: passed before with the same code; --fresh runs all tests';

@@ -5,7 +5,5 @@ import type { FailureReport } from '#harness/report/report-data';
  * the seeds are equal.
  */
 export function shrunkRun({ seed, shownSeed }: Pick<FailureReport, 'seed' | 'shownSeed'>): readonly string[] {
-  return seed === shownSeed
-    ? []
-    : [`The run below is a smaller one with the same failure (seed ${shownSeed}). To repeat it:`];
+  return seed === shownSeed ? [] : [`This is a smaller run with the same failure (seed ${shownSeed}). To repeat it:`];
 }

@@ -5,6 +5,7 @@
 import type { ReportEvent } from '#harness/report/report-data';
 import { printReport } from '#harness/report/text';
 
+import { sampleAnomaly } from './testing/sample-anomaly';
 import { sampleReport } from './testing/sample-report';
 import { tinyReport } from './testing/tiny-report';
 
@@ -44,10 +45,6 @@ lab1/put-is-found, seed 3: violation, durability
 
   Expected x=1, which was acknowledged; found nothing.
 
-Reproduce: npx typekv grade lab1 --test put-is-found --seed 3
-Read:      docs/lab1.md#durability; a paper, section 1
-Hints:     npx typekv next lab1 --test put-is-found --more
-
 Faults:
   2 ms to the end: store 1 crashes
 
@@ -78,13 +75,17 @@ Events:
 
 State when the run ended:
   store 1: down
+
+Reproduce: npx typekv grade lab1 --test put-is-found --seed 3
+Read:      docs/lab1.md#durability; a paper, section 1
+Hints:     npx typekv next lab1 --test put-is-found --more
 `);
 });
 
 test('a shrunk run of another seed is announced above its replay command; the heading has the failing seed', () => {
   const text = printReport(tinyReport(EVENTS, { seed: 18, shownSeed: 19 }));
   expect(text).toContain('lab1/put-is-found, seed 18: violation, durability\n');
-  expect(text).toContain('The run below is a smaller one with the same failure (seed 19). To repeat it:\nReproduce: ');
+  expect(text).toContain('This is a smaller run with the same failure (seed 19). To repeat it:\nReproduce: ');
   expect(printReport(tinyReport(EVENTS))).not.toContain('smaller');
 });
 
@@ -159,9 +160,49 @@ test('an illegal operation is marked at its return', () => {
   expect(printReport(report)).toContain('✗ ILLEGAL: put x=1 → unknown');
 });
 
-test.each([100, 120, 160, 200])('no line of the table is longer than %i', (width) => {
-  const table = printReport(sampleReport(), { width }).split('Events:\n')[1]!;
-  expect(Math.max(...table.split('\n').map((line) => line.length))).toBeLessThanOrEqual(width);
+const REGIONS = Array.from({ length: 50 }, (_, i) => `region ${i + 1}`);
+const LONG = 'a long text '.repeat(30) + 'x'.repeat(300);
+
+test.each([60, 80, 160])('with a width of %i, only commands are longer', (width) => {
+  const crowded = tinyReport(
+    REGIONS.flatMap((actor, at): ReportEvent[] => [
+      { at, actor, kind: 'call', data: { what: LONG } },
+      { at, actor, kind: 'state', data: { log: LONG } },
+    ]),
+    { actors: REGIONS, title: LONG, message: LONG, history: LONG, faults: [{ ...FAULTS[0]!, label: LONG }] },
+  );
+  for (const report of [sampleReport(), crowded, { ...sampleReport(), anomaly: sampleAnomaly() }]) {
+    const lines = printReport(report, { width }).split('\n');
+    expect(lines.filter((line) => line.length > width && !line.includes('npx typekv'))).toEqual([]);
+  }
+});
+
+test('in 80 columns, the events of three actors are a list', () => {
+  expect(printReport(tinyReport(EVENTS))).toContain(`
+     1.000 client 1 invokes put x=1
+                    → store 1: put request #1, put x=1
+     1.500 store 1  ← client 1: put request #1, put x=1
+`);
+});
+
+test('a long report begins with its last events, without those that only repeat others', () => {
+  const calls = (what: string): ReportEvent[] =>
+    REGIONS.map((actor) => ({ at: 0, actor, kind: 'call', data: { what: `${what} of ${actor}` } }));
+  const write: ReportEvent = { at: 0, actor: 'store 1', kind: 'write', data: { number: 1, operations: 'put x' } };
+  const events = [...calls('tick'), write, ...calls('apply'), ...calls('advance')];
+  const [start] = printReport(tinyReport(events, { actors: [...REGIONS, 'store 1'] })).split('Faults:');
+  expect(start).toContain('write 1 begins');
+  expect(start!.match(/advance of region \d+/g)).toEqual([48, 49, 50].map((id) => `advance of region ${id}`));
+});
+
+test('the end of a fault after the end of the run is not an event', () => {
+  const faults = [{ ...FAULTS[0]!, toMicros: 9000 }];
+  expect(printReport(tinyReport(EVENTS, { faults }))).not.toContain('crash ends');
+});
+
+test('a report explains index@term only if it names a log entry', () => {
+  const explains = (message: string): boolean => printReport(tinyReport(EVENTS, { message })).includes('index@term');
+  expect(['Expected 3@2.', 'Expected "k1@5".', 'Expected 3.'].map(explains)).toEqual([true, false, false]);
 });
 
 test('text of a solution cannot control a terminal', () => {

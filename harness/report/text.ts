@@ -5,49 +5,64 @@ import { whatToRead } from '#harness/report/what-to-read';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import { type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
+import { SIMILAR_MAX } from '#harness/report/model/first-view';
 import { historyTitle } from '#harness/report/model/event-data';
 import { printAnomaly } from '#harness/report/text/anomaly-table';
 import { describeField, describeStoreStatus } from '#harness/report/model/describe-event';
 import type { TimelineSpan } from '#harness/report/model/actor-timelines';
 import { splitState, statesAt } from '#harness/report/model/state-at';
-import { printTable } from '#harness/report/text/table';
+import { printLastEvents, printTable } from '#harness/report/text/table';
+import { wrap, wrapText } from '#harness/report/text/wrap';
+import { entryNotation } from '#harness/report/entry-notation';
 import { visibleText } from '#kit/visible-text';
 
-/** The default width of the table, in characters. */
-const DEFAULT_WIDTH = 160;
+/** The default width of the report, in characters: that of a standard terminal. */
+const DEFAULT_WIDTH = 80;
+
+/** If the table of events has more lines than this, the report begins with its last events. */
+const SHORT_TABLE_LINES = 100;
+
+/** The width of the labels of the commands, such as `Reproduce: `. */
+const LABEL_WIDTH = 11;
 
 /**
- * A failing run as text: the failure and the command that reproduces it, the faults, the history of the clients, and a
- * table of all events with one column per actor.
- * @param options.width the width of the table, in characters; a column has at least 12
+ * A failing run as text: the failure and the events that led to it, the faults, the history of the clients, a table of
+ * all events, the final states, and the commands that repeat the run.
+ * @param options.width the maximum length of a line, except for commands: they stay on one line, so that they can be
+ *   copied into any shell
  */
 export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { width?: number } = {}): string {
   const run = runModelOf(report);
+  const { title, testId, seed, verdict, property, anomaly } = report;
+  const table = printTable(run, width);
+  const isLong = anomaly === undefined && table.split('\n').length > SHORT_TABLE_LINES;
+  const message = report.message.split('\n').flatMap((line) => wrap(line, width - 2));
   const sections = [
-    head(report),
-    ...(report.anomaly === undefined ? [] : [printAnomaly(report.anomaly, width)]),
+    indent(message.join('\n')),
+    ...(anomaly === undefined ? [] : [printAnomaly(anomaly, width)]),
+    ...(isLong ? [`The last events, at most ${SIMILAR_MAX} of a kind:\n${printLastEvents(run, width)}`] : []),
     `Faults:\n${report.faults.map(printFault).join('\n') || '  none'}`,
     ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),
     ...regions(report),
-    `Events:${leftOut(report)}\n${printTable(run, width)}`,
+    `Events:${leftOut(report)}\n${table}`,
     ...printFinalStates(run),
   ];
-  return `${visibleText(sections.join('\n\n'))}\n`;
+  sections.splice(1, 0, ...entryNotation(sections.join('\n')));
+  const text = [`${title}\n${testId}, seed ${seed}: ${verdict}, ${property}`, ...sections].join('\n\n');
+  return `${wrapText(visibleText(text), width)}\n\n${visibleText(nextSteps(report, width))}\n`;
 }
 
-function head(report: FailureReport): string {
-  const { title, testId, seed, verdict, property, message, replay, debug, references, docs } = report;
+/** The commands that repeat the run or show hints, and what to read. */
+function nextSteps(report: FailureReport, width: number): string {
+  const { testId, replay, debug } = report;
+  const labelled = (label: string, lines: readonly string[]): string[] =>
+    lines.map((line, i) => `${(i === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH)}${line}`);
   return [
-    title,
-    `${testId}, seed ${seed}: ${verdict}, ${property}`,
-    '',
-    indent(message),
-    '',
-    ...shrunkRun(report),
-    `Reproduce: ${replay || NO_REPLAY}`,
-    ...(debug === undefined ? [] : [`Debug:     ${debug}`]),
-    `Read:      ${whatToRead({ docs, references })}`,
-    ...(report.hasHints === false ? [] : [`Hints:     ${hintCommand(testId, replay)}`]),
+    ...shrunkRun(report).flatMap((note) => wrap(note, width)),
+    ...labelled('Reproduce', [replay || NO_REPLAY]),
+    ...(debug === undefined ? [] : labelled('Debug', [debug])),
+    ...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)),
+    ...(report.hasHints === false ? [] : labelled('Hints', [hintCommand(testId, replay)])),
   ].join('\n');
 }
 

@@ -86,7 +86,7 @@ describeInBrowser('the report page', () => {
     await press(page, 'ArrowRight', 'ArrowRight');
     expect(await counter(page).textContent()).toBe('event 3 of 783');
     await press(page, 'End', 'ArrowLeft', 'ArrowLeft');
-    expect(await page.locator('#live').textContent()).toMatch(/^store \d at 8\d\d\.\d{3} ms: /);
+    expect(await page.locator('#live').textContent()).toMatch(/^store \d at step \d+ · 8\d\d\.\d{3} ms: /);
     expect(await page.locator('tr', { hasText: 'store 1' }).textContent()).toContain('leader');
     expect(await page.locator('tr', { hasText: 'store 3' }).textContent()).toContain('leader');
     await press(page, 'Home', 'ArrowDown');
@@ -111,13 +111,13 @@ describeInBrowser('the report page', () => {
     await press(page, 'Home', 'ArrowRight');
     const place = page.locator('#moment-panel .now .time');
     const selected = await now(page).textContent();
-    expect(await place.textContent()).toMatch(/^\d+\.\d{3} ms · store \d$/);
-    await press(page, 'a');
     expect(await place.textContent()).toMatch(/^step \d+ · \d+\.\d{3} ms · store \d$/);
+    await press(page, 'a');
+    expect(await place.textContent()).toMatch(/^\d+\.\d{3} ms · store \d$/);
     expect(await now(page).textContent()).toBe(selected);
     await page.locator('#axis').click();
     await settle(page);
-    expect(await place.textContent()).toMatch(/^\d+\.\d{3} ms · store \d$/);
+    expect(await place.textContent()).toMatch(/^step \d+ · \d+\.\d{3} ms · store \d$/);
     await close(page);
   });
 
@@ -129,9 +129,11 @@ describeInBrowser('the report page', () => {
     await settle(page);
     expect(await around.textContent()).not.toContain('heartbeat');
     expect(await around.textContent()).toContain('store 1');
+    await page.locator('#lane-count').click();
     await page.locator('#actors button', { hasText: 'store 1' }).click();
     await settle(page);
     expect(await around.locator('span', { hasText: /^store 1$/ }).count()).toBe(0);
+    expect(await page.locator('#lane-count').textContent()).toBe('Lanes: 7 of 8');
     await page.locator('#disk').click();
     await press(page, 'Home', 'ArrowRight');
     await close(page);

@@ -27,8 +27,14 @@ test('the data of the page is the report', () => {
 test('a shrunk run of another seed is announced; the heading has the failing seed', () => {
   const page = renderReport({ ...sampleReport(), seed: 18, shownSeed: 19 }, '');
   expect(page).toContain('· seed 18<');
-  expect(page).toContain('The run below is a smaller one with the same failure (seed 19).');
-  expect(renderReport(sampleReport(), '')).not.toContain('smaller one');
+  expect(page).toContain('This is a smaller run with the same failure (seed 19).');
+  expect(renderReport(sampleReport(), '')).not.toContain('smaller run');
+});
+
+test('commands and references follow the picture', () => {
+  const page = renderReport(sampleReport(), '');
+  for (const later of ['id="replay"', 'class="references"'])
+    expect(page.indexOf(later)).toBeGreaterThan(page.indexOf('id="canvas"'));
 });
 
 test('a fault without an end has an end of null, since JSON has no Infinity', () => {

@@ -1,3 +1,4 @@
+import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
 import { renderAnomaly } from '#harness/report/html/anomaly-picture';
 import { jsonForScript, escapeMarkup as text } from '#harness/report/html/escape';
@@ -29,34 +30,48 @@ export function renderReport(report: FailureReport, bundle: string): string {
  * @param site the URL of the course's pages, if the report can link to them
  */
 export function reportBody(report: FailureReport, data = jsonForScript(report), site?: string): string {
-  return `${header(report, site)}
+  return `${header(report)}
 ${report.anomaly === undefined ? '' : renderAnomaly(report.anomaly)}
 ${main(report)}
+${footer(report, site)}
 <script type="application/json" id="${DATA_ID}">${data}</script>`;
 }
 
-function header(report: FailureReport, site: string | undefined): string {
-  const { title, testId, seed, verdict, property, message, replay, debug, references, docs } = report;
+function header(report: FailureReport): string {
+  const { title, testId, seed, verdict, property, message } = report;
   return `<header>
   <div class="what">
     <p class="verdict"><strong class="badge">${text(verdict)}</strong> <span class="property">${text(property)}</span>
       <span class="test">${text(testId)} · seed ${seed}</span></p>
     <h1>${text(title)}</h1>
-    <p class="message" tabindex="0" aria-label="What happened">${text(message)}</p>
+    <p class="message" tabindex="0" role="group" aria-label="What happened">${text(message)}</p>
+    ${notes(entryNotation(message))}
   </div>
-  <div class="how">
-    ${[...omission(report), ...shrunkRun(report)].map((note) => `<p class="shrunk">${text(note)}</p>`).join('')}
-    <p class="replay"><span class="caption">Reproduce</span>
-      <button type="button" id="copy" aria-label="Copy the command"${replay === '' ? ' hidden' : ''}>Copy</button>\
-<span id="copied" role="status"></span>
-      <code id="replay">${text(replay || NO_REPLAY)}</code></p>
-    <p class="references"><span class="caption">Read</span> \
-${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</p>
-    ${debug === undefined ? '' : debugLine(debug)}
-    ${report.hasHints === false ? '' : hints(hintCommand(testId, replay))}
-    <button type="button" id="theme" aria-label="Switch between light and dark"></button>
-  </div>
+  <button type="button" id="theme" aria-label="Switch between light and dark"></button>
 </header>`;
+}
+
+function eventTexts({ events }: FailureReport): string {
+  return events.flatMap(({ data }) => Object.values(data)).join('\n');
+}
+
+function notes(sentences: readonly string[]): string {
+  return sentences.map((note) => `<p class="note">${text(note)}</p>`).join('');
+}
+
+/** What the reader can do next. It follows the picture. */
+function footer(report: FailureReport, site: string | undefined): string {
+  const { testId, replay, debug, references, docs } = report;
+  return `<footer>
+  ${notes([...omission(report), ...shrunkRun(report)])}
+  <p class="replay"><span class="caption">Reproduce</span> <span><code id="replay">${text(replay || NO_REPLAY)}</code>
+    <button type="button" id="copy" aria-label="Copy the command"${replay === '' ? ' hidden' : ''}>Copy</button>\
+<span id="copied" role="status"></span></span></p>
+  ${debug === undefined ? '' : debugLine(debug)}
+  ${report.hasHints === false ? '' : hints(hintCommand(testId, replay))}
+  <p class="references"><span class="caption">Read</span> \
+<span>${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</span></p>
+</footer>`;
 }
 
 function hints(command: string): string {
@@ -74,7 +89,8 @@ function docsLink(docs: string, site: string | undefined): string {
 
 function main(report: FailureReport): string {
   return `<div id="toolbar" role="toolbar" aria-label="What the picture shows">
-  <div class="chips" id="actors" role="group" aria-label="Lanes"></div>
+  <details id="lane-menu"><summary id="lane-count">Lanes</summary>
+    <div class="chips" id="actors" role="group" aria-label="Lanes"></div></details>
   <div class="chips" id="groups" role="group" aria-label="Messages and events"></div>
   <div class="chips" id="zoom" role="group" aria-label="Zoom"></div>
 </div>
@@ -97,6 +113,7 @@ ${tab('faults', 'Faults')}${tab('keys', 'Keys')}
     ${regionsPanel(report)}
     <div id="faults-panel" role="tabpanel" aria-labelledby="faults-tab" tabindex="0">${faultList(report.faults)}</div>
     <div id="keys-panel" role="tabpanel" aria-labelledby="keys-tab" tabindex="0">${KEYS}</div>
+    ${notes(entryNotation(eventTexts(report)))}
   </aside>
 </main>
 <p id="live" class="hidden" aria-live="polite"></p>`;
@@ -146,7 +163,7 @@ const KEYS = `<dl class="keys">
 <dt><kbd>↑</kbd> <kbd>↓</kbd></dt><dd>the previous or next event of this actor</dd>
 <dt><kbd>Home</kbd> <kbd>End</kbd></dt><dd>the first event, the last event</dd>
 <dt><kbd>m</kbd></dt><dd>the other end of this message or operation</dd>
-<dt><kbd>p</kbd></dt><dd>the causal past: only the events on which this event can depend</dd>
+<dt><kbd>p</kbd></dt><dd>possible causes: dim the events that cannot have influenced the selected event</dd>
 <dt><kbd>a</kbd></dt><dd>the axis: by step, or by time</dd>
 <dt><kbd>+</kbd> <kbd>−</kbd> <kbd>0</kbd></dt><dd>zoom in, zoom out, the whole run</dd>
 <dt><kbd>e</kbd></dt><dd>the end of the run, where it failed</dd>
@@ -155,6 +172,8 @@ const KEYS = `<dl class="keys">
 <p>Wheel: zoom. Drag, or wheel with Shift: move. \
 Time goes from left to right, in virtual milliseconds. By step, an event and
 its direct consequences are one step, all steps have the same distance, and idle time takes no space.</p>
+<p>An event can influence a later event of the same lane, or of another lane through messages. \
+If no such chain leads to the selected event, it is not a possible cause.</p>
 <p>An arrow is a message, from its sending to its arrival; × marks the place of a lost message. \
 The band of a store shows its role (by
 colour) and its term; its commit index is below the band. \

@@ -39,8 +39,7 @@ export const COLORS = `
 /** The style sheet of the page. The pictures use the same colour variables. */
 export const STYLE = `${COLORS}
 * { box-sizing: border-box; }
-html, body { height: 100%; }
-body { margin: 0; display: flex; flex-direction: column; min-height: 600px; background: var(--page); color: var(--text);
+body { margin: 0; display: flex; flex-direction: column; height: 100vh; background: var(--page); color: var(--text);
   font: 14px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
 p, h1, dl, ol { margin: 0; }
 button { font: inherit; color: inherit; cursor: pointer; }
@@ -53,7 +52,6 @@ header { display: flex; gap: 28px; padding: 11px 20px 10px; background: var(--su
   border-top: 4px solid var(--bad);
   border-bottom: 1px solid var(--line); }
 .what { flex: 1; min-width: 0; }
-.how { position: relative; flex: 0 1 600px; padding-right: 44px; font-size: 13px; }
 .verdict { display: flex; gap: 8px; align-items: baseline; flex-wrap: wrap; }
 .badge { padding: 1px 9px; border-radius: 99px; background: var(--bad); color: var(--on-bad); font-size: 12px;
   letter-spacing: 0.04em;
@@ -63,16 +61,18 @@ header { display: flex; gap: 28px; padding: 11px 20px 10px; background: var(--su
 h1 { margin: 3px 0 4px; font-size: 20px; line-height: 1.25; font-weight: 650; letter-spacing: -0.01em; }
 .message { max-height: 11.8em; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; color: var(--text); }
 .caption { color: var(--muted); font-size: 11px; letter-spacing: 0.05em; text-transform: uppercase; }
-.shrunk { margin-bottom: 6px; max-width: 60ch; }
-.replay { margin-bottom: 6px; }
-.replay code { display: block; width: fit-content; padding: 2px 7px; font-size: 12px; border: 1px solid var(--line);
+.note { color: var(--muted); font-size: 13px; }
+aside > .note { padding: 4px 16px; border-top: 1px solid var(--line); font-size: 12px; }
+footer { display: grid; gap: 3px; padding: 8px 20px 10px; border-top: 1px solid var(--line);
+  background: var(--surface); font-size: 13px; overflow-wrap: anywhere; }
+.replay, .references { display: grid; grid-template-columns: 84px minmax(0, 1fr); align-items: baseline; }
+.replay code { padding: 1px 4px; font-size: 12px; border: 1px solid var(--line);
   border-radius: 5px; background: var(--page);
   overflow-wrap: anywhere; user-select: all; }
 #copy { padding: 0 8px; margin: 0 0 2px 6px; font-size: 12px; }
 #copied { margin-left: 6px; color: var(--muted); }
-#theme { position: absolute; top: 0; right: 0; }
+#theme { align-self: flex-start; }
 .references { color: var(--muted); }
-.references .caption { display: block; }
 .references a { color: var(--accent); }
 
 #anomaly { padding: 10px 20px 8px; background: var(--surface); border-bottom: 1px solid var(--line); }
@@ -104,10 +104,16 @@ button { padding: 2px 9px; border: 1px solid var(--line); border-radius: 6px; ba
 button:hover { border-color: var(--faint); }
 #toolbar { display: flex; flex-wrap: wrap; gap: 5px 14px; padding: 6px 20px; border-bottom: 1px solid var(--line);
   background: var(--page); }
+#toolbar { position: relative; align-items: center; }
+#lane-count { padding: 1px 7px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface);
+  font-size: 12.5px; cursor: pointer; }
+#actors { position: absolute; z-index: 3; max-width: min(640px, 88vw); margin-top: 4px; padding: 10px;
+  border: 1px solid var(--line); border-radius: 7px; background: var(--surface);
+  box-shadow: 0 4px 18px rgba(0, 0, 0, 0.18); }
 .chips { display: flex; flex-wrap: wrap; gap: 5px; }
 #zoom { margin-left: auto; }
 .chips button { display: inline-flex; align-items: center; gap: 5px; padding: 1px 7px; font-size: 12.5px; }
-.chips button[aria-pressed='false']:not(.option) { color: var(--faint); text-decoration: line-through;
+.chips button[aria-pressed='false']:not(.option) { color: var(--muted); text-decoration: line-through;
   background: transparent; }
 .chips button[aria-pressed='false'] .swatch { opacity: 0.25; }
 .chips .option[aria-pressed='true'] { border-color: var(--accent); background: var(--accent-soft); }
@@ -116,7 +122,7 @@ button:hover { border-color: var(--faint); }
 .swatch { width: 14px; height: 3px; border-radius: 2px; }
 .swatch-dot { width: 9px; height: 9px; border-radius: 3px; }
 
-main { display: flex; flex: 1; min-height: 0; }
+main { display: flex; flex: 1 0 0; min-height: 540px; }
 #picture { position: relative; display: flex; flex: 1; flex-direction: column; min-width: 0;
   background: var(--surface); }
 #overview { flex: none; width: 100%; height: 54px; border-bottom: 1px solid var(--line); cursor: grab;
@@ -173,12 +179,13 @@ tr.current td { background: var(--accent-soft); }
 .details dd { margin: 0; }
 .illegal { color: var(--bad); font-weight: 600; }
 .around { list-style: none; margin: 0; padding: 0; }
-.around button { display: grid; grid-template-columns: 74px 66px 1fr; gap: 6px; width: 100%; padding: 2px 4px;
+.around button { display: grid; grid-template-columns: 60px 66px minmax(0, 1fr); gap: 6px; width: 100%; padding: 2px 4px;
   border: 0; border-radius: 4px; background: none;
   font-size: 12px; text-align: left; }
 .around button:hover { background: var(--page); }
 .around button[aria-current='true'] { background: var(--accent-soft); }
-.around span { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.around span { display: -webkit-box; overflow: hidden; overflow-wrap: anywhere; -webkit-box-orient: vertical;
+  -webkit-line-clamp: 3; }
 
 @media (max-width: 700px) {
   #anomaly { padding: 10px 12px; }
@@ -186,12 +193,15 @@ tr.current td { background: var(--accent-soft); }
   #anomaly .narrow { display: block; }
 }
 @media (max-width: 900px) {
-  html, body { height: auto; }
-  header, main { flex-direction: column; }
-  .how { flex: none; }
+  body { height: auto; }
+  header { gap: 8px; }
+  header, #toolbar, footer { padding-inline: 12px; }
+  h1 { font-size: 17px; }
+  main { flex: none; flex-direction: column; }
+  .replay, .references { grid-template-columns: minmax(0, 1fr); }
   .message { max-height: none; }
   #picture { flex: none; }
-  #lanes { flex: none; height: 70vh; }
+  #lanes { flex: none; height: 60vh; }
   #anomaly ~ main { height: auto; }
   aside { flex: none; border-left: 0; border-top: 1px solid var(--line); }
 }

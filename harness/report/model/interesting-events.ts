@@ -76,27 +76,3 @@ function statusChangingEvents(events: readonly ReportEvent[]): ReadonlySet<numbe
   }
   return found;
 }
-
-/** The number of non-routine events in the initial view: about as many as are readable on a laptop's screen. */
-const EVENTS_IN_VIEW = 90;
-
-/**
- * The initial view is extended to include the illegal operations, but it shows at most `STRETCH_MAX * EVENTS_IN_VIEW`
- * events.
- */
-const STRETCH_MAX = 4;
-
-/** The time window of the initial view, in virtual microseconds: the end of the run, which shows the failure. */
-export function interestingWindow(
-  run: RunModel,
-  routine: readonly (Routine | undefined)[],
-): { from: number; to: number } {
-  const { report, endOfRun } = run;
-  const notable = report.events.filter((_, index) => routine[index] === undefined);
-  const usual = notable.at(-EVENTS_IN_VIEW)?.at ?? 0;
-  const illegal = run.operations.filter((operation) => operation.illegal).map((operation) => operation.invokedAt);
-  const earliest = notable.at(-EVENTS_IN_VIEW * STRETCH_MAX)?.at ?? 0;
-  const from = Math.max(earliest, Math.min(usual, ...illegal));
-  const margin = Math.max(1, (endOfRun - from) * 0.04);
-  return { from: Math.max(0, from - margin), to: endOfRun + margin };
-}

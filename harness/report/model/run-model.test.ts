@@ -1,7 +1,7 @@
 /** Goal: the model finds the relations between the events of a run. Method: build the model for small scripted runs. */
 import { causalPast } from '#harness/report/model/causal-past';
 import { describeEvent } from '#harness/report/model/describe-event';
-import { interestingWindow, routineEvents } from '#harness/report/model/interesting-events';
+import { routineEvents } from '#harness/report/model/interesting-events';
 import { sentTogether } from '#harness/report/model/messages';
 import { onStepAxis } from '#harness/report/model/step-axis';
 import { runModelOf } from '#harness/report/model/run-model';
@@ -177,24 +177,4 @@ test('the causal past contains earlier events of the same actor, and the causal 
   );
   expect([...causalPast(run, 5)]).toEqual([1, 1, 0, 0, 1, 1]);
   expect([...causalPast(run, 2)]).toEqual([1, 1, 1, 0, 0, 0]);
-});
-
-test.each([sampleReport(), largeSampleReport()])(
-  'the first view contains the illegal operation and the end, but not the whole run',
-  (report) => {
-    const run = runModelOf(report);
-    const { from, to } = interestingWindow(run, routineEvents(run));
-    const illegal = run.operations.filter((operation) => operation.illegal);
-    expect(illegal).toHaveLength(1);
-    expect(from).toBeGreaterThan(0);
-    expect(from).toBeLessThan(illegal[0]!.invokedAt);
-    expect(to).toBeGreaterThan(run.endOfRun);
-  },
-);
-
-test('an operation that was in flight since the beginning does not extend the first view to the whole run', () => {
-  const { events, illegalOperations, ...report } = largeSampleReport();
-  const early = { actor: 'client 2', operation: 1 };
-  const run = runModelOf({ ...report, events, illegalOperations: [...illegalOperations, early] });
-  expect(interestingWindow(run, routineEvents(run)).from).toBeGreaterThan(run.endOfRun / 2);
 });

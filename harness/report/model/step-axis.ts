@@ -15,11 +15,13 @@ export function onStepAxis(report: FailureReport): FailureReport {
   const times = report.events.map(({ at }) => at);
   const positionOf = (micros: number): number =>
     events[lowerBound(times, micros)]?.at ?? (events.at(-1)?.at ?? 0) + STEP_LENGTH;
-  const placed = (fault: ReportFault): ReportFault => ({
-    ...fault,
+  const placed = (fault: ReportFault): ReportFault => {
     // Shift by half a step, so that the fault is drawn as beginning and ending between two steps.
-    fromMicros: positionOf(fault.fromMicros) - STEP_LENGTH / 2,
-    toMicros: fault.toMicros === null ? null : positionOf(fault.toMicros) - STEP_LENGTH / 2,
-  });
+    const boundary = (micros: number): number => positionOf(micros) - STEP_LENGTH / 2;
+    const fromMicros = boundary(fault.fromMicros);
+    // A fault during which nothing happens must still be visible.
+    const toMicros = fault.toMicros === null ? null : Math.max(boundary(fault.toMicros), fromMicros + STEP_LENGTH / 4);
+    return { ...fault, fromMicros, toMicros };
+  };
   return { ...report, events, faults: report.faults.map(placed) };
 }

@@ -24,6 +24,6 @@ test('the table has a column per transaction, a row per timestamp, and marks wha
 });
 
 test('no line is longer than the width', () => {
-  for (const width of [100, 160])
+  for (const width of [60, 80, 100, 160])
     for (const line of printAnomaly(sampleAnomaly(), width).split('\n')) expect(line.length).toBeLessThanOrEqual(width);
 });

@@ -6,46 +6,62 @@ import type {
 } from '#harness/checkers/snapshot-isolation/explain/anomaly';
 import { TIMESTAMPS } from '#harness/report/timestamps';
 
-import { wrapCell } from './wrap';
+import { wrapCell, wrapText } from './wrap';
 
 const TIME_WIDTH = 12;
 const COLUMN_WIDTH_MIN = 24;
+const COLUMN_WIDTH_MAX = 48;
 const MAX_LINES = 8;
 
+/** A column of the table: a transaction, or all other transactions. */
+interface Column {
+  readonly title: string;
+  /** What happens at a timestamp, in several lines. */
+  cell(moment: string): string;
+}
+
 /**
- * The transactions of an anomaly: one column per transaction, one row per timestamp. Below it the dependencies; `✗`
- * marks the one that closes the cycle.
+ * The transactions of an anomaly: one row per timestamp, and one column per transaction if they fit. Below it the
+ * dependencies; `✗` marks the one that closes the cycle.
  */
 export function printAnomaly(anomaly: Anomaly, width: number): string {
   const { name, transactions, moments, dependencies } = anomaly;
-  const column = Math.max(
-    COLUMN_WIDTH_MIN,
-    Math.min(48, Math.floor((width - TIME_WIDTH) / (transactions.length + 1)) - 2),
-  );
-  const row = (time: string, cells: readonly string[]): string[] => {
-    const lines = cells.map((cell) => cell.split('\n').flatMap((text) => wrapCell(text, column, MAX_LINES)));
-    const height = Math.max(...lines.map(({ length }) => length));
-    return Array.from({ length: height }, (_, i) => {
-      const texts = lines.map((cell) => (cell[i] ?? '').padEnd(column + 2));
-      return `  ${(i === 0 ? time : '').padEnd(TIME_WIDTH - 2)}${texts.join('')}`.trimEnd();
-    });
-  };
-  const others = moments.some((moment) => otherVersions(anomaly, moment) !== '');
-  const titles = [...transactions.map((transaction) => transaction.name), ...(others ? ['other transactions'] : [])];
-  const table = moments.flatMap((moment) =>
-    row(moment, [
-      ...transactions.map((transaction) => cellOf(transaction, moment)),
-      ...(others ? [otherVersions(anomaly, moment)] : []),
-    ]),
-  );
-  const order = dependencies.map((dependency) => describeDependency(dependency, transactions));
+  const others = { title: 'other transactions', cell: (moment: string) => otherVersions(anomaly, moment) };
+  const columns: Column[] = [
+    ...transactions.map((one) => ({ title: one.name, cell: (moment: string) => cellOf(one, moment) })),
+    ...(moments.some((moment) => others.cell(moment) !== '') ? [others] : []),
+  ];
+  const each = Math.min(COLUMN_WIDTH_MAX, Math.floor((width - TIME_WIDTH) / columns.length) - 2);
   return [
     `Transactions: ${name}`,
-    ...row('timestamp', titles),
-    ...table,
-    ...order,
+    ...(each < COLUMN_WIDTH_MIN ? asList(columns, moments, width) : asColumns(columns, moments, each)),
+    ...dependencies.map((dependency) => wrapText(describeDependency(dependency, transactions), width)),
     ...wrapCell(TIMESTAMPS, width - 2, 4).map((line) => `  ${line}`),
   ].join('\n');
+}
+
+function asColumns(columns: readonly Column[], moments: readonly string[], width: number): string[] {
+  const titles = columns.map(({ title }) => title);
+  const cellsAt = (moment: string): string[] => columns.map((column) => column.cell(moment));
+  return [...printRow('timestamp', titles, width), ...moments.flatMap((at) => printRow(at, cellsAt(at), width))];
+}
+
+function asList(columns: readonly Column[], moments: readonly string[], width: number): string[] {
+  const textAt = (moment: string): string =>
+    columns
+      .flatMap((column) => (column.cell(moment) === '' ? [] : [`${column.title} ${column.cell(moment)}`]))
+      .join('\n');
+  return ['  timestamp', ...moments.flatMap((moment) => printRow(moment, [textAt(moment)], width - TIME_WIDTH))];
+}
+
+/** @param width the width of each cell */
+function printRow(time: string, cells: readonly string[], width: number): string[] {
+  const lines = cells.map((cell) => cell.split('\n').flatMap((text) => wrapCell(text, width, MAX_LINES)));
+  const height = Math.max(...lines.map(({ length }) => length));
+  return Array.from({ length: height }, (_, i) => {
+    const texts = lines.map((cell) => (cell[i] ?? '').padEnd(width + 2));
+    return `  ${(i === 0 ? time : '').padEnd(TIME_WIDTH - 2)}${texts.join('')}`.trimEnd();
+  });
 }
 
 /** The operations of a transaction at a timestamp: it reads at its start, and its writes appear at its commit. */

@@ -1,29 +1,37 @@
-import { actorLabel, isClientActor } from '#harness/report/model/event-data';
+import { actorLabel } from '#harness/report/model/event-data';
 import type { RunModel } from '#harness/report/model/run-model';
 
-import type { Row } from './row';
-import { faultRows, rowsOf } from './rows';
+import type { Cell, Row } from './row';
+import { faultRows, lastRowsOf, rowsOf } from './rows';
 import { wrapCell } from './wrap';
 
 /** The width of the time column in characters. It fits `123456.789 `, in milliseconds. */
 const TIME_WIDTH = 11;
 
-/** The maximum number of lines of one event. */
-const MAX_LINES = 8;
+/** If the columns of the actors would be narrower than this, the events are printed as a list. */
+const COLUMN_WIDTH_MIN = 25;
+
+/** The text of one event is truncated after about this many characters. */
+const EVENT_CHARACTERS_MAX = 600;
+
+/** The number of events that `printLastEvents` shows. */
+const LAST_EVENTS = 15;
 
 /**
- * Prints all events as a table, with their time or step on the left and one column per actor. `width` is in characters.
+ * Prints all events as a table, with their time or step on the left. The table has one column per actor if they fit
+ * into `width` characters. Otherwise it is a list, in which each event follows the name of its actor.
  */
 export function printTable(run: RunModel, width: number): string {
-  const columns = columnsFor(run.report.actors, width - TIME_WIDTH);
-  const rows = withFaults(rowsOf(run), faultRows(run.report.faults));
-  const place: Place = run.report.axis === 'step' ? ({ step }) => String(step) : ({ at }) => (at / 1000).toFixed(3);
-  const lines = rows.flatMap((row) => printRow(row, { columns, width, place }));
-  return [titles(run.report.axis === 'step' ? 'step' : 'time/ms', columns), ...lines].join('\n');
+  const faults = faultRows(run.report.faults).filter(({ at }) => at <= run.endOfRun);
+  return printRows(run, withFaults(rowsOf(run), faults), run.report.actors, width);
 }
 
-/** Returns the text for the left margin of a row: its time or its step. */
-type Place = (row: Row) => string;
+/** Prints the last events before the failure, like `printTable`. */
+export function printLastEvents(run: RunModel, width: number): string {
+  const last = lastRowsOf(run, LAST_EVENTS);
+  const actors = run.report.actors.filter((actor) => last.some((row) => cellsOf(row, actor).length > 0));
+  return printRows(run, last, actors, width);
+}
 
 /**
  * Merges the rows of faults into the rows of the run, which keep their order. At equal times, the fault comes first.
@@ -37,81 +45,72 @@ function withFaults(rows: readonly Row[], faults: readonly Row[]): Row[] {
   return [...merged, ...left];
 }
 
-function titles(place: string, columns: readonly Column[]): string {
-  const above = join(
-    `${place.padStart(TIME_WIDTH - 1)} `,
-    columns.map(({ title, width }) => title.padEnd(width)),
-  );
-  return `${above}\n${join(
-    '-'.repeat(TIME_WIDTH - 1) + ' ',
-    columns.map(({ width }) => '-'.repeat(width)),
-  )}`;
+/** An arrangement of the events to the right of the time column. */
+interface Arrangement {
+  readonly titles: readonly string[];
+  readonly widths: readonly number[];
+  /** The lines of a row, each as the texts of its columns. */
+  lines(row: Row): string[][];
 }
 
-/** Prints one row. Events of actors that have no column span the whole width. */
-function printRow(
-  row: Row,
-  { columns, width, place }: { columns: readonly Column[]; width: number; place: Place },
-): string[] {
-  const text = row.folded ? '' : place(row);
-  const places = (line: number): string => `${(line === 0 ? text : '').padStart(TIME_WIDTH - 1)} `;
-  const stray = row.cells.filter(({ actor }) => !columns.some((column) => column.actors.includes(actor)));
-  const strayLines = stray.flatMap(({ actor, text: said }) =>
-    wrapCell(`== ${actorLabel(actor)}: ${said} ==`, width - TIME_WIDTH, MAX_LINES),
-  );
-  const cells = columns.map((column) => cellLines(row, column));
-  const height = Math.max(...cells.map((lines) => lines.length));
-  const table = Array.from({ length: height }, (_, line) =>
-    join(
-      places(line),
-      cells.map((lines, i) => (lines[line] ?? '').padEnd(columns[i]!.width)),
-    ),
-  );
-  return [...table, ...strayLines.map((line, i) => places(i + height) + line)];
+function printRows({ report }: RunModel, rows: readonly Row[], actors: readonly string[], width: number): string {
+  const room = width - TIME_WIDTH;
+  const arrangement = asColumns(actors, room) ?? asList(actors, room);
+  const { titles, widths } = arrangement;
+  const line = (place: string, texts: readonly string[]): string =>
+    [place.padStart(TIME_WIDTH - 1), ...texts.map((text, i) => text.padEnd(widths[i]!))].join(' ').trimEnd();
+  const printRow = (row: Row): string[] => {
+    const place = report.axis === 'step' ? String(row.step) : (row.at / 1000).toFixed(3);
+    // Events of the simulation and of faults have no column. They span the whole width.
+    const spanning = row.cells
+      .filter(({ actor }) => !actors.includes(actor))
+      .flatMap(({ actor, text }) => wrapEvent(`== ${actorLabel(actor)}: ${text} ==`, room).map((piece) => [piece]));
+    return [...arrangement.lines(row), ...spanning].map((texts, i) => line(i === 0 && !row.folded ? place : '', texts));
+  };
+  const rules = widths.map((one) => '-'.repeat(one));
+  return [
+    line(report.axis === 'step' ? 'step' : 'time/ms', titles),
+    line('-'.repeat(TIME_WIDTH - 1), rules),
+    ...rows.flatMap(printRow),
+  ].join('\n');
 }
 
-function cellLines(row: Row, column: Column): string[] {
-  const shared = column.actors.length > 1;
-  return row.cells
-    .filter(({ actor }) => column.actors.includes(actor))
-    .flatMap(({ actor, text }) =>
-      wrapCell(shared ? `${actor.replace('client ', 'c')}: ${text}` : text, column.width, MAX_LINES),
-    );
+/** One column per actor; `undefined` if the columns would be too narrow. */
+function asColumns(actors: readonly string[], room: number): Arrangement | undefined {
+  const width = Math.floor((room + 1) / Math.max(1, actors.length)) - 1;
+  if (width < COLUMN_WIDTH_MIN || actors.length === 0) return undefined;
+  return {
+    titles: actors,
+    widths: actors.map(() => width),
+    lines(row) {
+      const columns = actors.map((actor) => cellsOf(row, actor).flatMap(({ text }) => wrapEvent(text, width)));
+      const height = Math.max(...columns.map(({ length }) => length));
+      return Array.from({ length: height }, (_, i) => columns.map((column) => column[i] ?? ''));
+    },
+  };
 }
 
-function join(time: string, cells: readonly string[]): string {
-  return (time + cells.join(' ')).trimEnd();
+/** One column for the actor, and one for the event. The continuations of an event are indented. */
+function asList(actors: readonly string[], room: number): Arrangement {
+  const nameWidth = Math.max('who'.length, ...actors.map(({ length }) => length));
+  const width = room - nameWidth - 1;
+  return {
+    titles: ['who', 'what'],
+    widths: [nameWidth, width],
+    lines: ({ cells }) =>
+      cells
+        .filter(({ actor }) => actors.includes(actor))
+        .flatMap(({ actor, text }, i, shown) => {
+          const [first, ...rest] = wrapEvent(text, width - 2);
+          return [[actor === shown[i - 1]?.actor ? '' : actor, first!], ...rest.map((piece) => ['', `  ${piece}`])];
+        }),
+  };
 }
 
-/** A column of the table, with the events of some actors. */
-interface Column {
-  readonly title: string;
-  readonly actors: readonly string[];
-  /** The width of the column in characters. */
-  readonly width: number;
+function cellsOf({ cells }: Row, actor: string): Cell[] {
+  return cells.filter((cell) => cell.actor === actor);
 }
 
-/** If columns would be narrower than this, all clients share one column. */
-const COMFORTABLE_WIDTH = 22;
-
-const WIDTH_MIN = 12;
-
-/**
- * One column per actor, or one shared column for all clients if space is short. `width` is the total width, including a
- * gap of one character between columns.
- */
-function columnsFor(actors: readonly string[], width: number): Column[] {
-  const clients = actors.filter(isClientActor);
-  const own = actors.map((actor) => ({ title: actor, actors: [actor] }));
-  if (widthOfEach(own.length, width) >= COMFORTABLE_WIDTH || clients.length < 2) return sized(own, width);
-  const others = own.filter(({ title }) => !isClientActor(title));
-  return sized([{ title: 'clients', actors: clients }, ...others], width);
-}
-
-function sized(columns: readonly Omit<Column, 'width'>[], width: number): Column[] {
-  return columns.map((column) => ({ ...column, width: widthOfEach(columns.length, width) }));
-}
-
-function widthOfEach(count: number, width: number): number {
-  return Math.max(WIDTH_MIN, Math.floor((width + 1) / Math.max(1, count)) - 1);
+function wrapEvent(text: string, width: number): string[] {
+  return wrapCell(text, width, Math.ceil(EVENT_CHARACTERS_MAX / width));
 }

@@ -13,16 +13,31 @@ export function wrap(line: string, width: number): string[] {
 }
 
 /**
+ * Breaks each line of a text into lines of at most `width` characters, and omits nothing. The continuations of an
+ * indented line are indented further, so that the items of a list stay apart. A word that is too long is broken.
+ */
+export function wrapText(text: string, width: number): string {
+  const wrapLine = (line: string): string[] => {
+    const own = /^ */.exec(line)![0].length;
+    const indentation = ' '.repeat(own === 0 ? 0 : Math.min(own + 2, Math.floor(width / 4)));
+    return lines(line, width, Infinity, indentation, (rest) => breakOf(rest, width));
+  };
+  return text.split('\n').flatMap(wrapLine).join('\n');
+}
+
+/**
  * Breaks a text for a column of `width` characters into at most `maxLines` lines. A word is broken if the line would be
  * less than half full. A text that is too long ends in `…`.
  */
 export function wrapCell(text: string, width: number, maxLines: number): string[] {
-  const broken = lines(oneLine(text), width, maxLines, '', (rest) => {
-    const space = rest.lastIndexOf(' ', width);
-    return space > width / 2 ? space : width;
-  });
+  const broken = lines(oneLine(text), width, maxLines, '', (rest) => breakOf(rest, width));
   const last = broken.pop()!;
   return [...broken, last.length > width ? `${last.slice(0, width - 1)}…` : last];
+}
+
+function breakOf(text: string, width: number): number {
+  const space = text.lastIndexOf(' ', width);
+  return space > width / 2 ? space : width;
 }
 
 /** @param endOf returns the index at which to break a text; negative if it cannot be broken */

@@ -1,0 +1,110 @@
+/** Chooses what a report shows first: the events that led to the failure, large enough to read. */
+import { describeEvent } from '#harness/report/model/describe-event';
+import { isSimulation } from '#harness/report/model/event-data';
+import { FEW_EVENTS, type Routine } from '#harness/report/model/interesting-events';
+import type { RunModel } from '#harness/report/model/run-model';
+import type { ReportAxis } from '#harness/report/report-data';
+import { END_KINDS } from '#harness/trace/vocabulary';
+
+export interface FirstView {
+  /** The index of the first event in the view. The view ends with the run. */
+  readonly firstIndex: number;
+  readonly axis: ReportAxis;
+  /** The actors whose lanes are shown, in the order of the report. */
+  readonly actors: readonly string[];
+  /** Whether disk events and timers are shown. */
+  readonly showsDisk: boolean;
+}
+
+/** The width of the page per step in the view. It leaves room for the labels of messages. */
+const PIXELS_PER_STEP = 45;
+const STEPS = { min: 8, max: 40 };
+
+/** The view is extended to the illegal operations, but to at most this many times its usual number of steps. */
+const STRETCH_MAX = 5;
+
+/** A run with more actors than `above` shows only its stores, its scheduler, and `others` further lanes. */
+const LANES = { above: 12, others: 4 };
+
+/** The time axis is used if it separates at least this share of the steps that the step axis separates. */
+const SEPARATED_MIN = 0.75;
+
+/**
+ * @param run the run on the time axis
+ * @param routine see `routineEvents`
+ * @param width the width of the page, in pixels
+ */
+export function firstView(run: RunModel, routine: readonly (Routine | undefined)[], width: number): FirstView {
+  const { events } = run.report;
+  const count = Math.min(STEPS.max, Math.max(STEPS.min, Math.floor(width / PIXELS_PER_STEP)));
+  // In a short run, and in a test that calls the solution directly, the writes are often the subject.
+  const showsDisk = events.length <= FEW_EVENTS || run.report.axis === 'step';
+  const notable = [...events.keys()].filter(
+    (index) => routine[index] === undefined || (showsDisk && events[index]!.kind === 'write'),
+  );
+  const actors = decisiveActors(run, notable);
+  const steps = notable
+    .filter((index) => actors.includes(events[index]!.actor) || isSimulation(events[index]!.actor))
+    .filter((index, i, all) => i === 0 || run.steps[index] !== run.steps[all[i - 1]!]);
+  const illegal = run.operations.filter((operation) => operation.illegal).map(({ invokedIndex }) => invokedIndex);
+  const firstIndex = Math.max(steps.at(-count * STRETCH_MAX) ?? 0, Math.min(steps.at(-count) ?? 0, ...illegal));
+  const shown = steps.filter((index) => index >= firstIndex);
+  return { firstIndex, axis: axisFor(run, shown, count), actors, showsDisk };
+}
+
+/** Of many clients or regions, chooses those that the failure concerns, then those that acted last. */
+function decisiveActors({ report }: RunModel, notable: readonly number[]): readonly string[] {
+  const { actors, events, message, illegalOperations } = report;
+  if (actors.length <= LANES.above) return actors;
+  const isKept = (actor: string): boolean => /^(store \d+|scheduler)$/.test(actor);
+  const ranked = new Set([
+    ...illegalOperations.map(({ actor }) => actor),
+    ...(message.match(/\b[a-z]+ \d+\b/g) ?? []),
+    ...notable.map((index) => events[index]!.actor).reverse(),
+    ...actors,
+  ]);
+  const others = [...ranked].filter((actor) => actors.includes(actor) && !isKept(actor)).slice(0, LANES.others);
+  return actors.filter((actor) => isKept(actor) || others.includes(actor));
+}
+
+/**
+ * The time axis, unless idle time would squeeze the steps together.
+ * @param shown the first event of each step in the view
+ * @param places the number of steps that the view can separate
+ */
+function axisFor({ report, steps }: RunModel, shown: readonly number[], places: number): ReportAxis {
+  if (report.axis === 'step') return 'step';
+  const separated = (positions: readonly number[]): number => {
+    const length = Math.max(1, positions.at(-1)! - positions[0]!);
+    return new Set(positions.map((at) => Math.round(((at - positions[0]!) / length) * places))).size;
+  };
+  const byTime = separated(shown.map((index) => report.events[index]!.at));
+  return byTime >= SEPARATED_MIN * separated(shown.map((index) => steps[index]!)) ? 'time' : 'step';
+}
+
+/** A list of the last events has at most this many that differ only in their numbers. */
+export const SIMILAR_MAX = 3;
+
+/**
+ * The indexes of the last events that tell what led to the failure, in the order of the run. Timers, changes of
+ * internal state and repetitions would fill the list, and the end of the run only repeats the message of the report.
+ * @param shows whether the reader wants to see the event with this index
+ */
+export function lastEvents(
+  run: RunModel,
+  routine: readonly (Routine | undefined)[],
+  { count, shows }: { count: number; shows: (index: number) => boolean },
+): number[] {
+  const { events } = run.report;
+  const found: number[] = [];
+  const similar = new Map<string, number>();
+  for (let index = events.length - 1; index >= 0 && found.length < count; index--) {
+    const { actor, kind } = events[index]!;
+    const isEnd = isSimulation(actor) && END_KINDS.has(kind);
+    if (isEnd || kind === 'written' || routine[index] === 'state' || routine[index] === 'timer') continue;
+    const shape = shows(index) ? describeEvent(run, index).replace(/\d+/g, '0') : '';
+    similar.set(shape, (similar.get(shape) ?? 0) + 1);
+    if (shape !== '' && similar.get(shape)! <= SIMILAR_MAX) found.unshift(index);
+  }
+  return found;
+}
