@@ -9,8 +9,8 @@ const OPERATORS = ['=', '=', '<>', '<', '<=', '>', '>=', '<=>'];
 const CASTS = ['SIGNED', 'UNSIGNED', 'DECIMAL(20,2)', 'DOUBLE', 'CHAR', 'BINARY', 'DATE', 'DATETIME(3)', 'TIME'];
 
 /**
- * Whether a literal is a string that is not written as a date or a time of this kind. With `IN` and `<=>`, MariaDB reads
- * it as the zero value, but skips it if it uses an index.
+ * Whether a literal is a string that is not written as a date or a time of this kind. With `IN` and `<=>`, MariaDB
+ * reads it as the zero value, but skips it if it uses an index.
  */
 function isMalformed(kind: Kind, literal: string): boolean {
   if (!/^(_binary|x|b)?'|^0x/.test(literal)) return false;
