@@ -91,6 +91,13 @@ describe('a new project', () => {
     expect(missing).toEqual([]);
   });
 
+  test('the stubs have no hints, and the pages have questions without answers', () => {
+    expect(textsIn(join(project.path, 'labs'), /\.ts$/).filter((text) => text.includes('@hint'))).toEqual([]);
+    const pages = [...textsIn(join(home, 'docs'), /\.md$/), ...textsIn(join(home, 'dist', 'site'), /\.html$/)];
+    expect(pages.filter((text) => text.includes('Questions about what you built')).length).toBeGreaterThan(1);
+    expect(pages.filter((text) => /^ *::: answer|class="hint answer"/m.test(text))).toEqual([]);
+  });
+
   test('a student installs no tools of people who work on TypeKV', () => {
     const { optionalDependencies } = JSON.parse(project.read('node_modules/typekv/package.json')) as {
       optionalDependencies: object;
@@ -242,7 +249,7 @@ describe('a project with a complete solution', () => {
   });
 });
 
-test('update adds the scripts to a project of an earlier release, and keeps those of the student', async () => {
+test('update adds the scripts to a project of an earlier release, keeps those of the student, and adds hints', async () => {
   const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
   const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
   project.write(
@@ -250,7 +257,9 @@ test('update adds the scripts to a project of an earlier release, and keeps thos
     JSON.stringify({ ...given, 'package.json': JSON.stringify(withoutScripts) }),
   );
   project.write('package.json', JSON.stringify({ ...withoutScripts, scripts: { mine: 'echo' } }, null, 2));
-  await project.output('npx typekv update --no-install');
+  project.write('labs/lab2b/propose.ts', given['labs/lab2b/propose.ts']!);
+  await project.output('npx typekv update --no-install --guided');
+  expect(project.read('labs/lab2b/propose.ts')).toContain('@hint');
   const { scripts } = JSON.parse(project.read('package.json')) as { scripts: object };
   expect(Object.keys(scripts)).toEqual(['mine', 'grade', 'test', 'docs']);
 });
