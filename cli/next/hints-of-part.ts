@@ -5,13 +5,14 @@ import { packedGuidedStubs } from '#cli/pack/stub-texts';
 import { type CommentHint, hintsIn } from '#grader/next/hint-tag';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import type { Part } from '#kit/parts';
+import { PARTS, type Part } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
 
-/** The hints in the doc comments of a part. */
-export function hintsOfPart({ folder, files }: Part): readonly CommentHint[] {
-  return sourcesOf(folder)
-    .filter(([path]) => files?.includes(basename(path)) ?? !path.endsWith('.test.ts'))
+/** The hints in the doc comments of a part, and of the earlier parts that share its folder. */
+export function hintsOfPart(part: Part): readonly CommentHint[] {
+  const later = PARTS.slice(PARTS.indexOf(part) + 1).filter(({ folder }) => folder === part.folder);
+  return sourcesOf(part.folder)
+    .filter(([path]) => !path.endsWith('.test.ts') && !later.some(({ files }) => files?.includes(basename(path))))
     .flatMap(([path, text]) => hintsIn(basename(path), text));
 }
 

@@ -12,8 +12,8 @@ export interface FailedTest {
 
 /**
  * Selects the hints of doc comments that fit a failure: those of the functions that its stack, the section of its
- * property, or the task of its test names, in this order. The hints of their classes and files follow. If no function
- * is named, all hints fit.
+ * property, the page's hints about it, or the task of its test names, in this order. The hints of their classes and
+ * files follow. If no function is named, all hints fit.
  *
  * @param all the hints of the test's part
  * @param page the text of the page that explains the property
@@ -25,10 +25,11 @@ export function commentHints(
 ): readonly string[] {
   const sections = page.split(/^(?=###? )/m);
   const property = sections.find((section) => slug(/^#+ (.*)/.exec(section)?.[1] ?? '') === anchor);
+  const groups = sections.filter((section) => /^About: .*/m.exec(section)?.[0].includes(`](#${anchor})`));
   const task = sections.filter((section) => section.startsWith('### Task '))[taskOf(page, id)];
   const named = [
     ...all.filter(({ name }) => message.includes(` ${name} (`)),
-    ...[property, task].flatMap((text = '') => all.filter(({ name }) => isNamedIn(text, name))),
+    ...[property, ...groups, task].flatMap((text = '') => all.filter(({ name }) => isNamedIn(text, name))),
   ];
   const enclosing = all.filter(({ name }) =>
     named.some((each) => each.file === name || each.name.startsWith(`${name}.`)),

@@ -45,11 +45,13 @@ test('the hints of the file and of its public declarations are found, with their
 
 test.each([
   ['its property', 'lab1/other', 'durability', '', ['Store.write', 'a.ts', 'Store']],
+  ['the hints of the page', 'lab1/other', 'scans', '', ['get', 'a.ts']],
   ['its task', 'lab1/reads', 'other', '', ['get', 'a.ts']],
   ['its stack', 'lab1/other', 'other', 'Error\n    at async get (a.ts:1:1)', ['get', 'a.ts']],
   ['the part, if nothing names one', 'lab1/other', 'other', '', ['a.ts', 'get', 'Store', 'Store.write']],
 ])('a failure gets the hints of the functions of %s', (_, id, anchor, message, names) => {
   const page = '### Task 1\n\nWrite `get`. Test: `reads`.\n\n### Durability\n\n`write(batch)` is durable.\n';
-  const hints = commentHints(hintsIn('a.ts', SOURCE), page, { id, anchor, message });
+  const group = '### Lost\n\nAbout: [Scans](#scans).\n\nLook at `get`.\n';
+  const hints = commentHints(hintsIn('a.ts', SOURCE), page + group, { id, anchor, message });
   expect(hints.map((text) => /^One way to write (.*):/.exec(text)![1])).toEqual(names);
 });

@@ -39,6 +39,21 @@ it('makes a stub of every file of a part that is not a test', async () => {
   expect(tree.read('labs/lab1/raw-api.test.ts')).toBeUndefined();
 });
 
+it('writes the contract into labs/, and the hint only into the guided stub', async () => {
+  tree = new SmallTree({ 'reference/lab1/a.ts': '/**\n * Gets.\n * @hint\n * Look.\n */\nexport function get(): void {}\n' });
+  const { guided } = await generate({ check: false });
+  expect(tree.read('labs/lab1/a.ts')).toContain('/**\n * Gets.\n */\nexport');
+  expect(guided.get('labs/lab1/a.ts')).toContain(' * @hint\n * Look.\n */\nexport');
+});
+
+it.each([
+  ['/** Gets. @hint Look. */', 'reference/lab1/a.ts: put @hint on a line of its own'],
+  ['/**\n * @hint\n * Look.\n * @throws Error\n */', 'reference/lab1/a.ts: move @throws before @hint'],
+])('refuses the comment %j', async (comment, message) => {
+  tree = new SmallTree({ 'reference/lab1/a.ts': `${comment}\nexport function get(): void {}\n` });
+  await expect(generate({ check: false })).rejects.toThrow(message);
+});
+
 it('finds nothing to do the second time', async () => {
   await finishedTree();
   expect((await generate({ check: true })).differences).toEqual([]);
