@@ -249,7 +249,7 @@ describe('a project with a complete solution', () => {
   });
 });
 
-test('update adds the scripts to a project of an earlier release, keeps those of the student, and adds hints', async () => {
+test("update adds scripts and hints to a project of an earlier release, and keeps the student's", async () => {
   const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
   const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
   project.write(

@@ -40,7 +40,9 @@ it('makes a stub of every file of a part that is not a test', async () => {
 });
 
 it('writes the contract into labs/, and the hint only into the guided stub', async () => {
-  tree = new SmallTree({ 'reference/lab1/a.ts': '/**\n * Gets.\n * @hint\n * Look.\n */\nexport function get(): void {}\n' });
+  tree = new SmallTree({
+    'reference/lab1/a.ts': '/**\n * Gets.\n * @hint\n * Look.\n */\nexport function get(): void {}\n',
+  });
   const { guided } = await generate({ check: false });
   expect(tree.read('labs/lab1/a.ts')).toContain('/**\n * Gets.\n */\nexport');
   expect(guided.get('labs/lab1/a.ts')).toContain(' * @hint\n * Look.\n */\nexport');
