@@ -1,5 +1,8 @@
 import { MICROSECONDS_PER_MILLISECOND } from './picture/moving-picture';
 
+/** A script starts this many seconds before its first button press, so that the reader sees the state before it. */
+export const LEAD_SECONDS = 2;
+
 /** The virtual clock of a figure. It follows real time in slow motion, and can be paused. */
 export class FigureClock {
   private isPlaying = true;

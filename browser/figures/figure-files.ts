@@ -6,16 +6,12 @@ import type { CodeSource } from '#harness/scenario/code-source';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { PART_FOLDERS } from '#kit/parts';
 
-import { drawPicture } from './picture/draw';
-import { MICROSECONDS_PER_MILLISECOND, MovingPicture } from './picture/moving-picture';
+import { STILL_WIDTHS, drawStill } from './picture/still';
 import { PICTURE_STYLE } from './picture/style';
-import { type PackedRun, Packer, type Recording, unpack } from './recording/pack';
+import { type PackedRun, Packer, type Recording } from './recording/pack';
 import { record } from './recording/record';
 import type { Scene } from './scene';
 import { SCENES } from './scenes/all';
-
-/** The width of a page's text, in pixels. */
-const WIDTH = 736;
 
 /**
  * Runs the scene.
@@ -28,21 +24,12 @@ export async function figureFiles(scene: Scene): Promise<ReadonlyMap<string, str
   for (const script of scene.recordings)
     runs.push({ label: script.label, rows: packer.pack(await record(scene, code, script)) });
   const recording: Recording = { speed: scene.speed, runs, words: packer.list };
+  // The still picture is for readers without JavaScript and for Git hosts.
+  const still = drawStill(scene, recording, STILL_WIDTHS.wide).replace('>', `><style>${PICTURE_STYLE}</style>`);
   return new Map([
-    [`${scene.name}.svg`, stillPicture(scene, recording)],
+    [`${scene.name}.svg`, `${still}\n`],
     [`${scene.name}.json`, `${JSON.stringify(recording)}\n`],
   ]);
-}
-
-/** A still picture from the first recording, for readers without JavaScript and for Git hosts. */
-function stillPicture(scene: Scene, { runs, words }: Recording): string {
-  const picture = new MovingPicture(scene.spanMs);
-  const end = scene.pictureMs * MICROSECONDS_PER_MILLISECOND;
-  const frames = unpack(runs[0]!.rows, words).filter(({ now }) => now <= end);
-  for (const frame of frames) picture.add(frame);
-  picture.add({ ...frames.at(-1)!, now: end, events: [], presses: [] });
-  const svg = drawPicture(picture, WIDTH, scene.title);
-  return `${svg.replace('>', `><style>${PICTURE_STYLE}</style>`)}\n`;
 }
 
 function referenceCode(): CodeSource {

@@ -55,25 +55,32 @@ describeInBrowser('the figures', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test.each(SCENES)('$name runs', async ({ name }) => {
+  test.each(SCENES)('$name runs', async ({ name, recordings }) => {
     const figure = page.locator(`[data-simulation="${name}"]`);
     await figure.getByText('Run it').click();
+    await figure.locator('svg .outcome').waitFor({ state: 'attached' });
+    // Some scenes send no message until the reader presses a button.
+    const first = figure.locator(`[data-id="${recordings[0].presses[0]?.button ?? 'faster'}"]`);
+    await first.click({ force: true });
     await figure.locator('svg .message').first().waitFor({ state: 'attached' });
-    await figure.getByText('Pause').click();
+    expect(await figure.locator('.controls').textContent()).not.toMatch(/Error|The end/);
+    // Remove the figure from view, which pauses it.
+    await figure.evaluate((element) => element.setAttribute('hidden', ''));
     expect(complaints).toEqual([]);
   });
 
   test('a reader kills the leader, and another store takes over', async () => {
     const figure = page.locator('[data-simulation="leader-dies"]');
+    await figure.evaluate((element) => element.removeAttribute('hidden'));
     await figure.getByText('Start again').click();
     await figure.locator('.picture:not([aria-busy])').waitFor();
     await figure.getByText('Faster').click();
     await figure.getByText('leader, term 1').waitFor();
-    await figure.getByText('Kill the leader').click();
+    await figure.getByRole('button', { name: 'Kill the leader' }).click();
     await figure.getByText('Restart', { exact: true }).waitFor();
-    await figure.getByText(/leader, term [2-9]/).waitFor();
-    await figure.getByText('Pause').click();
+    // The figure pauses by itself when the client has its answer.
     await figure.getByText('Continue').waitFor();
+    await figure.getByText(/was killed, and store \d leads now\. The client got its answer/).waitFor();
     expect(complaints).toEqual([]);
   });
 
@@ -89,6 +96,21 @@ describeInBrowser('the figures', () => {
     await figure.getByText('Restart', { exact: true }).waitFor();
     await figure.getByText('Back').click();
     await figure.getByText('Restart', { exact: true }).waitFor({ state: 'detached' });
+    expect(complaints).toEqual([]);
+  });
+
+  test('the figure of the first page runs by itself, and stops with the same answer as its recording', async () => {
+    const figure = '<figure data-simulation="leader-dies" data-span-ms="1000" data-starts-at-once>';
+    writeFileSync(
+      join(folder, 'first.html'),
+      `<!doctype html><meta charset="utf-8"><title>First</title>${figure}<div class="picture"></div></figure>` +
+        '<script src="live.js" data-assets="."></script>',
+    );
+    await page.goto(pathToFileURL(join(folder, 'first.html')).href);
+    await page.getByText('Faster').click();
+    await page.getByText('Continue').waitFor();
+    const recording = readFileSync(join(PROJECT_ROOT, 'docs', 'figures', 'leader-dies.json'), 'utf8');
+    await page.getByText(/The client got its answer[^"]*/.exec(recording)![0]).waitFor();
     expect(complaints).toEqual([]);
   });
 
@@ -110,7 +132,7 @@ describeInBrowser('the figures', () => {
     await figure.getByText('Pause').click();
     // For readers without a mouse, the text of a message is shown below the picture.
     await figure.getByText(/^(store|client) \d (sends to|receives)/).waitFor();
-    await figure.getByText('Kill two stores').click();
+    await figure.getByRole('button', { name: 'Kill two stores' }).click();
     await figure.getByText('Pause').waitFor();
     await figure.getByText('The end of the recording.').waitFor({ state: 'detached' });
     expect(await figure.getByText('Kill the leader').last().getAttribute('aria-pressed')).toBe('false');

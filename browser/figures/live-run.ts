@@ -5,7 +5,7 @@ import { ScenarioContext } from '#harness/scenario/context';
 import { RunFailed } from '#harness/scenario/verdict';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { Simulation } from '#harness/simulation/simulation';
+import { MICROSECONDS_PER_MILLISECOND, Simulation } from '#harness/simulation/simulation';
 import { Trace } from '#harness/trace/trace';
 import type { Frame, Press } from './messages';
 import type { Box, Scene, Stage, StageButton } from './scene';
@@ -16,7 +16,12 @@ export interface LiveRunOptions {
   readonly seed: number;
   /** See `SimulationOptions`. */
   readonly pace: (nextAt: number | undefined) => Promise<void> | undefined;
+  /** Is called when the scene wants to pause. See `Stage.hold`. */
+  readonly onHold: () => void;
 }
+
+/** A scene pauses this fraction of its picture's time span after its outcome, to leave a margin. */
+const HOLD_MARGIN = 0.04;
 
 /**
  * A running scene. A scene never ends, so events are not accumulated: each frame takes the events since the previous
@@ -33,6 +38,8 @@ export class LiveRun implements Stage {
   private readonly presses: Press[] = [];
   private shownPresses = 0;
   private boxes: () => Readonly<Record<string, readonly Box[]>> = () => ({});
+  private tableTitle = '';
+  private outcome: () => string = () => '';
   private end: string | undefined;
 
   constructor(private readonly options: LiveRunOptions) {
@@ -96,15 +103,26 @@ export class LiveRun implements Stage {
     }));
     const presses = this.presses.slice(this.shownPresses);
     this.shownPresses = this.presses.length;
-    return { now: Math.max(now, this.now), events, presses, boxes: this.boxes(), buttons, end: this.end };
+    const state = { boxes: this.boxes(), tableTitle: this.tableTitle, outcome: this.outcome() };
+    return { now: Math.max(now, this.now), events, presses, ...state, buttons, end: this.end };
   }
 
   offer(button: StageButton): void {
     this.buttons.push(button);
   }
 
-  show(boxes: () => Readonly<Record<string, readonly Box[]>>): void {
+  show(title: string, boxes: () => Readonly<Record<string, readonly Box[]>>): void {
+    this.tableTitle = title;
     this.boxes = boxes;
+  }
+
+  tell(outcome: () => string): void {
+    this.outcome = outcome;
+  }
+
+  hold(): void {
+    const { scene, onHold } = this.options;
+    this.simulation.schedule(Math.round(scene.spanMs * MICROSECONDS_PER_MILLISECOND * HOLD_MARGIN), onHold);
   }
 
   control(stores: readonly SimulatedNode<unknown>[]): void {

@@ -11,6 +11,11 @@ export interface Frame {
   readonly events: readonly ReportEvent[];
   readonly presses: readonly Press[];
   readonly boxes: Readonly<Record<string, readonly Box[]>>;
+  readonly tableTitle: string;
+  /** What has happened so far, in words. */
+  readonly outcome: string;
+  /** Whether the run has paused itself to show its outcome. See `Stage.hold`. */
+  readonly isHeld?: boolean;
   readonly buttons: readonly FrameButton[];
   /** Why the run has ended; `undefined` while it runs. */
   readonly end?: string | undefined;
@@ -36,7 +41,8 @@ export interface FrameButton {
 
 /** A message from the page to the run of a figure. */
 export type ToFigure =
-  | { readonly kind: 'start'; readonly scene: string }
+  /** With `isScripted`, a live run presses the buttons of the scene's first recording by itself. */
+  | { readonly kind: 'start'; readonly scene: string; readonly isScripted: boolean }
   | { readonly kind: 'press'; readonly button: string }
   | { readonly kind: 'pause' }
   | { readonly kind: 'play' }

@@ -10,7 +10,7 @@ export interface Scene {
   readonly title: string;
   /** Virtual milliseconds per second. */
   readonly speed: number;
-  /** The virtual time that the picture shows, in milliseconds. */
+  /** The virtual time that the picture shows, in milliseconds. It shows more to keep recent presses in view. */
   readonly spanMs: number;
   readonly network: NetworkOptions;
   /**
@@ -22,11 +22,11 @@ export interface Scene {
   readonly omits?: (message: SentMessage) => boolean;
   /**
    * The scripts of the recorded runs. The text beside the figure asks the reader a question, and there is one run for
-   * each possible answer.
+   * each possible answer. The last picture of the first run is the figure's still picture.
    */
   readonly recordings: readonly [Script, ...Script[]];
-  /** The time in the first recording at which the still picture is taken, in virtual milliseconds. */
-  readonly pictureMs: number;
+  /** Whether the figure plays its first recording's script as soon as the page opens. */
+  readonly startsAtOnce?: boolean;
   /** Starts the system, and adds the reader's buttons. It may run forever. */
   run(stage: Stage): Promise<void>;
 }
@@ -35,7 +35,8 @@ export interface Scene {
 export interface Script {
   /** The text of the button that selects this recording. */
   readonly label: string;
-  readonly endMs: number;
+  /** When the recording ends. Default: at the first `Stage.hold` after the last press. */
+  readonly endMs?: number;
   /** The seed of the run. Default: 1. */
   readonly seed?: number;
   /** The buttons that are pressed, in the order of their times. */
@@ -59,10 +60,14 @@ export interface Stage {
   /** Adds a button. `press` runs as an event of the simulation. */
   offer(button: StageButton): void;
   /**
-   * Registers a function that is called before each frame. It returns the boxes in each actor's lane, for example the
-   * entries of its log.
+   * Adds the table below the timeline.
+   * @param boxes is called before each frame. It returns the boxes of each row, for example the log of each store
    */
-  show(boxes: () => Readonly<Record<string, readonly Box[]>>): void;
+  show(title: string, boxes: () => Readonly<Record<string, readonly Box[]>>): void;
+  /** @param outcome is called before each frame. It says in words what has happened, from the state of the run */
+  tell(outcome: () => string): void;
+  /** Pauses the figure after a moment, so that an outcome does not scroll away. Any button resumes it. */
+  hold(): void;
 }
 
 export interface StageButton {
@@ -78,8 +83,14 @@ export interface StageButton {
 /** Something that a store has, as a small box: an entry of its log, a region, a version of a key. */
 export interface Box {
   readonly text: string;
+  /** Boxes with the same number are below each other, and the columns ascend. It is, for example, a log index. */
+  readonly column: number;
+  /** The heading of the column. Default: its number. */
+  readonly heading?: string;
+  /** What the box's colour means, for the legend. */
+  readonly meaning?: string;
   /** Selects the colour: boxes with the same number have the same colour. It is, for example, a term or a region id. */
   readonly color: number;
-  /** `open`: not committed yet. `volatile`: not on the disk yet. */
-  readonly state?: 'open' | 'volatile';
+  /** `open`: not committed yet. `volatile`: not on the disk yet. `wrong`: lost or inconsistent. */
+  readonly state?: 'open' | 'volatile' | 'wrong';
 }

@@ -2,8 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { bundle } from '#browser/build/bundle';
+import { STILL_WIDTHS, drawStill } from '#browser/figures/picture/still';
+import type { Recording } from '#browser/figures/recording/pack';
 import { SCENES } from '#browser/figures/scenes/all';
 import { PROJECT_ROOT } from '#grader/root';
+import { escapeMarkup } from '#harness/report/html/escape';
 import { decodeText } from '#kit/decode-text';
 
 /** The site path of the script that runs a page's figures. */
@@ -23,14 +26,20 @@ export function isScene(name: string | undefined): boolean {
 
 /**
  * The opening HTML of a figure. It shows a still picture, which the page's script replaces with the running simulation.
+ * The picture is there twice, for wide and for narrow screens.
  */
 export function figureStart(name: string): string {
-  const { spanMs } = SCENES.find((scene) => scene.name === name)!;
-  const picture = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'figures', `${name}.svg`)));
+  const scene = SCENES.find((candidate) => candidate.name === name)!;
+  const narrow = drawStill(scene, JSON.parse(figureFile(`${name}.json`)) as Recording, STILL_WIDTHS.narrow);
   return (
-    `<figure data-simulation="${name}" data-span-ms="${spanMs}"><div ` +
-    `class="picture">${picture}</div><figcaption>\n`
+    `<figure data-simulation="${name}" data-span-ms="${scene.spanMs}" data-title="${escapeMarkup(scene.title)}"` +
+    `${scene.startsAtOnce === true ? ' data-starts-at-once' : ''}><div class="picture">` +
+    `<div class="wide">${figureFile(`${name}.svg`)}</div><div class="narrow">${narrow}</div></div><figcaption>\n`
   );
+}
+
+function figureFile(name: string): string {
+  return decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'figures', name)));
 }
 
 /**
@@ -64,6 +73,6 @@ export async function figureAssets(kind: FigureKind): Promise<ReadonlyMap<string
 }
 
 function recordingScript(name: string): readonly [path: string, text: string] {
-  const recording = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'figures', `${name}.json`))).trimEnd();
+  const recording = figureFile(`${name}.json`).trimEnd();
   return [`assets/recordings/${name}.js`, `(globalThis.figureRecordings ??= {})['${name}'] = ${recording};\n`];
 }

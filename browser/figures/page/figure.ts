@@ -30,11 +30,15 @@ export class Figure {
   private oldPicture: MovingPicture | undefined;
   private run: FigureRun | undefined;
   private isPlaying = false;
+  /** Whether the run has paused itself. Then each of the scene's buttons resumes it. */
+  private isHeld = false;
   private speed = SPEEDS.indexOf(1);
   private shownButtons = '';
   /** The id of the button that had the focus before the controls were cleared. */
   private focusBefore: string | undefined;
   private isVisible = true;
+  /** The width at which the picture was last drawn, in pixels. */
+  private width: number;
   private readonly drawSoon = oncePerFrame(() => this.draw());
 
   /**
@@ -46,13 +50,17 @@ export class Figure {
     private readonly open: OpenRun,
   ) {
     this.still = root.querySelector<HTMLElement>('.picture')!;
-    this.title = this.still.querySelector('svg')?.getAttribute('aria-label') ?? '';
+    this.width = this.still.clientWidth;
+    this.title = root.dataset['title'] ?? '';
     this.still.after(this.controls);
     this.controls.append(control('▶ Run it', () => void this.start(), 'pause'));
     new IntersectionObserver((entries) => this.changeVisibility(entries.at(-1)!.isIntersecting)).observe(root);
+    addEventListener('resize', () => this.picture && this.drawSoon());
+    const mayMove = !matchMedia('(prefers-reduced-motion: reduce)').matches;
+    if (root.dataset['startsAtOnce'] !== undefined && mayMove) void this.start(true);
   }
 
-  private async start(): Promise<void> {
+  private async start(isScripted = false): Promise<void> {
     const scene = this.root.dataset['simulation']!;
     this.run?.end();
     this.shownButtons = '';
@@ -64,7 +72,9 @@ export class Figure {
     this.controls.textContent = 'Starting …';
     this.run = await this.open(scene, (frame) => this.show(frame));
     this.isPlaying = true;
-    this.send({ kind: 'start', scene });
+    this.isHeld = false;
+    this.send({ kind: 'start', scene, isScripted });
+    if (!this.isVisible) this.send({ kind: 'pause' });
     this.send({ kind: 'speed', factor: SPEEDS[this.speed]! });
   }
 
@@ -75,9 +85,10 @@ export class Figure {
   private show(frame: Frame): void {
     if (frame.isFirst === true) this.picture = new MovingPicture(Number(this.root.dataset['spanMs']));
     const picture = this.picture!;
-    const hasNews = frame.events.length > 0 || frame.now !== picture.now;
+    const hasNews = frame.events.length > 0 || frame.now !== picture.now || frame.outcome !== picture.outcome;
+    if (frame.isHeld === true) [this.isHeld, this.isPlaying] = [true, false];
     picture.add(frame);
-    this.message.textContent = this.isPlaying ? '' : picture.lastMessage;
+    this.message.textContent = this.isPlaying || this.isHeld ? '' : picture.lastMessage;
     if (hasNews) this.drawSoon();
     const buttons = JSON.stringify([frame.buttons, frame.end, this.isPlaying, this.speed]);
     if (buttons === this.shownButtons) return;
@@ -87,7 +98,11 @@ export class Figure {
 
   private draw(): void {
     if (this.picture !== this.oldPicture) this.still.removeAttribute('aria-busy');
-    this.still.innerHTML = drawPicture(this.picture!, Math.max(320, this.still.clientWidth), this.title);
+    const { clientWidth, clientHeight, style } = this.still;
+    // The picture keeps its greatest height, so that the buttons below it do not jump while the reader aims at them.
+    style.minHeight = clientWidth === this.width ? `${clientHeight}px` : '';
+    this.width = clientWidth;
+    this.still.innerHTML = drawPicture(this.picture!, Math.max(280, clientWidth), this.title);
   }
 
   private showControls({ buttons, end }: Frame): void {
@@ -146,7 +161,7 @@ export class Figure {
       if (!canPress) return;
       this.send({ kind: 'press', button: id });
       // Selecting a recording also starts playing it.
-      if (isOn !== undefined) this.setPlaying(true);
+      if (isOn !== undefined || this.isHeld) this.setPlaying(true);
     };
     const made = control(label, press, id);
     if (!canPress) made.setAttribute('aria-disabled', 'true');
@@ -156,11 +171,13 @@ export class Figure {
 
   private setPlaying(isPlaying: boolean): void {
     this.isPlaying = isPlaying;
+    this.isHeld = false;
     this.send({ kind: isPlaying ? 'play' : 'pause' });
   }
 
   private step(): void {
     this.isPlaying = false;
+    this.isHeld = false;
     this.send({ kind: 'step' });
   }
 

@@ -7,6 +7,9 @@ import { messageFamily } from '#harness/trace/vocabulary';
 /** A copy of the simulation's constant, because a page does not load the simulation. */
 export const MICROSECONDS_PER_MILLISECOND = 1000;
 
+/** The window grows to at most this many times its normal length, to keep a button press in view. */
+const SPANS_MAX = 4;
+
 /** An interval in which an actor's state is constant: the same role and term, or down. */
 export interface Span {
   readonly from: number;
@@ -32,6 +35,8 @@ export interface Flight {
 /** An operation of a client. */
 export interface Call {
   readonly actor: string;
+  /** The number of the operation among those of its client. */
+  readonly number: number;
   readonly what: string;
   readonly from: number;
   to: number | undefined;
@@ -44,6 +49,8 @@ export class MovingPicture {
   now = 0;
   actors: readonly string[] = [];
   boxes: Readonly<Record<string, readonly Box[]>> = {};
+  tableTitle = '';
+  outcome = '';
   buttons: readonly FrameButton[] = [];
   end: string | undefined;
   readonly spans = new Map<string, Span[]>();
@@ -54,27 +61,31 @@ export class MovingPicture {
   /** The reader's button presses. */
   presses: readonly Press[] = [];
 
-  /** The length of the visible time span, in virtual microseconds. */
+  /** The normal length of the visible time span, in virtual microseconds. */
   readonly span: number;
 
   constructor(spanMs: number) {
     this.span = spanMs * MICROSECONDS_PER_MILLISECOND;
   }
 
-  add({ now, events, presses, boxes, buttons, end }: Frame): void {
+  add({ now, events, presses, boxes, tableTitle, outcome, buttons, end }: Frame): void {
     this.now = now;
     this.boxes = boxes;
+    this.tableTitle = tableTitle;
+    this.outcome = outcome;
     this.buttons = buttons;
     this.end = end;
-    this.presses = [...this.presses, ...presses];
+    this.presses = [...this.presses, ...presses].filter(({ at }) => at >= now - SPANS_MAX * this.span);
     for (const event of events) this.addEvent(event);
     const found = actorsOf(events).filter((actor) => !this.actors.includes(actor));
     if (found.length > 0) this.actors = sorted([...this.actors, ...found]);
     this.forget();
   }
 
+  /** The start of the window. It is before the recent button presses, so that a cause stays in view with its effect. */
   get from(): number {
-    return this.now - this.span;
+    const beforePress = (this.presses[0]?.at ?? Infinity) - this.span / 10;
+    return Math.max(0, Math.min(this.now - this.span, beforePress));
   }
 
   private addEvent({ at, actor, kind, data }: ReportEvent): void {
@@ -85,7 +96,8 @@ export class MovingPicture {
     else if (kind === 'send') this.send(Number(data['message']), flightOf(actor, at, data));
     else if (kind === 'receive' || kind === 'drop') this.land(Number(data['message']), at, kind === 'drop');
     else if (kind === 'invoke') {
-      const call = { actor, what: text('what'), from: at, to: undefined, result: '', outcome: '' };
+      const number = Number(data['operation']);
+      const call = { actor, number, what: text('what'), from: at, to: undefined, result: '', outcome: '' };
       this.calls.set(`${actor} ${text('operation')}`, call);
     } else if (kind === 'return') {
       const call = this.calls.get(`${actor} ${text('operation')}`);
@@ -118,7 +130,6 @@ export class MovingPicture {
 
   private forget(): void {
     const { from } = this;
-    this.presses = this.presses.filter(({ at }) => at >= from);
     for (const spans of this.spans.values()) while (spans[0]?.to !== undefined && spans[0].to < from) spans.shift();
     for (const [message, { endAt }] of this.flights)
       if (endAt !== undefined && endAt < from) this.flights.delete(message);

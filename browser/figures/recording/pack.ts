@@ -40,11 +40,12 @@ export function isShownKind(kind: string): boolean {
 }
 
 /**
- * The kind numbers of the rows that record boxes and button presses. These are not trace events, so their numbers
+ * The kind numbers of the rows that record boxes, button presses and texts. These are not trace events, so their numbers
  * follow the indexes of `KINDS`.
  */
 const BOXES = KINDS.length;
 const PRESS = BOXES + 1;
+const TEXTS = BOXES + 2;
 
 /** Compresses the runs of one scene with a shared dictionary. */
 export class Packer {
@@ -54,11 +55,12 @@ export class Packer {
     const rows: Row[] = [];
     const shown = new Map<string, string>();
     let last = 0;
+    let texts = '';
     const add = (at: number, kind: number, ...data: readonly (Word | number)[]): void => {
       rows.push([at - last, kind, ...data.map((value) => (typeof value === 'number' ? value : this.numberOf(value)))]);
       last = at;
     };
-    for (const { now, events, presses, boxes } of frames) {
+    for (const { now, events, presses, boxes, tableTitle, outcome } of frames) {
       for (const { at, label, actor = '' } of presses) add(at, PRESS, actor, label);
       for (const { at, actor, kind, data } of events) {
         const number = KINDS.findIndex(([name]) => name === kind);
@@ -69,6 +71,9 @@ export class Packer {
         if (shown.get(actor) !== text) add(now, BOXES, actor, ...its);
         shown.set(actor, text);
       }
+      // The last frame always gets a row, so that the recording lasts as long as the run.
+      if (texts !== tableTitle + outcome || now === frames.at(-1)!.now) add(now, TEXTS, tableTitle, outcome);
+      texts = tableTitle + outcome;
     }
     return rows;
   }
@@ -94,10 +99,11 @@ function valueOf(value: string | number | boolean = ''): string | number {
 export function unpack(rows: readonly Row[], words: readonly Word[]): readonly Frame[] {
   const frames: Frame[] = [];
   let boxes: Frame['boxes'] = {};
+  let texts = { tableTitle: '', outcome: '' };
   let now = 0;
   let [events, presses]: [ReportEvent[], Press[]] = [[], []];
   const close = (): void => {
-    frames.push({ now, events, presses, boxes, buttons: [] });
+    frames.push({ now, events, presses, boxes, ...texts, buttons: [] });
     [events, presses] = [[], []];
   };
   for (const [since, kind, ...numbers] of rows) {
@@ -106,6 +112,7 @@ export function unpack(rows: readonly Row[], words: readonly Word[]): readonly F
     const [who, ...data] = numbers.map((number) => (number < 0 ? words[-1 - number]! : number));
     const actor = who as string;
     if (kind === BOXES) boxes = { ...boxes, [actor]: data as Box[] };
+    else if (kind === TEXTS) texts = { tableTitle: actor, outcome: data[0] as string };
     else if (kind === PRESS) presses.push({ at: now, button: '', actor: actor || undefined, label: data[0] as string });
     else {
       const [name, ...fields] = KINDS[kind!]!;

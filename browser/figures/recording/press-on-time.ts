@@ -1,7 +1,13 @@
 import type { LiveRun } from '#browser/figures/live-run';
 import type { Press } from '#browser/figures/messages';
+import type { Script } from '#browser/figures/scene';
+import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
-type PlannedPress = Pick<Press, 'at' | 'button'>;
+export type PlannedPress = Pick<Press, 'at' | 'button'>;
+
+export function pressesOf({ presses }: Script): readonly PlannedPress[] {
+  return presses.map(({ atMs, button }) => ({ at: atMs * MICROSECONDS_PER_MILLISECOND, button }));
+}
 
 /**
  * Presses buttons at given times, in a run without a reader.

@@ -1,14 +1,9 @@
-import { FigureClock } from '#browser/figures/clock';
+import { FigureClock, LEAD_SECONDS } from '#browser/figures/clock';
 import type { Frame, FrameButton, ToFigure } from '#browser/figures/messages';
 
 import { type Recording, unpack } from './pack';
 
 const FRAME_MS = 33;
-/**
- * Playback starts this many seconds before the recording's first button press, so that the reader sees the state before
- * that press.
- */
-const LEAD_SECONDS = 2;
 
 /** Plays recorded runs. It has the same interface as a live run in a worker, but its buttons select a recording. */
 export class RecordedRun {
@@ -75,6 +70,8 @@ export class RecordedRun {
       events: news.flatMap(({ events }) => events),
       presses: news.flatMap(({ presses }) => presses),
       boxes: last?.boxes ?? {},
+      tableTitle: last?.tableTitle ?? '',
+      outcome: last?.outcome ?? '',
       buttons: this.buttons(),
       end: this.shown === this.frames.length ? 'The end of the recording.' : undefined,
     });

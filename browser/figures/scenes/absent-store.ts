@@ -1,13 +1,15 @@
-import type { Scene } from '#browser/figures/scene';
+import type { Scene, Stage } from '#browser/figures/scene';
+import { counted, numbered } from '#browser/figures/words';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { OrderClient, splitOf } from '#grader/scenarios/regions/region-orders';
 import { modelScheduler } from '#harness/scenario/scheduler/model-scheduler';
-import { StoreGroup } from '#harness/scenario/store/store-group';
+import { type KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import { bytesOf } from '#kit/bytes';
+import { isInitialized } from '#kit/store/region';
 
 import { regionsOn } from './region-boxes';
 import { REGIONS_CONFIG, isReport } from './regions-config';
-import { until } from './steps';
+import { holdWhen, until } from './steps';
 import { textOf } from './text-of';
 
 /** The regions are split at these keys, one after the other. */
@@ -21,11 +23,9 @@ export const absentStore: Scene = {
   speed: 150,
   spanMs: 1_000,
   network: { latencyMin: 6_000, latencyMax: 18_000 },
-  pictureMs: 2_700,
   recordings: [
     {
       label: 'Split while store 3 is cut off',
-      endMs: 3_000,
       presses: [
         { atMs: 700, button: 'cable 3' },
         { atMs: 900, button: 'split' },
@@ -34,7 +34,7 @@ export const absentStore: Scene = {
       ],
     },
   ],
-  omits: isReport,
+  omits: (message) => isReport(message) || message.type.startsWith('heartbeat'),
   async run(stage) {
     const { context } = stage;
     const scheduler = modelScheduler(context, () => group);
@@ -45,7 +45,8 @@ export const absentStore: Scene = {
       config: REGIONS_CONFIG,
     });
     stage.control(group.stores);
-    stage.show(() => regionsOn(group));
+    stage.show('Regions on each store (★ leads)', () => regionsOn(group));
+    tellWhoIsBehind(stage, group);
     await scheduler.node.start();
     await group.start();
     await until(stage, () => group.leader() !== undefined);
@@ -65,3 +66,31 @@ export const absentStore: Scene = {
     await context.simulation.idle();
   },
 };
+
+/** Says which stores have missed splits, and when they have caught up. */
+function tellWhoIsBehind(stage: Stage, group: StoreGroup): void {
+  /** The number of regions that a store does not have yet. */
+  const missingOn = ({ service }: KvStore): number =>
+    group.newestRegions().filter(({ id }) => {
+      const peer = service?.store.peer(id);
+      return peer === undefined || !isInitialized(peer.region);
+    }).length;
+  const behind = (): readonly number[] => group.stores.filter((store) => missingOn(store) > 0).map(({ id }) => id);
+  // Each store is one split behind for a moment, so only a store that misses at least two counts as absent.
+  let absent: { readonly id: number; readonly missed: number } | undefined;
+  stage.context.simulation.invariant(() => {
+    for (const store of group.stores) {
+      const missed = missingOn(store);
+      if (store.isUp && missed > (absent?.missed ?? 1)) absent = { id: store.id, missed };
+    }
+  });
+  holdWhen(stage, () => absent !== undefined && behind().length === 0);
+  stage.tell(() => {
+    const regions = counted(group.newestRegions().length, 'region');
+    if (behind().length > 0)
+      return `The keys are in ${regions}. Some of these are missing on ${numbered('store', behind())}.`;
+    const past =
+      absent === undefined ? '' : `Store ${absent.id} missed ${absent.missed} splits, and caught up when it returned. `;
+    return `${past}Each store has ${regions}.`;
+  });
+}

@@ -1,4 +1,5 @@
 import type { Scene } from '#browser/figures/scene';
+import { listOf, numbered } from '#browser/figures/words';
 import { startScheduled } from '#grader/scenarios/regions/scheduled-cluster';
 
 import { regionsOn } from './region-boxes';
@@ -12,7 +13,6 @@ export const balance: Scene = {
   speed: 300,
   spanMs: 2_000,
   network: { latencyMin: 4_000, latencyMax: 12_000 },
-  pictureMs: 1_500,
   recordings: [
     { label: 'All stores are alive', endMs: 1_900, presses: [] },
     { label: 'Store 1 dies', endMs: 4_000, presses: [{ atMs: 1_500, button: 'power 1' }] },
@@ -26,7 +26,22 @@ export const balance: Scene = {
       config: REGIONS_CONFIG,
     });
     stage.control(group.stores);
-    stage.show(() => regionsOn(group));
+    stage.show('Regions on each store (★ leads)', () => regionsOn(group));
+    const copiesOn = (id: number): number =>
+      group.newestRegions().filter(({ peers }) => peers.some(({ storeId }) => storeId === id)).length;
+    const copies = (): string => listOf(group.stores.map(({ id }) => copiesOn(id)));
+    const first = copies();
+    const isBalanced = (): boolean => {
+      const counts = group.stores.filter(({ isUp }) => isUp).map(({ id }) => copiesOn(id));
+      return Math.max(...counts) - Math.min(...counts) <= 1;
+    };
+    stage.tell(() => {
+      const down = group.stores.filter(({ isUp }) => !isUp).map(({ id }) => id);
+      return (
+        `Stores 1 to 4 began with ${first} copies of regions. Now they have ${copies()}.` +
+        (down.length > 0 ? ` Down: ${numbered('store', down)}.` : isBalanced() ? ' They differ by at most one.' : '')
+      );
+    });
     await context.simulation.idle();
   },
 };

@@ -1,7 +1,11 @@
 import type { Scene, Stage } from '#browser/figures/scene';
 
 import { isReport } from './regions-config';
+import { offerExperiments } from './steps';
 import { type Bank, startBank, transfer } from './transfers';
+
+/** A client commits its second key after it has answered. The picture waits this long for that commit. */
+const SETTLE_MS = 40;
 
 export const conflict: Scene = {
   name: 'conflict',
@@ -9,30 +13,38 @@ export const conflict: Scene = {
     'Two clients move money between the same accounts at the same time. ' +
     'One transaction commits, the other one is refused.',
   speed: 90,
-  spanMs: 700,
+  spanMs: 400,
   network: { latencyMin: 3_000, latencyMax: 9_000 },
-  pictureMs: 1_500,
-  recordings: [{ label: 'Two transfers at once', endMs: 1_800, presses: [{ atMs: 1_200, button: 'both' }] }],
+  recordings: [{ label: 'Two transfers at once', presses: [{ atMs: 1_200, button: 'Two transfers at once' }] }],
   omits: (message) => isReport(message) || /heartbeat|append/.test(message.type),
   async run(stage) {
-    const { clients } = await startBank(stage, 2_000);
-    offerTransfers(stage, clients);
+    offerTransfers(stage, await startBank(stage, 2_000));
     await stage.context.simulation.idle();
   },
 };
 
-function offerTransfers(stage: Stage, clients: Bank['clients']): void {
-  const numbers = [1, 0];
-  const run = (i: number): void => {
-    void clients[i]!.run({ what: 'transfer 10', number: ++numbers[i]! }, (transaction) => transfer(stage, transaction));
+const ENDS = {
+  committed: 'committed its transfer of 10',
+  aborted: 'was refused, and changed nothing',
+  unknown: 'got no answer',
+  crashed: 'crashed',
+} as const;
+
+function offerTransfers(stage: Stage, { clients, balances }: Bank): void {
+  let number = 1;
+  let past = '';
+  const run = async (running: readonly Bank['clients'][number][]): Promise<void> => {
+    past = '';
+    await Promise.all(
+      running.map(async (client) => {
+        const end = await client.run({ what: 'transfer 10', number: ++number }, (transaction) =>
+          transfer(stage, transaction),
+        );
+        past += `Client ${client.id} ${ENDS[end]}. `;
+      }),
+    );
+    await stage.context.simulation.sleep(SETTLE_MS);
   };
-  stage.offer({ id: 'one', label: () => 'One transfer', press: () => run(0) });
-  stage.offer({
-    id: 'both',
-    label: () => 'Two transfers at once',
-    press() {
-      run(0);
-      run(1);
-    },
-  });
+  stage.tell(() => `${past}The balances are ${balances()}.`);
+  offerExperiments(stage, { 'One transfer': () => run([clients[0]]), 'Two transfers at once': () => run(clients) });
 }

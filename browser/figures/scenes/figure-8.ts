@@ -1,4 +1,4 @@
-import type { Scene, Stage } from '#browser/figures/scene';
+import type { Box, Scene, Stage } from '#browser/figures/scene';
 import { type RaftStore, SimulatedRaftGroup } from '#harness/scenario/raft/simulated-raft-group';
 import { bytesOf } from '#kit/bytes';
 import type { Entry } from '#kit/wire/raft';
@@ -8,6 +8,8 @@ import { type Step, offerSteps, until } from './steps';
 import { textOf } from './text-of';
 
 const SETTLE_MS = 60;
+/** The index of the entry `old`. It follows the empty entry of the first leader. */
+const OLD_INDEX = 2;
 /** The clock drift of stores that must not start an election: their clocks run at a tenth of the normal speed. */
 const SLOW_CLOCK_PPM = -900_000;
 /**
@@ -15,7 +17,7 @@ const SLOW_CLOCK_PPM = -900_000;
  */
 const RIVAL_TRIES_MS = 900;
 /** The button presses for steps (a), (b) and (c) in a recording. */
-const STEPS = [500, 900, 1_500].map((atMs) => ({ atMs, button: 'next step' }));
+const STEPS = [500, 700, 1_300].map((atMs) => ({ atMs, button: 'next step' }));
 
 /** The situation of figure 8 of the Raft paper, with the code that is graded. */
 export const figure8: Scene = {
@@ -24,12 +26,12 @@ export const figure8: Scene = {
     'Five stores in the situation of figure 8 of the Raft paper: ' +
     'an entry of an old term is on a majority, but it is not committed.',
   speed: 160,
-  spanMs: 900,
+  spanMs: 1_200,
+  omits: ({ type }) => type.startsWith('heartbeat'),
   network: { latencyMin: 5_000, latencyMax: 12_000 },
-  pictureMs: 2_400,
   recordings: [
-    { label: 'Steps (a) to (d)', endMs: 4_000, presses: [...STEPS, { atMs: 2_500, button: 'next step' }] },
-    { label: 'Steps (a) to (c), and (e)', endMs: 4_200, presses: [...STEPS, { atMs: 2_500, button: 'other end' }] },
+    { label: 'Steps (a) to (d)', presses: [...STEPS, { atMs: 2_250, button: 'next step' }] },
+    { label: 'Steps (a) to (c), and (e)', presses: [...STEPS, { atMs: 2_250, button: 'other end' }] },
   ],
   async run(stage) {
     const group = new SimulatedRaftGroup(stage.context, {
@@ -42,7 +44,7 @@ export const figure8: Scene = {
       diskMs: () => 8,
       invariants: [],
     });
-    stage.show(() => logsOfNodes(group));
+    showOldEntry(stage, group);
     offerFigure(stage, group);
     onlyCandidate(group, group.stores[0]!);
     await group.start();
@@ -50,8 +52,31 @@ export const figure8: Scene = {
   },
 };
 
+/** Shows the logs, and says what has become of the entry `old`. */
+function showOldEntry(stage: Stage, group: SimulatedRaftGroup): void {
+  const holders = (): readonly RaftStore[] =>
+    group.stores.filter(({ id }) => entriesOf(group, id).some(({ data }) => textOf(data) === 'old'));
+  let copiesMax = 0;
+  stage.context.simulation.invariant(() => void (copiesMax = Math.max(copiesMax, holders().length)));
+  const isGone = (): boolean => copiesMax > 0 && holders().length === 0;
+  const gone: Box = { column: OLD_INDEX, text: 'old', color: 9, state: 'wrong', meaning: 'replaced' };
+  stage.show('Logs, by index', () => ({ ...logsOfNodes(group), replaced: isGone() ? [gone] : [] }));
+  stage.tell(() => {
+    const copies = holders().length;
+    if (copiesMax === 0) return 'No store has the entry “old” yet.';
+    if (copies < copiesMax)
+      return (
+        `“old” was on ${copiesMax} of 5 stores, a majority, but it was not committed. Store 5 won an election, and ` +
+        `has replaced it ${isGone() ? 'on all stores' : 'on some stores'}.`
+      );
+    return holders().some(({ id }) => group.disk(id).storage.hardState().commit >= OLD_INDEX)
+      ? `“old” is on ${copies} of 5 stores. An entry of a later term reached a majority after it, so “old” is committed.`
+      : `“old” is on ${copies} of 5 stores. It is not committed.`;
+  });
+}
+
 /** Lets only `candidate` start elections, by slowing down the clocks of all other stores. */
-function onlyCandidate({ stores }: SimulatedRaftGroup, candidate: RaftStore): void {
+export function onlyCandidate({ stores }: SimulatedRaftGroup, candidate: RaftStore): void {
   for (const store of stores) store.clock.set(0, store === candidate ? 0 : SLOW_CLOCK_PPM);
 }
 
@@ -70,6 +95,8 @@ function offerFigure(stage: Stage, group: SimulatedRaftGroup): void {
     await simulation.sleep(RIVAL_TRIES_MS);
     for (const store of group.stores) store.clock.set(0, 0);
     one.restart();
+    await until(stage, () => group.agreedLeader() !== undefined);
+    await simulation.sleep(3 * SETTLE_MS);
   };
   const steps: readonly Step[] = [
     {

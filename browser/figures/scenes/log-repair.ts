@@ -1,8 +1,10 @@
-import type { Scene, Stage } from '#browser/figures/scene';
+import type { Box, Scene, Stage } from '#browser/figures/scene';
+import { numbered } from '#browser/figures/words';
 import { SimulatedRaftGroup } from '#harness/scenario/raft/simulated-raft-group';
 import { bytesOf } from '#kit/bytes';
 
 import { logsOfNodes } from './raft-log';
+import { holdWhen } from './steps';
 
 const PAUSE_MS = 160;
 
@@ -14,14 +16,12 @@ export const logRepair: Scene = {
   speed: 150,
   spanMs: 1_100,
   network: { latencyMin: 6_000, latencyMax: 20_000 },
-  pictureMs: 1_900,
   recordings: [
     {
       label: 'Cut the leader off, and connect it again',
-      endMs: 2_500,
       presses: [
         { atMs: 900, button: 'strand leader' },
-        { atMs: 1_750, button: 'connect' },
+        { atMs: 1_500, button: 'connect' },
       ],
     },
   ],
@@ -36,17 +36,46 @@ export const logRepair: Scene = {
     });
     stage.control(group.stores);
     offerStranding(stage, group);
-    stage.show(() => logsOfNodes(group));
     await group.start();
     for (let value = 1; ; value++) {
       await stage.context.simulation.sleep(PAUSE_MS);
-      group.leadingStore()?.service?.propose(bytesOf(`${value}`));
+      group.leadingStore()?.service?.propose(bytesOf(`x=${value}`));
     }
   },
 };
 
+/** An entry that only the isolated leader received. */
+interface Stranded {
+  readonly store: number;
+  readonly text: string;
+  readonly index: number;
+  readonly term: number;
+}
+
 /** Adds a button that isolates the leader while it has entries that no other store has received. */
 function offerStranding(stage: Stage, group: SimulatedRaftGroup): void {
+  let stranded: readonly Stranded[] = [];
+  const replaced = (): readonly Stranded[] =>
+    stranded.filter(({ store, index, term }) => {
+      const found = group
+        .disk(store)
+        .storage.entries()
+        .find((entry) => entry.index === index);
+      return found !== undefined && found.term !== term;
+    });
+  const isReplaced = (): boolean => replaced().length > 0;
+  stage.show('Logs, by index', () => ({
+    ...logsOfNodes(group),
+    replaced: (isReplaced() ? stranded : []).map(({ index, text }): Box => ({
+      column: index,
+      text,
+      color: 9,
+      state: 'wrong',
+      meaning: 'replaced',
+    })),
+  }));
+  stage.tell(() => describe(group, stranded, isReplaced()));
+  holdWhen(stage, isReplaced);
   stage.offer({
     id: 'strand leader',
     label: () => 'Cut the leader off, and give it three entries',
@@ -54,7 +83,10 @@ function offerStranding(stage: Stage, group: SimulatedRaftGroup): void {
       const leader = group.leadingStore();
       if (leader === undefined) return;
       stage.cutOff(leader);
-      for (const value of ['a', 'b', 'c']) leader.service?.propose(bytesOf(value));
+      stranded = ['a', 'b', 'c'].flatMap((text) => {
+        const place = leader.service?.propose(bytesOf(text));
+        return place === undefined ? [] : [{ store: leader.id, text, ...place }];
+      });
     },
   });
   stage.offer({
@@ -62,4 +94,20 @@ function offerStranding(stage: Stage, group: SimulatedRaftGroup): void {
     label: () => 'Connect all',
     press: () => group.stores.forEach((store) => stage.connect(store)),
   });
+}
+
+function describe(group: SimulatedRaftGroup, stranded: readonly Stranded[], isReplaced: boolean): string {
+  const leader = group.leadingStore();
+  const last = stranded.at(-1);
+  if (last === undefined) return leader === undefined ? 'The stores elect a leader.' : `Store ${leader.id} leads.`;
+  const places = numbered(
+    'index',
+    stranded.map(({ index }) => index),
+    'indexes',
+  );
+  const past = `Store ${last.store} was cut off, and appended a, b and c at ${places}.`;
+  if (isReplaced) return `${past} They were never committed. When it returned, the new leader's entries replaced them.`;
+  const disk = group.disk(last.store);
+  const isCommitted = disk.has(last.index, last.term) && disk.storage.hardState().commit >= last.index;
+  return `${past} ${isCommitted ? 'They reached a majority after all, and are committed.' : 'They are not committed.'}`;
 }

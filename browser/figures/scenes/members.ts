@@ -1,4 +1,5 @@
 import type { Scene, Stage } from '#browser/figures/scene';
+import { numbered } from '#browser/figures/words';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { OrderClient, additionOf, removalOf } from '#grader/scenarios/regions/region-orders';
 import { modelScheduler } from '#harness/scenario/scheduler/model-scheduler';
@@ -7,6 +8,7 @@ import { StoreGroup } from '#harness/scenario/store/store-group';
 import { REGIONS_CONFIG, isReport } from './regions-config';
 import { logsOf } from './replicated-log';
 import { writeSteadily } from './steady-writer';
+import { until } from './steps';
 
 const PAUSE_MS = 140;
 const REGION = 1;
@@ -15,10 +17,9 @@ export const members: Scene = {
   name: 'members',
   title: 'Four stores. Three have a copy of the data. One copy moves to the fourth store, while a client writes.',
   speed: 150,
-  spanMs: 1_000,
+  spanMs: 500,
   network: { latencyMin: 6_000, latencyMax: 18_000 },
-  pictureMs: 1_700,
-  recordings: [{ label: 'Move a copy', endMs: 2_400, presses: [{ atMs: 1_000, button: 'move' }] }],
+  recordings: [{ label: 'Move a copy', presses: [{ atMs: 1_000, button: 'move' }] }],
   region: 1,
   omits: isReport,
   async run(stage) {
@@ -32,7 +33,7 @@ export const members: Scene = {
     });
     stage.control(group.stores);
     offerMove(stage, group);
-    stage.show(() => logsOf(group));
+    stage.show('Logs, by index', () => logsOf(group));
     await scheduler.node.start();
     await group.start();
     await writeSteadily(stage, group, PAUSE_MS);
@@ -47,6 +48,14 @@ function offerMove(stage: Stage, group: StoreGroup): void {
   let orders: OrderClient | undefined;
   let isMoving = false;
   const peers = (): readonly number[] => group.newestRegions()[0]!.peers.map(({ storeId }) => storeId);
+  let past = '';
+  stage.tell(
+    () =>
+      `${past}The members are ${numbered(
+        'store',
+        [...peers()].sort((left, right) => left - right),
+      )}.`,
+  );
   const move = async (): Promise<void> => {
     orders ??= new OrderClient(stage.context, group);
     const target = group.stores.find(({ id }) => !peers().includes(id))!.id;
@@ -57,6 +66,7 @@ function offerMove(stage: Stage, group: StoreGroup): void {
       REGION,
       (region) => additionOf(region, peer),
     );
+    past = `Store ${target} was added. `;
     await orders.until(
       () => !peers().includes(source),
       REGION,
@@ -66,6 +76,9 @@ function offerMove(stage: Stage, group: StoreGroup): void {
           region.peers.find(({ storeId }) => storeId === source)!,
         ),
     );
+    await until(stage, () => group.isCaughtUp());
+    past = `Store ${target} was added and got the data in a snapshot. Store ${source} was removed after the addition. `;
+    stage.hold();
   };
   stage.offer({
     id: 'move',

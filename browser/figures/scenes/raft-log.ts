@@ -1,7 +1,7 @@
 import type { Box } from '#browser/figures/scene';
 import { isConfChange } from '#harness/scenario/raft/raft-driver';
 import type { SimulatedRaftGroup } from '#harness/scenario/raft/simulated-raft-group';
-import type { Entry } from '#kit/wire/raft';
+import { ConfChangeV2, type Entry } from '#kit/wire/raft';
 
 import { logBoxes } from './log-boxes';
 import { textOf } from './text-of';
@@ -25,5 +25,6 @@ function onDisk(group: SimulatedRaftGroup, id: number): Parameters<typeof logBox
 }
 
 function describe(entry: Entry): string {
-  return isConfChange(entry) ? 'members' : textOf(entry.data) || '–';
+  if (!isConfChange(entry)) return textOf(entry.data) || '–';
+  return ConfChangeV2.decode(entry.data).changes.length > 0 ? 'enter joint' : 'leave joint';
 }

@@ -7,26 +7,26 @@ import { textOf } from './text-of';
 
 /** The regions that each store has, in the order of their keys. A star marks the leader. */
 export function regionsOn(group: StoreGroup): Readonly<Record<string, readonly Box[]>> {
+  const regions = group.newestRegions();
   return Object.fromEntries(
     group.stores.map(({ actor, service }) => {
-      const peers = group.newestRegions().flatMap(({ id }) => service?.store.peer(id) ?? []);
-      const inOrder = [...peers].sort((left, right) =>
-        textOf(left.region.startKey) < textOf(right.region.startKey) ? -1 : 1,
-      );
+      const peers = regions.flatMap(({ id }) => service?.store.peer(id) ?? []);
       return [
         actor,
-        inOrder.map((peer): Box => ({
+        peers.map((peer): Box => ({
           text: `${rangeOf(peer.region)}${peer.status().role === 'leader' ? ' ★' : ''}`,
           color: peer.region.id,
+          column: regions.findIndex(({ id }) => id === peer.region.id),
+          heading: `id ${peer.region.id}`,
         })),
       ];
     }),
   );
 }
 
-/** A short label for a region's key range: `a–f`, `m–`. */
+/** A short label for a region's key range: `a–f`, `m–end`. */
 function rangeOf(region: Region): string {
   if (!isInitialized(region)) return 'no data';
   const { startKey, endKey } = region;
-  return `${textOf(startKey)}–${textOf(endKey)}`;
+  return `${textOf(startKey) || 'start'}–${textOf(endKey) || 'end'}`;
 }

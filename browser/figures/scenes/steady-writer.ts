@@ -3,11 +3,24 @@ import { StoreClient } from '#harness/scenario/store/store-client';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 import { bytesOf } from '#kit/bytes';
 
-/** A client that writes `x=1`, `x=2` and so on, without end. */
-export async function writeSteadily({ context }: Stage, group: StoreGroup, pauseMs: number): Promise<never> {
+import { nowMs } from './steps';
+
+/**
+ * A client that writes `x=1`, `x=2` and so on, without end.
+ * @param onAnswer is called for each acknowledged put
+ */
+export async function writeSteadily(
+  stage: Stage,
+  group: StoreGroup,
+  pauseMs: number,
+  onAnswer?: (value: number, waitedMs: number) => void,
+): Promise<never> {
+  const { context } = stage;
   const client = new StoreClient(context.simulation, context.client(), group);
   for (let value = 1; ; value++) {
-    await client.put(bytesOf('x'), bytesOf(`${value}`));
+    const begunMs = nowMs(stage);
+    const { kind } = await client.put(bytesOf('x'), bytesOf(`${value}`));
+    if (kind === 'answered') onAnswer?.(value, nowMs(stage) - begunMs);
     await context.simulation.sleep(pauseMs);
   }
 }

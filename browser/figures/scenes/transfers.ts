@@ -1,11 +1,11 @@
-import type { Stage } from '#browser/figures/scene';
+import type { Box, Stage } from '#browser/figures/scene';
 import { startTransactions } from '#grader/scenarios/transactions/transaction-cluster';
 import type { RecordedTransaction } from '#harness/scenario/transactions/recorded-transaction';
 import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';
 import { TransactionSession } from '#harness/scenario/transactions/transaction-session';
 
 import { REGIONS_CONFIG } from './regions-config';
-import { versionsOn } from './version-boxes';
+import { VERSIONS_TITLE, newestValue, versionsOn } from './version-boxes';
 
 /** The pause between the reads and the writes of a transfer, so that two transfers overlap. */
 const THINKING_MS = 40;
@@ -13,6 +13,8 @@ const THINKING_MS = 40;
 export interface Bank {
   readonly cluster: TransactionCluster;
   readonly clients: readonly [TransactionSession, TransactionSession];
+  /** The committed balances, in words: `a = 90 and b = 110`. */
+  readonly balances: () => string;
 }
 
 /**
@@ -27,7 +29,16 @@ export async function startBank(stage: Stage, lockTtlMs: number): Promise<Bank> 
     options: { lockTtlMs },
   });
   stage.control(cluster.group.stores);
-  stage.show(() => versionsOn(cluster.group));
+  const versions = (): Readonly<Record<string, readonly Box[]>> =>
+    versionsOn(
+      cluster.group.stores.map(({ disk }) => disk),
+      ['a', 'b'],
+    );
+  const balances = (): string =>
+    Object.entries(versions())
+      .map(([key, boxes]) => `${key} = ${newestValue(boxes)}`)
+      .join(' and ');
+  stage.show(VERSIONS_TITLE, versions);
   const clients = [
     new TransactionSession(stage.context, cluster),
     new TransactionSession(stage.context, cluster),
@@ -36,7 +47,7 @@ export async function startBank(stage: Stage, lockTtlMs: number): Promise<Bank> 
     for (const account of ['a', 'b']) transaction.put(account, '100');
     return Promise.resolve();
   });
-  return { cluster, clients };
+  return { cluster, clients, balances };
 }
 
 /** Moves 10 from `a` to `b`. */

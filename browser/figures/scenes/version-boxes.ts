@@ -1,33 +1,59 @@
 import type { Box } from '#browser/figures/scene';
-import type { StoreGroup } from '#harness/scenario/store/store-group';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import { decodeLockKey, decodeVersionKey, versionKey } from '#kit/mvcc/keys';
+import { decodeLock } from '#kit/mvcc/lock';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
+import { printTimestamp } from '#kit/timestamp';
 
 import { entriesIn } from './disk-entries';
 import { textOf } from './text-of';
 
-/** The transactional keys of each store as boxes: the newest committed value, and whether the key is locked. */
-export function versionsOn({ stores }: StoreGroup): Readonly<Record<string, readonly Box[]>> {
-  return Object.fromEntries(stores.map(({ actor, disk }) => [actor, [...valuesIn(disk), ...locksIn(disk)]]));
+export const VERSIONS_TITLE = 'Versions of each key, by timestamp';
+const COMMITTED = 'committed value';
+
+/**
+ * The versions and locks of each key as boxes, by timestamp. A record is shown as soon as one of the disks has it.
+ * @param keys all keys that the disks may have
+ */
+export function versionsOn(
+  disks: readonly SimulatedDisk[],
+  keys: readonly string[],
+): Readonly<Record<string, readonly Box[]>> {
+  return Object.fromEntries(keys.map((key) => [key, versionsOf(disks, key)]));
 }
 
-function valuesIn(disk: SimulatedDisk): readonly Box[] {
-  const newest = new Map<string, Box>();
-  for (const { key, value } of entriesIn(disk, 'write')) {
-    const { userKey } = decodeVersionKey(key);
-    const { kind, startTimestamp } = decodeWrite(value);
-    const name = textOf(userKey);
-    // The versions of a key are sorted newest first, so keep only the first put of each key.
-    if (kind !== WriteKind.Put || newest.has(name)) continue;
-    newest.set(name, {
-      text: `${name}=${textOf(disk.tree.get('default', versionKey(userKey, startTimestamp))!)}`,
-      color: 1,
-    });
+/** The newest committed value among the boxes of a key. */
+export function newestValue(boxes: readonly Box[]): string | undefined {
+  return boxes.filter(({ meaning }) => meaning === COMMITTED).at(-1)?.text;
+}
+
+function versionsOf(disks: readonly SimulatedDisk[], name: string): readonly Box[] {
+  // The boxes are by start timestamp, so that a transaction's record replaces its lock on a disk that lags behind.
+  const boxes = new Map<bigint, Box>();
+  for (const { key, value } of disks.flatMap((disk) => entriesIn(disk, 'lock'))) {
+    if (textOf(decodeLockKey(key)) !== name) continue;
+    const { startTimestamp } = decodeLock(value);
+    boxes.set(startTimestamp, { ...columnAt(startTimestamp), text: 'lock', color: 2, meaning: 'not committed yet' });
   }
-  return [...newest.values()];
+  for (const disk of disks) {
+    for (const { key, value } of entriesIn(disk, 'write')) {
+      const { userKey, timestamp } = decodeVersionKey(key);
+      if (textOf(userKey) !== name) continue;
+      const { kind, startTimestamp } = decodeWrite(value);
+      const box =
+        kind === WriteKind.Put
+          ? {
+              text: textOf(disk.tree.get('default', versionKey(userKey, startTimestamp))!),
+              color: 1,
+              meaning: COMMITTED,
+            }
+          : { text: 'rollback', color: 3, meaning: 'can never commit' };
+      boxes.set(startTimestamp, { ...columnAt(timestamp), ...box });
+    }
+  }
+  return [...boxes.values()].sort((left, right) => left.column - right.column);
 }
 
-function locksIn(disk: SimulatedDisk): readonly Box[] {
-  return entriesIn(disk, 'lock').map(({ key }) => ({ text: `${textOf(decodeLockKey(key))} locked`, color: 2 }));
+export function columnAt(timestamp: bigint): Pick<Box, 'column' | 'heading'> {
+  return { column: Number(timestamp), heading: printTimestamp(timestamp) };
 }

@@ -18,7 +18,17 @@ export const bundledCode: CodeSource = {
 const MODULES: Readonly<Record<string, () => unknown>> = {
   '#cluster/raft-node': () => require('#cluster/raft-node') as unknown,
   '#cluster/scheduler/scheduler': () => require('#cluster/scheduler/scheduler') as unknown,
+  '#cluster/store/disk/bootstrap': () => require('#cluster/store/disk/bootstrap') as unknown,
+  '#cluster/store/disk/load-peers': () => require('#cluster/store/disk/load-peers') as unknown,
   '#cluster/store/service/kv-service': () => require('#cluster/store/service/kv-service') as unknown,
   '#cluster/store/store': () => require('#cluster/store/store') as unknown,
   '#cluster/transactions/transaction-service': () => require('#cluster/transactions/transaction-service') as unknown,
+  '#labs/lab4a/mvcc': () => require('#labs/lab4a/mvcc') as unknown,
+  '#labs/lab5d/replicator': () => require('#labs/lab5d/replicator') as unknown,
+  '#labs/lab6a/key-codec': () => require('#labs/lab6a/key-codec') as unknown,
+  '#labs/lab6a/row-codec': () => require('#labs/lab6a/row-codec') as unknown,
+  '#labs/lab6a/write-rows': () => require('#labs/lab6a/write-rows') as unknown,
+  '#labs/lab6b/index-states': () => require('#labs/lab6b/index-states') as unknown,
+  '#labs/lab6c/change-merger': () => require('#labs/lab6c/change-merger') as unknown,
+  '#labs/lab6c/region-feed': () => require('#labs/lab6c/region-feed') as unknown,
 };

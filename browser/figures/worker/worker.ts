@@ -1,9 +1,9 @@
 /** The program of a figure's worker. */
 import { LiveRun } from '#browser/figures/live-run';
-import { FigureClock } from '#browser/figures/clock';
-import type { Frame, Press, ToFigure } from '#browser/figures/messages';
+import { FigureClock, LEAD_SECONDS } from '#browser/figures/clock';
+import type { Frame, ToFigure } from '#browser/figures/messages';
 import { isShownKind } from '#browser/figures/recording/pack';
-import { pressOnTime } from '#browser/figures/recording/press-on-time';
+import { type PlannedPress, pressOnTime, pressesOf } from '#browser/figures/recording/press-on-time';
 import type { Scene } from '#browser/figures/scene';
 import { SCENES } from '#browser/figures/scenes/all';
 
@@ -20,7 +20,7 @@ let seed: number;
 let isStepping = false;
 
 addEventListener('message', ({ data }: MessageEvent<ToFigure>) => {
-  if (data.kind === 'start') start(data.scene);
+  if (data.kind === 'start') start(data.scene, data.isScripted);
   else if (data.kind === 'press') press(data.button);
   else if (data.kind === 'speed') clock.setSpeed(data.factor);
   else if (data.kind === 'back') goBack();
@@ -30,12 +30,15 @@ addEventListener('message', ({ data }: MessageEvent<ToFigure>) => {
   }
 });
 
-function start(name: string): void {
+function start(name: string, isScripted: boolean): void {
   scene = SCENES.find((candidate) => candidate.name === name)!;
   clock = new FigureClock(scene.speed);
-  // Use a new seed for each start, so that runs vary as they do in a real system.
-  seed = 1 + Math.floor(Math.random() * 1_000_000);
-  begin([]);
+  const [script] = scene.recordings;
+  // Without a script, use a new seed for each start, so that runs vary as they do in a real system.
+  seed = isScripted ? (script.seed ?? 1) : 1 + Math.floor(Math.random() * 1_000_000);
+  const presses = isScripted ? pressesOf(script) : [];
+  clock.set(clock.before(presses[0]?.at ?? 0, LEAD_SECONDS));
+  begin(presses);
 }
 
 /**
@@ -50,23 +53,32 @@ function goBack(): void {
   begin(presses);
 }
 
-function begin(presses: readonly Press[]): void {
+function begin(presses: readonly PlannedPress[]): void {
   const itsClock = clock;
   let isFirst = true;
   let hasCaughtUp = false;
+  let isHeld = false;
+  const beginsAt = itsClock.now;
   const pressAgain = pressOnTime(() => itsRun, presses);
   const pace = (nextAt = Infinity): Promise<void> | undefined => {
     const wait = pressAgain(nextAt) ?? itsClock.pace(nextAt);
     hasCaughtUp ||= wait !== undefined && nextAt > itsClock.now;
     return wait;
   };
-  const itsRun = new LiveRun({ scene, code: bundledCode, seed, pace });
+  const onHold = (): void => {
+    // After a rewind, the run passes its earlier outcomes again without stopping.
+    if (itsRun.now <= beginsAt) return;
+    itsClock.pause();
+    itsClock.set(itsRun.now);
+    [isHeld, isStepping] = [true, false];
+  };
+  const itsRun = new LiveRun({ scene, code: bundledCode, seed, pace, onHold });
   run = itsRun;
   const show = (): void => {
     if (!hasCaughtUp) return;
-    const frame: Frame = { ...itsRun.frame(itsClock.now), isFirst };
+    const frame: Frame = { ...itsRun.frame(itsClock.now), isFirst, isHeld };
     postMessage(frame);
-    isFirst = false;
+    [isFirst, isHeld] = [false, false];
     isStepping &&= !frame.events.some(({ kind }) => isShownKind(kind));
     if (isStepping) itsClock.step();
   };
