@@ -18,7 +18,7 @@ test('untouched stubs: next names the first function to write, with file and lin
   expect(status).toBe(EXIT.pointsLost);
   expect(stdout).toMatch(/^Write StandaloneStorage\.constructor in labs\/lab1\/standalone-storage\.ts:\d+\.\n/);
   expect(stdout).toMatch(
-    /Read: "Task 1: the storage", docs\/lab1\.md:\d+ \(docs\/lab1\.md#task-1-the-storage\)\n {2}The constructor /,
+    /Read: "Task 1: the storage", docs\/lab1\.md:\d+ \(docs\/lab1\.md#task-1-the-storage\)\n {2}In standalone-/,
   );
   expect(stdout).toContain('Run it: npx typekv grade lab1 --test reader-is-a-snapshot\n');
   const more = await runTypekv('next', '--more');
@@ -40,7 +40,7 @@ test(
       expect(first.stdout).toMatch(/^Next test: .*\(lab1\/scan-bounds, 4 points\)/s);
       expect(first.stderr).toBe('Grading lab1 …\n');
       const more = await runTypekv('next', 'lab1', '--test', 'scan-bounds', '--more', '--solution', solution.folder);
-      expect(more.stdout).toMatch(/\(lab1\/scan-bounds\)\n\nThe page has no hint about this failure\. Read: "/);
+      expect(more.stdout).toMatch(/\nHint 2 of \d:\n {2}A snapshot of the engine /);
 
       const graded = await runTypekv(...grade, '--report', join(solution.folder, 'reports'));
       expect(readdirSync(join(solution.folder, 'reports'))).not.toEqual([]);

@@ -84,6 +84,10 @@ describe('problems are reported with page, line and sentence', () => {
     expect(problems[0]).toMatch(message);
   });
 
+  test('a table can quote a requirement that has no keyword', () => {
+    expect(problemsOf('lab1', page('It holds.'), [graded('It holds.')], KNOWN)).toEqual([]);
+  });
+
   test('a table without problems reports none', () => {
     const sentences = page('A must.', 'It is.', 'A must.', 'B must.', NOT_GRADED_MARK, 'C never is.');
     const requirements = [

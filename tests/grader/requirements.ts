@@ -49,8 +49,9 @@ export function problemsOf(
   known: Known,
 ): string[] {
   const table = `tests/grader/requirements/${page}.json`;
-  const required = sentences.filter(isRequirement);
   const isListed = ({ text }: PageSentence): boolean => requirements.some(({ sentence }) => sentence === text);
+  // A contract states most requirements without a keyword, so the table may quote any sentence of the page.
+  const required = sentences.filter((sentence) => isRequirement(sentence) || isListed(sentence));
   const missing = required
     .filter((sentence) => !isListed(sentence))
     .map(
