@@ -1,13 +1,11 @@
 /** Goal: the model finds the relations between the events of a run. Method: build the model for small scripted runs. */
 import { causalPast } from '#harness/report/model/causal-past';
 import { describeEvent } from '#harness/report/model/describe-event';
-import { routineEvents } from '#harness/report/model/interesting-events';
 import { sentTogether } from '#harness/report/model/messages';
 import { onStepAxis } from '#harness/report/model/step-axis';
 import { runModelOf } from '#harness/report/model/run-model';
 import { statesAt } from '#harness/report/model/state-at';
 import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
-import { largeSampleReport, sampleReport } from '#harness/report/testing/sample-report';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 
 const event = (at: number, actor: string, kind: string, data: ReportEventData = {}): ReportEvent => ({
