@@ -11,9 +11,13 @@ import { encodeColumns } from './key-codec';
 /**
  * The entry of a row in an index.
  *
- * - The key begins with `indexPrefix`, then come the encoded columns of the index. If other rows may have the same values, the handle of the row follows.
- *   Otherwise nothing follows: two rows with these values have the same key. So two transactions that write them conflict.
+ * - The key is `indexPrefix`, followed by the encoded columns of the index. Unless the entry is unique, the handle of
+ *   the row follows.
  * - The value is the handle of the row.
+ *
+ * @hint
+ * `isUniqueEntry` decides. Without the handle, two rows with the same values have the same key, so two transactions
+ * that write them conflict.
  */
 export function entryOf(table: Table, index: Index, { row, handle }: StoredRow): KeyValue {
   const key = concatBytes(indexPrefix(table, index), encodeColumns(table, index.columns, row));

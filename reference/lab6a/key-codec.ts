@@ -23,6 +23,11 @@ const SIGN = 2n ** 63n;
  * - `decodeKeyValue` returns the value.
  *
  * @param value NULL, or a value of the type
+ *
+ * @hint
+ * Begin with a byte that tells NULL from a value. Make integers, times and decimals positive by adding a constant, and
+ * write them with a fixed length. Set the first bit of a positive double, and invert all bits of a negative one. Use
+ * `encodeBytes` for the other kinds.
  */
 export function encodeKeyValue(value: Value, type: ColumnType): Uint8Array {
   return value === null ? NULL_FLAG : concatBytes(VALUE_FLAG, encodeNotNull(value, type));

@@ -8,8 +8,13 @@ import type { Value } from '#kit/sql/value';
 const TAGS = { null: 0, integer: 1, unsigned: 2, double: 3, decimal: 4, text: 5, binary: 6 } as const;
 
 /**
- * Encodes the columns of a row.
- * @param row the value of each column, at the position of the column's id. `undefined`: the column was dropped, and takes no space
+ * Encodes the columns of a row, in a format of your choice. Later calls do not change the returned bytes.
+ *
+ * @param row the value of each column, at the position of the column's id. `undefined`: the column was dropped
+ *
+ * @hint
+ * For each column that exists, write its id, a tag for the kind of its value, and the value. A text or a binary value
+ * needs its length in bytes before it.
  */
 export function encodeRow(row: readonly (Value | undefined)[]): Uint8Array {
   const pieces: Uint8Array[] = [];

@@ -11,8 +11,13 @@ import { encodeRow } from './row-codec';
 /**
  * Inserts a row with its entries in all indexes of the table.
  *
- * @returns the row that is in the way: it has the same handle, or the same values in a unique index. Then nothing is written. `undefined`: the row is
- * inserted
+ * @returns the row that is in the way: it has the same handle, or the same values in a unique index. The primary key
+ *   takes precedence, then the indexes in their order. Then nothing is written. `undefined`: the row is inserted
+ * @throws what a read of the transaction throws. Then nothing is written
+ *
+ * @hint
+ * Read the key of the row, and then the key of each unique entry, whose value is the handle of the other row. Write
+ * after the last read.
  */
 export async function insertRow(transaction: SqlTransaction, table: Table, next: StoredRow): Promise<RowConflict | undefined> {
   const conflict = await findConflict(transaction, table, undefined, next);
@@ -36,6 +41,10 @@ export async function deleteRow(transaction: SqlTransaction, table: Table, old: 
  *
  * @param old the row as the transaction sees it
  * @returns another row that is in the way of `next`, as `insertRow` does. Then nothing is written. `undefined`: the row is updated
+ *
+ * @hint
+ * Look for conflicts as `insertRow` does, but skip the keys that the old row has, too. Then compare the old and the new
+ * entry of each index. Delete the old one if the keys differ. Put the new one if the keys or the values differ.
  */
 export async function updateRow(
   transaction: SqlTransaction,

@@ -19,6 +19,11 @@ import { stateAfter, stateBefore } from './index-states';
  *
  * @throws SqlError if the index cannot be built. Before, it is dropped. Every other error, such as `Unavailable`, leaves the job as it is: the node calls this
  *   function again
+ *
+ * @hint
+ * In each round, read the schema and do one step. Decide inside `edit` whether the step is still due: the job must be
+ * there, and the index must have the state from which the step begins. If the index cannot be built, replace the job by
+ * one that drops it, and run that job.
  */
 export async function runIndexJob(host: SchemaHost, job: IndexJob): Promise<void> {
   for (let schema = await host.readSchema(); findJob(schema, job) !== undefined; schema = await host.readSchema()) {
@@ -60,6 +65,9 @@ async function giveUp(host: SchemaHost, job: IndexJob): Promise<void> {
 /**
  * Makes the node the owner of a job whose owner has died. Several nodes can try this at the same time: one of them gets the job.
  * @returns the job with its new owner; `undefined`: its owner is alive, another node has taken the job, or it is done
+ *
+ * @hint
+ * Check inside `edit` that the job still has the dead owner. The last call of `edit` decides the result.
  */
 export async function adoptJob<Job extends SchemaJob>(host: SchemaHost, job: Job): Promise<Job | undefined> {
   if ((await host.liveNodes()).includes(job.owner)) return undefined;

@@ -49,6 +49,9 @@ export interface EntryChange {
  * What a node does with an index that is not public when it writes a row. The state of the index decides. Other nodes may be one state ahead or behind.
  *
  * @param change a new row, another version of a row, or a deleted row
+ *
+ * @hint
+ * Delete the entry of the old row in every state. Write the entry of the new row unless the state is `delete-only`.
  */
 export function entryChange(table: Table, index: Index, { old, next }: RowChange): EntryChange {
   const deleted = old && entryOf(table, index, old);

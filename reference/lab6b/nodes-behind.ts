@@ -9,6 +9,10 @@ import type { Table } from '#kit/sql/table';
  * @param table with the version of the schema that changed it last
  * @param leases of all nodes, also of those that are down. The time `nowMs` is as in `expiresAtMs`
  * @param commitMs after its lease has expired, a node starts no commit. But one that it started before can take effect up to this time later, inclusive
+ *
+ * @hint
+ * Leave out the leases that expired more than `commitMs` ago. Of the others, compare both `version` and `older` at the
+ * id of the table with the version of the table.
  */
 export function nodesBehind(
   table: Pick<Table, 'id' | 'version'>,

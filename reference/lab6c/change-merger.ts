@@ -38,6 +38,10 @@ export class ChangeMerger {
   /**
    * Adds the answer to a request for `range`. It has all changes of this range with commit timestamps above `resolvedIn(range)`, as it was when the request was
    * sent, up to `found.resolved`, and no later ones. Some of them may have been added since then, by answers for other ranges: these are dropped.
+   *
+   * @hint
+   * Keep a list of ranges without gaps, each with its resolved timestamp. First drop the changes that are not after the
+   * timestamp of their key. Then cut the ranges at the ends of `range`, and advance the parts inside.
    */
   add(range: KeyRange, found: RegionChanges): void {
     for (const change of found.changes) {

@@ -9,6 +9,11 @@ import type { CopyTarget } from '#kit/changes/copy-target';
  * The copier can crash at any moment. Then another one begins at the position in the target, and may get transactions that the target already has.
  *
  * @throws what the target throws
+ *
+ * @hint
+ * Run one transaction of the target per transaction of the source. In it, read the position, and do nothing if it is at
+ * the commit timestamp or later. Otherwise write the changes and the new position. Finally, do the same for
+ * `found.resolved`, without changes.
  */
 export async function copyChanges(target: CopyTarget, found: ResolvedChanges): Promise<void> {
   for (const { changes, commitTimestamp } of found.transactions) await copyOnce(target, changes, commitTimestamp);

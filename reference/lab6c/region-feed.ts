@@ -35,6 +35,11 @@ export class RegionFeed {
    * The same change may be returned again; the host drops the second one. The calls do not overlap.
    *
    * @throws what the host and its readers throw. Then the feed is over
+   *
+   * @hint
+   * Wait for `timestamp()`, and then call `read()`. Keep a map of the locks: fill it in the first scan, and update it
+   * from `applied`. The resolved timestamp is the minimum of the timestamp and the starts of all locks, unless it was
+   * greater before. Close the reader in `finally`.
    */
   async next(): Promise<RegionChanges> {
     // First the timestamp, then the data: a transaction that commits at an earlier timestamp has locked its keys by now.
