@@ -10,8 +10,8 @@ import type { Row } from '#kit/sql/value';
 /**
  * The entry of a row in an index.
  *
- * - The key begins with `indexPrefix`, then come the encoded columns of the index. If other rows may have the same values, the handle of the row follows.
- *   Otherwise nothing follows: two rows with these values have the same key. So two transactions that write them conflict.
+ * - The key is `indexPrefix`, followed by the encoded columns of the index. Unless the entry is unique, the handle of
+ *   the row follows.
  * - The value is the handle of the row.
  */
 export function entryOf(table: Table, index: Index, { row, handle }: StoredRow): KeyValue {

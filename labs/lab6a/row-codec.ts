@@ -7,8 +7,9 @@ import { NotImplemented } from '#kit/errors';
 import type { Value } from '#kit/sql/value';
 
 /**
- * Encodes the columns of a row.
- * @param row the value of each column, at the position of the column's id. `undefined`: the column was dropped, and takes no space
+ * Encodes the columns of a row, in a format of your choice. Later calls do not change the returned bytes.
+ *
+ * @param row the value of each column, at the position of the column's id. `undefined`: the column was dropped
  */
 export function encodeRow(row: readonly (Value | undefined)[]): Uint8Array {
   throw new NotImplemented('lab6a: encodeRow');

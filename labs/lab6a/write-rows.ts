@@ -9,8 +9,9 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 /**
  * Inserts a row with its entries in all indexes of the table.
  *
- * @returns the row that is in the way: it has the same handle, or the same values in a unique index. Then nothing is written. `undefined`: the row is
- * inserted
+ * @returns the row that is in the way: it has the same handle, or the same values in a unique index. The primary key
+ *   takes precedence, then the indexes in their order. Then nothing is written. `undefined`: the row is inserted
+ * @throws what a read of the transaction throws. Then nothing is written
  */
 export async function insertRow(transaction: SqlTransaction, table: Table, next: StoredRow): Promise<RowConflict | undefined> {
   throw new NotImplemented('lab6a: insertRow');

@@ -12,9 +12,9 @@ import type { Index, Table } from '#kit/sql/table';
 export const BATCH_ROWS_MAX = 256;
 
 /**
- * Writes the entries of all rows of the table in the index, in several transactions. Meanwhile, other transactions insert, update and delete rows, and maintain
- * the index. If one of them has changed a row of a batch, the batch is not committed. Then it is repeated with fewer rows: a row that is written all the time
- * must not stop the others.
+ * Writes the entries of all rows of the table in the index, in batches of at most `BATCH_ROWS_MAX` rows. Meanwhile,
+ * other transactions insert, update and delete rows, and maintain the index. Each batch ends with `commit`. After a
+ * conflict, the next batch is smaller.
  *
  * @param index has the state `backfill`
  * @throws SqlError if the index cannot be built: from `addEntries` and `commit`
