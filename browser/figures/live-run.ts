@@ -78,6 +78,7 @@ export class LiveRun implements Stage {
     const button = this.buttons.find((candidate) => candidate.id === id);
     if (button === undefined) return;
     this.simulation.schedule(Math.max(0, Math.round(at) - this.simulation.now), () => {
+      if (button.canPress?.() === false) return;
       this.presses.push({ at: this.simulation.now, button: id, actor: button.actor, label: button.label() });
       button.press();
     });

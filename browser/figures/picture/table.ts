@@ -7,6 +7,7 @@ import { textWidth } from './text-width';
 
 const ROW_HEIGHT = 21;
 const BOX_HEIGHT = 17;
+const COLUMN_WIDTH_MIN = 20;
 /** The number of colours for boxes in the style sheet. */
 const COLORS = 6;
 /**
@@ -26,7 +27,8 @@ export function drawTable(picture: MovingPicture, width: number): Section {
   const rows = Object.keys(picture.boxes);
   if (rows.length === 0) return { markup: '', height: 0 };
   const all = columnsOf(Object.values(picture.boxes).flat());
-  let first = 0;
+  // No more columns than these can fit, so the search need not begin earlier.
+  let first = Math.max(0, all.length - BLOCKS_MAX * Math.ceil(width / COLUMN_WIDTH_MIN));
   const blocksFrom = (): readonly Column[][] => blocksOf(all.slice(first), width - GUTTER);
   while (blocksFrom().length > BLOCKS_MAX) first++;
   const blocks = blocksFrom();
@@ -41,7 +43,7 @@ export function drawTable(picture: MovingPicture, width: number): Section {
 function columnsOf(boxes: readonly Box[]): readonly Column[] {
   const columns = new Map<number, Column>();
   for (const { column, heading = `${column}`, text } of boxes) {
-    const width = Math.max(columns.get(column)?.width ?? 20, textWidth(text) + 8, textWidth(heading) + 2);
+    const width = Math.max(columns.get(column)?.width ?? COLUMN_WIDTH_MIN, textWidth(text) + 8, textWidth(heading) + 2);
     columns.set(column, { column, heading, width: Math.ceil(width) });
   }
   return [...columns.values()].sort((left, right) => left.column - right.column);

@@ -129,7 +129,9 @@ class FigureTimeline {
     for (const call of calls.reverse()) {
       const left = Math.max(GUTTER, this.x(call.from));
       const wide = Math.max(3, round(this.x(call.to ?? this.picture.now) - left));
-      markup += `<rect class="call ${call.outcome}" x="${left}" y="${top}" width="${wide}" height="${CALL_HEIGHT}" rx="2"/>`;
+      markup +=
+        `<rect class="call ${call.outcome}" x="${left}" y="${top}" ` +
+        `width="${wide}" height="${CALL_HEIGHT}" rx="2"/>`;
       const line = (call.number + 1) % 2;
       // The latest text of a line may begin before its bar, so that it ends inside the picture.
       const room = limits[line]! - (limits[line] === this.width ? GUTTER : left);
@@ -187,7 +189,7 @@ function shortResult(outcome: string, result: string): string {
   if (result.endsWith('the client crashed')) return 'crashed';
   if (outcome !== 'answered') return outcome === 'unknown' ? 'no answer' : outcome;
   if (result.startsWith('committed')) return 'committed';
-  return result === '' || result.length > 40 || result.startsWith('read at') ? 'ok' : result;
+  return result === '' || result === '[]' || result.length > 40 || result.startsWith('read at') ? 'ok' : result;
 }
 
 const FAMILIES = new Set(['append', 'vote', 'pre-vote', 'heartbeat', 'snapshot', 'operations']);

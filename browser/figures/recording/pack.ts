@@ -40,8 +40,8 @@ export function isShownKind(kind: string): boolean {
 }
 
 /**
- * The kind numbers of the rows that record boxes, button presses and texts. These are not trace events, so their numbers
- * follow the indexes of `KINDS`.
+ * The kind numbers of the rows that record boxes, button presses and texts. These are not trace events, so their
+ * numbers follow the indexes of `KINDS`.
  */
 const BOXES = KINDS.length;
 const PRESS = BOXES + 1;

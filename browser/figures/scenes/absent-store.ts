@@ -87,8 +87,7 @@ function tellWhoIsBehind(stage: Stage, group: StoreGroup): void {
   holdWhen(stage, () => absent !== undefined && behind().length === 0);
   stage.tell(() => {
     const regions = counted(group.newestRegions().length, 'region');
-    if (behind().length > 0)
-      return `The keys are in ${regions}. Some of these are missing on ${numbered('store', behind())}.`;
+    if (behind().length > 0) return `The keys are in ${regions}. Behind or down: ${numbered('store', behind())}.`;
     const past =
       absent === undefined ? '' : `Store ${absent.id} missed ${absent.missed} splits, and caught up when it returned. `;
     return `${past}Each store has ${regions}.`;

@@ -70,7 +70,8 @@ function showOldEntry(stage: Stage, group: SimulatedRaftGroup): void {
         `has replaced it ${isGone() ? 'on all stores' : 'on some stores'}.`
       );
     return holders().some(({ id }) => group.disk(id).storage.hardState().commit >= OLD_INDEX)
-      ? `“old” is on ${copies} of 5 stores. An entry of a later term reached a majority after it, so “old” is committed.`
+      ? `“old” is on ${copies} of 5 stores. An entry of a later term reached a majority after it, ` +
+          `so “old” is committed.`
       : `“old” is on ${copies} of 5 stores. It is not committed.`;
   });
 }

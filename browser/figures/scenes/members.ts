@@ -76,7 +76,7 @@ function offerMove(stage: Stage, group: StoreGroup): void {
           region.peers.find(({ storeId }) => storeId === source)!,
         ),
     );
-    await until(stage, () => group.isCaughtUp());
+    await until(stage, () => (group.stores[target - 1]!.service?.store.peer(REGION)?.status().applied ?? 0) > 0);
     past = `Store ${target} was added and got the data in a snapshot. Store ${source} was removed after the addition. `;
     stage.hold();
   };

@@ -98,6 +98,10 @@ function describe(group: StoreGroup, absence: Absence | undefined): string {
   if (absence === undefined) return leader;
   const past = `Store ${absence.store.id} was cut off when its log ended at index ${absence.lastIndex}.`;
   if (absence.snapshotIndex !== undefined)
-    return `${past} The leader discarded the next entries, so it sent a snapshot of the data at index ${absence.snapshotIndex}.`;
-  return `${past} ${hasCaughtUp(absence) ? 'The leader still had the missing entries, and sent them. No snapshot was needed.' : leader}`;
+    return (
+      `${past} The leader discarded the next entries, ` +
+      `so it sent a snapshot of the data at index ${absence.snapshotIndex}.`
+    );
+  if (!hasCaughtUp(absence)) return `${past} ${leader}`;
+  return `${past} The leader still had the missing entries, and sent them. No snapshot was needed.`;
 }

@@ -27,7 +27,8 @@ export const versions: Scene = {
     const [auditor, payer] = [context.client(), context.client()];
     let balances: Record<'alice' | 'bob', number> = BALANCES;
     let reads: Box[] = [];
-    let outcome = `Alice has ${balances.alice} and Bob has ${balances.bob}. Client 1 is the auditor, and client 2 pays.`;
+    let outcome =
+      `Alice has ${balances.alice} and Bob has ${balances.bob}. ` + 'Client 1 is the auditor, and client 2 pays.';
     const pay = async (): Promise<string> => {
       const isAlice = balances.alice >= PAYMENT;
       const amount = isAlice ? PAYMENT : -PAYMENT;
@@ -37,7 +38,8 @@ export const versions: Scene = {
       await context.simulation.sleep(PAUSE_MS);
       const at = store.timestamp();
       await store.commit(payer, writes, at);
-      return `${isAlice ? 'Alice paid Bob' : 'Bob paid Alice'} ${PAYMENT} at timestamp ${at}, between the auditor's reads.`;
+      const who = isAlice ? 'Alice paid Bob' : 'Bob paid Alice';
+      return `${who} ${PAYMENT} at timestamp ${at}, between the auditor's reads.`;
     };
     const audit = async (isSnapshot: boolean): Promise<void> => {
       const start = store.timestamp();
@@ -50,9 +52,9 @@ export const versions: Scene = {
       reads = isSnapshot
         ? [{ ...reads[0]!, text: `${alice} + ${bob}` }]
         : [...reads, { ...reads[0]!, ...columnAt(at), text: `${bob}` }];
-      outcome =
-        `${payment} The auditor read ${isSnapshot ? `both accounts at ${start}` : `Alice at ${start} and Bob at ${at}`}: ` +
-        `${alice} + ${bob} = ${alice + bob}, ${alice + bob === TOTAL ? 'the right total' : `but the total is ${TOTAL}`}.`;
+      const what = isSnapshot ? `both accounts at ${start}` : `Alice at ${start} and Bob at ${at}`;
+      const verdict = alice + bob === TOTAL ? 'the right total' : `but the total is ${TOTAL}`;
+      outcome = `${payment} The auditor read ${what}: ${alice} + ${bob} = ${alice + bob}, ${verdict}.`;
     };
     stage.show(VERSIONS_TITLE, () => ({ ...versionsOn([store.node.disk], ['alice', 'bob']), auditor: reads }));
     stage.tell(() => outcome);

@@ -57,11 +57,13 @@ export class ReplicatedRegister {
     await this.put(await this.reconnect());
   }
 
-  /** Connects all stores. @returns the leader that they agree on */
+  /** Connects all stores, and waits until they have caught up. @returns their leader */
   async reconnect(): Promise<RaftStore> {
     for (const end of this.cuts.splice(0)) end();
-    await until(this.stage, () => this.group.agreedLeader() !== undefined);
-    return this.group.leadingStore()!;
+    const { group } = this;
+    const isLevel = (): boolean => new Set(group.stores.map(({ id }) => group.status(id).applied)).size === 1;
+    await until(this.stage, () => group.agreedLeader() !== undefined && isLevel());
+    return group.leadingStore()!;
   }
 
   /** @returns the answer, or `undefined` if none came in time, and how long the client waited */

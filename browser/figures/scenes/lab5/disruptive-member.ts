@@ -15,7 +15,7 @@ export const disruptiveMember: Scene = {
   spanMs: 1_200,
   network: { latencyMin: 6_000, latencyMax: 14_000 },
   recordings: [
-    { label: 'Without pre-vote', presses: [{ atMs: 500, button: ISOLATE }] },
+    { label: 'Without pre-vote', seed: 3, presses: [{ atMs: 500, button: ISOLATE }] },
     {
       label: 'With pre-vote',
       presses: [

@@ -15,7 +15,7 @@ export const readIndex: Scene = {
   network: { latencyMin: 9_000, latencyMax: 11_000 },
   recordings: [
     { label: 'Compare two reads', presses: [{ atMs: 560, button: COMPARE }] },
-    { label: 'Cut the leader off', presses: [{ atMs: 560, button: CUT_OFF }] },
+    { label: 'Cut the leader off', seed: 4, presses: [{ atMs: 560, button: CUT_OFF }] },
   ],
   async run(stage) {
     const register = new ReplicatedRegister(stage);
@@ -25,7 +25,8 @@ export const readIndex: Scene = {
       const lastIndex = (): number => register.group.status(leader.id).lastIndex;
       const before = lastIndex();
       const { answer, waitedMs } = await register.get(leader, method);
-      return `returned x=${answer} after ${waitedMs} ms, and wrote ${counted(lastIndex() - before, 'entry', 'entries')}`;
+      const entries = counted(lastIndex() - before, 'entry', 'entries');
+      return `returned x=${answer} after ${waitedMs} ms, and wrote ${entries}`;
     };
     stage.tell(() => outcome);
     await register.start();
