@@ -119,7 +119,7 @@ export class Panel {
     const { selected, run, routine } = this.view;
     const indexes =
       selected === undefined
-        ? lastEvents(run, routine, { count: LAST_EVENTS, shows: (i) => this.view.showsEvent(i) })
+        ? lastEvents(run, routine, { count: LAST_EVENTS, shows: (i) => this.view.showsEvent(i) }).reverse()
         : [...this.towards(index, -1).reverse(), index, ...this.towards(index, 1)];
     const items = indexes.map((i) => {
       const { actor } = this.view.events[i]!;
@@ -132,7 +132,7 @@ export class Panel {
       );
       return element('li', {}, made);
     });
-    const title = selected === undefined ? `The last events, at most ${SIMILAR_MAX} of a kind` : 'Events around it';
+    const title = selected === undefined ? `Before that, at most ${SIMILAR_MAX} of a kind` : 'Events around it';
     return [element('h2', {}, title), element('ol', { class: 'around' }, ...items)];
   }
 

@@ -163,3 +163,8 @@ test('a flood of messages is not called a loop', () => {
     'No end after 200000 events. Messages cause new messages without end.\n  in the last 1 ms: 9 vote from store 1';
   expect(print([failed('lab1/delete', { message })])).toMatch(/^✗ Messages cause new messages without end/);
 });
+
+test('a message that names a log entry is followed by the meaning of index@term', () => {
+  expect(print([failed('lab1/delete', { message: 'Expected 3@2.' })])).toContain('written as index@term');
+  expect(print([failed('lab1/delete')])).not.toContain('index@term');
+});
