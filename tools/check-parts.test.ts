@@ -30,7 +30,7 @@ test('a page of another part lacks the table, and a suite without tests of the p
   expect(findings.map(({ problem }) => problem)).toEqual([
     'grader/suites/lab1/tests.ts has no test of this part',
     'docs/cluster.md has no table of the graded tests',
-    'docs/cluster.md has no hints',
+    'docs/cluster.md lacks a layer',
   ]);
 });
 

@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import type { Finding } from '#cli/checkout';
 import { NAVIGATION } from '#cli/docs/navigation';
 import { loadSuite, suiteFile } from '#cli/parts/load-suite';
-import { hintsAsBlocks } from '#grader/next/closed-hints';
 import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
 import { readKnownKills } from '#grader/zoo/known-kills';
 import { decodeText } from '#kit/decode-text';
 import { type Part, countedAs } from '#kit/parts';
 
-import { checkLength } from './page-layers';
+import { checkLength, missingLayers } from './page-layers';
 import { UnstubbableReference } from './stubs/errors';
 import { generateStubs } from './stubs/generate-stubs';
 
@@ -116,10 +115,6 @@ function checkPage({ name, folder, page }: Part): Finding[] {
     findings.push(
       missing('has no table of the graded tests', `add a block "::: graded-tests ${name}", then a line ":::"`),
     );
-  if (!/^::: hint /m.test(hintsAsBlocks(text)))
-    findings.push(
-      missing('has no hints', 'add hints as in "<details>" of docs/lab1.md, from a question to the algorithm in words'),
-    );
   if (!NAVIGATION.some(({ files }) => files.includes(file)))
     findings.push(missing('is not in the navigation', 'add it to cli/docs/navigation.ts'));
   const anchors = new Set([...text.matchAll(/^#{2,} (.+)$/gm)].map(([, heading]) => slug(heading!)));
@@ -127,6 +122,7 @@ function checkPage({ name, folder, page }: Part): Finding[] {
   const lost = ofPart.filter(({ docsAnchor }) => !anchors.has(docsAnchor));
   return [
     ...findings,
+    ...missingLayers(text, ofPart).map(({ problem, action }) => missing(problem, action)),
     ...lost.map(({ id, docsAnchor }) =>
       missing(`has no heading #${docsAnchor}`, `add the heading that explains the property of the test ${id}`),
     ),
