@@ -9,6 +9,7 @@ import { figureAssets, hasFigure } from './figures';
 import { type Highlighter, shikiHighlighter } from './markdown';
 import { readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
+import { tasksScript } from './playground/task-list';
 import { renderPages } from './render-pages';
 import { PLAYGROUND_PAGE, sidebarOf } from './sidebar';
 import { siteAssets } from './site-assets';
@@ -56,7 +57,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const figures = [...pages.values()].some(hasFigure)
     ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded')
     : [];
-  const loaded = (await playground?.()) ?? [];
+  const loaded = playground === undefined ? [] : [...(await playground()), tasksScript(library)];
   writeSite(output, new Map([...pages, ...siteAssets(library.published), ...figures, ...loaded]));
   return pages.size;
 }

@@ -90,7 +90,7 @@ ${['assets/style.css', ...styles].map((path) => `<link rel="stylesheet" href="${
 <div class="search" role="search" hidden>
 <input type="search" id="search" placeholder="Search  /" aria-label="Search the pages" autocomplete="off" \
 spellcheck="false" role="combobox" aria-expanded="false" aria-controls="results" aria-autocomplete="list">
-<ul id="results" role="listbox" aria-label="Results" hidden></ul>
+<div id="results" role="listbox" aria-label="Results" hidden></div>
 </div>
 <button type="button" class="theme" hidden>Theme</button>
 </header>

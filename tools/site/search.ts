@@ -1,8 +1,10 @@
 import MiniSearch from 'minisearch';
 
 import { outputPath } from '#cli/docs/output-path';
+import { PARTS } from '#kit/parts';
 
 import { type Document, textOf } from './document';
+import type { Token } from './markdown-types';
 
 /** A section of a page: one result of the search. */
 export interface SearchEntry {
@@ -12,30 +14,91 @@ export interface SearchEntry {
   readonly page: string;
   readonly section: string;
   readonly text: string;
+  /** The terms that this section introduces to the course. */
+  readonly terms: string;
+  /** The factor by which the section's score is multiplied. */
+  readonly weight: number;
 }
 
-/** One section per heading, with the text and the code up to the next heading. */
+/** A learner who searches for a term wants its lesson, before the places that only use it. */
+const WEIGHTS = { lesson: 2, contract: 1.5, optionalLab: 1.1, other: 1, repetition: 0.4 };
+
+/** A longer bold text is an emphasized statement, not a term. */
+const TERM_WORDS_MAX = 3;
+
+/**
+ * One entry per heading, with the text and the code up to the next heading. Hints and answers are left out, so that no
+ * result reveals one.
+ *
+ * @param documents in the order of the course
+ */
 export function searchEntries(documents: readonly Document[]): SearchEntry[] {
-  return documents.flatMap(sectionsOf).map((section, id) => ({ id, ...section }));
-}
-
-type Section = Omit<SearchEntry, 'id'>;
-
-function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
-  const texts: string[][] = [[]];
-  for (const token of tokens) {
-    if (token.type === 'heading_open') texts.push([]);
-    if (token.type === 'inline') texts.at(-1)!.push(textOf(token));
-    if (token.type === 'fence') texts.at(-1)!.push(token.content);
-  }
-  return headings.map(({ text, anchor, level }, i) => {
-    const address = level === 1 ? outputPath(file) : `${outputPath(file)}#${anchor}`;
-    return { address, page: title, section: text, text: texts[i + 1]!.slice(1).join(' ').replace(/\s+/g, ' ') };
+  const known = new Set<string>();
+  return documents.flatMap(sectionsOf).map(({ bold, ...section }, id) => {
+    // Pages write a term in bold where they explain it. Only the first explanation counts.
+    const terms = bold.filter((term) => !known.has(term));
+    for (const term of terms) known.add(term);
+    return { id, ...section, terms: terms.join(' ') };
   });
 }
 
+interface Section extends Omit<SearchEntry, 'id' | 'terms'> {
+  /** The bold terms, in lower case. Empty unless the section belongs to a lab. */
+  readonly bold: readonly string[];
+}
+
+function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
+  const bodies = openBodies(tokens);
+  const isLab = PARTS.some(({ page }) => file === `docs/${page}.md`);
+  return headings.map(({ text, anchor, level }, i) => {
+    const body = bodies[i]!;
+    const above = headings.slice(0, i + 1).map((heading) => heading.anchor);
+    const texts = body.map((token) => (token.type === 'fence' ? token.content : textOf(token)));
+    return {
+      address: level === 1 ? outputPath(file) : `${outputPath(file)}#${anchor}`,
+      page: title,
+      section: text,
+      text: texts.join(' ').replace(/\s+/g, ' '),
+      bold: isLab ? body.flatMap(boldTerms) : [],
+      weight: weightOf(file, above),
+    };
+  });
+}
+
+/** For each heading, the tokens with text or code that follow it and are not in a closed block. */
+function openBodies(tokens: readonly Token[]): readonly (readonly Token[])[] {
+  const bodies: Token[][] = [];
+  let depth = 0;
+  for (const [i, token] of tokens.entries()) {
+    if (/^container_(?:hint|answer)_/.test(token.type)) depth += token.nesting;
+    if (token.type === 'heading_open') bodies.push([]);
+    const hasText = token.type === 'fence' || (token.type === 'inline' && tokens[i - 1]?.type !== 'heading_open');
+    if (hasText && depth === 0) bodies.at(-1)?.push(token);
+  }
+  return bodies;
+}
+
+function boldTerms({ children }: Token): readonly string[] {
+  const bold = (children ?? []).filter((_, i) => children![i - 1]?.type === 'strong_open');
+  return bold.map(({ content }) => content.toLowerCase()).filter((term) => term.split(' ').length <= TERM_WORDS_MAX);
+}
+
+/** @param anchors those of the section and of all sections above it on its page */
+function weightOf(file: string, anchors: readonly string[]): number {
+  if (file.startsWith('docs/cheatsheets/')) return WEIGHTS.repetition;
+  const part = PARTS.find(({ page }) => file === `docs/${page}.md`);
+  if (part === undefined) return WEIGHTS.other;
+  if (anchors.includes('hints')) return WEIGHTS.repetition;
+  if (part.optional === true) return WEIGHTS.optionalLab;
+  return anchors.includes('the-contract') ? WEIGHTS.contract : WEIGHTS.lesson;
+}
+
 /** The options of the index. The page's script loads the index with the same options. */
-const SEARCH_OPTIONS = { fields: ['section', 'page', 'text'], storeFields: ['address', 'page', 'section', 'excerpt'] };
+const SEARCH_OPTIONS = {
+  fields: ['section', 'page', 'terms', 'text'],
+  storeFields: ['address', 'page', 'section', 'excerpt', 'weight'],
+  searchOptions: { prefix: true, fuzzy: 0.15, boost: { section: 3, terms: 3, page: 1.5 } },
+};
 
 const EXCERPT_CHARACTERS = 140;
 
@@ -50,7 +113,7 @@ export function searchIndexScript(entries: readonly SearchEntry[]): string {
   return `window.TYPEKV_SEARCH = ${JSON.stringify(data)};\n`;
 }
 
-function fieldOf(entry: SearchEntry, field: string): string {
-  if (field !== 'excerpt') return String(entry[field as keyof SearchEntry]);
+function fieldOf(entry: SearchEntry, field: string): string | number {
+  if (field !== 'excerpt') return entry[field as keyof SearchEntry];
   return entry.text.length <= EXCERPT_CHARACTERS ? entry.text : `${entry.text.slice(0, EXCERPT_CHARACTERS)}…`;
 }

@@ -49,6 +49,7 @@ export class Editor {
       EditorState.tabSize.of(2),
       EditorView.contentAttributes.of({
         'aria-label': 'Code',
+        tabindex: '0',
         'aria-description': 'To leave the editor, press Escape, then Tab.',
       }),
       EditorView.updateListener.of(({ transactions, state }) => {
@@ -116,12 +117,17 @@ export class Editor {
     this.view.dispatch({ effects: CHECK_AGAIN.of(null) });
   }
 
-  /** Moves the cursor. `line` and `column` are 1-based. */
-  goTo(line: number, column = 1): void {
+  /** Moves the cursor and scrolls the code to it, but leaves the focus where it is. `line` and `column` are 1-based. */
+  reveal(line: number, column = 1): void {
     const { doc } = this.view.state;
     const { from, to } = doc.line(Math.min(Math.max(line, 1), doc.lines));
     const anchor = Math.min(from + column - 1, to);
     this.view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
+  }
+
+  /** Like `reveal`, and gives the editor the focus. */
+  goTo(line: number, column = 1): void {
+    this.reveal(line, column);
     this.view.focus();
     this.view.dom.scrollIntoView({ block: 'nearest' });
   }

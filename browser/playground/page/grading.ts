@@ -1,4 +1,5 @@
 import { byId } from '#browser/report/element';
+import type { TestResult } from '#grader/run/results';
 import type { Part } from '#kit/parts';
 
 import type { FailedRun, Files, GradeEvents, PlaygroundGrader, RunningGrade } from '../program/interface';
@@ -17,6 +18,8 @@ export interface GradingOptions {
   readonly typeErrors: (part: Part) => Promise<readonly TypeError[]>;
   /** Shows a source location of the solution in the editor. */
   readonly show: (place: Place) => void;
+  /** Called at the end of a grade that was not stopped, with the tests that ran. */
+  readonly graded: (tests: readonly TestResult[]) => void;
 }
 
 /** One press of Run: what it grades, and the grade once it has started. */
@@ -34,7 +37,7 @@ export class Grading {
   private readonly report = new ReportPane(byId('report'), byId('outcome'));
   private readonly results = new ResultView(byId('outcome'), {
     show: (place) => this.options.show(place),
-    run: (test) => this.start(test),
+    run: (test) => this.start([test]),
     showReport: (report) => this.report.open(report),
     debug: (run) => this.debug(run),
   });
@@ -58,14 +61,14 @@ export class Grading {
 
   /**
    * Grades the code as it is now. A grade that is running is stopped.
-   * @param test its id, or `undefined` for all tests of the part
+   * @param tests their ids, or `undefined` for all tests of the part
    */
-  start(test: string | undefined): void {
+  start(tests: readonly string[] | undefined): void {
     const attempt: Attempt = { files: this.options.files(), assumes: this.options.assumed.isChosen };
     const isSameCode = this.attempt !== undefined && !this.isOutdated();
     this.replaceAttempt(attempt);
-    this.results.begin(test, { isSameCode });
-    this.run(attempt, this.part!, test).catch((error: Error) => {
+    this.results.begin(tests, { isSameCode });
+    this.run(attempt, this.part!, tests).catch((error: Error) => {
       if (this.attempt !== attempt) return;
       byId('stop').hidden = true;
       this.results.end(undefined);
@@ -88,12 +91,12 @@ export class Grading {
     return Object.entries(options.files()).some(([path, text]) => text !== attempt.files[path]);
   }
 
-  private async run(attempt: Attempt, part: Part, test: string | undefined): Promise<void> {
+  private async run(attempt: Attempt, part: Part, tests: readonly string[] | undefined): Promise<void> {
     const [grader, assumed] = await Promise.all([this.options.grader, this.options.assumed.of(part)]);
     if (this.attempt !== attempt) return;
     const request = {
       part: part.name,
-      test,
+      tests,
       solution: attempt.files,
       reference: assumed.files,
       assumed: assumed.parts,
@@ -104,6 +107,7 @@ export class Grading {
     if (this.attempt !== attempt) return;
     byId('stop').hidden = true;
     this.results.end(outcome);
+    if (outcome !== undefined) this.options.graded(outcome.result.tests);
   }
 
   private eventsOf(attempt: Attempt, part: Part): GradeEvents {

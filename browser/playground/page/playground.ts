@@ -1,5 +1,6 @@
 import { loadScript } from '#browser/host/load-script';
 import { button, byId } from '#browser/report/element';
+import type { TestResult } from '#grader/run/results';
 import { PARTS, type Part } from '#kit/parts';
 import type { Files, PlaygroundGrader } from '../program/interface';
 import type { TypeError } from '../types/messages';
@@ -11,24 +12,36 @@ import { StorageWarnings } from './files/storage-warnings';
 import { VersionStorage, openStorage, pathOf } from './files/version-storage';
 import { Grading } from './grading';
 import type { Place } from './linked-text';
+import { PassedTests } from './tasks/passed-tests';
+import { type Task, type Tasks, type Work, lineOfStub } from './tasks/task';
+import { TaskPane } from './tasks/task-pane';
 import { TypeChecker } from './type-checker';
 
 declare global {
   /** Set by `files.js`: `lab1/raw-api.ts` → text. */
   var TYPEKV_STUBS: Files;
+  /** Set by `tasks.js`. */
+  var TYPEKV_TASKS: Tasks;
 }
 
 const IN_OTHER_TAB = 'The playground is open in another tab, too. This tab shows the edits that you make there.';
 const MERGED =
   'The lines that differ are between <<<<<<< and >>>>>>>. Keep the ones that you want, and delete these markers.';
 
-/** The playground's page. It connects the saved files, the editor and the grader. */
+/** The playground's page. It connects the tasks, the saved files, the editor and the grader. */
 export class Playground {
   private part = PARTS[0]!;
   private readonly storage = new VersionStorage(openStorage(), Math.random().toString(36).slice(2));
   private readonly files = new SavedFiles(TYPEKV_STUBS, this.storage);
   private readonly warnings = new StorageWarnings(byId('warnings'), (path) => this.merge(path));
   private readonly assumed = new AssumedParts();
+  private readonly passed = new PassedTests(openStorage());
+  private readonly tasks = new TaskPane(byId('task'), {
+    tasks: TYPEKV_TASKS,
+    work: () => this.work(),
+    open: (task) => this.openTask(task),
+    run: (tests) => this.grading.start(tests),
+  });
   private readonly editor: Editor;
   private readonly grading: Grading;
   private readonly types: Promise<TypeChecker | undefined>;
@@ -43,12 +56,13 @@ export class Playground {
       files: () => this.files.all(),
       typeErrors: (part) => this.typeErrors(part),
       show: (place) => this.showPlace(place),
+      graded: (tests) => this.graded(tests),
     });
     const run = (): void => this.grading.start(undefined);
     this.editor = new Editor(byId('editor'), { run, edited: (path, text) => this.edited(path, text) });
     byId('run').addEventListener('click', run);
     this.assumed.choice.addEventListener('change', () => this.grading.markOutdated());
-    byId('tools').append(this.assumed.choice, this.makeFilesMenu());
+    byId('saved').before(this.assumed.choice, this.makeFilesMenu());
     this.watchStorage();
   }
 
@@ -56,7 +70,26 @@ export class Playground {
     this.part = part;
     this.assumed.showPart(part);
     this.grading.showPart(part);
-    this.openFile(this.pathsOf(part)[0]!);
+    this.tasks.showPart(part);
+  }
+
+  private work(): Work {
+    const [files, paths] = [this.files.all(), this.pathsOf(this.part)];
+    return { passed: this.passed.ids, files, hasBegun: paths.some((path) => files[path] !== TYPEKV_STUBS[path]) };
+  }
+
+  private graded(tests: readonly TestResult[]): void {
+    for (const { id, verdict } of tests) this.passed.record(id, verdict === 'pass');
+    this.tasks.follow();
+  }
+
+  /** Opens the file of a task at its first stub. For a task without a file, an open file of the part stays. */
+  private openTask(task: Task): void {
+    const paths = this.pathsOf(this.part);
+    const path = task.path ?? (paths.includes(this.editor.path) ? this.editor.path : paths[0]!);
+    this.openFile(path);
+    const line = lineOfStub(task, this.files.read(path));
+    if (line !== undefined) this.editor.reveal(line);
   }
 
   private makeFilesMenu(): HTMLElement {

@@ -17,14 +17,14 @@ export class ResultView {
   private readonly typeErrors = element('div');
   private readonly loop = element('div');
   private readonly next = element('p');
-  private readonly details = element('div');
+  private readonly details = element('div', { class: 'details' });
   private readonly results = new Map<string, TestResult>();
   private readonly items = new Map<string, HTMLElement>();
   /** The outcome of the last full grade, updated with single tests that ran later on the same code. */
   private outcome: GradeOutcome | undefined;
   private failures: GradeOutcome['failures'] = {};
-  /** Whether the last grade ran only one test. */
-  private isAlone = false;
+  /** Whether the last grade ran only some tests. */
+  private isPartial = false;
   /** The failure that is shown while the grade runs, until the user selects a test. */
   private firstFailure: TestResult | undefined;
   /** The id of the test that the user has selected. */
@@ -71,22 +71,22 @@ export class ResultView {
 
   /**
    * Prepares the view for a grade that is starting.
-   * @param test the id of the only test that runs; `undefined` if all run
+   * @param tests the ids of the tests that run; `undefined` if all run
    * @param isSameCode whether the code is unchanged since the shown results. Only then do the other tests keep their
    *   results
    */
-  begin(test: string | undefined, { isSameCode }: { readonly isSameCode: boolean }): void {
-    this.say(test === undefined ? 'Running the tests …' : 'Running the test …');
+  begin(tests: readonly string[] | undefined, { isSameCode }: { readonly isSameCode: boolean }): void {
+    this.say(tests?.length === 1 ? 'Running the test …' : 'Running the tests …');
     // Move the focus to the container, because the focused button may be removed.
     if (this.host.contains(document.activeElement)) this.host.focus();
     // Scroll to the results, because on a narrow screen they are below the editor.
     this.host.scrollIntoView({ block: 'nearest' });
     this.progress.value = 0;
     this.progress.hidden = false;
-    this.selected = test;
-    this.isAlone = test !== undefined;
+    this.selected = tests?.length === 1 ? tests[0] : undefined;
+    this.isPartial = tests !== undefined;
     this.firstFailure = undefined;
-    if (test === undefined || this.outcome === undefined || !isSameCode) this.clear();
+    if (tests === undefined || this.outcome === undefined || !isSameCode) this.clear();
     for (const shown of [this.loop, this.typeErrors, this.details]) shown.replaceChildren();
   }
 
@@ -126,17 +126,18 @@ export class ResultView {
   end(outcome: GradeOutcome | undefined): void {
     this.progress.hidden = true;
     if (outcome !== undefined) this.loop.replaceChildren();
-    if (outcome !== undefined && this.outcome === undefined && this.isAlone) return this.showAlone(outcome);
+    if (outcome !== undefined && this.outcome === undefined && this.isPartial) return this.showPartial(outcome);
     if (outcome !== undefined)
       this.outcome = this.outcome === undefined ? outcome : withNewResults(this.outcome, outcome);
     if (this.outcome !== undefined) this.show(this.outcome);
     if (outcome === undefined) this.say('Stopped.');
   }
 
-  /** Shows the outcome of a single test, without the points of the part. */
-  private showAlone(outcome: GradeOutcome): void {
+  /** Shows the outcome of some tests, without the points of the part. */
+  private showPartial(outcome: GradeOutcome): void {
     this.show(outcome);
-    this.next.replaceChildren('Only this test ran. Press ', element('strong', {}, 'Run'), ' to grade the whole part.');
+    const ran = outcome.result.tests.length === 1 ? 'this test' : 'these tests';
+    this.next.replaceChildren(`Only ${ran} ran. Press `, element('strong', {}, 'Run'), ' to grade the whole part.');
   }
 
   private show(outcome: GradeOutcome): void {
@@ -220,27 +221,18 @@ function elsewhereItem({ name, points }: ElsewhereTest): HTMLElement {
 }
 
 /** The instructions that are shown until there are results. */
-function introduction({ name, title, page }: Part): readonly HTMLElement[] {
-  const link = element('a', { href: `${page}.html`, target: '_blank' }, `${name}, ${title}`);
+function introduction({ name }: Part): readonly HTMLElement[] {
   return [
-    element('h2', {}, 'Write this part in your browser'),
     element(
       'p',
       {},
-      'Replace each ',
+      'Write this part: replace each ',
       element('code', {}, 'throw new NotImplemented'),
-      ' in the editor by your code. The tasks are on the page ',
-      link,
-      '.',
-    ),
-    element(
-      'p',
-      {},
-      'Press ',
+      ' by your code. ',
       element('strong', {}, 'Run'),
-      ' at any time, also now: it shows your points and the first task. It does the same as ',
+      ' grades all its tasks, as ',
       element('code', {}, `npx typekv grade ${name}`),
-      ' on the command line.',
+      ' does. The results appear here.',
     ),
   ];
 }

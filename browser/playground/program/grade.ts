@@ -31,7 +31,7 @@ import type {
  */
 export async function gradePart(
   pool: GradePool,
-  { part, test: only, assumed }: GradeRequest,
+  { part, tests: only, assumed }: GradeRequest,
   events: GradeEvents,
 ): Promise<GradeOutcome> {
   const begun = performance.now();

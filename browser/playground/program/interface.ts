@@ -17,8 +17,8 @@ export interface PlaygroundGrader {
 export interface GradeRequest {
   /** The name of the part: `lab2aa`. */
   readonly part: string;
-  /** The id of a test, to run only this one. */
-  readonly test: string | undefined;
+  /** The ids of the tests to run; `undefined` for all tests of the part. */
+  readonly tests: readonly string[] | undefined;
   /** The solution: `lab1/raw-api.ts` → text. */
   readonly solution: Files;
   /** The files of the reference solution for the parts that are listed in `assumed`. */

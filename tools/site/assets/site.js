@@ -86,10 +86,9 @@
   }
 
   function resultItem({ address, page, section, excerpt }, position) {
-    const item = element('li', '', '');
-    item.id = `result-${position}`;
-    item.setAttribute('role', 'option');
     const link = element('a', '', '');
+    link.id = `result-${position}`;
+    link.setAttribute('role', 'option');
     link.href = `${root}/${address}`;
     link.tabIndex = -1;
     link.append(
@@ -97,8 +96,7 @@
       element('span', 'result-page', section === page ? '' : page),
       element('span', 'result-text', excerpt),
     );
-    item.append(link);
-    return item;
+    return link;
   }
 
   const RESULTS_MAX = 8;
@@ -106,12 +104,9 @@
   async function search() {
     await loadIndex();
     const text = input.value.trim();
-    const found =
-      text === ''
-        ? []
-        : index.search(text, { prefix: true, fuzzy: 0.15, boost: { section: 3, page: 1.5 } }).slice(0, RESULTS_MAX);
+    const found = index.search(text, { boostDocument: (_id, _term, { weight }) => weight }).slice(0, RESULTS_MAX);
     results.replaceChildren(...found.map(resultItem));
-    if (text !== '' && found.length === 0) results.append(element('li', 'nothing', `No results for “${text}”.`));
+    if (text !== '' && found.length === 0) results.append(element('p', 'nothing', `No results for “${text}”.`));
     show(text !== '');
     select(found.length > 0 ? 0 : -1);
   }
@@ -135,7 +130,7 @@
   const KEYS = {
     ArrowDown: () => select(selected + 1),
     ArrowUp: () => select(selected - 1),
-    Enter: () => results.querySelectorAll('[role=option] a')[selected]?.click(),
+    Enter: () => results.querySelectorAll('[role=option]')[selected]?.click(),
     Escape: () => show(false),
   };
 

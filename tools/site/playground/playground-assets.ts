@@ -9,6 +9,7 @@ import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { typeFiles } from '#browser/build/type-files';
 import { renderDebugger } from '#cli/debug/html/page';
+import { pageFor } from '#cli/docs/edition-page';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
@@ -76,10 +77,12 @@ export function codeScripts(hasReference: boolean): readonly (readonly [path: st
   ];
 }
 
-/** The pages of the parts, for `next` and the hints. */
+/** The pages of the parts as students get them, without answers, for `next` and the hints. */
 function pages(): Readonly<Record<string, string>> {
   const names = [...new Set([...PARTS.map(({ page }) => `${page}.md`), 'debugging.md'])];
-  return Object.fromEntries(names.map((name) => [name, decodeText(readFileSync(join(PROJECT_ROOT, 'docs', name)))]));
+  const edition = { isCheckout: false, reference: new Set<string>() };
+  const read = (name: string): string => pageFor(edition, decodeText(readFileSync(join(PROJECT_ROOT, 'docs', name))));
+  return Object.fromEntries(names.map((name) => [name, read(name)]));
 }
 
 async function script(entryPoint: string): Promise<string> {

@@ -38,21 +38,22 @@ export function playgroundPage(sidebar: readonly SidebarGroup[]): string {
     page: PLAYGROUND_PAGE,
     title: 'Playground',
     head: `<meta http-equiv="Content-Security-Policy" content="${PLAYGROUND_POLICY}">
-<link rel="stylesheet" href="assets/playground/style.css">
 `,
+    styles: ['assets/playground/style.css'],
     content: `<div class="playground">
 ${pagesMenu(sidebar, PLAYGROUND_PAGE)}
 <main id="content">
 <h1>Playground</h1>
 <noscript><p>The playground needs JavaScript.</p></noscript>
-<div class="tools" id="tools">
+<div class="tools">
 <label for="part">Part</label> <select id="part"></select>
-<button type="button" id="run" class="main" title="Ctrl+Enter">Run</button>
+<button type="button" id="run" title="Grade the whole part (Ctrl+Enter)">Run</button>
 <button type="button" id="stop" hidden>Stop</button>
+<p id="saved" role="status"></p>
 </div>
 <div id="warnings" role="alert"></div>
-<p id="saved" role="status"></p>
 <div class="panes">
+<section id="task" aria-label="Task"></section>
 <section class="code" aria-label="Code">
 <div id="files" role="tablist" aria-label="Files"></div>
 <div id="editor"></div>
@@ -67,6 +68,7 @@ Press <strong>Run</strong> to grade the current code.</p>
 </main>
 </div>
 <script src="assets/playground/files.js"></script>
+<script src="assets/playground/tasks.js"></script>
 <script src="assets/playground/page.js"></script>`,
   });
 }

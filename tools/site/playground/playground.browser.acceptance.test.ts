@@ -12,24 +12,63 @@ import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { assetsWithoutTypes } from './playground-assets';
+import { accessibilityProblems, overflowOf } from './testing/page-checks';
 import { readPickedFolder, saveInFolder } from './testing/picked-folder';
 import { GRADED_TEST, PlaygroundSite, SOLUTION, paste } from './testing/playground-site';
 
 const MISTAKE = "throw new Error('a <b>mistake</b>');";
+
+/** An empty script in the place of the compiler, which takes long to load. A missing one is an error in the console. */
+const NO_TYPES = ['assets/playground/types.js', ''] as const;
 
 describeInBrowser('the playground', () => {
   let site: PlaygroundSite;
   let page: Page;
 
   beforeAll(async () => {
-    site = await PlaygroundSite.start(await assetsWithoutTypes(true));
+    site = await PlaygroundSite.start(new Map([...(await assetsWithoutTypes(true)), NO_TYPES]));
     page = await site.openTab();
   });
   afterAll(() => site.close());
 
-  test('before any run, the page says what to do, and a long line does not hide the starts of others', async () => {
-    const results = page.getByRole('region', { name: 'Results' });
-    expect(await results.getByRole('link', { name: 'lab1' }).getAttribute('href')).toBe('lab1.html');
+  test('the steps beside the editor lead to passing tests, and the next task follows, also after a reload', async () => {
+    const task = page.getByRole('region', { name: 'Task', exact: true });
+    const openFile = (): Promise<string | null> => page.getByRole('tab', { selected: true }).textContent();
+    expect(await task.getByRole('heading').first().textContent()).toMatch(/^Task 1/);
+    expect(await task.getByRole('link', { name: 'Read the lesson' }).getAttribute('href')).toBe('lab1.html');
+    expect(await openFile()).toBe('standalone-storage.ts');
+    expect(await page.locator('.cm-activeLine').textContent()).toContain('StandaloneStorage.constructor');
+
+    const stubOf = (name: string): string => `throw new NotImplemented('lab1: StandaloneStorage.${name}');`;
+    const written = readFileSync(join(PROJECT_ROOT, 'labs', 'lab1', 'standalone-storage.ts'), 'utf8')
+      .replace(/constructor\(engine[^}]*\}/, (await task.getByText(/^constructor\(/).textContent())!)
+      .replace(stubOf('start'), 'return this.engine.open();')
+      .replace(stubOf('write'), 'return this.engine.write(batch, { sync: true });')
+      .replace(stubOf('reader'), 'return this.engine.snapshot();');
+    await paste(page, 'standalone-storage.ts', written);
+    await task.getByRole('button', { name: 'Test this task' }).click();
+    await page.getByText(/^\d+ of \d+ points/).waitFor();
+    expect(await task.getByRole('heading').first().textContent()).toMatch(/^Task 2/);
+    expect(await openFile()).toBe('standalone-storage.ts');
+
+    await page.reload();
+    expect(await task.getByRole('heading').first().textContent()).toMatch(/^Task 2/);
+    expect(await openFile()).toBe('raw-api.ts');
+  });
+
+  test('with a failure on a phone, hints are closed, axe finds nothing serious, and the console is clean', async () => {
+    const size = page.viewportSize()!;
+    await page.setViewportSize({ width: 390, height: 664 });
+    await page.getByRole('button', { name: 'Test this task' }).click();
+    await page.getByText(/^0 of \d+ points/).waitFor();
+    expect(await page.locator('details[open]').count()).toBe(0);
+    expect(await overflowOf(page)).toBe(0);
+    expect(await accessibilityProblems(page)).toEqual([]);
+    expect(site.complaints).toEqual([]);
+    await page.setViewportSize(size);
+  });
+
+  test('a long line does not hide the starts of others', async () => {
     await paste(page, 'raw-api.ts', `first;\n${'long '.repeat(100)}`);
     const hidden = await page.locator('.cm-scroller').evaluate((scroller) => {
       const { scrollWidth, clientWidth } = scroller as unknown as Readonly<

@@ -68,6 +68,7 @@ async function answer(tab: Page, button: 'Continue' | 'Cancel', replaced: readon
 describeInBrowser('written code in the playground', () => {
   let site: PlaygroundSite;
   const openTab = (options: TabOptions = {}): Promise<Page> => site.openTab({ without: ['grader.js'], ...options });
+  const showRequests = (tab: Page): Promise<void> => tab.getByRole('tab', { name: 'raw-api.ts' }).click();
 
   beforeAll(async () => (site = await PlaygroundSite.start(await assetsWithoutTypes(false))));
   afterEach(() => site.reset());
@@ -75,6 +76,7 @@ describeInBrowser('written code in the playground', () => {
 
   test('a second tab shows each keystroke of the first one, and writes nothing back', async () => {
     const [active, passive] = await Promise.all([openTab(), openTab({ prepare: COUNT_WRITES })]);
+    await showRequests(passive);
     await paste(active, 'raw-api.ts', '\n');
     await active.keyboard.type(SENTENCE);
     await passive.getByText('open in another tab').waitFor();
@@ -89,6 +91,7 @@ describeInBrowser('written code in the playground', () => {
     await Promise.all([one.keyboard.type('the first tab'), other.keyboard.type('the second tab')]);
     await one.close();
     await other.reload();
+    await showRequests(other);
     await untilShown(other, 'the first tab');
     expect(await download(other)).toEqual({ [API]: '// the first tab', [STORAGE]: '// the second tab' });
   });
@@ -110,8 +113,7 @@ describeInBrowser('written code in the playground', () => {
     await tab.evaluate(`localStorage.setItem('typekv-playground/lab1/raw-api.ts', '// größer\\n{"text":1}');
       localStorage.setItem('typekv-playground/lab1/own.ts', '// my own file');`);
     await tab.reload();
-    await tab.getByRole('textbox', { name: 'Code' }).waitFor();
-    await tab.getByRole('tab', { name: 'raw-api.ts' }).click();
+    await showRequests(tab);
     expect(await codeIn(tab)).toBe('// größer\n{"text":1}');
     await paste(tab, 'raw-api.ts', '// newer');
     await tab.reload();
@@ -129,6 +131,7 @@ describeInBrowser('written code in the playground', () => {
     await paste(tab, 'standalone-storage.ts', '// another file');
     expect(await tab.getByText('Not saved').isVisible()).toBe(false);
     await tab.reload();
+    await showRequests(tab);
     await untilShown(tab, SENTENCE);
   });
 

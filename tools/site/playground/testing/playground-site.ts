@@ -10,7 +10,11 @@ import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM } from '#harness/report/testing/chromium';
 import { decodeText } from '#kit/decode-text';
 import { playgroundPage } from '#tools/site/playground/playground-page';
+import { tasksScript } from '#tools/site/playground/task-list';
 import { siteAssets } from '#tools/site/site-assets';
+
+import { readOurPages } from './our-pages';
+import { watchConsole } from './page-checks';
 
 /** The reference solution of lab1, by the names of its files. */
 export const SOLUTION: Readonly<Record<string, string>> = Object.fromEntries(
@@ -46,7 +50,7 @@ export interface TabOptions {
 
 /** A site that has only the playground, and a Chromium that opens it. */
 export class PlaygroundSite {
-  /** The messages of the exceptions that no page has caught. */
+  /** The exceptions that no page has caught, and the errors and warnings in the console. */
   readonly complaints: string[] = [];
 
   private constructor(
@@ -56,7 +60,8 @@ export class PlaygroundSite {
 
   static async start(assets: ReadonlyMap<string, string>): Promise<PlaygroundSite> {
     const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
-    writeSite(home, new Map([['playground.html', playgroundPage([])], ...siteAssets([]), ...assets]));
+    const tasks = tasksScript(await readOurPages());
+    writeSite(home, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets([]), ...assets]));
     // Use a small viewport, because the browser renders it faster.
     const browser = await chromium.launchPersistentContext(join(home, 'profile'), {
       ...CHROMIUM,
@@ -74,7 +79,7 @@ export class PlaygroundSite {
 
   async openTab({ isServed = false, without = [], prepare }: TabOptions = {}): Promise<Page> {
     const tab = await this.browser.newPage();
-    tab.on('pageerror', ({ message }) => this.complaints.push(message));
+    watchConsole(tab, this.complaints);
     for (const name of without) await tab.route(`**/${name}`, (route) => route.abort());
     if (prepare !== undefined) await tab.addInitScript(prepare);
     await tab.goto(isServed ? `${ADDRESS}playground.html` : pathToFileURL(join(this.home, 'playground.html')).href);

@@ -1,0 +1,51 @@
+import type { Files } from '#browser/playground/program/interface';
+
+/** A section `### Task …` of a part's page. */
+export interface Task {
+  /** The heading: `Task 1: the storage`. */
+  readonly title: string;
+  /** The address of the section in the site: `lab1.html#task-1-the-storage`. */
+  readonly address: string;
+  /** The text below the heading, rendered by the build of the site. */
+  readonly html: string;
+  /** The graded tests that can pass after this task, and that a browser can run. */
+  readonly tests: readonly { readonly id: string; readonly title: string }[];
+  /** The file in which the task begins: `lab1/raw-api.ts`. `undefined` if the task asks for no function. */
+  readonly path: string | undefined;
+  /** The stubs that the task names, by the argument of their `NotImplemented`: `lab1: rawPut`. */
+  readonly stubs: readonly string[];
+}
+
+export interface Tasks {
+  /** The tasks in the order of the page, by the name of the part. */
+  readonly byPart: Readonly<Record<string, readonly Task[]>>;
+  /** The steps to the first passing test of the course. */
+  readonly firstSteps: Pick<Task, 'title' | 'html'>;
+}
+
+/** What a student has done in a part. */
+export interface Work {
+  /** The ids of the tests that passed in their last run. */
+  readonly passed: ReadonlySet<string>;
+  readonly files: Files;
+  /** Whether the student has edited a file of the part. */
+  readonly hasBegun: boolean;
+}
+
+/** A task is done if its tests pass. A task without tests is done if the work has begun, and its stubs are replaced. */
+export function isDone(task: Task, { passed, files, hasBegun }: Work): boolean {
+  if (task.tests.length > 0) return task.tests.every(({ id }) => passed.has(id));
+  return hasBegun && Object.values(files).every((text) => lineOfStub(task, text) === undefined);
+}
+
+/** The position of the first task that is not done, or of the last task if all are done. */
+export function currentTask(tasks: readonly Task[], work: Work): number {
+  const open = tasks.findIndex((task) => !isDone(task, work));
+  return open < 0 ? tasks.length - 1 : open;
+}
+
+/** The 1-based line of the first stub of the task in a file; `undefined` if the file has none. */
+export function lineOfStub({ stubs }: Task, text: string): number | undefined {
+  const at = text.split('\n').findIndex((line) => stubs.some((stub) => line.includes(`NotImplemented('${stub}')`)));
+  return at < 0 ? undefined : at + 1;
+}

@@ -1,0 +1,105 @@
+/** Extracts the tasks that the playground shows beside its editor from the pages of the parts. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { Task, Tasks } from '#browser/playground/page/tasks/task';
+import { sourcesIn } from '#cli/debug/solution-files';
+import { outputPath } from '#cli/docs/output-path';
+import { testsOf } from '#grader/catalogue/suites';
+import { taskOf } from '#grader/next/task-order';
+import { PROJECT_ROOT } from '#grader/root';
+import { escapeMarkup } from '#harness/report/html/escape';
+import { decodeText } from '#kit/decode-text';
+import { PARTS, type Part } from '#kit/parts';
+import type { Document, Heading } from '#tools/site/document';
+import type { Token } from '#tools/site/markdown-types';
+import type { Library } from '#tools/site/read-documents';
+
+type Pages = Pick<Library, 'markdown' | 'published'>;
+
+/** A heading of a page, with the tokens up to the next heading. */
+interface Section extends Heading {
+  readonly tokens: readonly Token[];
+}
+
+/** A function of `labs/` that throws `NotImplemented`. */
+interface Stub {
+  readonly path: string;
+  /** The argument of `NotImplemented`: `lab1: StandaloneStorage.write`. */
+  readonly text: string;
+  /** The name by which a page mentions it: `write`. */
+  readonly name: string;
+}
+
+/** The script that gives the tasks to the playground, and its path in the site. */
+export function tasksScript(pages: Pages): readonly [path: string, text: string] {
+  return ['assets/playground/tasks.js', `globalThis.TYPEKV_TASKS = ${JSON.stringify(taskList(pages))};\n`];
+}
+
+export function taskList(pages: Pages): Tasks {
+  const stubs = Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs'))).flatMap(([path, source]) =>
+    [...source.matchAll(/NotImplemented\('([^']*?(\w+))'\)/g)].map(([, text, name]) => ({
+      path,
+      text: text!,
+      name: name!,
+    })),
+  );
+  const steps = sectionsOf(documentOf(pages, 'playground')).find(({ level }) => level === 2)!;
+  return {
+    byPart: Object.fromEntries(PARTS.map((part) => [part.name, tasksOf(part, pages, stubs)])),
+    firstSteps: { title: steps.text, html: render(steps, pages) },
+  };
+}
+
+function documentOf({ published }: Pages, page: string): Document {
+  return published.find(({ file }) => file === `docs/${page}.md`)!;
+}
+
+function sectionsOf({ tokens, headings }: Document): readonly Section[] {
+  const starts = tokens.flatMap(({ type }, i) => (type === 'heading_open' ? [i] : []));
+  // A heading has three tokens: its start, its text and its end.
+  return headings.map((heading, i) => ({ ...heading, tokens: tokens.slice(starts[i]! + 3, starts[i + 1]) }));
+}
+
+function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly Task[] {
+  const document = documentOf(pages, part.page);
+  const page = decodeText(readFileSync(join(PROJECT_ROOT, document.file)));
+  const stubs = allStubs.filter(({ path }) => path.startsWith(`${part.folder}/`));
+  const tests = testsOf(part).filter(({ kind }) => kind === 'simulated');
+  const tasks = sectionsOf(document)
+    .filter(({ level, text }) => level === 3 && text.startsWith('Task '))
+    .map((section, position) => ({
+      title: section.text,
+      address: `${outputPath(document.file)}#${section.anchor}`,
+      html: render(section, pages),
+      tests: tests.filter(({ id }) => taskOf(page, id) === position).map(({ id, title }) => ({ id, title })),
+      ...codeOf(section, stubs),
+    }));
+  // Parts may share a page. The tasks of a part then end with its last test, where those of the next part begin.
+  const endOf = (each: Part): number => Math.max(...testsOf(each).map(({ id }) => taskOf(page, id))) + 1;
+  const sharing = PARTS.filter((each) => each.page === part.page);
+  const before = sharing[sharing.indexOf(part) - 1];
+  return tasks.slice(before === undefined ? 0 : endOf(before), part === sharing.at(-1) ? undefined : endOf(part));
+}
+
+/** The stubs that a task names as inline code, and the first file of them that it names. */
+function codeOf({ tokens }: Section, stubs: readonly Stub[]): Pick<Task, 'path' | 'stubs'> {
+  const inline = tokens.flatMap(({ children }) => children ?? []);
+  const names = inline.filter(({ type }) => type === 'code_inline').map(({ content }) => content);
+  if (inline.some(({ content }) => /\bthe constructor\b/i.test(content))) names.push('constructor');
+  const named = names.flatMap((name) => stubs.filter((stub) => stub.name === name));
+  const [inNamedFile] = names.flatMap((name) => stubs.filter(({ path }) => path.endsWith(`/${name}`)));
+  return { path: (inNamedFile ?? named[0])?.path, stubs: [...new Set(named.map(({ text }) => text))] };
+}
+
+/** Renders a section. Its commands that grade are left out, because the playground has a button for them. */
+function render({ tokens }: Section, { markdown }: Pages): string {
+  const plain = tokens.map((token) => {
+    if (token.type !== 'fence') return token;
+    // Do not highlight the code: the playground's content security policy forbids inline styles.
+    const code = token.content.replace(/^\$ npx typekv grade .*\n/gm, '');
+    const content = code === '' ? '' : `<pre tabindex="0"><code>${escapeMarkup(code)}</code></pre>\n`;
+    return Object.assign(Object.create(token) as Token, { type: 'html_block', content });
+  });
+  return markdown.renderer.render(plain, markdown.options, {});
+}
