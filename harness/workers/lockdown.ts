@@ -25,6 +25,8 @@ export function lockDown(): void {
     // The worker has its own handlers for uncaught errors.
     errorTrapping: 'none',
     unhandledRejectionTrapping: 'none',
+    // `ses` removes built-ins that are newer than itself. Do not list them in the console each time a worker starts.
+    reporting: 'none',
     // The loader needs `eval` to compile a solution's files. A solution has no access to it.
     evalTaming: 'unsafe-eval',
   });

@@ -21,7 +21,10 @@ export interface SearchEntry {
 }
 
 /** A learner who searches for a term wants its lesson, before the places that only use it. */
-const WEIGHTS = { lesson: 2, contract: 1.5, optionalLab: 1.1, other: 1, repetition: 0.4 };
+const WEIGHTS = { lesson: 2.2, contract: 1.7, optionalLab: 1.1, other: 1, repetition: 0.4 };
+
+/** Of two parts that match equally well, the earlier one comes first. */
+const LATER_PART_FACTOR = 0.97;
 
 /** A longer bold text is an emphasized statement, not a term. */
 const TERM_WORDS_MAX = 3;
@@ -80,7 +83,8 @@ function openBodies(tokens: readonly Token[]): readonly (readonly Token[])[] {
 
 function boldTerms({ children }: Token): readonly string[] {
   const bold = (children ?? []).filter((_, i) => children![i - 1]?.type === 'strong_open');
-  return bold.map(({ content }) => content.toLowerCase()).filter((term) => term.split(' ').length <= TERM_WORDS_MAX);
+  const terms = bold.map(({ content }) => content.toLowerCase().replace(/\.$/, ''));
+  return terms.filter((term) => term.split(' ').length <= TERM_WORDS_MAX);
 }
 
 /** @param anchors those of the section and of all sections above it on its page */
@@ -90,7 +94,8 @@ function weightOf(file: string, anchors: readonly string[]): number {
   if (part === undefined) return WEIGHTS.other;
   if (anchors.includes('hints')) return WEIGHTS.repetition;
   if (part.optional === true) return WEIGHTS.optionalLab;
-  return anchors.includes('the-contract') ? WEIGHTS.contract : WEIGHTS.lesson;
+  const weight = anchors.includes('the-contract') ? WEIGHTS.contract : WEIGHTS.lesson;
+  return weight * LATER_PART_FACTOR ** PARTS.indexOf(part);
 }
 
 /** The options of the index. The page's script loads the index with the same options. */

@@ -67,6 +67,9 @@ describeInBrowser('the site', () => {
     }
     expect(found).toEqual(lessons);
     expect(await accessibilityProblems(page)).toEqual([]);
+    await page.getByRole('combobox').fill('zzzzqq');
+    await page.getByText('No results').waitFor();
+    expect(await accessibilityProblems(page)).toEqual([]);
     expect(complaints).toEqual([]);
   });
 });

@@ -99,6 +99,13 @@
     return link;
   }
 
+  function noResults(text) {
+    const item = element('p', 'nothing', `No results for “${text}”.`);
+    item.setAttribute('role', 'option');
+    item.setAttribute('aria-disabled', 'true');
+    return item;
+  }
+
   const RESULTS_MAX = 8;
 
   async function search() {
@@ -106,7 +113,7 @@
     const text = input.value.trim();
     const found = index.search(text, { boostDocument: (_id, _term, { weight }) => weight }).slice(0, RESULTS_MAX);
     results.replaceChildren(...found.map(resultItem));
-    if (text !== '' && found.length === 0) results.append(element('p', 'nothing', `No results for “${text}”.`));
+    if (text !== '' && found.length === 0) results.append(noResults(text));
     show(text !== '');
     select(found.length > 0 ? 0 : -1);
   }
@@ -118,19 +125,18 @@
   }
 
   function select(position) {
-    const items = [...results.querySelectorAll('[role=option]')];
+    const items = [...results.querySelectorAll('a')];
     selected = items.length === 0 ? -1 : (position + items.length) % items.length;
     items.forEach((item, i) => item.setAttribute('aria-selected', String(i === selected)));
-    if (selected >= 0) {
-      input.setAttribute('aria-activedescendant', items[selected].id);
-      items[selected].scrollIntoView({ block: 'nearest' });
-    }
+    if (selected < 0) return input.removeAttribute('aria-activedescendant');
+    input.setAttribute('aria-activedescendant', items[selected].id);
+    items[selected].scrollIntoView({ block: 'nearest' });
   }
 
   const KEYS = {
     ArrowDown: () => select(selected + 1),
     ArrowUp: () => select(selected - 1),
-    Enter: () => results.querySelectorAll('[role=option]')[selected]?.click(),
+    Enter: () => results.querySelectorAll('a')[selected]?.click(),
     Escape: () => show(false),
   };
 

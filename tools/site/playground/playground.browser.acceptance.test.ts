@@ -43,6 +43,7 @@ describeInBrowser('the playground', () => {
     const written = readFileSync(join(PROJECT_ROOT, 'labs', 'lab1', 'standalone-storage.ts'), 'utf8')
       .replace(/constructor\(engine[^}]*\}/, (await task.getByText(/^constructor\(/).textContent())!)
       .replace(stubOf('start'), 'return this.engine.open();')
+      .replace(stubOf('stop'), 'return this.engine.close();')
       .replace(stubOf('write'), 'return this.engine.write(batch, { sync: true });')
       .replace(stubOf('reader'), 'return this.engine.snapshot();');
     await paste(page, 'standalone-storage.ts', written);

@@ -10,12 +10,11 @@ let tasks: Tasks['byPart'];
 beforeAll(async () => (tasks = taskList(await readOurPages()).byPart));
 
 test.each(PARTS.map((part) => [part.name, part] as const))(
-  'each test of %s that a browser can run belongs to one of its tasks, and a task has a file to open',
+  'each test of %s that a browser can run belongs to one of its tasks',
   (name, part) => {
     const simulated = testsOf(part).filter(({ kind }) => kind === 'simulated');
     const listed = tasks[name]!.flatMap(({ tests }) => tests);
     expect(listed.map(({ id }) => id).sort()).toEqual(simulated.map(({ id }) => id).sort());
-    expect(tasks[name]!.some(({ path }) => path?.startsWith(`${part.folder}/`))).toBe(true);
   },
 );
 

@@ -28,7 +28,7 @@ export class TaskPane {
   private readonly runButton = button('Test this task', { class: 'main' }, () =>
     this.options.run(this.task.tests.map(({ id }) => id)),
   );
-  private readonly openButton = button('', {}, () => this.options.open(this.task));
+  private readonly openButton = button('Open its file', {}, () => this.options.open(this.task));
 
   constructor(
     host: HTMLElement,
@@ -65,7 +65,7 @@ export class TaskPane {
     this.current = current;
     if (!hasAdvanced) return this.showProgress();
     this.show(current);
-    this.news.textContent = `✓ ${before.title} is done. This is your next task.`;
+    this.news.textContent = `✓ You have done “${before.title}”.`;
   }
 
   private choose(position: number): void {
@@ -83,7 +83,6 @@ export class TaskPane {
     for (const link of this.text.querySelectorAll('a')) link.target = '_blank';
     this.runButton.hidden = tests.length === 0;
     this.openButton.hidden = path === undefined;
-    this.openButton.textContent = `Open ${path?.split('/').at(-1) ?? ''}`;
     this.scrolled.scrollTop = 0;
     this.showProgress();
   }
@@ -114,7 +113,7 @@ function rendered(html: string): HTMLElement {
 }
 
 function testList({ tests }: Task, { passed }: Work): readonly HTMLElement[] {
-  if (tests.length === 0) return [element('p', {}, 'This task has no tests of its own. Then choose the next task.')];
+  if (tests.length === 0) return [element('p', {}, 'This task has no tests of its own. When you have done it, choose the next one.')];
   const items = tests.map(({ id, title }) => {
     const [label, mark] = passed.has(id) ? ['passed', '✓'] : ['not passed', '○'];
     return element('li', { title: id }, element('span', { role: 'img', 'aria-label': label }, mark), title);

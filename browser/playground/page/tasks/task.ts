@@ -10,7 +10,7 @@ export interface Task {
   readonly html: string;
   /** The graded tests that can pass after this task, and that a browser can run. */
   readonly tests: readonly { readonly id: string; readonly title: string }[];
-  /** The file in which the task begins: `lab1/raw-api.ts`. `undefined` if the task asks for no function. */
+  /** The file in which the task begins: `lab1/raw-api.ts`. `undefined` if the task names no file and no function. */
   readonly path: string | undefined;
   /** The stubs that the task names, by the argument of their `NotImplemented`: `lab1: rawPut`. */
   readonly stubs: readonly string[];
