@@ -15,6 +15,24 @@ import { CHECK_AGAIN, typeSupport } from './type-support';
  */
 const FROM_OUTSIDE = Annotation.define<true>();
 
+/**
+ * Handles typing over a selection of several lines. Chromium would join the lines with an inline style, which the
+ * page's content security policy reports as an error.
+ */
+const TYPE_OVER_LINES = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, view) {
+    const { state } = view;
+    const { from, to } = state.selection.main;
+    if (inputType !== 'insertText' || data === null || to <= state.doc.lineAt(from).to) return false;
+    const insert = (): Transaction =>
+      state.update(state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+    // The input handlers come first: a typed bracket encloses the selection.
+    const isHandled = state.facet(EditorView.inputHandler).some((handle) => handle(view, from, to, data, insert));
+    if (!isHandled) view.dispatch(insert());
+    return true;
+  },
+});
+
 export interface EditorOptions {
   /** Called after each edit of the user. */
   readonly edited: (path: string, text: string) => void;
@@ -43,6 +61,7 @@ export class Editor {
     this.extensions = [
       keymap.of([{ key: 'Mod-Enter', run: () => (run(), true) }, indentWithTab]),
       basicSetup,
+      TYPE_OVER_LINES,
       EditorView.lineWrapping,
       javascript({ typescript: true }),
       typeSupport({ checker: () => this.types, path: () => this.path }),
