@@ -69,7 +69,10 @@ describe('a site', () => {
   });
 
   test('has a search index of all sections, as a script', async () => {
-    project = new SmallProject({ 'docs/index.md': '# Home\n\nWords.\n\n## Deep\n\nA rare `wombat`.\n\n::: hint\nkoala\n:::\n\n::: answer\nnumbat\n:::\n' });
+    project = new SmallProject({
+      'docs/index.md':
+        '# Home\n\nWords.\n\n## Deep\n\nA rare `wombat`.\n\n::: hint\nkoala\n:::\n\n::: answer\nnumbat\n:::\n',
+    });
     await project.build(['docs/index.md']);
     const index = page('assets/search-index.js');
     expect(index).toMatch(/^window\.TYPEKV_SEARCH = /);

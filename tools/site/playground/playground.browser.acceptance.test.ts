@@ -31,7 +31,7 @@ describeInBrowser('the playground', () => {
   });
   afterAll(() => site.close());
 
-  test('the steps beside the editor lead to passing tests, and the next task follows, also after a reload', async () => {
+  test('the first steps lead to passing tests, and the next task follows, also after a reload', async () => {
     const task = page.getByRole('region', { name: 'Task', exact: true });
     const openFile = (): Promise<string | null> => page.getByRole('tab', { selected: true }).textContent();
     expect(await task.getByRole('heading').first().textContent()).toMatch(/^Task 1/);

@@ -113,7 +113,8 @@ function rendered(html: string): HTMLElement {
 }
 
 function testList({ tests }: Task, { passed }: Work): readonly HTMLElement[] {
-  if (tests.length === 0) return [element('p', {}, 'This task has no tests of its own. When you have done it, choose the next one.')];
+  if (tests.length === 0)
+    return [element('p', {}, 'This task has no tests of its own. When you have done it, choose the next one.')];
   const items = tests.map(({ id, title }) => {
     const [label, mark] = passed.has(id) ? ['passed', '✓'] : ['not passed', '○'];
     return element('li', { title: id }, element('span', { role: 'img', 'aria-label': label }, mark), title);
