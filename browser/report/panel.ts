@@ -58,9 +58,9 @@ export class Panel {
     return element(
       'div',
       { class: 'step' },
-      button('← Back', { 'aria-label': 'The previous event' }, go(-1)),
+      button('← Back', { 'aria-label': 'Back to the previous event' }, go(-1)),
       element('span', { class: 'time' }, `event ${index + 1} of ${this.view.events.length}`),
-      button('Next →', { 'aria-label': 'The next event' }, go(1)),
+      button('Next →', { 'aria-label': 'Next event' }, go(1)),
     );
   }
 

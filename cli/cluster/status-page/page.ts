@@ -111,7 +111,8 @@ h2 { margin-bottom: 3px; font-size: 16px; font-weight: 650; }
 
 #keys { display: flex; flex-wrap: wrap; align-items: baseline; justify-content: space-between; gap: 0 16px; }
 #map, #region { width: 100%; }
-.legend { display: flex; flex-wrap: wrap; gap: 2px 16px; margin-bottom: 3px; color: var(--muted); font-size: 14px; }
+.legend { display: flex; flex-wrap: wrap; gap: 2px 16px; margin-bottom: 3px;
+  color: var(--muted); font-size: 14px; }
 .legend .cell { --store: var(--append); display: inline-block; width: 22px; height: 12px; margin-right: 3px;
   vertical-align: -1px; }
 #map { display: flex; padding: 6px 10px; border: 1px solid var(--line); border-radius: 8px; background: var(--surface); }

@@ -179,7 +179,8 @@ tr.current td { background: var(--accent-soft); }
 .details dd { margin: 0; }
 .illegal { color: var(--bad); font-weight: 600; }
 .around { list-style: none; margin: 0; padding: 0; }
-.around button { display: grid; grid-template-columns: 60px 66px minmax(0, 1fr); gap: 6px; width: 100%; padding: 2px 4px;
+.around button { display: grid; grid-template-columns: 60px 66px minmax(0, 1fr); gap: 6px;
+  width: 100%; padding: 2px 4px;
   border: 0; border-radius: 4px; background: none;
   font-size: 12px; text-align: left; }
 .around button:hover { background: var(--page); }
