@@ -58,6 +58,7 @@ describeInBrowser('the figures', () => {
   test.each(SCENES)('$name runs', async ({ name, recordings }) => {
     const figure = page.locator(`[data-simulation="${name}"]`);
     await figure.getByText('Run it').click();
+    await figure.getByText('Faster').click({ force: true, clickCount: 2 });
     await figure.locator('svg .outcome').waitFor({ state: 'attached' });
     // Some scenes send no message until the reader presses a button.
     const first = figure.locator(`[data-id="${recordings[0].presses[0]?.button ?? 'faster'}"]`);

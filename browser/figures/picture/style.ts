@@ -32,7 +32,7 @@ export const PICTURE_STYLE = `
 .moving-picture .append { stroke: light-dark(#2f6fdb, #6ea4ff); }
 .moving-picture .vote { stroke: light-dark(#c77800, #f0a83c); }
 .moving-picture .heartbeat { stroke: light-dark(#a3adba, #5f6b7c); }
-.moving-picture .snapshot { stroke: light-dark(#8447c6, #b78cf0); }
+.moving-picture .snapshot { stroke: light-dark(#8447c6, #b78cf0); stroke-width: 2.5; }
 .moving-picture .operations { stroke: light-dark(#16806f, #4cc4ae); }
 .moving-picture .other { stroke: light-dark(#b0447c, #ee88b8); }
 .moving-picture .head.append { fill: light-dark(#2f6fdb, #6ea4ff); }

@@ -11,13 +11,15 @@ import { writeSteadily } from './steady-writer';
 import { until } from './steps';
 
 const PAUSE_MS = 140;
+/** The picture waits this long for the followers to learn of the removal. */
+const SETTLE_MS = 60;
 const REGION = 1;
 
 export const members: Scene = {
   name: 'members',
   title: 'Four stores. Three have a copy of the data. One copy moves to the fourth store, while a client writes.',
   speed: 150,
-  spanMs: 500,
+  spanMs: 350,
   network: { latencyMin: 6_000, latencyMax: 18_000 },
   recordings: [{ label: 'Move a copy', presses: [{ atMs: 1_000, button: 'move' }] }],
   region: 1,
@@ -78,6 +80,7 @@ function offerMove(stage: Stage, group: StoreGroup): void {
     );
     await until(stage, () => (group.stores[target - 1]!.service?.store.peer(REGION)?.status().applied ?? 0) > 0);
     past = `Store ${target} was added and got the data in a snapshot. Store ${source} was removed after the addition. `;
+    await stage.context.simulation.sleep(SETTLE_MS);
     stage.hold();
   };
   stage.offer({

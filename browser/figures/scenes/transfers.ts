@@ -13,7 +13,7 @@ const THINKING_MS = 40;
 export interface Bank {
   readonly cluster: TransactionCluster;
   readonly clients: readonly [TransactionSession, TransactionSession];
-  /** The committed balances, in words: `a = 90 and b = 110`. */
+  /** The committed balances, in words: `a=90 and b=110`. */
   readonly balances: () => string;
 }
 
@@ -36,7 +36,7 @@ export async function startBank(stage: Stage, lockTtlMs: number): Promise<Bank> 
     );
   const balances = (): string =>
     Object.entries(versions())
-      .map(([key, boxes]) => `${key} = ${newestValue(boxes)}`)
+      .map(([key, boxes]) => `${key}=${newestValue(boxes)}`)
       .join(' and ');
   stage.show(VERSIONS_TITLE, versions);
   const clients = [
