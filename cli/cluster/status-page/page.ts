@@ -115,7 +115,8 @@ h2 { margin-bottom: 3px; font-size: 16px; font-weight: 650; }
   color: var(--muted); font-size: 14px; }
 .legend .cell { --store: var(--append); display: inline-block; width: 22px; height: 12px; margin-right: 3px;
   vertical-align: -1px; }
-#map { display: flex; padding: 6px 10px; border: 1px solid var(--line); border-radius: 8px; background: var(--surface); }
+#map { display: flex; padding: 6px 10px; border: 1px solid var(--line); border-radius: 8px;
+  background: var(--surface); }
 #rows { flex: none; padding-right: 10px; color: var(--muted); font-size: 14px; line-height: var(--row);
   white-space: nowrap; }
 #rows div { height: var(--row); margin-top: 3px; }
