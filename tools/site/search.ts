@@ -37,22 +37,24 @@ const TERM_WORDS_MAX = 3;
  */
 export function searchEntries(documents: readonly Document[]): SearchEntry[] {
   const known = new Set<string>();
-  return documents.flatMap(sectionsOf).map(({ bold, ...section }, id) => {
+  return documents.flatMap(sectionsOf).map(({ subjects, bold, ...section }, id) => {
     // Pages write a term in bold where they explain it. Only the first explanation counts.
     const terms = bold.filter((term) => !known.has(term));
     for (const term of terms) known.add(term);
-    return { id, ...section, terms: terms.join(' ') };
+    return { id, ...section, terms: [...subjects, ...terms].join(' ') };
   });
 }
 
 interface Section extends Omit<SearchEntry, 'id' | 'terms'> {
+  /** For the first section of a lab's page, the titles of its parts. */
+  readonly subjects: readonly string[];
   /** The bold terms, in lower case. Empty unless the section belongs to a lab. */
   readonly bold: readonly string[];
 }
 
 function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
   const bodies = openBodies(tokens);
-  const isLab = PARTS.some(({ page }) => file === `docs/${page}.md`);
+  const parts = PARTS.filter(({ page }) => file === `docs/${page}.md`);
   return headings.map(({ text, anchor, level }, i) => {
     const body = bodies[i]!;
     const above = headings.slice(0, i + 1).map((heading) => heading.anchor);
@@ -62,7 +64,8 @@ function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
       page: title,
       section: text,
       text: texts.join(' ').replace(/\s+/g, ' '),
-      bold: isLab ? body.flatMap(boldTerms) : [],
+      subjects: level === 1 ? parts.map((part) => part.title) : [],
+      bold: parts.length > 0 ? body.flatMap(boldTerms) : [],
       weight: weightOf(file, above),
     };
   });

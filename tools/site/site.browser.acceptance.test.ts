@@ -55,7 +55,13 @@ describeInBrowser('the site', () => {
   });
 
   test('the first result of a search is in the lesson that teaches the term', async () => {
-    const lessons = { linearizable: 'lab1', election: 'lab2a', split: 'lab3b', prewrite: 'lab4b', lease: 'lab5b' };
+    const lessons = {
+      linearizable: 'lab1',
+      election: 'lab2a',
+      split: 'lab3b',
+      'two-phase commit': 'lab4b',
+      lease: 'lab5b',
+    };
     await open('course.html');
     const found: Record<string, string | undefined> = {};
     for (const term of Object.keys(lessons)) {
