@@ -34,3 +34,8 @@ test('no task has an open hint, an inline style, or a command that a button repl
   const texts = Object.values(tasks).flatMap((ofPart) => ofPart.map(({ html }) => html));
   expect(texts.filter((html) => /<details[^>]* open| style="|\$ npx typekv grade /.test(html))).toEqual([]);
 });
+
+test('a task that opens a file has a stub to begin at, also if it names only the file', () => {
+  const withFile = Object.values(tasks).flatMap((ofPart) => ofPart.filter(({ path }) => path !== undefined));
+  expect(withFile.filter(({ stubs }) => stubs.length === 0).map(({ address }) => address)).toEqual([]);
+});

@@ -27,8 +27,6 @@ interface Stub {
   readonly path: string;
   /** The argument of `NotImplemented`: `lab1: StandaloneStorage.write`. */
   readonly text: string;
-  /** The name by which a page mentions it: `write`. */
-  readonly name: string;
 }
 
 /** The script that gives the tasks to the playground, and its path in the site. */
@@ -38,11 +36,7 @@ export function tasksScript(pages: Pages): readonly [path: string, text: string]
 
 export function taskList(pages: Pages): Tasks {
   const stubs = Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs'))).flatMap(([path, source]) =>
-    [...source.matchAll(/NotImplemented\('([^']*?(\w+))'\)/g)].map(([, text, name]) => ({
-      path,
-      text: text!,
-      name: name!,
-    })),
+    [...source.matchAll(/NotImplemented\('([^']*)'\)/g)].map(([, text]) => ({ path, text: text! })),
   );
   const steps = sectionsOf(documentOf(pages, 'playground')).find(({ level }) => level === 2)!;
   return {
@@ -82,14 +76,18 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
   return tasks.slice(before === undefined ? 0 : endOf(before), part === sharing.at(-1) ? undefined : endOf(part));
 }
 
-/** The stubs that a task names as inline code, and the first file of them that it names. */
+/**
+ * The file in which a task begins, and the stubs that it names as inline code, by their function or their class. A task
+ * that names only a file asks for all of it.
+ */
 function codeOf({ tokens }: Section, stubs: readonly Stub[]): Pick<Task, 'path' | 'stubs'> {
   const inline = tokens.flatMap(({ children }) => children ?? []);
   const names = inline.filter(({ type }) => type === 'code_inline').map(({ content }) => content);
   if (inline.some(({ content }) => /\bthe constructor\b/i.test(content))) names.push('constructor');
-  const named = names.flatMap((name) => stubs.filter((stub) => stub.name === name));
-  const [inNamedFile] = names.flatMap((name) => stubs.filter(({ path }) => path.endsWith(`/${name}`)));
-  return { path: (inNamedFile ?? named[0])?.path, stubs: [...new Set(named.map(({ text }) => text))] };
+  const named = names.flatMap((name) => stubs.filter(({ text }) => text.split(/[ .]/).includes(name)));
+  const inFiles = names.flatMap((name) => stubs.filter(({ path }) => path.endsWith(`/${name}`)));
+  const texts = (named.length > 0 ? named : inFiles).map(({ text }) => text);
+  return { path: (inFiles[0] ?? named[0])?.path, stubs: [...new Set(texts)] };
 }
 
 /** Renders a section. Its commands that grade are left out, because the playground has a button for them. */
