@@ -153,8 +153,8 @@ class FigureTimeline {
     const goal = isDown ? end.bandTop : end.bandTop + BAND_HEIGHT;
     // The arrival time of a message in flight is unknown, so its line ends halfway until it arrives.
     const travelled = endAt === undefined ? (begin + goal) / 2 : goal;
-    // A lost message ends in the gap beside its sender, because another store's lane would cover its cross.
-    const reach = isLost ? begin + ((isDown ? 1 : -1) * (LANE_HEIGHT - BAND_HEIGHT)) / 2 : travelled;
+    // A lost message ends in the gap before its receiver, because another store's lane would cover its cross.
+    const reach = isLost ? goal - ((isDown ? 1 : -1) * (LANE_HEIGHT - BAND_HEIGHT)) / 2 : travelled;
     const [left, right] = [this.x(sentAt), this.x(endAt ?? this.picture.now)];
     if (right < GUTTER) return '';
     const line =

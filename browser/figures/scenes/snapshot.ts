@@ -89,7 +89,8 @@ function lastIndexOn({ service }: KvStore): number {
 
 function hasCaughtUp({ store, lastIndex, missedIndex = Infinity, snapshotIndex }: Absence): boolean {
   const now = lastIndexOn(store);
-  return now > lastIndex && now >= Math.min(missedIndex, snapshotIndex ?? Infinity);
+  // After a snapshot, wait for more entries, so that the picture shows how the log continues.
+  return now > lastIndex && now >= (snapshotIndex === undefined ? missedIndex : snapshotIndex + 3);
 }
 
 function describe(group: StoreGroup, absence: Absence | undefined): string {
