@@ -27,9 +27,13 @@ export function timelineLegend({ spans, flights, calls }: MovingPicture): Legend
   const roles = new Set([...spans.values()].flat().map(({ role }) => role));
   for (const role of ROLES) if (roles.has(role)) legend.set(role, swatch(role));
   if (calls.size > 0) legend.set('client waits', '<rect class="call" y="3" width="16" height="7" rx="2"/>');
+  if ([...calls.values()].some(({ outcome }) => outcome === 'refused' || outcome === 'unknown'))
+    legend.set('call failed', '<rect class="call refused" y="3" width="16" height="7" rx="2"/>');
   const families = new Set([...flights.values()].map(({ family }) => classOfFamily(family)));
   for (const [family, meaning] of Object.entries(MESSAGES))
     if (families.has(family)) legend.set(meaning, `<path class="sample ${family}" d="M1 11L15 1"/>`);
+  if ([...flights.values()].some(({ endAt }) => endAt === undefined))
+    legend.set('in flight', '<circle class="head heartbeat" cx="8" cy="6" r="4"/>');
   if ([...flights.values()].some(({ isLost }) => isLost))
     legend.set('lost message', '<path class="lost" d="M5 3l6 6m0-6l-6 6"/>');
   return legend;

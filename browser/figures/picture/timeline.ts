@@ -60,9 +60,9 @@ class FigureTimeline {
     const { spans, flights } = this.picture;
     return [
       ...this.axis(),
+      ...this.presses(),
       ...[...flights.values()].map((flight) => this.flight(flight)),
       ...this.lanes.flatMap((lane) => (spans.get(lane.actor) ?? []).map((span) => this.role(lane, span))),
-      ...this.presses(),
       ...this.lanes.map((lane) => this.calls(lane)),
       // Draw the names last, so that they cover everything that is older than the visible time span.
       ...this.lanes.map((lane) => this.name(lane)),
@@ -178,7 +178,11 @@ export function drawMarker(number: number, x: number, y: number): string {
 
 /** The texts that describe a call, longest first: `put x=1 → ok`, `put x=1`, `x=1`. */
 function textsOf({ what, outcome, result }: Call): readonly string[] {
-  const told = what.replaceAll('"', '').replace(/ \(transaction \d+\)/, '');
+  const told = what
+    .replaceAll('"', '')
+    .replace(/ \(transaction \d+\)/, '')
+    .replace(/ peer \d+ on (store \d+) .*/, ' $1')
+    .replace(/^split region \d+ (at \S+) .*/, 'split $1');
   const whole = outcome === '' ? told : `${told} → ${shortResult(outcome, result)}`;
   return [whole, whole.replace(/^get /, ''), told, told.replace(/^put /, '')];
 }

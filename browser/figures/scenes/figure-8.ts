@@ -4,14 +4,12 @@ import { bytesOf } from '#kit/bytes';
 import type { Entry } from '#kit/wire/raft';
 
 import { logsOfNodes } from './raft-log';
-import { type Step, offerSteps, until } from './steps';
+import { SLOW_CLOCK_PPM, type Step, offerSteps, until } from './steps';
 import { textOf } from './text-of';
 
 const SETTLE_MS = 60;
 /** The index of the entry `old`. It follows the empty entry of the first leader. */
 const OLD_INDEX = 2;
-/** The clock drift of stores that must not start an election: their clocks run at a tenth of the normal speed. */
-const SLOW_CLOCK_PPM = -900_000;
 /**
  * How long store 5 is the only store that starts elections, after it has returned. It is long enough for two elections.
  */
@@ -57,10 +55,26 @@ function showOldEntry(stage: Stage, group: SimulatedRaftGroup): void {
   const holders = (): readonly RaftStore[] =>
     group.stores.filter(({ id }) => entriesOf(group, id).some(({ data }) => textOf(data) === 'old'));
   let copiesMax = 0;
-  stage.context.simulation.invariant(() => void (copiesMax = Math.max(copiesMax, holders().length)));
+  /** The stores that had the entry when it had the most copies. */
+  let earlier: readonly RaftStore[] = [];
+  stage.context.simulation.invariant(() => {
+    if (holders().length > copiesMax) [earlier, copiesMax] = [holders(), holders().length];
+  });
   const isGone = (): boolean => copiesMax > 0 && holders().length === 0;
-  const gone: Box = { column: OLD_INDEX, text: 'old', color: 9, state: 'wrong', meaning: 'replaced' };
-  stage.show('Logs, by index', () => ({ ...logsOfNodes(group), replaced: isGone() ? [gone] : [] }));
+  const gone: Box = {
+    column: Number.MAX_SAFE_INTEGER,
+    heading: `index ${OLD_INDEX} after (c)`,
+    text: 'old',
+    color: 9,
+    state: 'wrong',
+    meaning: 'replaced since',
+  };
+  stage.show('Logs, by index', () => {
+    const logs = { ...logsOfNodes(group) };
+    for (const { actor } of earlier.filter((store) => !holders().includes(store)))
+      logs[actor] = [...logs[actor]!, gone];
+    return logs;
+  });
   stage.tell(() => {
     const copies = holders().length;
     if (copiesMax === 0) return 'No store has the entry “old” yet.';

@@ -5,7 +5,7 @@ import { OrderClient, additionOf, removalOf } from '#grader/scenarios/regions/re
 import { modelScheduler } from '#harness/scenario/scheduler/model-scheduler';
 import { StoreGroup } from '#harness/scenario/store/store-group';
 
-import { REGIONS_CONFIG, isReport } from './regions-config';
+import { REGIONS_CONFIG } from './regions-config';
 import { logsOf } from './replicated-log';
 import { writeSteadily } from './steady-writer';
 import { until } from './steps';
@@ -23,7 +23,7 @@ export const members: Scene = {
   network: { latencyMin: 6_000, latencyMax: 18_000 },
   recordings: [{ label: 'Move a copy', presses: [{ atMs: 1_000, button: 'move' }] }],
   region: 1,
-  omits: isReport,
+  omits: ({ from, to }) => from === 'scheduler' || to === 'scheduler',
   async run(stage) {
     const { context } = stage;
     const scheduler = modelScheduler(context, () => group);

@@ -1,7 +1,7 @@
 import type { Box } from '#browser/figures/scene';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 import { decodeCommand } from '#kit/store/command';
-import type { Entry } from '#kit/wire/raft';
+import { ConfChangeType, type Entry } from '#kit/wire/raft';
 import { AdminCmdType } from '#kit/wire/raft-command';
 
 import { logBoxes } from './log-boxes';
@@ -19,7 +19,6 @@ export function logsOf({ stores }: StoreGroup, regionId = 1): Readonly<Record<st
 
 const ADMIN: Readonly<Partial<Record<AdminCmdType, string>>> = {
   [AdminCmdType.CompactLog]: 'compact',
-  [AdminCmdType.ChangePeer]: 'members',
   [AdminCmdType.Split]: 'split',
 };
 
@@ -27,6 +26,9 @@ const ADMIN: Readonly<Partial<Record<AdminCmdType, string>>> = {
 function describeEntry({ data }: Entry): string {
   if (data.length === 0) return '–';
   const { requests, adminRequest } = decodeCommand(data);
+  const change = adminRequest?.changePeer;
+  if (change !== undefined)
+    return `${change.changeType === ConfChangeType.AddNode ? 'add' : 'remove'} ${change.peer?.storeId}`;
   if (adminRequest !== undefined) return ADMIN[adminRequest.cmdType] ?? 'admin';
   return requests
     .map(({ put, delete: remove }) => {

@@ -4,7 +4,7 @@ import { MessageType } from '#kit/wire/raft';
 
 import { logsOf } from './replicated-log';
 import { writeSteadily } from './steady-writer';
-import { holdWhen } from './steps';
+import { SLOW_CLOCK_PPM, holdWhen } from './steps';
 
 const PAUSE_MS = 60;
 
@@ -26,6 +26,7 @@ export const snapshot: Scene = {
   speed: 140,
   spanMs: 1_000,
   network: { latencyMin: 6_000, latencyMax: 18_000 },
+  omits: ({ type }) => type.startsWith('heartbeat') || type === 'append response',
   recordings: [
     {
       label: 'Cut a follower off for long',
@@ -66,6 +67,8 @@ export const snapshot: Scene = {
         const follower = group.stores.find((store) => store !== group.leader() && store.isUp);
         if (follower === undefined) return;
         stage.cutOff(follower);
+        // Slow its clock down, so that it starts no election, which would distract from the snapshot.
+        follower.clock.set(0, SLOW_CLOCK_PPM);
         absence = { store: follower, lastIndex: lastIndexOn(follower) };
       },
     });
@@ -74,6 +77,7 @@ export const snapshot: Scene = {
       label: () => 'Connect all',
       press() {
         for (const store of group.stores) stage.connect(store);
+        absence?.store.clock.set(0, 0);
         if (absence !== undefined) absence.missedIndex ??= Math.max(...group.stores.map(lastIndexOn));
       },
     });
@@ -90,7 +94,7 @@ function lastIndexOn({ service }: KvStore): number {
 function hasCaughtUp({ store, lastIndex, missedIndex = Infinity, snapshotIndex }: Absence): boolean {
   const now = lastIndexOn(store);
   // After a snapshot, wait for more entries, so that the picture shows how the log continues.
-  return now > lastIndex && now >= (snapshotIndex === undefined ? missedIndex : snapshotIndex + 3);
+  return now > lastIndex && now >= (snapshotIndex === undefined ? missedIndex : snapshotIndex + 2);
 }
 
 function describe(group: StoreGroup, absence: Absence | undefined): string {
@@ -100,7 +104,7 @@ function describe(group: StoreGroup, absence: Absence | undefined): string {
   const past = `Store ${absence.store.id} was cut off when its log ended at index ${absence.lastIndex}.`;
   if (absence.snapshotIndex !== undefined)
     return (
-      `${past} The leader discarded the next entries, ` +
+      `${past} The leader discarded the next entries (“compact”), ` +
       `so it sent a snapshot of the data at index ${absence.snapshotIndex}.`
     );
   if (!hasCaughtUp(absence)) return `${past} ${leader}`;

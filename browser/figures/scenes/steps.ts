@@ -1,6 +1,9 @@
 import type { Stage } from '#browser/figures/scene';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
+/** The clock drift of stores that must not start an election: their clocks run at a tenth of the normal speed. */
+export const SLOW_CLOCK_PPM = -900_000;
+
 export interface Step {
   /** The text of the button that runs this step. */
   readonly label: () => string;

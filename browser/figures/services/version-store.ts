@@ -57,17 +57,25 @@ export class VersionStore {
   }
 
   async prewrite(client: SimulatedClient, writes: Writes): Promise<void> {
-    await request(client, this.node, { what: `lock at ${writes.start}`, method: 'prewrite', argument: writes });
+    await request(client, this.node, {
+      what: `lock${keyOf(writes)} at ${writes.start}`,
+      method: 'prewrite',
+      argument: writes,
+    });
   }
 
   async commit(client: SimulatedClient, writes: Writes, at: bigint): Promise<void> {
-    await request(client, this.node, { what: `commit at ${at}`, method: 'commit', argument: { ...writes, at } });
+    await request(client, this.node, {
+      what: `commit${keyOf(writes)} at ${at}`,
+      method: 'commit',
+      argument: { ...writes, at },
+    });
   }
 
   /** The changes after the first values that the feed has not returned yet. */
   async changes(client: SimulatedClient): Promise<RegionChanges> {
     const print = ({ resolved }: RegionChanges): string => `resolved ${resolved}`;
-    return (await request(client, this.node, { what: 'next', method: 'changes', argument: undefined, print }))!;
+    return (await request(client, this.node, { what: 'poll', method: 'changes', argument: undefined, print }))!;
   }
 
   private async boot({ engine }: NodeInterfaces, code: ModuleScope): Promise<VersionService> {
@@ -121,6 +129,12 @@ export class VersionStore {
       },
     };
   }
+}
+
+/** Names the key of a transaction that writes only one, for the text of a call. */
+function keyOf({ values }: Writes): string {
+  const keys = Object.keys(values);
+  return keys.length === 1 ? ` ${keys[0]}` : '';
 }
 
 /** The commit timestamp of the first values. */

@@ -50,7 +50,7 @@ export const batching: Scene = {
     await group.start();
     await until(stage, () => group.isIdle());
     // Each client learns who leads, so that the search for the leader is not measured.
-    await Promise.all(clients.map(put));
+    await Promise.all(clients.map((client) => client.get(bytesOf('x'))));
     offerExperiments(stage, {
       [IN_TURN]: () =>
         measure(IN_TURN, async () => {
@@ -63,7 +63,11 @@ export const batching: Scene = {
 };
 
 function logsOfReplicators({ stores }: ReplicatorGroup): Readonly<Record<string, readonly Box[]>> {
-  const describe = (entry: Entry): string => (entry.data.length === 0 ? '–' : counted(requestsOf(entry).length, 'put'));
+  const describe = (entry: Entry): string => {
+    const requests = requestsOf(entry);
+    if (requests.length === 0) return '–';
+    return requests[0]!.put === undefined ? 'warm-up' : counted(requests.length, 'put');
+  };
   return Object.fromEntries(
     stores.map(({ actor, service }) => [
       actor,

@@ -42,8 +42,9 @@ export const indexStates: Scene = {
       await change(table, behind, state, `delete row ${row.id}`, { old: rowOf(row) });
       const isLeft = table.entries().some(({ id }) => id === row.id);
       outcome =
-        `Client 1 (write-only) inserted row ${row.id} with its entry. Client 2 (${state}) deleted the row` +
-        (isLeft ? ', but did not know the index. The entry remains, and names no row.' : ' and the entry.');
+        'An index is being added. In the schema of client 1, it is write-only, so client 1 inserted ' +
+        `row ${row.id} with an index entry. In the older schema of client 2, the index is ${state}, so client 2 ` +
+        (isLeft ? 'deleted only the row. The entry remains, and names no row.' : 'deleted the row and its entry.');
     };
     stage.tell(() => outcome);
     await table.store.start();

@@ -54,7 +54,7 @@ export const resolvedTimestamp: Scene = {
       const order = delivered.map(({ key, commitTimestamp }) => `${textOf(key)} at ${commitTimestamp}`).join(', then ');
       outcome = waits
         ? `The change of b arrived first. The lock of a held the resolved timestamp at ${resolved}, ` +
-          `so b had to wait. The feed delivered ${order}: the order of the commits.`
+          `so b had to wait. The feed delivered ${order}: the order of their timestamps.`
         : `The feed delivered ${order}. In between, its reader saw the new b with the old a: ` +
           'a state that no snapshot has.';
     };
