@@ -59,7 +59,7 @@ export function append(log: LogState, entries: readonly Entry[]): void {
 
 /**
  * A follower receives `entries` of the leader, which follow the entry with `previousIndex` and `previousTerm` (section
- * 5.3). The append can be old or a duplicate. Everything up to `snapshotIndex` counts as matching. (2ab)
+ * 5.3). The append can be old or a duplicate. Entries before `snapshotIndex` match; at it, the term counts. (2ab)
  *
  * If the log lacks the previous entry, the append is rejected and nothing changes. Otherwise the log has the entries
  * afterwards. It has lost only entries that this append proves wrong, and `stable` covers only entries that are on

@@ -1,3 +1,4 @@
+import { assert } from '#kit/assert';
 import { compareBytes } from '#kit/bytes';
 import { SqlError, unknownColumn } from '#kit/sql/errors';
 import type { RowConflict, StoredRow } from '#kit/sql/row-change';
@@ -170,6 +171,7 @@ class Inserter {
   private async insertRow(given: NewRow, expected: StoredRow, rowId: bigint): Promise<void> {
     const { table, automatic, ids } = this;
     let next = expected;
+    let removed = 0;
     for (let skip = 1n; ;) {
       if (given.needsId) {
         const id = this.checkedId(await ids.peek(), given.number);
@@ -186,8 +188,11 @@ class Inserter {
       } else if (conflict.index === undefined && given.needsId && table.primaryKey[0] === automatic) {
         // Another server has inserted a row with an explicit id that equals the generated one.
         await ids.use(next.row[automatic!] as bigint);
-      } else if (this.node.isReplace) await this.remove(conflict, next);
-      else if (this.upsert !== undefined) return this.updateInstead(conflict, next, given);
+      } else if (this.node.isReplace) {
+        // A wrong solution of lab6a could keep the removed row, and the statement would never end.
+        assert(removed++ <= table.indexes.length, 'REPLACE has more conflicts than the table has keys');
+        await this.remove(conflict, next);
+      } else if (this.upsert !== undefined) return this.updateInstead(conflict, next, given);
       else throw this.writer.rows.writerOf(table).duplicate(conflict, next.row);
     }
     this.counts.inserted++;
