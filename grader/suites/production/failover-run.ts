@@ -55,6 +55,8 @@ const CLOCK_OFFSET_MS_MAX = 20_000;
  */
 const TIMESTAMP_BATCH_MS = 10_000;
 const READ_DELAYS_MS = [10, 15, 20, 25, 30, 40];
+/** The pause between the two phases of a commit. It is shorter than the TTL of a lock. */
+const SLOW_COMMIT_MS = 300;
 /** With this factor, most syncs take longer than a heartbeat interval. */
 const SLOW_DISK_FACTOR = 150;
 const SLOW_DISK_MS = 1_500;
@@ -92,8 +94,11 @@ export async function runFailover(context: ScenarioContext): Promise<void> {
   await context.within(STEP_MS_MAX, 'Each large write is answered', steps.writeLargeValues());
   await context.within(STEP_MS_MAX, 'A write to slow disks outlives its leader', steps.killSlowLeader());
   await checkRefused();
-  if (!hasSql(context)) return;
-  const sql = new SqlSteps(context, cluster);
+  if (hasSql(context)) await runSqlSteps(context, new SqlSteps(context, cluster));
+  await context.within(STEP_MS_MAX, 'A read waits for a slow commit', steps.readDuringSlowCommit());
+}
+
+async function runSqlSteps(context: ScenarioContext, sql: SqlSteps): Promise<void> {
   await context.within(STEP_MS_MAX, 'A table is created', sql.open());
   await context.within(STEP_MS_MAX, 'New rows are updated', sql.updateNewRows());
   await context.within(STEP_MS_MAX, 'A table of several regions is aggregated', sql.aggregateRegions());
@@ -218,6 +223,32 @@ class Steps {
         }),
       );
     }
+  }
+
+  /** A reader meets a secondary lock between the two phases of a commit. The transaction must stay atomic. */
+  async readDuringSlowCommit(): Promise<void> {
+    const { context, cluster } = this;
+    const options = { ...clientOptions(context, cluster, context.client()), keyPrefix: COPIER_PREFIX };
+    const keys = [FIRST_KEY, MANY_KEYS.at(-1)!];
+    let reading: Promise<unknown> | undefined;
+    let isCommitting = false;
+    const timestamp = async (): Promise<bigint> => {
+      if (isCommitting) {
+        reading ??= this.read((transaction) => transaction.get(keys[1]!));
+        await context.simulation.sleep(SLOW_COMMIT_MS);
+      }
+      return options.timestamp();
+    };
+    const writer = new (clientClasses(cluster.code).TransactionClient)({ ...options, timestamp });
+    const transaction = await retried(() => writer.begin());
+    const value = bytesOf('slow commit');
+    for (const key of keys) transaction.put(key, value);
+    isCommitting = true;
+    const { kind } = await transaction.commit();
+    await reading;
+    if (kind !== 'committed') return;
+    const found = await this.read((snapshot) => snapshot.batchGet(keys));
+    for (const [i, key] of keys.entries()) checkValue(key, value, found[i]);
   }
 
   /**
