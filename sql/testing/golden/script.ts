@@ -2,6 +2,8 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { decodeText } from '#kit/decode-text';
+
 export const SCRIPTS = join(__dirname, '../../scripts');
 
 const TAGS = ['types', 'id', 'message', 'sorted', 'typekv'] as const;
@@ -30,7 +32,7 @@ export function scriptNames(): string[] {
 }
 
 export function readScript(path: string): Block[] {
-  return readFileSync(path, 'utf8')
+  return decodeText(readFileSync(path))
     .trim()
     .split(/\n{2,}/)
     .map((text) => {
