@@ -176,10 +176,10 @@ test('an error of the engine in a response names the line of the solution that m
       text.replace("return request.cf === '' ? DEFAULT_COLUMN_FAMILY : request.cf;", 'return request.cf;'),
   });
   const run = await runTest(pool, solution.folder, 'lab1/put-then-get');
+  const lines = readFileSync(join(solution.folder, 'lab1/standalone-storage.ts'), 'utf8').split('\n');
   solution.discard();
-  expect(run.smallestFailure!.failure.message).toMatch(
-    /"UnknownColumnFamily: .*\nThe call that failed:\n.*write \(.*storage\.ts:56:.*\n.*rawPut/,
-  );
+  const call = /"UnknownColumnFamily: .*\nThe call that failed:\n.*write \(.*storage\.ts:(\d+):.*\n.*rawPut/;
+  expect(lines[Number(call.exec(run.smallestFailure!.failure.message)?.[1]) - 1]).toContain('engine.write(');
 });
 
 test('a file of a later part that does not compile costs no points, also if both parts are graded', async () => {
