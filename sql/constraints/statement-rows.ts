@@ -60,8 +60,8 @@ export class StatementRows {
 
   /** Like `RowWriter.tryToWrite`. No constraint is checked. */
   async tryToWrite(table: Table, change: RowChange): Promise<RowConflict | undefined> {
-    const conflict = await this.writerOf(table).tryToWrite(change);
-    if (conflict !== undefined) return conflict;
+    const duplicate = await this.writerOf(table).tryToWrite(change);
+    if (duplicate !== undefined) return duplicate;
     const { old, next } = change;
     for (const finder of this.finders.values()) {
       if (finder.target.table.id !== table.id) continue;

@@ -87,8 +87,8 @@ export class RowWriter {
    */
   async tryToWrite(change: RowChange): Promise<RowConflict | undefined> {
     const keyed = this.withKeyRows(change);
-    const conflict = (await this.conflictInIncomplete(keyed)) ?? (await this.writeComplete(this.known, keyed));
-    if (conflict !== undefined) return conflict;
+    const duplicate = (await this.conflictInIncomplete(keyed)) ?? (await this.writeComplete(this.known, keyed));
+    if (duplicate !== undefined) return duplicate;
     for (const index of this.incomplete) await writeEntries(this.known, this.keys.table, index, keyed);
     // The code of lab6a has stored the key row. Replace it, because the key values are needed only in the indexes.
     if (this.keys.hasKeyColumns && change.next !== undefined)
