@@ -23,7 +23,7 @@ test('a breakpoint in the code of a part is hit at its line', async () => {
   let line = 0;
   const solution = breakReference({
     'raw-api.ts': (text) => {
-      const longer = text.replace('/** Sets', `${types}/** Sets`);
+      const longer = text.replace(/^(?=export async function rawPut)/m, types);
       line = longer.slice(0, longer.indexOf(marked)).split('\n').length;
       return longer;
     },
