@@ -4,7 +4,15 @@ import { join, sep } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 
 /** The entries of `sql/` that a simulated SQL node loads. */
-const SQL_NODE_SOURCES = ['catalogue', 'coprocessor', 'rows', 'values', 'errors.ts'];
+const SQL_NODE_SOURCES = [
+  'catalogue',
+  'coprocessor',
+  'rows',
+  'values',
+  'parser/raw-bytes.ts',
+  'parser/steps.ts',
+  'expressions/json/json-text.ts',
+];
 
 /** The entries of `sql/` that need Node's APIs, and so never run in a simulation. */
 const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
@@ -29,12 +37,14 @@ export function sourcesIn(folder: string): Readonly<Record<string, string>> {
  * @param runsStatements whether SQL nodes parse and execute statements, as in the production suite
  */
 export function givenSources(root: string, runsStatements = false): Readonly<Record<string, string>> {
-  const chosen = (folder: string, isChosen: (top: string) => boolean): Readonly<Record<string, string>> => {
+  const chosen = (folder: string, isChosen: (path: string) => boolean): Readonly<Record<string, string>> => {
     const all = Object.entries(sourcesIn(join(root, folder)));
-    return below(folder, Object.fromEntries(all.filter(([path]) => isChosen(path.split('/', 1)[0]!))));
+    return below(folder, Object.fromEntries(all.filter(([path]) => isChosen(path))));
   };
-  const isLoaded = (top: string): boolean =>
-    runsStatements ? !NEVER_SIMULATED.includes(top) : SQL_NODE_SOURCES.includes(top);
+  const isIn = (entries: readonly string[], path: string): boolean =>
+    entries.some((entry) => path === entry || path.startsWith(`${entry}/`));
+  const isLoaded = (path: string): boolean =>
+    runsStatements ? !isIn(NEVER_SIMULATED, path) : isIn(SQL_NODE_SOURCES, path);
   return { ...chosen('cluster', () => true), ...chosen('sql', isLoaded) };
 }
 

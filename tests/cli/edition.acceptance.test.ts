@@ -163,7 +163,7 @@ describe('a new project', () => {
         await figure.getByText('Kill the leader', { exact: true }).click();
         await figure.getByText(/leader, term [2-9]/).waitFor({ timeout: 120_000 });
 
-        await page.locator('article').getByRole('link', { name: 'Read the first lesson' }).click();
+        await page.locator('article').getByRole('link', { name: 'a store on one machine' }).click();
         await page.locator('details.hint').first().waitFor();
         expect(await page.locator('details[open]').count()).toBe(0);
         await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
