@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 
+import { transform } from 'sucrase';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { givenSources } from './solution-files';
@@ -12,4 +13,9 @@ test('a browser gets every file of sql/ that a SQL node of lab6 imports', () => 
     for (const [, name] of sources[path]?.matchAll(/^import (?!type )[^;]*? from '((?:#sql|\.)\/[^']+)'/gm) ?? [])
       needed.add(`${name!.startsWith('#') ? name!.slice(1) : posix.join(posix.dirname(path), name!)}.ts`);
   expect([...needed].filter((path) => !(path in sources))).toEqual([]);
+});
+
+test("the browser's compiler accepts all given code", () => {
+  for (const [filePath, text] of Object.entries(givenSources(PROJECT_ROOT, true)))
+    expect(() => transform(text, { transforms: ['typescript', 'imports'], filePath })).not.toThrow();
 });

@@ -99,9 +99,11 @@ export function* encodeInSteps(text: string, characterSet: string): Steps<Uint8A
 export function* decodeHexInSteps(digits: string): Steps<Uint8Array> {
   const digitAt = (at: number): number => (digits.charCodeAt(at) & 0xf) + 9 * (digits.charCodeAt(at) >> 6);
   const bytes = new Uint8Array(digits.length / 2);
-  for (let at = 0; at < bytes.length; yield)
+  for (let at = 0; at < bytes.length;) {
     for (const end = Math.min(bytes.length, at + STEP_LENGTH / 2); at < end; at++)
       bytes[at] = 16 * digitAt(2 * at) + digitAt(2 * at + 1);
+    yield;
+  }
   return bytes;
 }
 
