@@ -109,6 +109,9 @@ export class LevelCompactor {
     this.compacting = [cf, garbage];
     // A compaction keeps the values that an open snapshot can read.
     await this.untilReadersEnd();
+    // LevelDB chooses the levels to compact before it flushes its memtables, and so would miss their tables. An empty
+    // range flushes them first.
+    await this.database.compactRange(NO_KEY, NO_KEY);
     const [first, end] = rangeOf(cf, garbage);
     for (let start = first; compareBytes(start, end) < 0;) {
       const next = await this.endOfPiece(start, end);
