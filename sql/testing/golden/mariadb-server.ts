@@ -1,11 +1,11 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 
 /** The settings in which MariaDB's defaults differ from TypeKV's, and those that make it fast. */
@@ -26,7 +26,7 @@ export async function withMariaDb<Result>(work: (port: number) => Promise<Result
   try {
     const common = ['--no-defaults', `--datadir=${join(directory, 'data')}`, `--user=${userInfo().username}`];
     install([...common, ...SETTINGS]);
-    const port = await freePort();
+    const port = await freePorts(1);
     const address = [`--port=${port}`, '--bind-address=127.0.0.1', `--socket=${join(directory, 'socket')}`];
     const server = spawn('mariadbd', [...common, ...SETTINGS, ...address], { stdio: 'ignore', env: ENVIRONMENT });
     const ended = once(server, 'close');
@@ -52,14 +52,6 @@ function install(options: readonly string[]): void {
   } catch (cause) {
     throw new Error("MariaDB cannot be set up. Is Debian's package mariadb-server installed?", { cause });
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
 }
 
 async function untilAnswering(port: number): Promise<void> {
