@@ -1,0 +1,45 @@
+/**
+ * A design is a complete solution of a part in which students choose the design. It has nothing in common with the
+ * reference, so it is kept as files, not as a patch.
+ */
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+import { treeFiles } from '#server/system/tree-files';
+
+import type { Files } from './patch';
+
+/** Contains a folder `PART/NAME/` for each design. */
+export const DESIGNS_FOLDER = 'tests/grader/designs';
+
+/** The ids of the designs of a part, such as `lab7a/btree`. */
+export function designsOf(part: string): readonly string[] {
+  const folder = join(PROJECT_ROOT, DESIGNS_FOLDER, part);
+  if (!existsSync(folder)) return [];
+  const names = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  return names.map(({ name }) => `${part}/${name}`).sort();
+}
+
+/**
+ * The id of the design to which a file belongs, if any.
+ *
+ * @param path relative to the project's root, with `/`
+ */
+export function designWith(path: string): string | undefined {
+  if (!path.startsWith(`${DESIGNS_FOLDER}/`)) return undefined;
+  return /^[^/]+\/[^/]+(?=\/)/.exec(path.slice(DESIGNS_FOLDER.length + 1))?.[0];
+}
+
+export function designFiles(design: string): Files {
+  const paths = treeFiles(PROJECT_ROOT, `${DESIGNS_FOLDER}/${design}`).filter((path) => path.endsWith('.ts'));
+  return new Map(paths.map((path) => [path, decodeText(readFileSync(join(PROJECT_ROOT, path)))]));
+}
+
+/** Moves the files of a design to the folder of its part in `reference/`, and drops the files that were there. */
+export function inPlaceOfReference(design: string, files: Files): Files {
+  const [from, to] = [`${DESIGNS_FOLDER}/${design}/`, `reference/${design.split('/')[0]}/`];
+  const kept = [...files].filter(([path]) => !path.startsWith(to));
+  return new Map(kept.map(([path, text]) => [path.startsWith(from) ? to + path.slice(from.length) : path, text]));
+}
