@@ -8,6 +8,7 @@ import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { hasStubs } from '#grader/next/find-stub';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
+import type { EngineCode } from '#cli/engine/engine-code';
 import { sqlParts } from '#cli/sql/sql-code';
 import { findFile } from '#harness/workers/loader/find-file';
 
@@ -17,6 +18,8 @@ const REGION_PARTS = ['lab3a', 'lab3b', 'lab3c'];
 export interface StoreProgramOptions {
   /** The value of `--assume`. Default: no part. */
   readonly assume?: string | undefined;
+  /** Default: LevelDB. */
+  readonly engine?: EngineCode;
   /** More options for Node, for example those of a profiler. */
   readonly execArgv?: readonly string[] | undefined;
 }
@@ -28,7 +31,10 @@ export interface StoreProgramOptions {
  *
  * @param solution the value of `--solution`
  */
-export function storeProgram(solution: string, { assume, execArgv = [] }: StoreProgramOptions = {}): StoreProgram {
+export function storeProgram(
+  solution: string,
+  { assume, engine = { name: 'level' }, execArgv = [] }: StoreProgramOptions = {},
+): StoreProgram {
   const found = findSolution(solution);
   const assumed = assumedParts(assume);
   const parts = PARTS.filter(
@@ -42,7 +48,7 @@ export function storeProgram(solution: string, { assume, execArgv = [] }: StoreP
     readsWithoutLog: has('lab5b'),
     jointConsensus: has('lab5c'),
     script: join(PROJECT_ROOT, 'cli', 'store-process.ts'),
-    words: [folders, sqlFolders(solution)].map((value) => JSON.stringify(value)),
+    words: [folders, sqlFolders(solution), engine].map((value) => JSON.stringify(value)),
     execArgv: ['-r', TYPESCRIPT_HOOK, ...execArgv],
     env: process.env,
   };

@@ -1,3 +1,4 @@
+import { type EngineFlags, engineOfCluster, loadEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -18,7 +19,9 @@ import { addStore, removeStore, replaceStore, restartStore } from './store-actio
 interface ClusterAction {
   /** Whether the action takes a store id as its argument. */
   readonly takesStore?: boolean;
-  run(flags: ActionFlags, storeId: number): Promise<ExitCode>;
+  /** Whether the action opens the stores' folders itself, so that it may need the code of an engine of lab7a. */
+  readonly opensDisks?: boolean;
+  run(flags: ActionFlags & EngineFlags, storeId: number): Promise<ExitCode>;
 }
 
 /** The actions of `npx typekv cluster ACTION`. */
@@ -30,11 +33,15 @@ export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
   'replace-store': { takesStore: true, run: replaceStore },
   'restart-store': { takesStore: true, run: restartStore },
   stop: { run: stop },
-  recover: { run: recover },
+  recover: { opensDisks: true, run: recover },
 };
 
 /** Runs an action. If the cluster refuses it, prints the reason and returns exit code 1. */
-export async function runAction(action: ClusterAction, flags: ActionFlags, storeId: number): Promise<ExitCode> {
+export async function runAction(
+  action: ClusterAction,
+  flags: ActionFlags & EngineFlags,
+  storeId: number,
+): Promise<ExitCode> {
   try {
     return await action.run(flags, storeId);
   } catch (error) {
@@ -67,10 +74,12 @@ async function openPage(flags: ActionFlags): Promise<ExitCode> {
 }
 
 /** Builds a new cluster from the surviving stores of a stopped cluster that has lost its majority. */
-async function recover({ directory }: ActionFlags): Promise<ExitCode> {
+async function recover({ directory, ...code }: ActionFlags & EngineFlags): Promise<ExitCode> {
+  const engine = loadEngine(engineOfCluster(directory, code), print);
   const look = () => ({ what: `the disks in ${directory} to be checked and copied`, progress: workDone() });
   const options = { say: printError, advice: 'Check the disk, and run the command again. The old folders are kept.' };
-  const { storeId, entries, unreadable, lost, incomplete } = await waitFor(recoverCluster(directory), look, options);
+  const recovery = recoverCluster(directory, engine);
+  const { storeId, entries, unreadable, lost, incomplete } = await waitFor(recovery, look, options);
   for (const [id, reason] of unreadable) print(`store ${id} is lost: ${reason}`);
   for (const range of lost) print(`Lost, because no store has a copy: ${describe(range)}`);
   for (const range of incomplete)

@@ -14,6 +14,8 @@ import type { PeerInspection } from '#server/store-process/store-inspection';
 import type { StoreEnd } from '#server/supervisor/supervised-store';
 import { type Pending, waitUntil } from '#server/system/waiting';
 import type { RaftKind } from '#cluster/profiles';
+import { type EngineCode, type EngineKind, engineOfCluster } from '#cli/engine/engine-code';
+import { engineTitle } from '#kit/engines/level-files/format-file';
 import { storeProgram } from '#cli/store-program';
 import { UsageError } from '#grader/usage-error';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
@@ -34,6 +36,8 @@ export interface ClusterFlags {
   readonly basePort?: number;
   readonly solution: string;
   readonly assume?: string;
+  /** Default: the engine that has written the directory; LevelDB for a new one. */
+  readonly engine?: EngineKind;
   readonly replicas?: number;
   /** The maximum size of a region, in bytes. */
   readonly regionSize?: number;
@@ -64,6 +68,7 @@ const NEWS_MS = 5_000;
 /** Runs stores as processes until it is told to stop, or cannot continue. */
 export class ClusterSession {
   private readonly cluster: LocalCluster;
+  private readonly engine: EngineCode;
   private readonly changes: StoreChanges;
   private readonly news = new RegionNews();
   private readonly log = new ActivityLog(() => Date.now());
@@ -87,6 +92,7 @@ export class ClusterSession {
       ended: (storeId: number, how: StoreEnd) => this.storeEnded(storeId, how),
     };
     const log = { level: flags.logLevel ?? 'info', format: flags.logFormat ?? 'text' } as const;
+    this.engine = engineOfCluster(flags.directory, flags);
     this.cluster = explained(
       () =>
         new LocalCluster({
@@ -94,7 +100,7 @@ export class ClusterSession {
           security: flags,
           log,
           regionMaxBytes: flags.regionSize,
-          program: storeProgram(flags.solution, { assume: flags.assume }),
+          program: storeProgram(flags.solution, { assume: flags.assume, engine: this.engine }),
           events,
         }),
     );
@@ -125,9 +131,9 @@ export class ClusterSession {
     // process.
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
     const { size } = this.cluster.addresses;
-    print(
-      `Starting ${quantity(size, 'store')} with the code of ${this.flags.solution}, data in ${this.flags.directory} …`,
-    );
+    const { solution, directory } = this.flags;
+    const engine = this.engine.name === 'level' ? '' : ` and ${engineTitle(this.engine.name)}`;
+    print(`Starting ${quantity(size, 'store')} with the code of ${solution}${engine}, data in ${directory} …`);
     const starting = this.start();
     const code = await Promise.race([ended, starting]);
     return this.stop(code ?? (await ended));

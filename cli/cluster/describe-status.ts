@@ -1,4 +1,5 @@
 import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-status';
+import { engineTitle } from '#kit/engines/level-files/format-file';
 import { quantity } from '#kit/quantity';
 
 import { restartCommand } from './cluster-waits';
@@ -20,6 +21,7 @@ export function describeStatus(status: ClusterStatus): string[] {
     ...lines,
     '',
     ...machines(status),
+    ...engines(status),
     ...summary(status),
     ...status.stores.flatMap(problemOf),
     ...describeWarnings(status),
@@ -38,6 +40,15 @@ function machines({ stores }: ClusterStatus): string[] {
   return names.map((name) => {
     const ids = stores.filter(({ machine }) => machine === name).map(({ id }) => id);
     return `Machine ${name} has ${ids.length === 1 ? 'store' : 'stores'} ${ids.join(', ')}.`;
+  });
+}
+
+/** One line per engine other than LevelDB. */
+function engines({ stores }: ClusterStatus): string[] {
+  const names = [...new Set(stores.flatMap(({ engine = 'level' }) => (engine === 'level' ? [] : engine)))];
+  return names.map((name) => {
+    const ids = stores.filter(({ engine }) => engine === name).map(({ id }) => id);
+    return `${ids.length === 1 ? `Store ${ids[0]} uses` : `Stores ${ids.join(', ')} use`} ${engineTitle(name)}.`;
   });
 }
 

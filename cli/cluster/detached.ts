@@ -83,7 +83,7 @@ function wordsOf({
   tokenFile,
   ...flags
 }: ClusterFlags): string[] {
-  const { assume, listen, advertise, ca, cert, key, logLevel, logFormat, raft } = flags;
+  const { assume, listen, advertise, ca, cert, key, logLevel, logFormat, raft, engine } = flags;
   const options = {
     ...{
       directory,
@@ -105,6 +105,7 @@ function wordsOf({
       'log-level': logLevel,
       'log-format': logFormat,
       raft,
+      engine,
     },
   };
   return Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));

@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import { ACTIONS, runAction } from '#cli/cluster/actions';
 import { ClusterSession, type ClusterFlags } from '#cli/cluster/cluster-session';
 import { startDetached } from '#cli/cluster/detached';
+import { ENGINE_KINDS, engineOfCluster } from '#cli/engine/engine-code';
 import { ClusterError } from '#server/system/cluster-error';
 import { LOG_FORMATS, LOG_LEVELS } from '#server/store-process/log/store-log';
 import { joinCluster } from '#server/supervisor/join-cluster';
@@ -33,6 +34,12 @@ export function define(command: Command): Action {
     )
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
+    .addOption(
+      new Option(
+        '--engine <level|lab7a>',
+        'LevelDB, or the engine of lab7a (default: as in the directory, or level)',
+      ).choices(ENGINE_KINDS),
+    )
     .addOption(
       new Option('--replicas <n>', 'number of replicas of each region (default: as last time, or 3)').argParser(
         positiveInteger,
@@ -80,6 +87,9 @@ const ACTION_NAMES = ['join', ...Object.keys(ACTIONS)].join(', ');
 /** The options that actions such as `cluster status` also accept. */
 const OPTIONS_OF_ACTIONS = ['directory', 'json'];
 
+/** The options that select the code. */
+const OPTIONS_OF_CODE = ['solution', 'assume'];
+
 /** The cluster-wide options. A joining store gets their values from the cluster. */
 const OPTIONS_OF_CLUSTER = ['stores', 'replicas'];
 
@@ -93,8 +103,10 @@ async function run(
   if (name === 'join') return join(command, store, flags);
   const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name]! : undefined;
   if (action === undefined) throw new UsageError(`Unknown action '${name}'. Available actions: ${ACTION_NAMES}.`);
+  const needsCode = action.opensDisks === true && engineOfCluster(flags.directory, flags).name !== 'level';
+  const accepted = [...OPTIONS_OF_ACTIONS, ...(needsCode ? OPTIONS_OF_CODE : [])];
   const other = command.options.find(
-    (option) => !OPTIONS_OF_ACTIONS.includes(option.attributeName()) && isGiven(command, option),
+    (option) => !accepted.includes(option.attributeName()) && isGiven(command, option),
   );
   if (other !== undefined)
     throw new UsageError(`${other.long} is an option for the start of a cluster, not for ${name}.`);
@@ -112,6 +124,8 @@ async function join(command: Command, at: string | undefined, flags: Flags): Pro
   if (other !== undefined) throw new UsageError(`${other.long} is an option for the start of a cluster, not for join.`);
   if (at === undefined)
     throw new UsageError('Usage: npx typekv cluster join <address of a store>, for example 10.0.0.1:20160');
+  // Refuse an unusable engine before the cluster hears of the new store.
+  engineOfCluster(flags.directory, flags);
   if (flags.detach) return startDetached(flags, ['join', at]);
   try {
     await joinCluster(at, {

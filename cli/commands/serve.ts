@@ -10,15 +10,15 @@ import { UsageError } from '#grader/usage-error';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import type { Engine } from '#kit/engine';
-import { LevelEngine } from '#kit/engines/level-engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import type { Action } from '#cli/commands';
+import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 
 interface ServeFlags {
-  readonly engine: 'mem' | 'level';
+  readonly engine: 'mem' | EngineKind;
   readonly dir?: string;
   readonly listen: string;
   readonly solution: string;
@@ -27,9 +27,11 @@ interface ServeFlags {
 export function define(command: Command): Action {
   command
     .addOption(
-      new Option('--engine <mem|level>', 'in memory, or on disk in LevelDB').choices(['mem', 'level']).default('mem'),
+      new Option('--engine <mem|level|lab7a>', 'in memory, on disk in LevelDB, or on disk in the engine of lab7a')
+        .choices(['mem', ...ENGINE_KINDS])
+        .default('mem'),
     )
-    .option('--dir <dir>', 'where the data are stored; required with --engine level')
+    .option('--dir <dir>', 'where the data are stored; required with --engine level or lab7a')
     .option('--listen <host:port>', 'address to listen on', '127.0.0.1:20160')
     .addOption(solutionOption('labs'));
   return serve;
@@ -69,8 +71,8 @@ function makeNode(flags: ServeFlags, engine: Engine): RawNode {
   return new (scope.load<{ RawNode: typeof RawNode }>('#cluster/raw-node').RawNode)(engine);
 }
 
-function makeEngine({ engine, dir }: ServeFlags): Engine {
+function makeEngine({ engine, dir, solution }: ServeFlags): Engine {
   if (engine === 'mem') return new MemEngine();
-  if (dir === undefined) throw new UsageError('--engine level needs --dir DIR, the folder for the data.');
-  return new LevelEngine({ directory: dir });
+  if (dir === undefined) throw new UsageError(`--engine ${engine} needs --dir DIR, the folder for the data.`);
+  return loadEngine(findEngine({ engine, solution }), print).make({ directory: dir });
 }

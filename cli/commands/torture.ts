@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import type { Action } from '#cli/commands';
+import { ENGINE_KINDS, type EngineKind, findEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { assumeOption, integer, positiveInteger, workingSolutionOption } from '#cli/options';
 import { print } from '#cli/print';
@@ -25,6 +26,7 @@ interface TortureFlags {
   readonly keep?: boolean;
   readonly solution: string;
   readonly assume?: string;
+  readonly engine: EngineKind;
 }
 
 const KINDS_PER_LINE = 8;
@@ -42,7 +44,10 @@ export function define(command: Command): Action {
     )
     .option('--keep', 'keep the data, logs and histories also if all checks pass')
     .addOption(workingSolutionOption('lab4c'))
-    .addOption(assumeOption());
+    .addOption(assumeOption())
+    .addOption(
+      new Option('--engine <level|lab7a>', 'LevelDB, or the engine of lab7a').choices(ENGINE_KINDS).default('level'),
+    );
   return torture;
 }
 
@@ -55,7 +60,7 @@ function faultKinds(text: string): FaultKind[] {
 }
 
 async function torture({ faults, solution, assume, keep = false, ...flags }: TortureFlags): Promise<ExitCode> {
-  const program = storeProgram(solution, { assume });
+  const program = storeProgram(solution, { assume, engine: findEngine({ engine: flags.engine, solution, assume }) });
   if (!program.changesRegions) {
     const advice = hasReferenceOf(CLUSTER_LABS) ? 'Add --solution reference.' : 'Write labs 1 to 4 first.';
     throw new UsageError(`The code of ${solution} has no lab3, or has stubs in it. ${advice}`);

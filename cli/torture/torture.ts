@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { EngineKind } from '#cli/engine/engine-code';
 import type { ClusterClient } from '#server/connect/cluster-client';
 import { removeFolder } from '#server/system/files';
 import { THIS_SYSTEM } from '#server/system/system';
@@ -34,9 +35,10 @@ export interface TortureOptions {
   /** The number of peers of each region. */
   readonly replicas: number;
   readonly kinds: readonly FaultKind[];
-  /** The values of `--solution` and `--assume`. */
+  /** The values of `--solution`, `--assume` and `--engine`. */
   readonly solution: string;
   readonly assume: string | undefined;
+  readonly engine: EngineKind;
   /** Whether the code has what SQL and change feeds need. */
   readonly hasSql: boolean;
   readonly hasFeed: boolean;
@@ -100,10 +102,10 @@ export class Torture {
 
   constructor(private readonly options: TortureOptions) {
     const { directory: parent, commands, places, pauseCheck } = this;
-    const { solution, assume, kinds } = options;
+    const { solution, assume, engine, kinds } = options;
     // A cluster refuses to remove a store if fewer stores than replicas would remain.
     const replicas = Math.min(options.replicas, options.stores);
-    const code = ['--solution', solution, ...(assume === undefined ? [] : ['--assume', assume])];
+    const code = ['--solution', solution, '--engine', engine, ...(assume === undefined ? [] : ['--assume', assume])];
     this.machines = new Machines({ parent, commands, places, replicas, code });
     this.injector = new FaultInjector({
       machines: this.machines,

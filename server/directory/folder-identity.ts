@@ -1,5 +1,5 @@
 /**
- * Each folder of a store names its owner in `identity.json`. It is a file beside those of LevelDB, so that it can be
+ * Each folder of a store names its owner in `identity.json`. It is a file beside those of the engine, so that it can be
  * checked before the data are opened. Earlier releases ignore it.
  */
 import { randomBytes } from 'node:crypto';
@@ -14,6 +14,7 @@ import {
   upgradedIdentity,
 } from '#cluster/cluster-identity';
 import { decodeText } from '#kit/decode-text';
+import { LAB_FILES } from '#kit/engines/level-files/format-file';
 import { makeFolder } from '#kit/engines/make-folder';
 import { TypeKVError } from '#kit/errors';
 import { replaceFile, syncFolder } from '#server/system/files';
@@ -97,6 +98,7 @@ function ownerOf(folder: string): StoreIdentity | undefined {
   }
 }
 
-function hasData(folder: string): boolean {
-  return existsSync(join(folder, 'CURRENT'));
+/** Whether an engine has created its database in the folder. */
+export function hasData(folder: string): boolean {
+  return ['CURRENT', LAB_FILES].some((name) => existsSync(join(folder, name)));
 }

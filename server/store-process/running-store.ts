@@ -11,7 +11,7 @@ import type { StoreConfig } from '#cluster/store/store-config';
 import { observers } from '#cluster/store/store-observer';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import type { Coprocessor } from '#cluster/transactions/coprocessor';
-import { LevelEngine } from '#kit/engines/level-engine';
+import { type DiskEngine, LEVEL_DB } from '#server/engines/disk-engine';
 import type { RaftMessage } from '#kit/wire/raft-server';
 import { identifyStore } from './identify-store';
 import { detachEntries } from '#server/grpc/raft/raft-stream';
@@ -29,6 +29,8 @@ import { readSecurity } from '#server/directory/security-files';
 export interface ProcessCode extends StoreCode {
   /** Executes pushed-down SQL scans. Default: none. */
   readonly coprocessor?: Coprocessor;
+  /** Default: LevelDB. */
+  readonly engine?: DiskEngine;
 }
 
 /** See `LevelEngineOptions`. */
@@ -60,7 +62,7 @@ export interface RunningStore {
 }
 
 /**
- * Runs a store: the code that the labs grade, with LevelDB, gRPC and the clock of this process.
+ * Runs a store: the code that the labs grade, with an engine on disk, gRPC and the clock of this process.
  *
  * @throws TypeKVError `DiskError` if the directory cannot be used, for example because another process has it open
  * @throws DiskLost, ListenError
@@ -74,6 +76,7 @@ export async function runStore(
   const { storeId, directory, wasInitialized, scheduler: member } = options;
   const addresses = new Map(options.addresses);
   const { failed } = events;
+  const { engine = LEVEL_DB } = code;
   const address = addresses.get(storeId)!;
   const listen = options.listen ?? address;
   const eventLog = new EventLog(log);
@@ -99,11 +102,9 @@ export async function runStore(
   });
   const watch = new LeaderWatch(events.leads);
   const metrics = new MetricsCollector();
-  let syncBegan = 0;
-  const syncs = (): void => void (syncBegan = performance.now());
-  const synced = (): void => {
+  const synced = (durationMs: number): void => {
     metrics.syncedWrites++;
-    eventLog.synced(performance.now() - syncBegan);
+    eventLog.synced(durationMs);
   };
   const config: StoreConfig = {
     clusterId: CLUSTER_ID,
@@ -120,7 +121,7 @@ export async function runStore(
     code,
     { config, serves: 'changes', coprocessor: code.coprocessor },
     {
-      engine: new LevelEngine({ directory, syncs, synced, writesBehind: true, compactsAfterMs: COMPACTS_AFTER_MS }),
+      engine: engine.make({ directory, synced, writesBehind: true, compactsAfterMs: COMPACTS_AFTER_MS }),
       runtime: new ProcessRuntime(failed),
       transport: eventLog.withLogging(transport),
       failed,
@@ -133,7 +134,7 @@ export async function runStore(
         ...member,
         scheduler: { clusterId: CLUSTER_ID, maxReplicas: member.replicas },
         raft: options.raft,
-        engine: new LevelEngine({ directory: member.directory }),
+        engine: engine.make({ directory: member.directory }),
         identity: agreement,
         wallClock: () => Date.now(),
         elected: () => eventLog.whileScheduler(),
@@ -166,6 +167,7 @@ export async function runStore(
       ...(inspected && { scheduler: inspected }),
       schedulerTerm: group?.raftTerm(),
       snapshotBytes,
+      engine: engine.name,
       ...(scheduler && { stores: stores.entries() }),
       metrics: metrics.collect(watch.termChanges, peers),
     };

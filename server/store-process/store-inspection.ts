@@ -1,3 +1,4 @@
+import type { EngineName } from '#kit/engines/level-files/format-file';
 import type { Peer } from '#cluster/store/peer';
 import { pendingPeers } from '#cluster/store/regions/scheduler-reports';
 import { toHex } from '#kit/bytes';
@@ -14,6 +15,8 @@ export interface StoreInspection {
   readonly schedulerTerm?: number | undefined;
   /** The bytes of snapshots that the process has received. They show that a large region still moves. */
   readonly snapshotBytes?: number;
+  /** Missing from a store of an earlier release. */
+  readonly engine?: EngineName;
   /** The stores that this store knows. Missing without a scheduler, and from a store of an earlier release. */
   readonly stores?: readonly StoreRecord[];
   readonly metrics: StoreMetrics;

@@ -1,4 +1,5 @@
 import { machinesOf } from '#cluster/scheduler/machines';
+import type { EngineName } from '#kit/engines/level-files/format-file';
 import { StoreState } from '#kit/wire/meta';
 import type { JointVoters, PeerInspection, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
 
@@ -36,6 +37,8 @@ export interface StoreStatus {
   readonly answers?: boolean;
   /** The bytes of snapshots that its process has received. Missing in earlier releases. */
   readonly snapshotBytes?: number;
+  /** The engine of its data. Missing if the store has not answered, and in earlier releases. */
+  readonly engine?: EngineName | undefined;
   /** The number of regions that have a replica on the store. */
   readonly regions: number;
   /** The number of regions that the store leads. */
@@ -96,14 +99,15 @@ export function clusterStatus(directory: string, replicas: number, known: readon
   const machineOf = machinesOf(
     known.map(({ id, address }) => records.get(id) ?? { id, address: address ?? '', state: StoreState.Up }),
   );
-  const stores = known.map(({ id, address, process: pid }) => ({
+  const stores = known.map(({ id, address, process: pid, inspection }) => ({
     id,
     address,
     machine: address === null ? null : machineOf(id),
     process: pid ?? null,
     state: stateOf(address, pid, records.get(id)?.state),
     answers: answering.has(id),
-    snapshotBytes: known.find((store) => store.id === id)!.inspection?.snapshotBytes ?? 0,
+    snapshotBytes: inspection?.snapshotBytes ?? 0,
+    engine: inspection?.engine,
     regions: regions.filter((region) => region.stores.includes(id)).length,
     leaders: regions.filter(({ leader }) => leader === id).length,
   }));

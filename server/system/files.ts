@@ -1,5 +1,6 @@
 /** File operations that hide the differences between Linux, macOS and Windows. */
-import { closeSync, fsyncSync, mkdtempSync, openSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, fsyncSync, mkdtempSync, openSync, realpathSync, renameSync, rmSync, unlinkSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 
@@ -47,6 +48,11 @@ export function removeFolder(folder: string, calls: FileCalls = FILE_CALLS): voi
   retryWhileInUse(() => calls.remove(folder), calls);
 }
 
+/** @throws Error of the file system, also if there is no such file */
+export function removeFile(file: string): void {
+  retryWhileInUse(() => unlinkSync(file), FILE_CALLS);
+}
+
 function retryWhileInUse(change: () => void, calls: FileCalls): void {
   for (let retries = 0; ; retries++) {
     try {
@@ -67,6 +73,18 @@ export function syncFolder(folder: string): void {
     if (!NO_DIRECTORY_SYNC.includes(codeOf(error))) throw error;
   } finally {
     closeSync(descriptor);
+  }
+}
+
+/** Like `syncFolder`, without blocking the thread. */
+export async function syncFolderInBackground(folder: string): Promise<void> {
+  const handle = await open(folder, 'r');
+  try {
+    await handle.sync();
+  } catch (error) {
+    if (!NO_DIRECTORY_SYNC.includes(codeOf(error))) throw error;
+  } finally {
+    await handle.close();
   }
 }
 

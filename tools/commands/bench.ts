@@ -12,6 +12,7 @@ import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
 import { GrowthBench } from '#tools/bench/cluster/growth-bench';
 import { IdleBench } from '#tools/bench/cluster/idle-bench';
 import { SqlLatencyBench } from '#tools/bench/cluster/sql-latency-bench';
+import { benchedSolutionOption, benchEngines } from '#cli/engine/bench-engines';
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import { manyRegions } from '#tools/bench/many-regions';
 import { storeSimulation } from '#tools/bench/store-simulation';
@@ -29,6 +30,8 @@ interface BenchFlags {
   readonly only?: string;
   /** The duration of the overwrites of `growth`. */
   readonly seconds?: string;
+  /** Whose engine `engines` measures. */
+  readonly solution?: string;
 }
 
 /** Measures something, and prints its own lines. */
@@ -44,6 +47,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'regions', run: benchRegions },
   { name: 'transactions', run: benchTransactions },
   { name: 'cluster', run: benchCluster },
+  { name: 'engines', run: ({ solution }) => benchEngines(solution) },
   { name: 'growth', run: benchGrowth },
   { name: 'idle', run: benchIdle },
   { name: 'sql', run: benchSql },
@@ -58,7 +62,8 @@ export function define(command: Command): Action {
   command
     .addOption(onlyOption())
     .option('--histories <dir>', 'a folder of published histories, for the checkers')
-    .option('--seconds <n>', `how long growth overwrites values (default: ${GROWTH_SECONDS})`);
+    .option('--seconds <n>', `how long growth overwrites values (default: ${GROWTH_SECONDS})`)
+    .addOption(benchedSolutionOption());
   return bench;
 }
 
@@ -72,6 +77,8 @@ function onlyOption(): Option {
 /** Prints one line per figure. Asserts nothing: figures depend on the machine, and tests must not. */
 async function bench(flags: BenchFlags): Promise<ExitCode> {
   checkSeconds(flags);
+  if (flags.solution !== undefined && (flags.only ?? 'engines') !== 'engines')
+    throw new UsageError(`--solution has no effect on --only ${flags.only}. Use it with --only engines.`);
   try {
     for (const { run } of BENCHMARKS.filter(({ name }) => flags.only === undefined || flags.only === name))
       await run(flags);

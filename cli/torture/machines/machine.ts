@@ -22,7 +22,7 @@ export interface MachineOptions {
   readonly parent: string;
   readonly commands: Commands;
   readonly networkPort: number;
-  /** The options that select the code: `--solution`, `--assume`. */
+  /** The options that select the code: `--solution`, `--assume`, `--engine`. */
   readonly code: readonly string[];
 }
 

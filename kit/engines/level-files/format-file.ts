@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { DATA_FORMAT, formatProblem } from '#kit/data-format';
@@ -6,19 +6,50 @@ import { DATA_FORMAT, formatProblem } from '#kit/data-format';
 import { Damage } from './file-reader';
 
 /**
- * The file beside LevelDB's own that names the version of the data. LevelDB ignores files with other names than its
- * own.
+ * The file in a store's folder that names the version of the data, and the engine unless it is LevelDB. LevelDB ignores
+ * files with other names than its own. Releases that know only LevelDB refuse a file that names an engine.
  */
 const NAME = 'FORMAT';
-const TEXT = /^TypeKV data format (\d+)\r?\n$/;
+const TEXT = /^TypeKV data format (\d+)(?:, engine (lab7a|lab7a-reference))?\r?\n$/;
+
+/** The subfolder with the files of an engine of lab7a. */
+export const LAB_FILES = 'engine-files';
+
+/** The engines whose files differ: LevelDB, a student's solution of lab7a, and the reference solution. */
+export type EngineName = 'level' | 'lab7a' | 'lab7a-reference';
+
+/** The name of an engine in a sentence. */
+export function engineTitle(engine: EngineName): string {
+  return { level: 'LevelDB', lab7a: 'your engine of lab7a', 'lab7a-reference': 'the reference engine of lab7a' }[
+    engine
+  ];
+}
+
+/** The engine that has written a directory; `undefined` if there is none, or if the directory cannot be read. */
+export function engineOf(directory: string): EngineName | undefined {
+  try {
+    const [, version, engine = 'level'] = TEXT.exec(read(join(directory, NAME)) ?? '') ?? [];
+    if (version !== undefined) return engine as EngineName;
+  } catch {
+    // `checkFormat` reports this error.
+  }
+  return existsSync(join(directory, 'CURRENT')) ? 'level' : undefined;
+}
 
 /**
- * Checks the format version of the data in a directory. The first releases did not record a version; their data is
- * version 1.
- * @throws Damage if the version is unknown
+ * Checks the format version and the engine of the data in a directory. The first releases did not record a version;
+ * their data is version 1.
+ * @throws Damage if the version is unknown, or if the data belong to another engine
  */
-export function checkFormat(directory: string): void {
+export function checkFormat(directory: string, engine: EngineName = 'level'): void {
+  const found = engineOf(directory) ?? engine;
+  if (found !== engine)
+    throw new Damage(
+      `it has the data of ${engineTitle(found)}, which ${engineTitle(engine)} cannot read. Nothing was changed`,
+    );
   const text = read(join(directory, NAME));
+  if (text === undefined && existsSync(join(directory, LAB_FILES)))
+    throw new Damage(`${NAME} is missing, which names the engine that has written ${LAB_FILES}`);
   if (text === undefined) return;
   const [, version] = TEXT.exec(text) ?? [];
   const problem = version === undefined ? 'it does not name a data format' : formatProblem(Number(version));
@@ -26,9 +57,9 @@ export function checkFormat(directory: string): void {
 }
 
 /** Records the version that this release writes. Only the process that has the database open may do this. */
-export function recordFormat(directory: string): void {
+export function recordFormat(directory: string, engine: EngineName = 'level'): void {
   const file = join(directory, NAME);
-  const text = `TypeKV data format ${DATA_FORMAT}\n`;
+  const text = `TypeKV data format ${DATA_FORMAT}${engine === 'level' ? '' : `, engine ${engine}`}\n`;
   if (read(file) === text) return;
   const descriptor = openSync(file, 'w');
   try {

@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, rmSync } from 'node:fs';
+import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootstrap } from '#cluster/store/disk/bootstrap';
 import { loadPeers } from '#cluster/store/disk/load-peers';
@@ -8,7 +8,6 @@ import { GROUP_REGION_ID, groupRegion } from '#cluster/scheduler-group/group-reg
 import { EMPTY_BYTES } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, KeyRange, WriteOperation } from '#kit/engine';
-import { LevelEngine } from '#kit/engines/level-engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { contains } from '#kit/store/key-range';
 import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
@@ -20,7 +19,8 @@ import { readClusterFile, writeClusterFile } from '#server/directory/cluster-fil
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { CLUSTER_ID } from '#server/connect/scheduler-access';
 import { UPGRADED } from '#cluster/cluster-identity';
-import { checkFolder, identityOfDirectory, markFolder, newIdentity } from '#server/directory/folder-identity';
+import { type DiskEngine, LEVEL_DB } from '#server/engines/disk-engine';
+import { checkFolder, hasData, identityOfDirectory, markFolder, newIdentity } from '#server/directory/folder-identity';
 import { chooseCopies, type Piece } from './choose-copies';
 import { copiesOf, type RegionCopy } from './region-copies';
 
@@ -45,13 +45,15 @@ const SKIPPED_TIMESTAMPS_MS = 10_000;
  * Rebuilds a stopped cluster that has lost the majority of its stores. It copies the data from the surviving disks into
  * one new store, which forms the new cluster. The old folders are kept. The new cluster has a new identity, so that it
  * refuses the old stores and clients: they know writes and regions that it does not have.
+ * @param engine the engine of the old stores and of the new one
  * @throws ClusterError if there is no such cluster, or if it has a majority and needs no recovery
  */
-export async function recoverCluster(directory: string): Promise<Recovery> {
+export async function recoverCluster(directory: string, engine: DiskEngine = LEVEL_DB): Promise<Recovery> {
   const known = readClusterFile(directory);
   if (known === undefined) throw new ClusterError(`there is no cluster in ${directory}`);
-  const disks = await openDisks(directory, 'store', known);
-  const members = await openDisks(directory, 'scheduler', known);
+  const folders = { directory, engine };
+  const disks = await openDisks(folders, 'store', known);
+  const members = await openDisks(folders, 'scheduler', known);
   try {
     const { pieces, lost } = chooseCopies(disks.copies);
     if (pieces.length === 0)
@@ -64,9 +66,9 @@ export async function recoverCluster(directory: string): Promise<Recovery> {
           'Start it, and replace the lost stores: npx typekv cluster replace-store',
       );
     const storeId = Math.max(...known.addresses.keys(), ...(known.removed ?? [])) + 1;
-    const { entries, inData } = await writeStore(directory, storeId, pieces, disks.engines);
+    const { entries, inData } = await writeStore(folders, storeId, pieces, disks.engines);
     await writeScheduler(
-      directory,
+      folders,
       storeId,
       disks.copies,
       await recoveredTimes(members, inData, known.scheduler !== undefined),
@@ -79,8 +81,14 @@ export async function recoverCluster(directory: string): Promise<Recovery> {
     const incomplete = pieces.filter(({ isWhole }) => !isWhole).map(({ range }) => range);
     return { storeId, entries, unreadable: disks.unreadable, lost, incomplete };
   } finally {
-    for (const engine of [...disks.engines.values(), ...members.engines.values()]) await engine.close();
+    for (const disk of [...disks.engines.values(), ...members.engines.values()]) await disk.close();
   }
+}
+
+/** The directory of a cluster, and the engine of its folders. */
+interface Folders {
+  readonly directory: string;
+  readonly engine: DiskEngine;
 }
 
 interface Disks {
@@ -90,7 +98,8 @@ interface Disks {
   readonly unreadable: ReadonlyMap<number, string>;
 }
 
-async function openDisks(directory: string, kind: 'store' | 'scheduler', known: ClusterFile): Promise<Disks> {
+async function openDisks(folders: Folders, kind: 'store' | 'scheduler', known: ClusterFile): Promise<Disks> {
+  const { directory } = folders;
   const { addresses } = known;
   const cluster = identityOfDirectory(directory, known) ?? UPGRADED;
   const engines = new Map<number, Engine>();
@@ -98,9 +107,9 @@ async function openDisks(directory: string, kind: 'store' | 'scheduler', known: 
   const unreadable = new Map<number, string>();
   for (const storeId of addresses.keys()) {
     const folder = join(directory, `${kind}-${storeId}`);
-    const engine = new LevelEngine({ directory: folder });
+    const engine = folders.engine.make({ directory: folder });
     try {
-      if (!existsSync(join(folder, 'CURRENT'))) throw new Error(`${folder} has no data`);
+      if (!hasData(folder)) throw new Error(`${folder} has no data`);
       checkFolder(folder, { cluster, storeId });
       await engine.open();
       // Skip a database without a store identity, because it is empty. An attempt to start a store whose disk was lost
@@ -159,10 +168,16 @@ async function recoveredTimes(members: Disks, inData: ClusterTimes, hadScheduler
   return { timestampBoundMs, safePoint: known.reduce((max, { safePoint }) => (safePoint > max ? safePoint : max), 0n) };
 }
 
-async function newDisk(directory: string, storeId: number, region: Region): Promise<Engine> {
+async function newDisk(
+  folders: Folders,
+  kind: 'store' | 'scheduler',
+  storeId: number,
+  region: Region,
+): Promise<Engine> {
+  const directory = join(folders.directory, `${kind}-${storeId}`);
   // Remove what an interrupted recovery may have left.
   rmSync(directory, { recursive: true, force: true });
-  const engine = new LevelEngine({ directory });
+  const engine = folders.engine.make({ directory });
   await engine.open();
   await bootstrap(engine, { clusterId: CLUSTER_ID, storeId, regions: [region], changesRegions: true });
   return engine;
@@ -173,7 +188,7 @@ async function newDisk(directory: string, storeId: number, region: Region): Prom
  * @returns the number of entries, and how far time has come in them
  */
 async function writeStore(
-  directory: string,
+  folders: Folders,
   storeId: number,
   pieces: readonly Piece[],
   sources: ReadonlyMap<number, Engine>,
@@ -187,7 +202,7 @@ async function writeStore(
     regionEpoch: { confVer: version, version },
     peers,
   };
-  const target = await newDisk(join(directory, `store-${storeId}`), storeId, region);
+  const target = await newDisk(folders, 'store', storeId, region);
   try {
     for (const { range, copy } of pieces) {
       for (const cf of DATA_COLUMN_FAMILIES) await copyRange(sources.get(copy.storeId)!, target, cf, range);
@@ -239,12 +254,12 @@ async function countEntries(engine: Engine): Promise<number> {
  * Writes the disk of a new scheduler. Its ids and timestamps start above all that the old cluster may have allocated.
  */
 async function writeScheduler(
-  directory: string,
+  folders: Folders,
   storeId: number,
   copies: readonly RegionCopy[],
   times: ClusterTimes,
 ): Promise<void> {
-  const engine = await newDisk(join(directory, `scheduler-${storeId}`), storeId, groupRegion([storeId]));
+  const engine = await newDisk(folders, 'scheduler', storeId, groupRegion([storeId]));
   try {
     const disk = new SchedulerDisk(engine);
     await disk.load({ id: CLUSTER_ID, maxPeerCount: 0 });

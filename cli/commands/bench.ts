@@ -1,0 +1,24 @@
+/** `bench` in a project. That of a checkout has more benchmarks: see `tools/commands/bench.ts`. */
+import { type Command, Option } from 'commander';
+
+import type { Action } from '#cli/commands';
+import { benchedSolutionOption, benchEngines } from '#cli/engine/bench-engines';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { Interrupted } from '#cli/interrupted';
+
+export function define(command: Command): Action {
+  command
+    .addOption(new Option('--only <name>', 'only these figures').choices(['engines']))
+    .addOption(benchedSolutionOption());
+  return bench;
+}
+
+async function bench({ solution }: { readonly solution?: string }): Promise<ExitCode> {
+  try {
+    await benchEngines(solution);
+    return EXIT.pass;
+  } catch (error) {
+    if (error instanceof Interrupted) return EXIT.interrupted;
+    throw error;
+  }
+}

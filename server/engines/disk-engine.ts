@@ -1,0 +1,28 @@
+import type { Engine } from '#kit/engine';
+import { LevelEngine, type LevelEngineOptions } from '#kit/engines/level-engine';
+import type { EngineName } from '#kit/engines/level-files/format-file';
+
+/** A kind of engine that keeps its data in a folder. */
+export interface DiskEngine {
+  readonly name: EngineName;
+  /** An engine that is not open yet. Its `open` fails with `DiskError` if the folder has data of another kind. */
+  make(options: DiskOptions): Engine;
+}
+
+/** `writesBehind` and `compactsAfterMs` tune LevelDB. An engine of lab7a makes these decisions itself. */
+export interface DiskOptions extends Pick<LevelEngineOptions, 'directory' | 'writesBehind' | 'compactsAfterMs'> {
+  /** Called after each sync of a file. */
+  readonly synced?: (durationMs: number) => void;
+}
+
+export const LEVEL_DB: DiskEngine = {
+  name: 'level',
+  make({ synced, ...options }) {
+    let began = 0;
+    return new LevelEngine({
+      ...options,
+      syncs: () => void (began = performance.now()),
+      synced: () => synced?.(performance.now() - began),
+    });
+  },
+};
