@@ -9,17 +9,20 @@ const VOTE_KEY = 'vote';
 const SNAPSHOT_KEY = 'snapshot';
 const INDEX_DIGITS = 16;
 
+/** The current term, and the candidate that has got the vote in it. They are one record, as they change together. */
 export interface TermAndVote {
   readonly term: number;
   readonly votedFor: number | null;
 }
 
+/** Everything that survives a crash. */
 export interface StoredState extends TermAndVote {
   readonly snapshot: Snapshot;
   /** The entries after the snapshot. */
   readonly entries: Entry[];
 }
 
+/** Reads the disk after a start. An empty disk gives term 0 and an empty log. */
 export async function readStoredState(engine: Engine): Promise<StoredState> {
   let vote: TermAndVote = { term: 0, votedFor: null };
   let snapshot: Snapshot = { index: 0, term: 0, state: { values: [], sessions: [] } };

@@ -81,7 +81,7 @@ export class AppliedLog {
     this.machine = new SessionMachine(snapshot.state);
   }
 
-  /** A snapshot rewrites the whole state. So a larger state waits for more entries, and the cost per entry is constant. */
+  /** A snapshot rewrites the whole state. So a state with more records waits for more entries. */
   private compactIfDue(): void {
     const index = this.commitIndex;
     if (index - this.snapshot.index < Math.max(ENTRIES_PER_SNAPSHOT_MIN, this.machine.size)) return;

@@ -8,6 +8,7 @@ export interface Command {
   readonly operation: Operation;
 }
 
+/** An entry of the log. Its index is its position. */
 export interface Entry {
   readonly term: number;
   /** `null` in the empty entry with which a leader begins its term. */
@@ -20,6 +21,7 @@ export interface Session {
   readonly result: Result;
 }
 
+/** The state machine as plain data, for the disk and the network. */
 export interface MachineState {
   readonly values: readonly (readonly [key: string, value: string])[];
   readonly sessions: readonly (readonly [client: number, session: Session])[];
@@ -32,18 +34,21 @@ export interface Snapshot {
   readonly state: MachineState;
 }
 
+/** From a client to a server. The sender's id completes the identity of the command. */
 export interface Request {
   readonly type: 'request';
   readonly sequence: number;
   readonly operation: Operation;
 }
 
+/** From the leader to a client: the operation with this number has taken effect. */
 export interface Reply {
   readonly type: 'reply';
   readonly sequence: number;
   readonly result: Result;
 }
 
+/** From a server that does not lead to a client. An earlier copy of the request may still take effect. */
 export interface Redirect {
   readonly type: 'redirect';
   readonly sequence: number;
@@ -51,6 +56,7 @@ export interface Redirect {
   readonly leader: number | null;
 }
 
+/** From a candidate to all other servers, with the end of its log (section 5.2). */
 export interface RequestVote {
   readonly type: 'requestVote';
   readonly term: number;
@@ -58,6 +64,7 @@ export interface RequestVote {
   readonly lastTerm: number;
 }
 
+/** A granted vote. A server that refuses does not answer. */
 export interface Vote {
   readonly type: 'vote';
   readonly term: number;
@@ -75,6 +82,7 @@ export interface Append {
   readonly round: number;
 }
 
+/** Sent instead of entries that the leader has compacted. The answer is `Appended`. */
 export interface InstallSnapshot {
   readonly type: 'installSnapshot';
   readonly term: number;
@@ -105,6 +113,8 @@ export interface NewerTerm {
   readonly term: number;
 }
 
+/** A message between servers. Each one carries its sender's term. */
 export type PeerMessage = RequestVote | Vote | Append | InstallSnapshot | Appended | Rejected | NewerTerm;
 
+/** Everything that a server or a client sends. */
 export type Message = Request | Reply | Redirect | PeerMessage;

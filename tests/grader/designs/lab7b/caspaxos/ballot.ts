@@ -1,4 +1,4 @@
-/** Names one attempt of a proposer. No two attempts have the same ballot, even if their server restarts between them. */
+/** Names one attempt of a proposer. No two attempts have the same ballot, even after a restart of their server. */
 export type Ballot = readonly [counter: number, server: number, incarnation: number];
 
 /** Smaller than every ballot of a proposer. */
