@@ -1,4 +1,5 @@
 import { describeEvent } from '#harness/report/model/describe-event';
+import { changesDisk } from '#harness/report/model/first-view';
 import { lowerBound } from '#harness/report/model/interval-index';
 import type { ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
@@ -22,22 +23,27 @@ export function drawTicks(frame: Frame, times: readonly number[]): void {
   }
 }
 
+function isFault({ kind, data }: ReportEvent): boolean {
+  return kind === 'fault' || (kind === 'file done' && data['error'] !== undefined);
+}
+
 function markOf(event: ReportEvent, disk: boolean): { color: string; width: number; height: number } | undefined {
   if (event.kind === 'call') return { color: 'text', width: 3, height: 7 };
   if (event.kind === 'log' || event.kind === 'output') return { color: 'accent', width: 4, height: 4 };
+  if (isFault(event)) return { color: 'bad', width: 3, height: 9 };
   if (!disk) return undefined;
+  if (event.kind === 'file' && String(event.data['call']).startsWith('sync')) return { color: 'slow', width: 1.5, height: 9 };
   if (event.kind === 'write') return { color: event.data['sync'] === true ? 'slow' : 'faint', width: 1.5, height: 9 };
   return DISK_KINDS.has(event.kind) || event.kind === 'timer' ? { color: 'faint', width: 1, height: 5 } : undefined;
 }
 
 /**
  * Draws text labels above the tick marks of events, where there is space. Labelled events are the calls that a scripted
- * test makes, and disk writes if they are shown.
+ * test makes, faults that act at one moment, and disk writes if they are shown.
  */
 export function drawLabels(frame: Frame, times: readonly number[]): void {
   const { context, layout, palette, view, width, x } = frame;
   context.font = font(10.5);
-  context.fillStyle = palette.color('muted');
   const indexes = labelledInView(frame, times);
   indexes.forEach((index, i) => {
     const event = view.events[index]!;
@@ -46,6 +52,7 @@ export function drawLabels(frame: Frame, times: readonly number[]): void {
     if (lane === undefined || left < GUTTER) return;
     const next = indexes.slice(i + 1).find((other) => view.events[other]!.actor === event.actor);
     const room = Math.min(width, next === undefined ? width : x(view.events[next]!.at)) - left - 10;
+    context.fillStyle = palette.color(isFault(event) ? 'bad' : 'muted');
     context.fillText(
       fit(context, describeEvent(view.run, index).replace(/^call: /, ''), room),
       left + 4,
@@ -58,8 +65,8 @@ function labelledInView({ view }: Frame, times: readonly number[]): number[] {
   const { from, to } = view.window;
   const found: number[] = [];
   for (let i = lowerBound(times, from); i < times.length && times[i]! <= to; i++) {
-    const { kind } = view.events[i]!;
-    if (kind === 'call' || (kind === 'write' && view.showsDisk)) found.push(i);
+    const event = view.events[i]!;
+    if (event.kind === 'call' || isFault(event) || (view.showsDisk && changesDisk(view.run, i))) found.push(i);
   }
   return found;
 }

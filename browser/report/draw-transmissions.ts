@@ -1,4 +1,4 @@
-import { type Transmission, messageGroup, shortLabel as labelOf } from '#harness/report/model/messages';
+import { type Transmission, shortLabel as labelOf } from '#harness/report/model/messages';
 
 import { font, type Frame, GUTTER } from './frame';
 import { colorOfGroup } from './palette';
@@ -15,6 +15,9 @@ const LABEL_PLACES = [0.5, 0.28, 0.72];
 
 const HEAD = 7;
 
+/** The groups of routine messages, which are drawn thin and pale. */
+const PALE: ReadonlySet<string> = new Set(['heartbeat', 'periodic']);
+
 /** Draws the messages group by group, so that thousands of them are drawn fast. */
 export function drawTransmissions(frame: Frame, transmissions: readonly Transmission[]): void {
   const shown = transmissions.filter(({ message }) => frame.view.showsMessage(message));
@@ -23,8 +26,8 @@ export function drawTransmissions(frame: Frame, transmissions: readonly Transmis
   const isPast = ({ transmission }: TransmissionLine): boolean =>
     past === undefined || past[decisiveEvent(transmission)] === 1;
   const dense = lines.length > IN_FULL_MAX;
-  for (const [group, own] of byGroup(lines)) {
-    const strength = (group === 'heartbeat' ? 0.65 : 1) * (dense ? 0.5 : 1);
+  for (const [group, own] of byGroup(frame, lines)) {
+    const strength = (PALE.has(group) ? 0.65 : 1) * (dense ? 0.5 : 1);
     drawGroup(frame, own.filter(isPast), { group, alpha: strength, heads: lines.length <= WITH_HEADS_MAX });
     if (past !== undefined)
       drawGroup(
@@ -33,7 +36,8 @@ export function drawTransmissions(frame: Frame, transmissions: readonly Transmis
         { group, alpha: 0.13, heads: false },
       );
   }
-  if (lines.length <= WITH_LABELS_MAX) drawLabels(frame, lines);
+  const labelled = lines.filter(({ transmission }) => frame.view.groupOf(transmission.message) !== 'periodic');
+  if (labelled.length <= WITH_LABELS_MAX) drawLabels(frame, labelled);
 }
 
 /**
@@ -44,10 +48,10 @@ function decisiveEvent({ end, endIndex, message }: Transmission): number {
   return end === 'received' ? endIndex! : message.sentIndex;
 }
 
-function byGroup(lines: readonly TransmissionLine[]): Map<string, TransmissionLine[]> {
+function byGroup({ view }: Frame, lines: readonly TransmissionLine[]): Map<string, TransmissionLine[]> {
   const groups = new Map<string, TransmissionLine[]>();
   for (const line of lines) {
-    const group = messageGroup(line.transmission.message);
+    const group = view.groupOf(line.transmission.message);
     const own = groups.get(group);
     if (own === undefined) groups.set(group, [line]);
     else own.push(line);
@@ -67,7 +71,7 @@ function drawGroup(frame: Frame, lines: readonly TransmissionLine[], { group, al
   context.globalAlpha = alpha;
   context.strokeStyle = color;
   context.fillStyle = color;
-  context.lineWidth = heads && group !== 'heartbeat' ? 1.5 : 1;
+  context.lineWidth = heads && !PALE.has(group) ? 1.5 : 1;
   strokeLines(
     context,
     lines.filter(({ transmission }) => transmission.end === 'received'),
@@ -133,7 +137,7 @@ export function drawEmphasized(frame: Frame, transmission: Transmission): void {
   context.strokeStyle = palette.color('surface');
   context.lineWidth = 6;
   strokeLines(context, [line]);
-  const color = palette.color(colorOfGroup(messageGroup(transmission.message), view.groups));
+  const color = palette.color(colorOfGroup(view.groupOf(transmission.message), view.groups));
   context.strokeStyle = color;
   context.fillStyle = color;
   context.lineWidth = 3;
@@ -185,6 +189,6 @@ function drawLineLabel(frame: Frame, line: TransmissionLine, { left, top } = lab
   context.lineJoin = 'round';
   context.strokeStyle = palette.color('surface');
   context.strokeText(text, left, top);
-  context.fillStyle = palette.color(colorOfGroup(messageGroup(message), view.groups));
+  context.fillStyle = palette.color(colorOfGroup(view.groupOf(message), view.groups));
   context.fillText(text, left, top);
 }

@@ -26,14 +26,17 @@ const SPARE_COLORS = ['other-1', 'other-2', 'other-3'];
  */
 export function colorOfGroup(group: string, groups: readonly string[]): string {
   if (OWN_COLOR.has(group)) return group;
-  const others = groups.filter((other) => !OWN_COLOR.has(other));
-  return SPARE_COLORS[Math.max(0, others.indexOf(group)) % SPARE_COLORS.length]!;
+  if (group === 'periodic') return 'heartbeat';
+  const others = groups.filter((other) => !OWN_COLOR.has(other) && other !== 'periodic');
+  // A protocol of the solution's own design has many other groups. They also get the colours that the run does not use.
+  const spare = [...SPARE_COLORS, ...['append', 'vote', 'snapshot'].filter((color) => !groups.includes(color))];
+  return spare[Math.max(0, others.indexOf(group)) % spare.length]!;
 }
 
 /** The name of a role's colour. A `pre-candidate` has the colour of a candidate. */
 export function colorOfRole(role: string | undefined): string {
   if (role === undefined) return 'follower';
-  if (/leader/i.test(role)) return 'leader';
+  if (/leader|primary/i.test(role)) return 'leader';
   return /candidate/i.test(role) ? 'candidate' : 'follower';
 }
 

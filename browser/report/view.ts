@@ -2,7 +2,7 @@ import { causalPast } from '#harness/report/model/causal-past';
 import { dataOf, isSimulation } from '#harness/report/model/event-data';
 import { type FirstView, firstView } from '#harness/report/model/first-view';
 import { type Routine, routineEvents } from '#harness/report/model/interesting-events';
-import { type SentMessage, messageGroup, messageGroups } from '#harness/report/model/messages';
+import { type SentMessage, messageGroup } from '#harness/report/model/messages';
 import { operationKey } from '#harness/report/model/operations';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import { STEP_LENGTH, onStepAxis } from '#harness/report/model/step-axis';
@@ -49,7 +49,7 @@ export class View {
     this.showsDisk = this.first.showsDisk;
     this.hiddenActors = new Set(report.actors.filter((actor) => !this.first.actors.includes(actor)));
     this.run = this.axis === 'time' ? timed : this.runOnAxis();
-    this.groups = messageGroups(this.run.messages);
+    this.groups = [...new Set([...this.run.messages.values()].map((message) => this.groupOf(message)))];
     this.window = this.endWindow();
   }
 
@@ -130,6 +130,11 @@ export class View {
     return this.run.report.actors.filter((actor) => !this.hiddenActors.has(actor));
   }
 
+  /** The group of a message; see `messageGroup`. Periodic messages of all types are one group. */
+  groupOf(message: SentMessage): string {
+    return this.routine[message.sentIndex] === 'periodic' ? 'periodic' : messageGroup(message);
+  }
+
   /**
    * Whether the filters show a message. A request that was refused because the store was down is hidden: the client's
    * operation already shows it.
@@ -137,7 +142,7 @@ export class View {
   showsMessage(message: SentMessage): boolean {
     if (this.routine[message.sentIndex] === 'refused') return false;
     return (
-      !this.hiddenGroups.has(messageGroup(message)) &&
+      !this.hiddenGroups.has(this.groupOf(message)) &&
       !this.hiddenActors.has(message.from) &&
       !this.hiddenActors.has(message.to)
     );
@@ -148,9 +153,9 @@ export class View {
     const event = this.events[index]!;
     if (this.hiddenActors.has(event.actor) || this.isUnchanged(index) || this.routine[index] === 'refused')
       return false;
-    if (DISK_KINDS.has(event.kind) || event.kind === 'timer') return this.showsDisk;
+    if (DISK_KINDS.has(event.kind) || event.kind === 'timer') return this.showsDisk || this.routine[index] === undefined;
     const message = this.messageOf(index);
-    return message === undefined || !this.hiddenGroups.has(messageGroup(message));
+    return message === undefined || !this.hiddenGroups.has(this.groupOf(message));
   }
 
   /** Whether the event is a status or state in which nothing changed. */

@@ -117,8 +117,9 @@ function summaryOf(gap: readonly TraceEvent[], next: readonly TraceEvent[]): Tra
 }
 
 const CONDITIONS: ReadonlySet<string> = new Set(['start', 'crash', 'pause', 'resume']);
-const BEGINNINGS: ReadonlySet<string> = new Set(['send', 'invoke']);
-const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
+const STATES: ReadonlySet<string> = new Set(['status', 'region', 'description']);
+const BEGINNINGS: ReadonlySet<string> = new Set(['send', 'invoke', 'file']);
+const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file done']);
 
 /**
  * A key for what an event describes: a message, an operation, or the status of an actor. A later event with the same
@@ -126,7 +127,9 @@ const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
  */
 function subjectOf({ actor, kind, data }: TraceEvent): string {
   if (CONDITIONS.has(kind)) return `${actor} condition`;
-  if (kind === 'status' || kind === 'region') return `${actor} ${kind} ${String(data['region'])}`;
+  if (kind === 'description') return `${actor} ${kind}`;
+  if (STATES.has(kind)) return `${actor} ${kind} ${String(data['region'])}`;
+  if (kind === 'file' || kind === 'file done') return `${actor} file ${String(data['number'])}`;
   return data['message'] === undefined
     ? `${actor} operation ${String(data['operation'])}`
     : `message ${String(data['message'])}`;
@@ -139,7 +142,7 @@ function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): T
     .toReversed()
     .flatMap((event) => {
       if (event.kind === 'state') return newFields(event, isNew);
-      const isStanding = CONDITIONS.has(event.kind) || event.kind === 'status' || event.kind === 'region';
+      const isStanding = CONDITIONS.has(event.kind) || STATES.has(event.kind);
       const isReferred = BEGINNINGS.has(event.kind) && referred.has(subjectOf(event));
       return (isStanding || isReferred) && isNew(subjectOf(event)) ? [event] : [];
     })

@@ -12,6 +12,8 @@ import { describeField, describeStoreStatus } from '#harness/report/model/descri
 import type { TimelineSpan } from '#harness/report/model/actor-timelines';
 import { splitState, statesAt } from '#harness/report/model/state-at';
 import { printLastEvents, printTable } from '#harness/report/text/table';
+import { powerFailuresOf } from '#harness/report/model/files';
+import { printPowerFailures } from '#harness/report/text/files-table';
 import { wrap, wrapText } from '#harness/report/text/wrap';
 import { entryNotation } from '#harness/report/entry-notation';
 import { visibleText } from '#kit/visible-text';
@@ -40,6 +42,7 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
   const sections = [
     indent(message.join('\n')),
     ...(anomaly === undefined ? [] : [printAnomaly(anomaly, width)]),
+    ...printPowerFailures(powerFailuresOf(report.events)),
     ...(isLong ? [`The last events, at most ${SIMILAR_MAX} of a kind:\n${printLastEvents(run, width)}`] : []),
     `Faults:\n${report.faults.map(printFault).join('\n') || '  none'}`,
     ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),

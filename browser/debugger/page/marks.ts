@@ -104,6 +104,7 @@ function otherMark(event: StepEvent): Found | undefined {
   const { kind, data } = event;
   if (isEnd(event)) return { kind: 'end', text: `${kind}: ${String(data['property'] ?? '')}` };
   if (kind === 'start' && Number(data['incarnation'] ?? 1) > 1) return { kind: 'fault', text: 'starts again' };
+  if (kind === 'fault') return { kind: 'fault', text: String(data['what']) };
   const text = FAULTS[kind];
   return text === undefined ? undefined : { kind: 'fault', text };
 }

@@ -2,6 +2,8 @@ import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
 import { renderAnomaly } from '#harness/report/html/anomaly-picture';
 import { jsonForScript, escapeMarkup as text } from '#harness/report/html/escape';
+import { renderPowerFailures } from '#harness/report/html/files-picture';
+import { powerFailuresOf } from '#harness/report/model/files';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
 import { omission } from '#harness/report/omission';
@@ -32,6 +34,7 @@ export function renderReport(report: FailureReport, bundle: string): string {
 export function reportBody(report: FailureReport, data = jsonForScript(report), site?: string): string {
   return `${header(report)}
 ${report.anomaly === undefined ? '' : renderAnomaly(report.anomaly)}
+${renderPowerFailures(powerFailuresOf(report.events))}
 ${main(report)}
 ${footer(report, site)}
 <script type="application/json" id="${DATA_ID}">${data}</script>`;

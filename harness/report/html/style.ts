@@ -97,8 +97,29 @@ footer { display: grid; gap: 3px; padding: 8px 20px 10px; border-top: 1px solid 
 #anomaly marker.normal { fill: var(--muted); }
 #anomaly marker.closes { fill: var(--bad); }
 #anomaly .legend { margin-top: 4px; max-width: 1080px; color: var(--muted); font-size: 12.5px; }
+
+#files { padding: 6px 20px; background: var(--surface); border-bottom: 1px solid var(--line); font-size: 13px; }
+#files summary { padding: 2px 0; cursor: pointer; }
+#files [open] > summary { font-size: 15px; font-weight: 600; }
+#files .time { font-weight: 400; }
+#files .failure { display: grid; grid-template-columns: minmax(0, 1fr) 336px; gap: 4px 32px; margin-bottom: 6px; }
+#files h2 { margin: 5px 0 2px; font-weight: 600; }
+#files ol { padding-left: 20px; overflow-wrap: anywhere; }
+#files td:first-child { white-space: normal; min-width: 7em; }
+#files :is(th, td):nth-child(n + 2):nth-child(-n + 4) { width: 1%; padding-right: 10px; text-align: right;
+  white-space: nowrap; }
+#files th:last-child { width: 55%; }
+#files .legend { display: flex; flex-wrap: wrap; gap: 0 14px; margin-top: 4px; color: var(--muted); font-size: 12.5px; }
+.sector { display: inline-block; min-width: 16px; margin: 1px 2px 1px 0; border: 1px solid transparent;
+  border-radius: 3px; font-size: 12px; line-height: 16px; text-align: center; white-space: nowrap; }
+.sector.many { min-width: 64px; }
+.sector.synced { background: var(--follower); color: var(--on-follower); }
+.sector.kept { background: var(--leader); color: var(--on-leader); }
+.sector.old { background: var(--candidate); color: var(--on-candidate); }
+.sector.garbage { background: var(--bad); color: var(--on-bad); }
+.sector.cut-off { border: 1px dashed var(--bad); color: var(--bad); }
 /* The picture above takes much of the window, so the page scrolls. */
-#anomaly ~ main { flex: none; height: 80vh; min-height: 480px; }
+#anomaly ~ main, #files ~ main { flex: none; height: 80vh; min-height: 480px; }
 
 button { padding: 2px 9px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface); }
 button:hover { border-color: var(--faint); }
@@ -203,7 +224,9 @@ tr.current td { background: var(--accent-soft); }
   .message { max-height: none; }
   #picture { flex: none; }
   #lanes { flex: none; height: 60vh; }
-  #anomaly ~ main { height: auto; }
+  #anomaly ~ main, #files ~ main { height: auto; }
+  #files { padding-inline: 12px; }
+  #files .failure { grid-template-columns: minmax(0, 1fr); }
   aside { flex: none; border-left: 0; border-top: 1px solid var(--line); }
 }
 `;

@@ -84,8 +84,18 @@ function conditionAfter({ kind }: ReportEvent, before: Condition): Condition {
 function statusAfter(event: ReportEvent, region: number | undefined, before: StoreStatus): StoreStatus {
   // A new incarnation has not reported a status yet.
   if (event.kind === 'start') return {};
+  if (event.kind === 'description') return describedStatus(event);
   const status = statusOf(event);
   return status !== undefined && status.region === region ? { ...before, ...status } : before;
+}
+
+/** A solution chooses the fields of its description freely, so `role` and `region` may mean anything. */
+export function describedStatus({ data: { role, region, ...rest } }: Pick<ReportEvent, 'data'>): StoreStatus {
+  return {
+    ...(role !== undefined && { role: String(role) }),
+    ...(region !== undefined && { 'its region': region }),
+    ...rest,
+  };
 }
 
 /**
@@ -110,7 +120,7 @@ export function peerExists({ region }: Pick<ActorTimeline, 'region'>, { status }
 }
 
 /**
- * Maps the index of each `status` or `state` event to the fields that the event changes. These fields always include
+ * Maps the index of each `status`, `state` or `description` event to the fields that the event changes. These fields always include
  * the region, if the event names one. If the role or the term changes, both are included.
  */
 export function statusChanges(
@@ -120,7 +130,7 @@ export function statusChanges(
   const changes = new Map<number, StoreStatus>();
   for (const { spans } of timelines) {
     spans.forEach((span, i) => {
-      if (['status', 'state'].includes(events[span.fromIndex]?.kind ?? ''))
+      if (['status', 'state', 'description'].includes(events[span.fromIndex]?.kind ?? ''))
         changes.set(span.fromIndex, changed(spans[i - 1]?.status ?? {}, span.status));
     });
   }
@@ -131,5 +141,9 @@ function changed(before: StoreStatus, after: StoreStatus): StoreStatus {
   const standing = before.role !== after.role || before.term !== after.term;
   const isNews = (name: string): boolean =>
     name === 'region' || before[name] !== after[name] || (standing && (name === 'role' || name === 'term'));
-  return Object.fromEntries(Object.entries(after).filter(([name]) => isNews(name)));
+  const removed = Object.keys(before).filter((name) => !(name in after));
+  return Object.fromEntries([
+    ...Object.entries(after).filter(([name]) => isNews(name)),
+    ...removed.map((name) => [name, '']),
+  ]) as StoreStatus;
 }

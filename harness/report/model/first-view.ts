@@ -1,6 +1,7 @@
 /** Chooses what a report shows first: the events that led to the failure, large enough to read. */
 import { describeEvent } from '#harness/report/model/describe-event';
 import { isSimulation } from '#harness/report/model/event-data';
+import { changesFiles } from '#harness/report/model/files';
 import { FEW_EVENTS, type Routine } from '#harness/report/model/interesting-events';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportAxis } from '#harness/report/report-data';
@@ -37,10 +38,10 @@ const SEPARATED_MIN = 0.75;
 export function firstView(run: RunModel, routine: readonly (Routine | undefined)[], width: number): FirstView {
   const { events } = run.report;
   const count = Math.min(STEPS.max, Math.max(STEPS.min, Math.floor(width / PIXELS_PER_STEP)));
-  // In a short run, and in a test that calls the solution directly, the writes are often the subject.
-  const showsDisk = events.length <= FEW_EVENTS || run.report.axis === 'step';
+  // In a short run, in a test that calls the solution directly, and in a run with files, the writes are often the subject.
+  const showsDisk = events.length <= FEW_EVENTS || run.report.axis === 'step' || run.fileCalls.size > 0;
   const notable = [...events.keys()].filter(
-    (index) => routine[index] === undefined || (showsDisk && events[index]!.kind === 'write'),
+    (index) => routine[index] === undefined || (showsDisk && changesDisk(run, index)),
   );
   const actors = decisiveActors(run, notable);
   const steps = notable
@@ -50,6 +51,12 @@ export function firstView(run: RunModel, routine: readonly (Routine | undefined)
   const firstIndex = Math.max(steps.at(-count * STRETCH_MAX) ?? 0, Math.min(steps.at(-count) ?? 0, ...illegal));
   const shown = steps.filter((index) => index >= firstIndex);
   return { firstIndex, axis: axisFor(run, shown, count), actors, showsDisk };
+}
+
+/** Whether the event begins a write of an engine, or a call that changes or syncs files. */
+export function changesDisk({ report, fileCalls }: RunModel, index: number): boolean {
+  const { kind } = report.events[index]!;
+  return kind === 'write' || (kind === 'file' && changesFiles(fileCalls.get(index)!));
 }
 
 /** Of many clients or regions, chooses those that the failure concerns, then those that acted last. */
@@ -101,7 +108,8 @@ export function lastEvents(
   for (let index = events.length - 1; index >= 0 && found.length < count; index--) {
     const { actor, kind } = events[index]!;
     const isEnd = isSimulation(actor) && END_KINDS.has(kind);
-    if (isEnd || kind === 'written' || routine[index] === 'state' || routine[index] === 'timer') continue;
+    const isCompletion = kind === 'written' || (kind === 'file done' && routine[index] === 'disk');
+    if (isEnd || isCompletion || routine[index] === 'state' || routine[index] === 'timer') continue;
     const shape = shows(index) ? describeEvent(run, index).replace(/\d+/g, '0') : '';
     similar.set(shape, (similar.get(shape) ?? 0) + 1);
     if (shape !== '' && similar.get(shape)! <= SIMILAR_MAX) found.unshift(index);

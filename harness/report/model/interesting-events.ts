@@ -1,4 +1,6 @@
 import { dataOf } from '#harness/report/model/event-data';
+import { type CrashedFile, isUntouched } from '#harness/report/model/files';
+import { periodicMessages } from '#harness/report/model/periodic-messages';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
@@ -10,15 +12,17 @@ import { DISK_KINDS } from '#harness/trace/vocabulary';
 export const FEW_EVENTS = 250;
 
 /** The kind of a routine event, which the report folds or hides. */
-export type Routine = 'disk' | 'timer' | 'heartbeat' | 'state' | 'refused';
+export type Routine = 'disk' | 'timer' | 'heartbeat' | 'periodic' | 'state' | 'refused';
 
 /**
  * Classifies each event of a run as a kind of routine event, or `undefined` if it is interesting. These events are
  * routine:
  *
- * - disk operations, timers and changes of internal state;
+ * - disk operations that succeed, timers and changes of internal state;
  * - heartbeats that did not change the receiver's public status;
  * - lost heartbeats, because the report already shows the fault that caused the loss;
+ * - in a protocol of the solution's own design, periodic messages instead of heartbeats;
+ * - changes of a description that concern only numbers, and files that a power failure did not change;
  * - the events of a request that was refused because the store was down.
  */
 export function routineEvents(run: RunModel): (Routine | undefined)[] {
@@ -28,12 +32,16 @@ export function routineEvents(run: RunModel): (Routine | undefined)[] {
   const showsReaders = events.some(({ kind }) => kind === 'call');
   const refused = eventsOfRefused(run);
   const changesStatus = statusChangingEvents(events);
+  const periodic = events.some(({ kind }) => kind === 'description') ? periodicMessages(run) : undefined;
   return events.map((event, index) => {
     if (refused.has(index)) return 'refused';
-    if (DISK_KINDS.has(event.kind)) return 'disk';
+    if (DISK_KINDS.has(event.kind)) return event.data['error'] === undefined ? 'disk' : undefined;
+    if (event.kind === 'crashed file') return isUntouched(event.data as unknown as CrashedFile) ? 'state' : undefined;
+    if (event.kind === 'description') return changesOnlyNumbers(run, index) ? 'state' : undefined;
     if (event.kind === 'timer') return 'timer';
     if (event.kind === 'state') return Object.keys(event.data).every((field) => field === 'timer') ? 'timer' : 'state';
     if (event.kind === 'reader' && !showsReaders) return 'state';
+    if (periodic !== undefined) return periodic.has(messageNumberOf(event) ?? NaN) ? 'periodic' : undefined;
     return isHeartbeat(run, event) && !changesStatus.has(index) ? 'heartbeat' : undefined;
   });
 }
@@ -54,14 +62,23 @@ function eventsOfRefused({ operations, report: { events } }: RunModel): Readonly
     }
   }
   events.forEach((event, index) => {
-    const data = dataOf(event, 'send') ?? dataOf(event, 'receive') ?? dataOf(event, 'drop');
-    if (data?.message !== undefined && messages.has(data.message)) indexes.add(index);
+    if (messages.has(messageNumberOf(event) ?? NaN)) indexes.add(index);
   });
   return indexes;
 }
 
+/** Indexes and counters change all the time. A new role, term or leader is news. */
+function changesOnlyNumbers({ statusChanges }: RunModel, index: number): boolean {
+  const changes = Object.entries(statusChanges.get(index) ?? {});
+  return changes.every(([name, value]) => typeof value === 'number' && name !== 'term' && name !== 'leader');
+}
+
+function messageNumberOf(event: ReportEvent): number | undefined {
+  return (dataOf(event, 'send') ?? dataOf(event, 'receive') ?? dataOf(event, 'drop'))?.message;
+}
+
 function isHeartbeat({ messages }: RunModel, event: ReportEvent): boolean {
-  const number = (dataOf(event, 'send') ?? dataOf(event, 'receive') ?? dataOf(event, 'drop'))?.message;
+  const number = messageNumberOf(event);
   return number !== undefined && /heartbeat/i.test(messages.get(number)?.family ?? '');
 }
 

@@ -1,5 +1,6 @@
 import { type ActorTimeline, statusChanges, timelinesOf } from '#harness/report/model/actor-timelines';
 import { isClientActor } from '#harness/report/model/event-data';
+import { type FileCall, fileCallsOf } from '#harness/report/model/files';
 import { type SentMessage, type Transmission, transmissionsOf } from '#harness/report/model/messages';
 import { type ObservedOperation, operationKey, operationsOf } from '#harness/report/model/operations';
 import { stepsOf } from '#harness/report/model/steps';
@@ -15,9 +16,11 @@ export interface RunModel {
   readonly operations: readonly ObservedOperation[];
   /** Keyed by `operationKey`. */
   readonly operationsByKey: ReadonlyMap<string, ObservedOperation>;
+  /** The calls of `Files`, keyed by the index of the `file` or `file done` event. */
+  readonly fileCalls: ReadonlyMap<number, FileCall>;
   /** The timelines of the stores and the scheduler, by actor. */
   readonly timelines: ReadonlyMap<string, readonly ActorTimeline[]>;
-  /** The changed fields with their new values, keyed by the index of the `status` or `state` event. */
+  /** The changed fields with their new values, keyed by the index of the `status`, `state` or `description` event. */
   readonly statusChanges: ReadonlyMap<number, StoreStatus>;
   /**
    * For each event index, the number of the step to which the event belongs. A step is an event and its direct
@@ -33,6 +36,8 @@ export function runModelOf(report: FailureReport): RunModel {
   const operations = operationsOf(report);
   const stores = report.actors.filter((actor) => !isClientActor(actor));
   const timelines = new Map(stores.map((actor) => [actor, timelinesOf(actor, report.events)]));
+  const described = new Set(report.events.filter(({ kind }) => kind === 'description').map(({ actor }) => actor));
+  const ofClients = [...described].filter(isClientActor).flatMap((actor) => timelinesOf(actor, report.events));
   return {
     report,
     transmissions,
@@ -41,9 +46,10 @@ export function runModelOf(report: FailureReport): RunModel {
     operationsByKey: new Map(
       operations.map((operation) => [operationKey(operation.actor, operation.number), operation]),
     ),
+    fileCalls: fileCallsOf(report.events),
     timelines,
     steps: stepsOf(report.events),
-    statusChanges: statusChanges(report.events, [...timelines.values()].flat()),
+    statusChanges: statusChanges(report.events, [...timelines.values(), ofClients].flat()),
     endOfRun: report.events.at(-1)?.at ?? 0,
   };
 }

@@ -8,6 +8,7 @@ import type { ReportEvent } from '#harness/report/report-data';
  */
 const CAUSES: ReadonlySet<string> = new Set([
   ...['call', 'receive', 'invoke', 'return', 'crash', 'start', 'pause', 'resume', 'timer', 'written'],
+  'file done',
   ...END_KINDS,
 ]);
 

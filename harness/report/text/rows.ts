@@ -1,6 +1,7 @@
 import { quantity } from '#kit/quantity';
 import { describeEvent } from '#harness/report/model/describe-event';
-import { lastEvents } from '#harness/report/model/first-view';
+import { changesFiles, powerFailuresOf } from '#harness/report/model/files';
+import { changesDisk, lastEvents } from '#harness/report/model/first-view';
 import { FEW_EVENTS, type Routine, routineEvents } from '#harness/report/model/interesting-events';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportEvent, ReportFault } from '#harness/report/report-data';
@@ -14,6 +15,9 @@ import type { Cell, Row } from './row';
  */
 const NEAR_END = 80;
 const BEFORE_OPERATION = 20;
+
+/** The changes of files among this many events before the last power failure are not folded either. */
+const BEFORE_POWER_FAILURE = 120;
 
 /**
  * Builds one row per step of the run. Routine events far from the end are folded into a row that counts them, and so
@@ -34,9 +38,10 @@ export function rowsOf(run: RunModel): Row[] {
     const what = shows[index];
     if (what !== undefined) {
       if (folded.length === 0) foldedAt = place;
-      // Count a refused request only once, at its return. Its other events are treated as `state` events, which are not
-      // counted.
-      folded.push({ actor: event.actor, what: what === 'refused' && event.kind !== 'return' ? 'state' : what });
+      // Count a refused request and a call of files only once. Their other events are treated as `state` events, which
+      // are not counted.
+      const isCounted = what === 'refused' ? event.kind === 'return' : event.kind !== 'file done';
+      folded.push({ actor: event.actor, what: isCounted ? what : 'state' });
       return;
     }
     unfold();
@@ -56,7 +61,7 @@ export function rowsOf(run: RunModel): Row[] {
 export function lastRowsOf(run: RunModel, count: number): Row[] {
   const [routine, hidden] = [routineEvents(run), shownRoutine(run)];
   const { events } = run.report;
-  const shows = (index: number): boolean => hidden[index] === undefined || events[index]!.kind === 'write';
+  const shows = (index: number): boolean => hidden[index] === undefined || changesDisk(run, index);
   return lastEvents(run, routine, { count, shows }).map((index) => ({
     at: events[index]!.at,
     step: run.steps[index]! + 1,
@@ -67,7 +72,7 @@ export function lastRowsOf(run: RunModel, count: number): Row[] {
 
 /**
  * Decides which events the table hides. Returns, for each event, its `Routine` kind if it is hidden, and `undefined` if
- * it is shown. A heartbeat is shown if another event of its step is shown.
+ * it is shown. A heartbeat or a periodic message is shown if another event of its step is shown.
  */
 function shownRoutine(run: RunModel): (Routine | undefined)[] {
   const { length } = run.report.events;
@@ -80,11 +85,20 @@ function shownRoutine(run: RunModel): (Routine | undefined)[] {
       ({ invokedIndex, returnedIndex = length }) => index >= invokedIndex - BEFORE_OPERATION && index <= returnedIndex,
     );
   const isOfTransactions = run.report.anomaly !== undefined;
+  const powerFailure = powerFailuresOf(run.report.events).at(-1)?.index ?? -1;
   const isShown = (what: Routine, index: number): boolean => {
+    const { kind } = run.report.events[index]!;
+    const call = run.fileCalls.get(index);
+    // The section about the files lists those that a power failure did not change.
+    if (kind === 'crashed file') return false;
+    // It matters when a sync completes, because only then is anything durable.
+    if (kind === 'file done' && call?.call?.startsWith('sync') !== true) return false;
+    const isBeforeFailure = index < powerFailure && index >= powerFailure - BEFORE_POWER_FAILURE;
+    if (call !== undefined && changesFiles(call) && isBeforeFailure) return true;
     if (isOfTransactions && what !== 'heartbeat') return isAboutTransactions(run.report.events[index]!);
     if (what === 'refused') return false;
     if (what === 'timer') return isNear(index);
-    if (what === 'heartbeat') return notable.has(run.steps[index]!);
+    if (what === 'heartbeat' || what === 'periodic') return notable.has(run.steps[index]!);
     return length <= FEW_EVENTS || isNear(index);
   };
   return routine.map((what, index) => {
