@@ -32,7 +32,8 @@ function markOf(event: ReportEvent, disk: boolean): { color: string; width: numb
   if (event.kind === 'log' || event.kind === 'output') return { color: 'accent', width: 4, height: 4 };
   if (isFault(event)) return { color: 'bad', width: 3, height: 9 };
   if (!disk) return undefined;
-  if (event.kind === 'file' && String(event.data['call']).startsWith('sync')) return { color: 'slow', width: 1.5, height: 9 };
+  if (event.kind === 'file' && String(event.data['call']).startsWith('sync'))
+    return { color: 'slow', width: 1.5, height: 9 };
   if (event.kind === 'write') return { color: event.data['sync'] === true ? 'slow' : 'faint', width: 1.5, height: 9 };
   return DISK_KINDS.has(event.kind) || event.kind === 'timer' ? { color: 'faint', width: 1, height: 5 } : undefined;
 }

@@ -153,7 +153,8 @@ export class View {
     const event = this.events[index]!;
     if (this.hiddenActors.has(event.actor) || this.isUnchanged(index) || this.routine[index] === 'refused')
       return false;
-    if (DISK_KINDS.has(event.kind) || event.kind === 'timer') return this.showsDisk || this.routine[index] === undefined;
+    if (DISK_KINDS.has(event.kind) || event.kind === 'timer')
+      return this.showsDisk || this.routine[index] === undefined;
     const message = this.messageOf(index);
     return message === undefined || !this.hiddenGroups.has(this.groupOf(message));
   }

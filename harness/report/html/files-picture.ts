@@ -51,7 +51,12 @@ function list(title: string, items: readonly string[]): string {
 function row(file: CrashedFile): string {
   const { after, synced, written, survived } = file;
   const fate = fateOfName(file) === '' ? '' : ` <span class="illegal">${text(fateOfName(file))}</span>`;
-  const cells = [text(nameOfFile(file)), synced, written, ...(after === undefined ? ['', ''] : [survived, strip(file)])];
+  const cells = [
+    text(nameOfFile(file)),
+    synced,
+    written,
+    ...(after === undefined ? ['', ''] : [survived, strip(file)]),
+  ];
   return `<tr>${cells.map((cell, i) => `<td>${cell}${i === cells.length - 1 ? fate : ''}</td>`).join('')}</tr>`;
 }
 

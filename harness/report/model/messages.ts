@@ -127,11 +127,6 @@ export function messageGroup({ from, to, family }: SentMessage): string {
   return isClientActor(from) || isClientActor(to) ? OPERATIONS : family;
 }
 
-/** The message groups (see `messageGroup`) that occur in a run, in the order of their first occurrence. */
-export function messageGroups(messages: ReadonlyMap<number, SentMessage>): string[] {
-  return [...new Set([...messages.values()].map(messageGroup))];
-}
-
 /** The maximum length of a message's label, in characters. */
 const LABEL_MAX = 36;
 
