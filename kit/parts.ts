@@ -18,6 +18,11 @@ export interface Part {
    */
   readonly files?: readonly string[];
   /**
+   * Only for a part in which students choose the design: the files that the tests load, such as `["engine.ts"]`. Only
+   * these files have stubs. Students add files of their own.
+   */
+  readonly entryPoints?: readonly string[];
+  /**
    * Whether the part belongs to an optional lab. Commands, totals and overviews leave such a part out unless the user
    * names it, as in `grade lab5`. No required part depends on it. Default false.
    */

@@ -10,6 +10,11 @@ interface About {
   readonly title: string;
   /** The test's score: a whole number, adding up to 100 per lab. A solution earns all of these points or none. */
   readonly points: number;
+  /**
+   * Whether the test is a gate: it shows that the solution solves the problem of the part at all. While a gate fails,
+   * the other tests of its part run, but earn nothing. Default: false.
+   */
+  readonly gate?: boolean;
   /** Citations of the literature that explains the tested property. */
   readonly references: string;
   /** The heading in the part's page in `docs/`: `durability`. */

@@ -31,9 +31,18 @@ export function isSeedCount(value: unknown, task: GradeTask): value is number {
 
 function isRun(run: unknown, seed: number): boolean {
   if (!isRecord(run) || run.seed !== seed || !isHash(run.traceHash)) return false;
+  if (run.figures !== undefined && !areFigures(run.figures)) return false;
   return [run.events, run.virtualMs].every(
     (number) => typeof number === 'number' && number >= 0 && Number.isFinite(number),
   );
+}
+
+const MAX_FIGURES = 100;
+
+function areFigures(figures: unknown): boolean {
+  if (!isRecord(figures)) return false;
+  const entries = Object.entries(figures);
+  return entries.length <= MAX_FIGURES && entries.every(([name, value]) => isShortText(name) && Number.isFinite(value));
 }
 
 function isOutput(output: unknown): boolean {

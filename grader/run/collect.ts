@@ -3,6 +3,7 @@ import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { VERSION } from '#grader/version';
 
 import { docsOf } from './explain/docs-of';
+import { applyGates } from './gates';
 import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
 import type { Coverage, GradeResults, PartResult, TestFailure, TestResult } from './results';
@@ -44,10 +45,11 @@ export function collect(options: CollectOptions): GradeResults {
 function collectPart(part: string, options: CollectOptions): PartResult {
   const { selection, runs, remembered } = options;
   const planned = selection.tests.filter(({ test }) => test.part === part);
-  const tests = planned.flatMap(({ test }) => [
+  const results = planned.flatMap(({ test }) => [
     ...remembered.filter(({ id }) => id === test.id),
     ...runs.filter((run) => run.test === test).map((run) => testResult(run, options)),
   ]);
+  const tests = applyGates(results);
   return {
     part,
     earned: tests.reduce((total, test) => total + test.earned, 0),
@@ -63,9 +65,11 @@ function inHundredths(seconds: number): number {
 
 type AboutRun = Pick<CollectOptions, 'code' | 'replayed' | 'reportOf'>;
 
+/** The result of a test by itself. `applyGates` decides whether its points count. */
 export function testResult(run: TestRun, options: AboutRun): TestResult {
-  const { id, title, points } = run.test;
+  const { id, title, points, gate } = run.test;
   const verdict = run.verdict();
+  const figures = run.figures();
   const result = {
     id,
     name: title,
@@ -75,6 +79,8 @@ export function testResult(run: TestRun, options: AboutRun): TestResult {
     ...run.summary(),
     cpuSeconds: inHundredths(run.budget.usedSeconds),
     ...(isHiddenTest(id) && { hidden: true as const }),
+    ...(gate === true && { gate }),
+    ...(figures !== undefined && { figures }),
     ...(isWithoutPoints(run.test.part) && { coverage: coverageOf(run) }),
   };
   const failure = failureOf(run, options);

@@ -1,3 +1,4 @@
+import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { Verdict } from '#harness/scenario/verdict';
 
 /**
@@ -50,6 +51,12 @@ export interface TestResult {
   readonly failure?: TestFailure;
   /** Present only for a hidden test of an instructor. */
   readonly hidden?: true;
+  /** Present only for a gate: while it fails, no test of its part earns points. */
+  readonly gate?: true;
+  /** The ids of the failed gates that withhold the points of this test. Present only if the test itself passed. */
+  readonly withheldBy?: readonly string[];
+  /** The mean of each figure over the seeds. Present only if the test measures figures, and passed. */
+  readonly figures?: FigureValues;
   /** The coverage points that were reached. Present only for a suite that has no score. */
   readonly coverage?: Coverage;
 }

@@ -1,4 +1,5 @@
 import { combineHashes } from '#harness/trace/hash';
+import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { Failure, Verdict } from '#harness/scenario/verdict';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import type { GradedTest } from '#grader/catalogue/graded-test';
@@ -97,6 +98,21 @@ export class TestRun {
       events: sum((run) => run.events),
       traceHash: this.test.kind === 'real' ? null : combineHashes(runs.map((run) => run.traceHash)),
     };
+  }
+
+  /**
+   * The mean of each figure over the seeds that have recorded it, with three significant digits. `undefined` if there
+   * is no figure, or if the test failed: a wrong solution may be cheap.
+   */
+  figures(): FigureValues | undefined {
+    if (this.failure !== undefined) return undefined;
+    const recorded = this.countedRuns().flatMap(({ figures = {} }) => Object.entries(figures));
+    if (recorded.length === 0) return undefined;
+    const meanOf = (name: string): number => {
+      const values = recorded.filter(([other]) => other === name).map(([, value]) => value);
+      return Number((values.reduce((sum, value) => sum + value, 0) / values.length).toPrecision(3));
+    };
+    return Object.fromEntries([...new Set(recorded.map(([name]) => name))].map((name) => [name, meanOf(name)]));
   }
 
   /** Whether the smallest failing seed started but produced no result, because of an endless loop or a dead worker. */

@@ -2,6 +2,7 @@ import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import type { FailingPart } from '#harness/report/failing-part';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { RunVariation } from '#harness/scenario/context';
+import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { TraceEvent } from '#harness/trace/trace';
 import type { Failure } from '#harness/scenario/verdict';
 
@@ -51,6 +52,8 @@ export interface SeedResult {
   readonly events: number;
   readonly virtualMs: number;
   readonly traceHash: string;
+  /** Absent if the run has recorded none. */
+  readonly figures?: FigureValues;
 }
 
 export interface SeedsResult {

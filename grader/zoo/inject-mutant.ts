@@ -4,12 +4,13 @@ import { join, sep } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 import { PROJECT_ROOT } from '#grader/root';
 
+import { designFiles, designWith, inPlaceOfReference } from './designs';
 import { type Mutant, isGivenCode } from './mutants';
 import { type Files, PatchRefused, applyPatch, pathsOf, writeFiles } from './patch';
 
 /**
  * Copies the reference to `folder`, with the mutant's patch applied to the copy. Of the given code, only the files
- * that the patch changes are copied.
+ * that the patch changes are copied. If the patch changes a design, that design replaces the reference of its part.
  *
  * @param parts the folders of the parts to copy. Default: all
  * @returns why the patch does not apply; `undefined` if it does
@@ -27,7 +28,10 @@ export function injectMutant(
     );
   try {
     const copied = [...referenceFiles()].filter(([path]) => parts?.includes(partOf(path)) ?? true);
-    writeFiles(folder, applyPatch(patch, new Map([...copied, ...givenFiles(patch)])));
+    const design = pathsOf(patch).map(designWith).find(Boolean);
+    const others = design === undefined ? givenFiles(patch) : designFiles(design);
+    const mutated = applyPatch(patch, new Map([...copied, ...others]));
+    writeFiles(folder, design === undefined ? mutated : inPlaceOfReference(design, mutated));
     return undefined;
   } catch (error) {
     if (error instanceof PatchRefused) return `The patch does not apply: ${error.message}`;
@@ -43,7 +47,9 @@ export function givenPathsOf({ file }: Pick<Mutant, 'file'>): readonly string[] 
 /** The folders of the parts that a mutant changes, such as `lab2a`. */
 export function mutatedPartsOf({ file }: Pick<Mutant, 'file'>): readonly string[] {
   const paths = pathsOf(decodeText(readFileSync(file)));
-  return paths.filter((path) => path.startsWith('reference/')).map(partOf);
+  return paths.flatMap((path) =>
+    path.startsWith('reference/') ? partOf(path) : (designWith(path)?.split('/')[0] ?? []),
+  );
 }
 
 /** @param path such as `reference/lab2a/log.ts` */

@@ -14,8 +14,8 @@ export function isGivenCode(path: string): boolean {
 }
 
 /**
- * A small change to the reference that makes it wrong. A student could make the same mistake. A mutant of the
- * production suite changes given code instead.
+ * A small change to the reference, or to another design of a part, that makes it wrong. A student could make the same
+ * mistake. A mutant of the production suite changes given code instead.
  */
 export interface Mutant {
   /** The mutant's id, for example `lab1/delete-does-nothing`. */

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { testById } from '#grader/catalogue/suites';
 
+import { DESIGNS_FOLDER, designsOf } from './designs';
 import { readKnownKills } from './known-kills';
 import { findMutants, isGivenCode } from './mutants';
 
@@ -26,9 +27,11 @@ test('every mutant has a description of at most four lines, and changes only its
     const changed = [...readFileSync(file, 'utf8').matchAll(/^diff --git a\/(\S+) b\/(\S+)$/gm)].flatMap(
       ([, from, to]) => [from!, to!],
     );
-    const isOwn = (path: string): boolean =>
-      isWithoutPoints(part) ? isGivenCode(path) : path.startsWith(`reference/${part}/`);
-    expect([id, changed.length > 0 && changed.every(isOwn)]).toEqual([id, true]);
+    const solutions = [`reference/${part}/`, ...designsOf(part).map((design) => `${DESIGNS_FOLDER}/${design}/`)];
+    const isOwn = isWithoutPoints(part)
+      ? changed.every(isGivenCode)
+      : solutions.some((folder) => changed.every((path) => path.startsWith(folder)));
+    expect([id, changed.length > 0 && isOwn]).toEqual([id, true]);
   }
 });
 

@@ -38,6 +38,9 @@ export interface RunOptions {
   readonly watch?: (context: ScenarioContext, decided: DecidedEvents) => void;
 }
 
+/** Figures that do not depend on the machine, by name, in the order in which they were recorded. */
+export type FigureValues = Readonly<Record<string, number>>;
+
 export interface RunResult {
   readonly seed: number;
   /** Why the run failed; `undefined` if it passed. */
@@ -47,6 +50,8 @@ export interface RunResult {
   /** 16 hexadecimal digits: the hash of all events. */
   readonly traceHash: string;
   readonly covered: readonly string[];
+  /** See `ScenarioContext.measure`. */
+  readonly figures: FigureValues;
   /** The random faults. Shrinking removes some of them. */
   readonly faults: readonly Fault[];
   /** The faults that the scenario injects in every run. */
@@ -138,6 +143,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     virtualMs: simulation.now / MICROSECONDS_PER_MILLISECOND,
     traceHash: trace.digest(),
     covered: [...context.covered].sort(),
+    figures: Object.fromEntries(context.figures),
     faults: context.faults,
     scriptedFaults: context.scriptedFaults,
     description: failure === undefined ? '' : context.describe(),

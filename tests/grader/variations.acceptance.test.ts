@@ -13,7 +13,15 @@ import { makeMessage } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChangeTransition, ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
 
-import { VARIATIONS, type Variation, combinations, failuresOf, variedFiles, withVariations } from './variations';
+import {
+  DESIGNS,
+  VARIATIONS,
+  type Variation,
+  combinations,
+  failuresOf,
+  variedFiles,
+  withVariations,
+} from './variations';
 
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(2)));
@@ -30,6 +38,12 @@ test('a solution with a variation of each part passes the tests that use all its
   const isGraded = (id: string): boolean => id.endsWith('/everything');
   expect(await failuresOf(pool, combinations()[0]!, { parts: LABS, isGraded, seedsMax: 2 })).toEqual([]);
 });
+
+for (const design of DESIGNS) {
+  test(`the design ${design.id} passes the first seed of each test of its part`, async () => {
+    expect(await failuresOf(pool, [design], { parts: [design.folder], seedsMax: 1 })).toEqual([]);
+  });
+}
 
 test('a store that commits a change of peers and applies it in one event keeps its points in lab3b', async () => {
   const grade = { parts: ['lab3b'], isGraded: (id: string) => id === 'lab3b/moving-peers' };

@@ -1,8 +1,8 @@
 /**
  * Correct solutions that differ from the reference. Each patch in `variations/<folder>/` uses a freedom that the page
- * of this part gives.
+ * of this part gives. Each folder in `designs/<folder>/` is a whole solution of a part, with another design.
  */
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -11,6 +11,7 @@ import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
+import { designFiles, designsOf, inPlaceOfReference } from '#grader/zoo/designs';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { type Files, PatchRefused, applyPatch, pathsOf, writeFiles } from '#grader/zoo/patch';
 import { decodeText } from '#kit/decode-text';
@@ -20,23 +21,30 @@ export interface Variation {
   /** The variation's folder and name, such as `lab2b/other-orders`. */
   readonly id: string;
   readonly folder: string;
-  readonly patch: string;
+  /** `undefined` for a design, which replaces all files of its part. */
+  readonly patch?: string;
 }
 
 const HOME = join(__dirname, 'variations');
 
 /** All variations, in the order of the course. */
-export const VARIATIONS: readonly Variation[] = PART_FOLDERS.filter((folder) =>
-  readdirSync(HOME).includes(folder),
-).flatMap((folder) =>
-  readdirSync(join(HOME, folder))
+export const VARIATIONS: readonly Variation[] = PART_FOLDERS.flatMap((folder): Variation[] => [
+  ...designsOf(folder).map((id) => ({ id, folder })),
+  ...patchesOf(folder),
+]);
+
+export const DESIGNS: readonly Variation[] = VARIATIONS.filter(({ patch }) => patch === undefined);
+
+function patchesOf(folder: string): Variation[] {
+  if (!existsSync(join(HOME, folder))) return [];
+  return readdirSync(join(HOME, folder))
     .sort()
     .map((name) => ({
       id: `${folder}/${name.replace(/\.patch$/, '')}`,
       folder,
       patch: decodeText(readFileSync(join(HOME, folder, name))),
-    })),
-);
+    }));
+}
 
 /**
  * Combines the variations into solutions, each with one variation per part. Every variation occurs in some solution.
@@ -56,6 +64,7 @@ export function combinations(): readonly (readonly Variation[])[] {
  */
 export function variedFiles(variations: readonly Variation[]): Files {
   return variations.reduce((files, { id, patch }) => {
+    if (patch === undefined) return inPlaceOfReference(id, new Map([...files, ...designFiles(id)]));
     try {
       // A variation may add a new file. Provide an empty file for each path in the patch, so that the patch can fill
       // it.

@@ -1,5 +1,7 @@
 'use strict';
 
+const PARTS = require('../../kit/parts.json');
+
 /**
  * The stub generator keeps signatures and drops bodies. This rule rejects constructs in the reference that would copy a
  * piece of the solution into a stub, or leave the stub without a type.
@@ -35,6 +37,7 @@ module.exports = {
   },
 
   create(context) {
+    if (!hasStub(context.filename)) return {};
     const docOf = (node) => docComment(context.sourceCode, node);
     const report = (node, messageId, name) => context.report({ node, messageId, data: { name: name ?? '' } });
     return {
@@ -48,6 +51,12 @@ module.exports = {
     };
   },
 };
+
+/** If a part lists entry points, its other files have no stub. */
+function hasStub(filename) {
+  const [, folder, file] = /(?:^|\/)reference\/(lab[^/]+)\/(.+)$/.exec(filename.replaceAll('\\', '/')) ?? [];
+  return PARTS.find((part) => part.folder === folder)?.entryPoints?.includes(file) ?? true;
+}
 
 function checkExport(exported) {
   const { node, declaration, docOf, report } = exported;

@@ -4,6 +4,7 @@ import * as path from 'node:path';
 import { withoutHints } from '#grader/next/hint-tag';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
+import { PARTS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
 import { checkStub } from './check-stub';
 import { UnsavedWork, UnstubbableReference } from './errors';
@@ -48,14 +49,16 @@ export async function generateStubs(options: StubOptions): Promise<StubResult> {
 }
 
 function stubsOf(root: string): Map<string, string> {
-  const sources = treeFiles(root, 'reference').filter(isSource);
+  const sources = treeFiles(root, 'reference').filter(hasStub);
   if (sources.length === 0) throw new UnstubbableReference('there is no folder reference/ to make stubs from');
   return new Map(sources.map((name) => [name.replace(/^reference/, 'labs'), stubOf(root, name)]));
 }
 
-/** A file of a part, and not a test. */
-function isSource(name: string): boolean {
-  return /^reference\/[^/]+\/.*\.ts$/.test(name) && !isTest(name);
+/** Each file of a part has a stub, except tests. If the part lists entry points, only those have one. */
+function hasStub(name: string): boolean {
+  const [, folder, file] = /^reference\/([^/]+)\/(.*\.ts)$/.exec(name) ?? [];
+  if (file === undefined || isTest(name)) return false;
+  return PARTS.find((part) => part.folder === folder)?.entryPoints?.includes(file) ?? true;
 }
 
 function isTest(name: string): boolean {
@@ -67,12 +70,21 @@ function stubOf(root: string, name: string): string {
   try {
     const stub = stubFile(part, decodeText(fs.readFileSync(path.join(root, name))));
     refuseMisplacedTags(stub);
+    refuseImportsWithoutStub(name, stub);
     const complaints = checkStub(stub);
     assert(complaints.length === 0, `the stub contains more than it should: ${complaints.join('; ')}`);
     return stub;
   } catch (error) {
     if (error instanceof Error) error.message = `${name}: ${error.message}`;
     throw error;
+  }
+}
+
+/** Throws if the stub of an entry point imports a file that students do not get. */
+function refuseImportsWithoutStub(name: string, stub: string): void {
+  for (const [, specifier] of stub.matchAll(/^(?:import|export|\}) .*\bfrom '(\.[^']*)';$/gm)) {
+    if (!hasStub(path.posix.join(path.posix.dirname(name), `${specifier}.ts`)))
+      throw new UnstubbableReference(`the stub imports ${specifier}, which is no entry point: use only types of kit`);
   }
 }
 

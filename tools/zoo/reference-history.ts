@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { DESIGNS_FOLDER } from '#grader/zoo/designs';
 import { type GitResult, git, gitEnvironment } from '#grader/zoo/git';
 import { GIVEN_FOLDERS } from '#grader/zoo/mutants';
 import { decodeText } from '#kit/decode-text';
@@ -51,7 +52,7 @@ export class ReferenceHistory {
    */
   private findMoved(): ReadonlyMap<string, string> {
     const folder = mkdtempSync(join(tmpdir(), 'typekv-index-'));
-    const mutable = ['reference', ...GIVEN_FOLDERS].filter((name) => existsSync(join(this.root, name)));
+    const mutable = ['reference', DESIGNS_FOLDER, ...GIVEN_FOLDERS].filter((name) => existsSync(join(this.root, name)));
     try {
       const index = { ...gitEnvironment(), GIT_INDEX_FILE: join(folder, 'index') };
       this.required(git(this.root, index, 'read-tree', this.base));

@@ -4,6 +4,7 @@ import { posix, sep } from 'node:path';
 import ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { designWith } from '#grader/zoo/designs';
 import { isGivenCode } from '#grader/zoo/mutants';
 import type { Files } from '#grader/zoo/patch';
 
@@ -21,10 +22,10 @@ export class MutantTypeCheck {
    */
   private readonly imports: ReadonlyMap<string, readonly string[]>;
   /**
-   * The files of given code (`cluster/`, `sql/`) that any mutant so far has changed. The files
+   * The files of given code (`cluster/`, `sql/`) and of other designs that any mutant so far has changed. The files
    * that import them are not type-checked.
    */
-  private readonly givenCode = new Set<string>();
+  private readonly otherFiles = new Set<string>();
   private readonly service: ts.LanguageService;
   /** The files of the current mutant, keyed by absolute path. */
   private mutated: ReadonlyMap<string, string> = new Map();
@@ -61,7 +62,8 @@ export class MutantTypeCheck {
    * @returns `reference/lab1/raw-api.ts:33: Property 'x' does not exist …`
    */
   errorsOfMutant(files: Files): readonly string[] {
-    for (const path of [...files.keys()].filter(isGivenCode)) this.givenCode.add(posix.join(this.root, path));
+    const others = [...files.keys()].filter((path) => isGivenCode(path) || designWith(path) !== undefined);
+    for (const path of others) this.otherFiles.add(posix.join(this.root, path));
     this.setMutant(new Map([...files].map(([path, text]) => [posix.join(this.root, path), text])));
     return this.errorsOf(this.withImporters([...this.mutated.keys()]));
   }
@@ -118,7 +120,7 @@ export class MutantTypeCheck {
 
   private host(): ts.LanguageServiceHost {
     return {
-      getScriptFileNames: () => [...this.reference, ...this.givenCode],
+      getScriptFileNames: () => [...this.reference, ...this.otherFiles],
       getScriptVersion: (file) => String(this.versions.get(file) ?? 0),
       getScriptSnapshot: (file) => this.snapshotOf(file),
       getCurrentDirectory: () => this.root,
