@@ -24,7 +24,7 @@ test('the package leaves out the files of exactly the commands that a project do
   const { files } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
     files: readonly string[];
   };
-  const isPacked = (name: string): boolean => files.some((folder) => fileOf(name).startsWith(`#${folder}/`));
+  const isPacked = (name: string): boolean => files.some((folder) => fileOf(name, 'project').startsWith(`#${folder}/`));
   expect([...ofProject, ...others].filter(isPacked)).toEqual(ofProject);
 });
 

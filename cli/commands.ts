@@ -29,14 +29,16 @@ const ALL: Readonly<Record<string, string>> = {
   pack: 'Write TypeKV as a package for a class, with or without solutions.',
   gradescope: 'Write the archive with which Gradescope grades submissions.',
   parts: 'List the parts of the course.',
-  bench: 'Measure the figures of docs/performance.md.',
+  bench: IS_INSTALLED
+    ? 'Compare the speed of your engine of lab7a with that of LevelDB.'
+    : 'Measure the figures of docs/performance.md.',
   stubs: 'Generate labs/ from reference/.',
   proto: 'Generate the code of the wire messages and services.',
 };
 
 /** The commands for instructors. The npm package for students does not include their files. */
 const INSTRUCTOR_COMMANDS = ['class', 'worker', 'pack', 'gradescope'];
-const OF_DEVELOPERS = ['zoo', 'bench', 'stubs', 'proto'];
+const OF_DEVELOPERS = ['zoo', 'stubs', 'proto'];
 const OF_CHECKOUTS = [...INSTRUCTOR_COMMANDS, ...OF_DEVELOPERS];
 
 /** The commands of a checkout, or of a project in which TypeKV is a package: name and description. */
@@ -46,8 +48,10 @@ export function commandsIn(place: 'checkout' | 'project'): Readonly<Record<strin
   );
 }
 
+const PLACE: 'checkout' | 'project' = IS_INSTALLED ? 'project' : 'checkout';
+
 /** The commands that can run here. */
-export const COMMANDS = commandsIn(IS_INSTALLED ? 'project' : 'checkout');
+export const COMMANDS = commandsIn(PLACE);
 
 /** Explains why a checkout-only command is not available in a project. `undefined` if `name` is not such a command. */
 export function whyNotInProject(name: string): string | undefined {
@@ -70,7 +74,9 @@ interface CommandFile {
 }
 
 /** The import name of the file of a command. */
-export function fileOf(name: string): string {
+export function fileOf(name: string, place = PLACE): string {
+  // A checkout has more benchmarks than a project.
+  if (name === 'bench' && place === 'checkout') return '#tools/commands/bench';
   if (INSTRUCTOR_COMMANDS.includes(name)) return `#teach/commands/${name}`;
   return OF_DEVELOPERS.includes(name) ? `#tools/commands/${name}` : `#cli/commands/${name}`;
 }
