@@ -32,13 +32,14 @@ const ALL: Readonly<Record<string, string>> = {
   bench: IS_INSTALLED
     ? 'Compare the speed of your engine of lab7a with that of LevelDB.'
     : 'Measure the figures of docs/performance.md.',
+  figures: 'Record the figures of the reference, which a grade prints beside those of a student.',
   stubs: 'Generate labs/ from reference/.',
   proto: 'Generate the code of the wire messages and services.',
 };
 
 /** The commands for instructors. The npm package for students does not include their files. */
 const INSTRUCTOR_COMMANDS = ['class', 'worker', 'pack', 'gradescope'];
-const OF_DEVELOPERS = ['zoo', 'stubs', 'proto'];
+const OF_DEVELOPERS = ['zoo', 'figures', 'stubs', 'proto'];
 const OF_CHECKOUTS = [...INSTRUCTOR_COMMANDS, ...OF_DEVELOPERS];
 
 /** The commands of a checkout, or of a project in which TypeKV is a package: name and description. */

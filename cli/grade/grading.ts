@@ -5,6 +5,7 @@ import { KnownResults, isForPerson } from '#cli/grade/known-results';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import { SUITES } from '#grader/catalogue/suite-list';
+import { testsOf } from '#grader/catalogue/suites';
 import { hasReferenceOf } from '#grader/edition';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
@@ -111,8 +112,8 @@ class Grading {
     this.saved = new SavedGrades(solution, selection.assumed);
     this.reports = new Reports(flags.report, { solution, assumed: selection.assumed });
     this.budget = gradeBudget(selection.tests);
-    const { plans: tests, earned } = this.known;
-    this.progress = makeProgress({ tests, earned, showsFailuresAtOnce: isForPerson(flags) }, process.stdout);
+    const { plans: tests, results: remembered } = this.known;
+    this.progress = makeProgress({ tests, remembered, showsFailuresAtOnce: isForPerson(flags) }, process.stdout);
   }
 
   async run(): Promise<ExitCode> {
@@ -187,6 +188,7 @@ class Grading {
     process.stdout.write(
       printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }),
     );
+    process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))
       process.stdout.write(NOT_SHRUNK);
     this.known.save(results, this.types);
@@ -244,6 +246,17 @@ function exitCode(results: GradeResults): ExitCode {
 /** Whether any test failed, including tests of suites without points. */
 function hasFailure({ earned, possible, parts }: GradeResults): boolean {
   return earned < possible || parts.some(({ tests }) => tests.some(({ verdict }) => verdict !== 'pass'));
+}
+
+/** Warns if a grade of some tests shows points that a gate, which has not run, may still withhold. */
+function printSkippedGates({ parts }: Selection, results: GradeResults, columns: number): string {
+  const skipped = results.parts.flatMap(({ part, earned, tests }) => {
+    const gates = earned === 0 ? [] : testsOf(parts.find(({ name }) => name === part)!).filter(({ gate }) => gate);
+    return gates.map(({ id }) => id).filter((id) => tests.every((test) => test.id !== id));
+  });
+  if (skipped.length === 0) return '';
+  const warning = `These points count only if the gates pass, too. They have not run: ${skipped.join(', ')}.`;
+  return `${wrap(warning, columns).join('\n')}\n`;
 }
 
 /**

@@ -44,10 +44,6 @@ export class KnownResults {
     this.hasNoTypeErrors = usable?.hasNoTypeErrors(this.graded) === true;
   }
 
-  get earned(): number {
-    return this.results.reduce((sum, { earned }) => sum + earned, 0);
-  }
-
   /**
    * Saves the results of this grade in the cache. The failures of an interrupted grade are not cached, because they
    * were not confirmed.

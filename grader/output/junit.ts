@@ -1,3 +1,4 @@
+import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import { escapeMarkup } from '#harness/report/html/escape';
 
@@ -24,10 +25,12 @@ function elementOf({ verdict }: TestResult): 'failure' | 'error' {
 }
 
 function testCase(test: TestResult): string {
-  const { id, name, failure, points } = test;
+  const { id, name, failure, points, withheldBy } = test;
   const open =
     `    <testcase classname="${escapeMarkup(id.split('/')[0]!)}" ` +
     `name="${escapeMarkup(`${name} [${points} points]`)}"`;
+  if (withheldBy !== undefined)
+    return `${open}>\n      <system-out>${escapeMarkup(whyWithheld(withheldBy))}</system-out>\n    </testcase>\n`;
   if (failure === undefined) return `${open}/>\n`;
   const text = `${failure.message}\n${failure.replay}\n${failure.docs}`;
   const element = elementOf(test);

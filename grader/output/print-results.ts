@@ -2,11 +2,13 @@ import pc from 'picocolors';
 
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import type { TextStyle } from '#grader/output/terminal';
+import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
+import { printFigures } from './print-figures';
 import { printReasons } from './print-reasons';
 import { printTable } from './print-table';
 import { firstTypeErrors } from './type-errors';
@@ -43,7 +45,7 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   const reasons = printReasons(failed, FAILURE_LINES_MAX - typeErrors.length, paint);
   return [
     ...typeErrors,
-    ...(failed.length === 0 ? [printTable(results, paint), ''] : reasons),
+    ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : reasons),
     ...printSum(results, failed, paint),
     '',
   ].join('\n');
@@ -71,6 +73,7 @@ function printSum(results: GradeResults, failed: readonly TestResult[], paint: P
     `${all ? colors.green(sum) : colors.red(sum)}${fits ? `  ${colors.dim(details)}` : ''}`,
     ...(fits ? [] : dim(details)),
     ...(failed.length === 0 ? [] : dim(countPassed(graded))),
+    ...graded.flatMap((part) => printWithheld(part, columns)).map((line) => colors.yellow(line)),
     ...(results.interrupted ? [colors.yellow('interrupted: tests that had not finished are not shown')] : []),
     ...printUnknown(results, columns).map((line) => colors.yellow(line)),
     ...(remembered.size === 0 || failed.length > 0 ? [] : dim(REMEMBERED)),
@@ -117,6 +120,17 @@ function countPassed(parts: readonly PartResult[]): string {
       );
     });
   return `passed: ${counts.join(', ')}`;
+}
+
+/** Says why tests that passed have earned nothing. */
+function printWithheld({ tests }: PartResult, columns: number): string[] {
+  const withheld = tests.filter(({ withheldBy }) => withheldBy !== undefined);
+  if (withheld.length === 0) return [];
+  const worth = quantity(
+    withheld.reduce((sum, test) => sum + test.points, 0),
+    'point',
+  );
+  return wrap(`${whyWithheld(withheld[0]!.withheldBy!)}; the tests that pass are worth ${worth}`, columns);
 }
 
 function countRemembered({ parts }: GradeResults, remembered: ReadonlySet<string>): string {

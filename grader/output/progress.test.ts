@@ -26,7 +26,7 @@ function linesOf(showsFailuresAtOnce: boolean, isTTY = true): { beforeEnd: strin
       .split('\n')
       .slice(0, -1)
       .map((line) => stripVTControlCharacters(line.slice(line.lastIndexOf('\r') + 1)));
-  const progress = makeProgress({ tests: [], earned: 0, showsFailuresAtOnce }, out);
+  const progress = makeProgress({ tests: [], remembered: [], showsFailuresAtOnce }, out);
   const message = 'get "a": expected "1", found nothing, which is wrong.\nMore about it.';
   const runs = ['lab1/delete', 'lab1/binary-data'].map((id) => failingRun(id, 21, message));
   for (const run of runs) progress.update(run);
@@ -53,7 +53,7 @@ test('of many failures, only the first two have lines that stay: the results nam
   for (const isTTY of [true, false]) {
     let written = '';
     const out = { isTTY, columns: 80, write: (text: string) => (written += text) } as unknown as WriteStream;
-    const progress = makeProgress({ tests: [], earned: 0, showsFailuresAtOnce: true }, out);
+    const progress = makeProgress({ tests: [], remembered: [], showsFailuresAtOnce: true }, out);
     for (const id of ['lab1/delete', 'lab1/binary-data', 'lab1/scan-bounds', 'lab1/real-grpc'])
       progress.finished(failingRun(id, 1, id));
     progress.stop();

@@ -5,6 +5,7 @@ import type { WriteStream } from 'node:tty';
 import { createColors } from 'picocolors';
 
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import { type GatedResult, applyGates } from '#grader/run/gates';
 import type { Selection } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
 
@@ -24,8 +25,8 @@ export interface GradeProgress {
 
 /** The tests that will run. */
 export interface ProgressPlan extends Pick<Selection, 'tests'> {
-  /** The score of the tests that passed before and need not run again. */
-  readonly earned: number;
+  /** The results of the tests that passed before and need not run again. */
+  readonly remembered: readonly GatedResult[];
   /**
    * Whether a terminal shows a test's failure as soon as any seed fails, although smaller seeds may still be running.
    */
@@ -88,7 +89,7 @@ class TerminalProgress implements GradeProgress {
   private readonly failed = new Set<string>();
   /** The beginnings of messages that are on the screen. */
   private readonly shown = new Set<string>();
-  private earned: number;
+  private readonly results: GatedResult[];
   private testsDone = 0;
   private failuresLeft = 0;
 
@@ -96,7 +97,7 @@ class TerminalProgress implements GradeProgress {
     private readonly plan: ProgressPlan,
     private readonly out: WriteStream,
   ) {
-    this.earned = plan.earned;
+    this.results = [...plan.remembered];
     this.seedsPlanned = plan.tests.reduce((total, { seeds }) => total + seeds, 0);
     this.timer = setInterval(() => this.draw(), REFRESH_MS);
     this.draw();
@@ -111,7 +112,8 @@ class TerminalProgress implements GradeProgress {
     // A test that failed early needs no more seeds.
     this.seedsDone.set(run.test.id, run.seedsPlanned);
     this.testsDone++;
-    if (run.verdict() === 'pass') this.earned += run.test.points;
+    const [{ id, points, gate }, verdict] = [run.test, run.verdict()];
+    this.results.push({ id, verdict, earned: verdict === 'pass' ? points : 0, ...(gate === true && { gate }) });
     this.showFailure(run);
     this.draw();
   }
@@ -171,7 +173,8 @@ class TerminalProgress implements GradeProgress {
   }
 
   private pointsText(): string {
-    return this.plan.tests.some(({ test }) => isWithoutPoints(test.part)) ? '' : `, ${quantity(this.earned, 'point')}`;
+    const earned = applyGates(this.results).reduce((sum, result) => sum + result.earned, 0);
+    return this.plan.tests.some(({ test }) => isWithoutPoints(test.part)) ? '' : `, ${quantity(earned, 'point')}`;
   }
 
   private seedsText(): string {

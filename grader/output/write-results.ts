@@ -10,6 +10,7 @@ import type { GradeResults, TestResult } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
 import { visibleTexts } from '#kit/visible-text';
 
+import { describePass } from './describe-pass';
 import { junit } from './junit';
 
 export interface ResultFiles {
@@ -126,10 +127,11 @@ export function gradescope(results: GradeResults): GradescopeResults {
   };
 }
 
-function gradescopeTest({ id, name, earned, points, failure, hidden }: TestResult, number: string): unknown {
+function gradescopeTest(test: TestResult, number: string): unknown {
+  const { id, name, earned, points, failure, hidden } = test;
   const output =
     failure === undefined
-      ? ''
+      ? describePass(test).join('\n')
       : `${failure.rule}: ${failure.message}\n\n${failure.replay || NO_REPLAY}\nRead: ${whatToRead(failure)}`;
   const visibility = hidden === true ? AFTER_PUBLISHED : 'visible';
   return { name, number, score: earned, max_score: points, output, tags: [id], visibility };

@@ -1,3 +1,4 @@
+import { withoutGates } from '#grader/run/gates';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import type { Solution } from '#grader/run/plan/solution';
@@ -82,7 +83,7 @@ export class RememberedResults {
       const [before, now] = [inputs(this.files), inputs(filesNow)];
       if (before === undefined || before.key !== now?.key || before.stamp !== now.stamp) return;
       const others = (saved[id] ?? []).filter(({ key }) => key !== before.key);
-      saved[id] = newest([{ key: before.key, ...(result && { result: shortened(result) }) }, ...others]);
+      saved[id] = newest([{ key: before.key, ...(result && { result: shortened(withoutGates(result)) }) }, ...others]);
     };
     for (const plan of plans) {
       const result = results.find(({ id }) => id === plan.test.id);

@@ -4,6 +4,8 @@
  */
 import type { Verdict } from '#harness/scenario/verdict';
 
+import type { TestResult } from './results';
+
 /** The fields of a test's result that decide its points. */
 export interface GatedResult {
   readonly id: string;
@@ -26,6 +28,11 @@ export function applyGates<Result extends GatedResult>(results: readonly Result[
     const withheldBy = failed.map(({ id }) => id).filter((id) => partOf(id) === partOf(result.id));
     return result.verdict === 'pass' && withheldBy.length > 0 ? { ...result, earned: 0, withheldBy } : result;
   });
+}
+
+/** The result of a test by itself, as it was before `applyGates`. */
+export function withoutGates({ withheldBy, ...result }: TestResult): TestResult {
+  return withheldBy === undefined ? result : { ...result, earned: result.points };
 }
 
 function partOf(testId: string): string {

@@ -88,12 +88,13 @@ class ClassGrading {
     const { selection, seeds } = settings;
     const graded = selection.parts.filter(({ name }) => !selection.assumed.has(name));
     this.options = { parts: graded.map(({ name }) => name), assumed: [...selection.assumed], ...seeds };
-    this.tests = selection.tests.map(({ test: { id, part, title, points, references } }) => ({
+    this.tests = selection.tests.map(({ test: { id, part, title, points, references, gate } }) => ({
       id,
       part,
       name: title,
       points,
       references,
+      ...(gate === true && { gate }),
     }));
   }
 

@@ -1,4 +1,5 @@
 import type { TestTexts } from '#grader/run/plan/plan';
+import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { Verdict } from '#harness/scenario/verdict';
 import type { CourseProblem } from '#teach/course/course';
 import type { FileAccount, RepositoryCommit } from '#teach/hand-in/hand-in';
@@ -52,6 +53,8 @@ export interface ClassTest {
   readonly name: string;
   readonly points: number;
   readonly references: string;
+  /** Present only for a gate: while it fails, no test of its part earns points. */
+  readonly gate?: true;
 }
 
 /**
@@ -116,7 +119,7 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly state: SubmissionState;
   /** Why the submission was not graded, as a sentence; `null` if it was graded. */
   readonly reason: string | null;
-  /** The sum of the points of the tests that pass. */
+  /** The sum of the points of the tests that pass, except in parts with a failed gate. */
   readonly earned: number;
   /**
    * The grade by the weights and deadlines of the course file. Only with a course file, and only if it is graded
@@ -152,6 +155,12 @@ export interface SubmissionTest {
   /** The trace hash, as 16 hexadecimal digits; `null` for a test on real sockets. */
   readonly traceHash: string | null;
   readonly failure?: SubmissionFailure;
+  /** Present only for a gate. */
+  readonly gate?: true;
+  /** The ids of the failed gates that withhold the points of this test. Present only if the test itself passed. */
+  readonly withheldBy?: readonly string[];
+  /** The mean of each figure over the seeds. Present only if the test measures figures, and passed. */
+  readonly figures?: FigureValues;
 }
 
 export interface SubmissionFailure {

@@ -1,3 +1,4 @@
+import { applyGates } from '#grader/run/gates';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
 import { quantity } from '#kit/quantity';
 
@@ -26,12 +27,13 @@ export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], 
   if (end.kind === 'failed') return { ...head, state: 'no verdict', reason: end.reason, earned: 0, tests: [] };
   const reports = new Set(end.reports.map(({ base }) => `${base}.html`));
   const found = resultsById(end.results);
-  const results = tests.flatMap((test) => {
+  const finished = tests.flatMap((test) => {
     const result = found.get(test.id);
     return result === undefined
       ? []
       : [testOf(test, result, (report) => (reports.has(report) ? `${head.folder}/${report}` : null))];
   });
+  const results = applyGates(finished);
   const unknown = results.filter(({ verdict }) => verdict === 'unknown').length + tests.length - results.length;
   const earned = results.reduce((sum, test) => sum + test.earned, 0);
   if (unknown === 0) return { ...head, state: 'graded', reason: null, earned, tests: results };
@@ -50,12 +52,21 @@ function resultsById({ parts }: GradeResults): ReadonlyMap<string, TestResult> {
 
 /** @param linkTo the path of a report relative to `class.json`; `null` if there is none */
 function testOf(
-  { id, points }: ClassTest,
+  { id, points, gate }: ClassTest,
   result: TestResult,
   linkTo: (report: string) => string | null,
 ): SubmissionTest {
-  const { verdict, seedsRun, events, traceHash, failure } = result;
-  const test = { id, verdict, earned: verdict === 'pass' ? points : 0, seedsRun, events, traceHash };
+  const { verdict, seedsRun, events, traceHash, failure, figures } = result;
+  const test = {
+    id,
+    verdict,
+    earned: verdict === 'pass' ? points : 0,
+    seedsRun,
+    events,
+    traceHash,
+    ...(gate && { gate }),
+    ...(figures && { figures }),
+  };
   return failure === undefined ? test : { ...test, failure: failureOf(failure, linkTo) };
 }
 

@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { type SelectOptions, select } from '#grader/run/plan/plan';
@@ -104,6 +105,10 @@ describe('the reference', () => {
       [],
     );
     expect(whole).toHaveLength(CATALOGUE.length);
+  });
+
+  test('has the recorded figures (npx typekv figures PART records them)', () => {
+    expect(Object.fromEntries(whole.map((run) => [run.test.id, run.figures()]))).toEqual(REFERENCE_FIGURES);
   });
 
   // The numbers of explored states. If one changes, then the exploration or the reference has changed.

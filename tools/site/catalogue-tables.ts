@@ -21,7 +21,9 @@ function testRow(test: GradedTest): string[] {
   const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), test.faults.join(', ')];
   const anchor = escapeMarkup(test.docsAnchor);
   return [
-    cell(`${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>`),
+    cell(
+      `${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${test.gate === true ? ' (gate)' : ''}`,
+    ),
     numberCell(test.points),
     numberCell(seeds),
     cell(faults),

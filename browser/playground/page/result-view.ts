@@ -1,5 +1,6 @@
 import { button, element } from '#browser/report/element';
 import { isEndless } from '#grader/output/about-failure';
+import { describePass } from '#grader/output/describe-pass';
 import type { TestResult } from '#grader/run/results';
 import { PARTS, type Part } from '#kit/parts';
 import { quantity } from '#kit/quantity';
@@ -182,13 +183,16 @@ export class ResultView {
     this.details.replaceChildren(failureCard(this.results.get(id)!, this.failures[id], this.actions));
   }
 
-  private testItem({ id, name, verdict, earned, points }: TestResult): HTMLElement {
+  private testItem(test: TestResult): HTMLElement {
+    const { id, name, verdict, earned, points } = test;
     const passed = verdict === 'pass';
+    const title = button(name, { class: 'test', title: id }, () => this.select(id));
+    title.append(...describePass(test).map((line) => element('small', {}, line)));
     return element(
       'li',
       { class: passed ? 'passed' : 'failed' },
       element('span', { class: 'mark', role: 'img', 'aria-label': verdict }, passed ? '✓' : '✗'),
-      button(name, { class: 'test', title: id }, () => this.select(id)),
+      title,
       element('span', { class: 'points' }, `${earned}/${points}`),
     );
   }

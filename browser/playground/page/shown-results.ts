@@ -1,9 +1,11 @@
+import { applyGates, withoutGates } from '#grader/run/gates';
+
 import type { GradeOutcome } from '../program/interface';
 
 /** Merges the results of tests that ran again into the results of the full grade. */
 export function withNewResults(all: GradeOutcome, again: GradeOutcome): GradeOutcome {
   const changed = new Map(again.result.tests.map((test) => [test.id, test]));
-  const tests = all.result.tests.map((test) => changed.get(test.id) ?? test);
+  const tests = applyGates(all.result.tests.map((test) => withoutGates(changed.get(test.id) ?? test)));
   const failures = Object.entries(all.failures).filter(([id]) => !changed.has(id));
   return {
     ...all,

@@ -8,6 +8,7 @@ import type { SimilarPair } from '#teach/class/similarity/find-similar';
 import { accountTable } from './account-table';
 import { changesSection } from './changes-section';
 import { failedTests } from './failed-tests';
+import { figuresSection } from './figures-section';
 import { frame, linkTo, nameMarkup } from './frame';
 import { similarSection } from './similar-section';
 import { studentTable } from './student-table';
@@ -29,6 +30,7 @@ export function overviewPage({ results, changes, similar }: ClassOverview, scrip
     ['attention', 'Needs your attention', attention(results)],
     ['students', 'Students', studentTable(results)],
     ['tests', 'Tests that students fail', failedTests(results)],
+    ['designs', 'Designs side by side', figuresSection(results)],
     ['changes', 'Changes since the earlier run', changes && changesSection(changes)],
     ['similar', 'Similar submissions', similar && similarSection(similar, results)],
     ['notes', 'Notes about the files', notes(results)],

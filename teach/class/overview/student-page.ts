@@ -1,4 +1,5 @@
 import { NO_REPLAY } from '#harness/report/report-data';
+import { describePass } from '#grader/output/describe-pass';
 import { firstTypeErrors } from '#grader/output/type-errors';
 import { escapeMarkup as text } from '#harness/report/html/escape';
 import { latenessWords, nameWithId, originFacts } from '#teach/class/describe';
@@ -65,13 +66,20 @@ function typeErrorsMarkup(errors: readonly string[]): string {
   return `<p class="note">${text(title)}</p><pre tabindex="0">${text(lines.join('\n'))}</pre>`;
 }
 
-function testRow({ id, name, points }: ClassTest, { earned, failure }: SubmissionTest, folder: string): string {
-  const about = failure === undefined ? '' : failureMarkup(failure, folder);
+function testRow({ id, name, points }: ClassTest, result: SubmissionTest, folder: string): string {
+  const { earned, failure, withheldBy } = result;
+  const about = failure === undefined ? passMarkup(result) : failureMarkup(failure, folder);
   return (
     '<tr><td ' +
-    `class="points${failure === undefined ? ' all' : ''}">${earned}/${points}</td><td><strong>${text(name)}</strong> ` +
+    `class="points${(failure ?? withheldBy) === undefined ? ' all' : ''}">${earned}/${points}</td><td><strong>${text(name)}</strong> ` +
     `<code>${text(id)}</code>${about}</td></tr>`
   );
+}
+
+function passMarkup(result: SubmissionTest): string {
+  return describePass(result)
+    .map((line) => `<p>${text(line)}</p>`)
+    .join('');
 }
 
 function failureMarkup(

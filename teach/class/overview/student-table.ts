@@ -1,3 +1,4 @@
+import { whyWithheld } from '#grader/run/gates';
 import { escapeMarkup as text } from '#harness/report/html/escape';
 import { latenessWords } from '#teach/class/describe';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
@@ -92,7 +93,8 @@ function scoreCell(submission: SubmissionResult): string {
 
 function testCell(test: SubmissionTest | undefined): string {
   if (test === undefined || test.verdict === 'unknown') return '<td class="none">–</td>';
-  const { failure } = test;
+  const { failure, withheldBy } = test;
+  if (withheldBy !== undefined) return `<td class="none" title="${text(whyWithheld(withheldBy))}">✓</td>`;
   if (failure === undefined) return '<td class="pass">✓</td>';
   const about = ` title="${text(failure.rule)}"`;
   return failure.report === null

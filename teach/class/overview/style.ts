@@ -32,6 +32,8 @@ thead th { color: var(--muted); font-size: 13px; font-weight: 500; }
 tbody th { font-weight: 500; }
 .wide { overflow-x: auto; }
 .wide code { white-space: nowrap; }
+.figures td, .figures thead th + th { min-width: 11ch; text-align: right; }
+.figures thead th { vertical-align: bottom; }
 .points { white-space: nowrap; font-weight: 600; }
 .all { color: var(--leader); }
 

@@ -1,0 +1,41 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { Command } from 'commander';
+
+import type { Action } from '#cli/commands';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { print, printError } from '#cli/print';
+import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
+import { asJson } from '#grader/output/write-results';
+import { PROJECT_ROOT } from '#grader/root';
+import { makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
+import { quantity } from '#kit/quantity';
+
+const FILE = 'grader/catalogue/reference-figures.json';
+
+export function define(command: Command): Action {
+  command.argument('<parts...>', 'the labs or parts whose figures to record');
+  return recordFigures;
+}
+
+async function recordFigures(names: readonly string[]): Promise<ExitCode> {
+  const { parts, tests } = select({ parts: names });
+  const folders = foldersFor(findSolution('reference'), parts, new Set());
+  const pool = makePool(undefined);
+  const runs = await runTests(pool, folders, tests, { confirm: false }).finally(() => pool.close());
+  const failed = runs.filter((run) => run.verdict() !== 'pass').map(({ test }) => test.id);
+  if (failed.length > 0) {
+    printError(`Nothing was recorded, because the reference fails ${failed.join(', ')}. Correct that first.`);
+    return EXIT.pointsLost;
+  }
+  const measured = new Map(runs.map((run) => [run.test.id, run.figures()]));
+  const all = CATALOGUE.map(({ id }) => [id, measured.has(id) ? measured.get(id) : REFERENCE_FIGURES[id]]);
+  writeFileSync(join(PROJECT_ROOT, FILE), asJson(Object.fromEntries(all)));
+  print(`Recorded the figures of ${quantity([...measured.values()].filter(Boolean).length, 'test')} in ${FILE}.`);
+  return EXIT.pass;
+}
