@@ -4,7 +4,7 @@
  * @hint One design is Raft: a leader orders all writes in a log, and each server applies the log to its keys and to a
  * table with the latest write of each client. Snapshots replace the start of the log.
  */
-import type { Node } from '#kit/design/replicated-store';
+import type { Node, TypedMessage } from '#kit/design/replicated-store';
 import type { Engine } from '#kit/engine';
 
 import { GroupCommitDisk, readStoredState } from './disk';
@@ -17,13 +17,14 @@ import { RaftReplica } from './replica';
  * Together, the servers and clients must be linearizable, must apply each operation exactly once, must make progress
  * while a majority of the servers is connected, and must keep their disks bounded.
  *
- * @param node the ids, the network and the clock. Its type argument is the type of your messages.
+ * @param node the ids, the network and the clock. Replace `TypedMessage` by the union of your own messages.
  * @param engine the server's disk, already open. After a crash, it has all synced writes; all memory is lost. If a call
  *   of it fails, leave the rejection unhandled: the server crashes, and is started again.
  * @returns completes when the server has read its disk and listens for messages. It does not wait for other servers.
  */
-export async function startServer(node: Node<Message>, engine: Engine): Promise<void> {
-  const replica = new RaftReplica(node, new GroupCommitDisk(engine), await readStoredState(engine));
-  node.onMessage((from, message) => replica.receive(from, message));
-  node.onDescribe(() => replica.describe());
+export async function startServer(node: Node<TypedMessage>, engine: Engine): Promise<void> {
+  const server = node as Node<Message>;
+  const replica = new RaftReplica(server, new GroupCommitDisk(engine), await readStoredState(engine));
+  server.onMessage((from, message) => replica.receive(from, message));
+  server.onDescribe(() => replica.describe());
 }
