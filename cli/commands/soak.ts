@@ -159,8 +159,8 @@ class SoakSession {
 
   private results(): GradeResults {
     const parts = this.selection.parts.map((part) => {
-      const tests = this.selection.tests.flatMap(({ test }) =>
-        test.part === part.name ? (this.totals.get(test.id) ?? []) : [],
+      const tests = applyGates(
+        this.selection.tests.flatMap(({ test }) => (test.part === part.name ? (this.totals.get(test.id) ?? []) : [])),
       );
       const points = (value: (test: TestResult) => number): number =>
         tests.reduce((total, test) => total + value(test), 0);
@@ -176,7 +176,7 @@ class SoakSession {
     return {
       schema: 1,
       version: VERSION,
-      earned: this.sum((test) => test.earned),
+      earned: parts.reduce((total, { earned }) => total + earned, 0),
       possible: this.sum((test) => test.points),
       wallSeconds: Math.round(this.seconds * 100) / 100,
       cpuSeconds: Math.round(this.sum((test) => test.cpuSeconds)),

@@ -48,8 +48,10 @@ test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () =>
   expect(await failuresOf(pool, [{ id: 'lab2a/pre-vote', folder: 'lab2a', patch }], grade)).toEqual([]);
 });
 
+// The parts in which students choose the design have their second solutions in `designs/`.
 test('the second solution earns all points', async () => {
-  const folders = foldersFor(findSolution(join(__dirname, 'second-solution')), PARTS, new Set());
-  const runs = await runTests(pool, folders, select({ parts: LABS }).tests);
+  const parts = PARTS.filter(({ entryPoints }) => entryPoints === undefined);
+  const folders = foldersFor(findSolution(join(__dirname, 'second-solution')), parts, new Set());
+  const runs = await runTests(pool, folders, select({ parts: parts.map(({ name }) => name) }).tests);
   expect(runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
 });

@@ -110,6 +110,12 @@ export class Editor {
     this.change(path, { before: text, after: text, canUndo: false });
   }
 
+  /** Drops the text and the history of a deleted file. It must not be the open file. */
+  forget(path: string): void {
+    this.states.delete(path);
+    this.scrolled.delete(path);
+  }
+
   private change(path: string, { before, after, canUndo }: OutsideChange): void {
     const state = path === this.path ? this.view.state : (this.states.get(path) ?? this.stateOf(before));
     const changes = textDifference(state.doc.toString(), after);

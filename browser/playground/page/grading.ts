@@ -88,7 +88,8 @@ export class Grading {
     const { attempt, options } = this;
     if (attempt === undefined) return false;
     if (attempt.assumes !== options.assumed.isChosen) return true;
-    return Object.entries(options.files()).some(([path, text]) => text !== attempt.files[path]);
+    const files = options.files();
+    return Object.keys({ ...files, ...attempt.files }).some((path) => files[path] !== attempt.files[path]);
   }
 
   private async run(attempt: Attempt, part: Part, tests: readonly string[] | undefined): Promise<void> {

@@ -7,6 +7,7 @@ import type { TypeError } from '../types/messages';
 import { AssumedParts } from './assumed-parts';
 import { Editor } from './editor';
 import { filesMenu } from './files/files-menu';
+import { OwnFiles } from './files/own-files';
 import { SavedFiles } from './files/saved-files';
 import { StorageWarnings } from './files/storage-warnings';
 import { VersionStorage, openStorage, pathOf } from './files/version-storage';
@@ -97,6 +98,19 @@ export class Playground {
       stubs: TYPEKV_STUBS,
       edited: () => this.files.edited(),
       replace: (path, text) => this.replace(path, text),
+      own: new OwnFiles({
+        stubs: TYPEKV_STUBS,
+        all: () => this.files.all(),
+        openPath: () => this.editor.path,
+        add: (path, text) => {
+          this.edited(path, text);
+          this.openFile(path);
+        },
+        remove: (path) => {
+          this.files.remove(path);
+          this.removed(path);
+        },
+      }),
       say: (text) => this.say(text),
     });
   }
@@ -135,15 +149,18 @@ export class Playground {
 
   private pathsOf({ folder, files }: Part): readonly string[] {
     const inFolder = Object.keys(this.files.all()).filter((path) => path.startsWith(`${folder}/`));
-    return files === undefined ? inFolder : files.map((file) => `${folder}/${file}`);
+    const given = files?.map((file) => `${folder}/${file}`) ?? inFolder.filter((path) => path in TYPEKV_STUBS);
+    return [...given, ...inFolder.filter((path) => !(path in TYPEKV_STUBS))];
   }
 
   private openFile(path: string): void {
     this.editor.open(path, this.files.read(path));
     const paths = [...new Set([...this.pathsOf(this.part), path])];
     const tabs = paths.map((each) =>
-      button(each.split('/').at(-1)!, { role: 'tab', 'aria-selected': String(each === path), title: each }, () =>
-        this.openFile(each),
+      button(
+        each.slice(each.indexOf('/') + 1),
+        { role: 'tab', 'aria-selected': String(each === path), title: each },
+        () => this.openFile(each),
       ),
     );
     const hadFocus = byId('files').contains(document.activeElement);
@@ -189,16 +206,29 @@ export class Playground {
    */
   private refresh(paths: readonly string[] | undefined): void {
     for (const path of this.files.refresh(paths)) {
+      this.say(IN_OTHER_TAB);
+      if (!this.files.has(path)) {
+        this.removed(path);
+        continue;
+      }
       this.editor.follow(path, this.files.read(path));
       this.changed(path);
-      this.say(IN_OTHER_TAB);
+      // Rebuild the row of file tabs, because the file may be new.
+      if (this.editor.path !== '') this.openFile(this.editor.path);
     }
     this.warn();
   }
 
+  /** Closes a file that was deleted, in this tab or in another. */
+  private removed(path: string): void {
+    this.openFile(this.files.has(this.editor.path) ? this.editor.path : this.pathsOf(this.part)[0]!);
+    this.editor.forget(path);
+    this.changed(path);
+  }
+
   /** Updates everything that depends on the text of a file. */
   private changed(path: string): void {
-    this.loadedTypes?.edited(path, this.files.read(path));
+    this.loadedTypes?.edited(path, this.files.has(path) ? this.files.read(path) : undefined);
     if (path !== this.editor.path) this.editor.checkTypes();
     this.grading.markOutdated();
     this.warn();

@@ -12,7 +12,7 @@ export class TypeChecker {
   private readonly worker: Worker;
   private readonly waiting = new Map<number, (answer: unknown) => void>();
   private requests = 0;
-  private changed: Record<string, string>;
+  private changed: Record<string, string | undefined>;
 
   private constructor(solution: Files) {
     this.worker = new Worker(URL.createObjectURL(new Blob([TYPEKV_TYPES.program], { type: 'text/javascript' })));
@@ -30,7 +30,8 @@ export class TypeChecker {
     return new TypeChecker(solution());
   }
 
-  edited(path: string, text: string): void {
+  /** @param text `undefined` if the file was deleted */
+  edited(path: string, text: string | undefined): void {
     this.changed[`labs/${path}`] = text;
   }
 

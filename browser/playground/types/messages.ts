@@ -30,8 +30,8 @@ export interface CompletionName {
 
 export interface ToTypes {
   readonly id: number;
-  /** The files that have changed since the last request: `labs/lab1/raw-api.ts` → text. */
-  readonly changed: Files;
+  /** The files that have changed since the last request: `labs/lab1/raw-api.ts` → text, or none if deleted. */
+  readonly changed: Partial<Files>;
   readonly ask: keyof TypeRequests;
   readonly path: string;
   readonly position: number;

@@ -46,9 +46,11 @@ export class TypeService implements TypeRequests {
     this.write(files);
   }
 
-  write(files: Files): void {
+  /** A file without a text is deleted. */
+  write(files: Partial<Files>): void {
     for (const [path, text] of Object.entries(files)) {
-      this.files.set(path, text);
+      if (text === undefined) this.files.delete(path);
+      else this.files.set(path, text);
       this.versions.set(path, (this.versions.get(path) ?? 0) + 1);
     }
   }

@@ -9,7 +9,7 @@
 export interface Version {
   /**
    * The file's text, or `null` if the file was reset to its stub. With `null`, the file always shows the site's current
-   * stub, even after the site is updated.
+   * stub, even after the site is updated. A file without a stub is deleted.
    */
   readonly text: string | null;
   /** The id of a tab → the number of its edits that the text includes. */

@@ -3,6 +3,7 @@ import { quantity } from '#kit/quantity';
 
 import type { Files } from '../../program/interface';
 import { downloadZip, pickFolder, readFolder, readZip } from './exchange';
+import type { OwnFiles } from './own-files';
 import { type Copied, replaceFiles } from './replace-files';
 
 const NOTHING_EDITED = 'You have not edited a file yet, so there is nothing to save.';
@@ -15,14 +16,15 @@ export interface FilesMenuOptions {
   readonly edited: () => Files;
   /** Replaces the text of a file. */
   readonly replace: (path: string, text: string) => void;
+  readonly own: OwnFiles;
   readonly say: (text: string) => void;
 }
 
 /**
- * The menu for importing and exporting the solution, to move it between the playground and a project on the command
- * line.
+ * The menu for adding, renaming and deleting files. It also imports and exports the solution, to move it between the
+ * playground and a project on the command line.
  */
-export function filesMenu({ stubs, edited, replace, say }: FilesMenuOptions): HTMLElement {
+export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions): HTMLElement {
   const menu = element('details', { class: 'menu-of-files' });
 
   /** Closes the menu, runs the action, and shows its outcome. */
@@ -89,6 +91,9 @@ export function filesMenu({ stubs, edited, replace, say }: FilesMenuOptions): HT
     element(
       'div',
       {},
+      button('New file …', {}, () => void act(() => own.add())),
+      button('Rename this file …', {}, () => void act(() => own.rename())),
+      button('Delete this file …', {}, () => void act(() => own.delete())),
       button('Download as zip', {}, () => void act(download)),
       typeof showDirectoryPicker === 'function' ? button('Save in a folder …', {}, () => void act(save)) : undefined,
       picker('Open a zip', { accept: '.zip' }, ([archive]) => readZip(archive!)),

@@ -82,3 +82,13 @@ test('a tab keeps its text if the storage is cleared, and knows that it is not s
   tab.refresh();
   expect([tab.read(PATH), tab.complete]).toEqual(['written', false]);
 });
+
+test('an own file appears in other tabs even if it is empty, and stays deleted after a reload', () => {
+  const [storage, own] = [storageOf({}), 'lab1/own/a.ts'];
+  const [one, other] = [open('one', storage), open('other', storage)];
+  one.write(own, '');
+  expect([other.refresh(), other.all()[own]]).toEqual([[own], '']);
+  one.remove(own);
+  expect(other.refresh()).toEqual([own]);
+  for (const tab of [one, other, open('reloaded', storage)]) expect(tab.all()).toEqual({ [PATH]: 'stub' });
+});

@@ -36,10 +36,20 @@ export class SavedFiles {
     return this.textOf(path, this.shown.get(path));
   }
 
+  /** Whether the file exists. A file of the student's own no longer exists after `remove`. */
+  has(path: string): boolean {
+    return path in this.stubs || typeof this.shown.get(path)?.text === 'string';
+  }
+
   /** All files, including those that the student has added. */
   all(): Files {
     const paths = new Set([...Object.keys(this.stubs), ...this.shown.keys()]);
-    return Object.fromEntries([...paths].sort().map((path) => [path, this.read(path)]));
+    return Object.fromEntries(
+      [...paths]
+        .filter((path) => this.has(path))
+        .sort()
+        .map((path) => [path, this.read(path)]),
+    );
   }
 
   /** The files that differ from their stubs. */
@@ -50,6 +60,11 @@ export class SavedFiles {
   /** Saves an edit immediately, so that closing the tab loses nothing. */
   write(path: string, text: string): void {
     this.writeAfter(path, text, []);
+  }
+
+  /** Deletes a file of the student's own. */
+  remove(path: string): void {
+    this.writeAfter(path, undefined, []);
   }
 
   /** Resolves a conflict by merging the lines of all concurrent versions of the file. */
@@ -64,16 +79,16 @@ export class SavedFiles {
    * includes all its edits.
    *
    * @param paths default: all files
-   * @returns the files whose text has changed
+   * @returns the files that were changed, added or deleted
    */
   refresh(paths: readonly string[] = [...this.storage.paths(), ...this.shown.keys()]): readonly string[] {
     return paths.filter((path) => {
-      const [before, shown] = [this.read(path), this.shown.get(path)];
+      const [before, existed, shown] = [this.read(path), this.has(path), this.shown.get(path)];
       const stored = latestVersions(this.storage.versionsOf(path));
       const next = stored.find((version) => shown === undefined || includes(version, shown));
       if (next !== undefined) this.shown.set(path, next);
       this.compare(path, stored);
-      return this.read(path) !== before;
+      return this.read(path) !== before || this.has(path) !== existed;
     });
   }
 
@@ -81,11 +96,15 @@ export class SavedFiles {
    * Saves `text` as a new version of the file, which supersedes the version that this tab shows.
    * @param merged further versions that were merged into `text`, and that the new version also supersedes
    */
-  private writeAfter(path: string, text: string, merged: readonly Version[]): void {
+  private writeAfter(path: string, text: string | undefined, merged: readonly Version[]): void {
     const equal = this.storage.versionsOf(path).filter((version) => this.textOf(path, version) === this.read(path));
     const shown = this.shown.get(path);
     const vector = vectorAfter([...(shown === undefined ? [] : [shown]), ...equal, ...merged], this.storage.tab);
-    this.shown.set(path, { text: text === this.stubs[path] ? null : text, vector, writtenAtMs: Date.now() });
+    this.shown.set(path, {
+      text: text === undefined || text === this.stubs[path] ? null : text,
+      vector,
+      writtenAtMs: Date.now(),
+    });
     // Also retry the files that could not be saved earlier: the browser's storage may have room for them now.
     for (const each of new Set([path, ...this.unsaved])) {
       this.storage.add(each, this.shown.get(each)!);

@@ -1,4 +1,4 @@
-import { solutionFiles } from './solution-paths';
+import { problemOfNewPath, solutionFiles } from './solution-paths';
 
 function pathsIn(...paths: readonly string[]): readonly string[] {
   return [...solutionFiles(new Map(paths.map((path) => [path, ''])))].map(([path]) => path);
@@ -23,4 +23,10 @@ test('of a checkout, only labs/ is taken', () => {
 
 test('other files are left out', () => {
   expect(pathsIn('lab1/notes.md', 'lab9/a.ts', 'a.ts')).toEqual([]);
+});
+
+test('a new file must be TypeScript inside of its part, with a name that no other file has in any case', () => {
+  const isValid = (name: string): boolean => problemOfNewPath(`lab7a/${name}`, ['lab7a/engine.ts']) === undefined;
+  expect(['log.ts', 'tables/reader.ts'].filter(isValid)).toHaveLength(2);
+  expect(['', 'log', '../lab1/a.ts', '/a.ts', '.a.ts', 'a b.ts', 'a.ts/b.ts', 'Engine.ts'].filter(isValid)).toEqual([]);
 });

@@ -27,3 +27,12 @@ export function solutionFiles<Content>(files: ReadonlyMap<string, Content>): Rea
 export function inCheckout(files: Files): Files {
   return Object.fromEntries(Object.entries(files).map(([path, text]) => [`labs/${path}`, text]));
 }
+
+/** Says why a student cannot create a file with this path; `undefined` if the path is valid. */
+export function problemOfNewPath(path: string, existing: readonly string[]): string | undefined {
+  if (!/^(?:[\w-]+\/)+[\w-][\w.-]*\.ts$/.test(path) || path.includes('/node_modules/'))
+    return 'Use letters, digits, - and _, and end with .ts. Example: log.ts or tables/reader.ts';
+  // Windows and macOS ignore the case of names, so two such files could not be exported.
+  const same = existing.find((other) => other.toLowerCase() === path.toLowerCase());
+  return same === undefined ? undefined : `labs/${same} exists already. Choose another name.`;
+}
