@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { type MadeFolders, fromCheckout, requireCheckout } from '#cli/checkout';
 import { SUITES, isWithoutPoints } from '#grader/catalogue/suite-list';
 import { UsageError } from '#grader/usage-error';
+import { applyGates } from '#grader/run/gates';
 import { type Selection, select } from '#grader/run/plan/plan';
 import type { Coverage, GradeResults, TestResult } from '#grader/run/results';
 import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';

@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { DESIGNS_FOLDER, designsOf } from '#grader/zoo/designs';
+import { PART_FOLDERS } from '#kit/parts';
 import { decodeText } from '#kit/decode-text';
 import { sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
 
@@ -47,10 +49,16 @@ export async function installManager(version: string): Promise<string> {
 
 /**
  * Copies the second solution (`tests/grader/second-solution`) into the project. It was written from the lab pages
- * alone, and differs from the reference solution wherever the pages allow it.
+ * alone, and differs from the reference solution wherever the pages allow it. A part in which students choose the
+ * design gets the first of its other designs.
  */
 export function copySolution(): void {
   cpSync(join(PROJECT_ROOT, 'tests', 'grader', 'second-solution'), join(project.path, 'labs'), { recursive: true });
+  for (const folder of PART_FOLDERS) {
+    const [design] = designsOf(folder);
+    if (design !== undefined)
+      cpSync(join(PROJECT_ROOT, DESIGNS_FOLDER, design), join(project.path, 'labs', folder), { recursive: true });
+  }
 }
 
 /** Removes the student's folder, and the copy of the package that npx has kept in its cache. */
