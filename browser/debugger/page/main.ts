@@ -6,6 +6,7 @@ import type { DebuggedRun, FromDebugger, NamedFile } from '#cli/debug/messages';
 
 import { ChoiceBar } from './choice-bar';
 import { Connection, type DebuggerThread } from './connection';
+import { withDescriptions } from './described';
 import { Keyboard } from './keyboard';
 import { Marks } from './marks';
 import { openingStep } from './opening';
@@ -105,8 +106,8 @@ class Page {
       'state-panel': () =>
         statePanel({
           recent: this.recent!,
-          stores,
-          before,
+          stores: withDescriptions(stores, this.session.branch.trace, moment.step),
+          before: withDescriptions(before, this.session.branch.trace, moment.step - 1),
           end,
           lines,
           causes: this.marks.causesAt(this.session.step),

@@ -46,6 +46,10 @@ test.each([
   ['read-index: Compare two reads', /wrote 1 entry.*wrote 0 entries/],
   ['index-states: Skip delete-only', /The entry remains/],
   ['resolved-timestamp: Wait for the resolved timestamp', /a at 8, then b at 10/],
+  ['repeated-request: The answer is lost', /appended tea twice/],
+  ['repeated-request: The request is lost', /appended tea once/],
+  ['leftover-lock: Die after sending the first commit', /committed b too.*a=90 and b=110/],
+  ['leftover-lock: Die before sending it', /rolled the transfer back.*a=100 and b=100/],
 ])('%s shows what its page teaches', (name, outcome) => {
   expect(RUNS.find((run) => run.name === name)!.picture.outcome).toMatch(outcome);
 });

@@ -12,6 +12,8 @@ import { readIndex } from './lab5/read-index';
 import { indexEntry } from './lab6/index-entry';
 import { indexStates } from './lab6/index-states';
 import { resolvedTimestamp } from './lab6/resolved-timestamp';
+import { leftoverLock } from './lab7/leftover-lock';
+import { repeatedRequest } from './lab7/repeated-request';
 import { leaderDies } from './leader-dies';
 import { logRepair } from './log-repair';
 import { lostWrite } from './lost-write';
@@ -43,4 +45,6 @@ export const SCENES: readonly Scene[] = [
   indexEntry,
   indexStates,
   resolvedTimestamp,
+  repeatedRequest,
+  leftoverLock,
 ];

@@ -36,14 +36,13 @@ export function statePanel({
 }: StatesShown): readonly HTMLElement[] {
   const failing =
     end === undefined || end.verdict === 'pass' ? undefined : recent.run.report.events[recent.lastStep[0]!]?.actor;
+  const columns = COLUMNS.filter((name) => stores.some(({ peers }) => peers.some(({ fields }) => name in fields)));
   const rows = stores.flatMap((store) => {
     const old = before.find(({ actor }) => actor === store.actor);
     return store.peers.length === 0 || store.condition === 'down'
-      ? [row(store, undefined, old)]
-      : store.peers.map((peer, i) => row(i === 0 ? store : { ...store, actor: '' }, peer, old));
+      ? [row(store, undefined, old, columns)]
+      : store.peers.map((peer, i) => row(i === 0 ? store : { ...store, actor: '' }, peer, old, columns));
   });
-  // Omit the Raft columns if no store has a Raft peer.
-  const columns = stores.some(({ peers }) => peers.length > 0) ? COLUMNS : [];
   const head = element('tr', {}, ...['', 'role', ...columns].map((name) => element('th', { scope: 'col' }, name)));
   return [
     happened(recent, end, lines),
@@ -95,7 +94,7 @@ function lineOf({ actor, kind, data }: StepEvent, lines: readonly ActingLine[]):
   return found && element('code', {}, ` ${found.line}`);
 }
 
-function row(store: StoreState, peer: PeerState | undefined, old: StoreState | undefined): HTMLElement {
+function row(store: StoreState, peer: PeerState | undefined, old: StoreState | undefined, columns: readonly string[]): HTMLElement {
   const oldPeer = old?.peers.find(({ region }) => region === peer?.region);
   const isRunning = store.condition === 'running';
   const role = isRunning ? String(peer?.fields['role'] ?? 'up') : store.condition;
@@ -109,7 +108,7 @@ function row(store: StoreState, peer: PeerState | undefined, old: StoreState | u
     {},
     element('td', {}, store.actor),
     element('td', {}, isNew ? element('span', { class: 'changed' }, badge) : badge),
-    ...COLUMNS.map((name) => element('td', {}, change(oldPeer?.fields, peer?.fields, name))),
+    ...columns.map((name) => element('td', {}, change(oldPeer?.fields, peer?.fields, name))),
   );
 }
 
