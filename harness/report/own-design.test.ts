@@ -30,7 +30,12 @@ function folded({ type = 'ping', times = [0, 50, 100, 150, 200], summary, answer
     event(ms, 'send', { message: 2 * i, to: 'store 2', type, summary: summary?.(i) ?? 'view 1' }),
     event(ms + 1 + (i % 2), 'receive', { message: 2 * i, from: 'store 1' }, 'store 2'),
     ...(i === stored ? [event(ms + 1 + (i % 2), 'write', { number: 1, sync: true }, 'store 2')] : []),
-    event(ms + 1 + (i % 2), 'send', { message: 2 * i + 1, to: 'store 1', type: 'ok', summary: answer?.(i) ?? '' }, 'store 2'),
+    event(
+      ms + 1 + (i % 2),
+      'send',
+      { message: 2 * i + 1, to: 'store 1', type: 'ok', summary: answer?.(i) ?? '' },
+      'store 2',
+    ),
   ]);
   const run = runModelOf(tinyReport([event(0, 'description', {}), ...events]));
   const routine = routineEvents(run);
@@ -81,7 +86,14 @@ function powerFailure(name: string): ReportEvent[] {
     event(2, 'file', { number: 2, call: 'sync', name }),
     event(3, 'crash', {}),
     event(3, 'crashed name', { call: 'rename', name: 'new', to: 'index', survived: false }),
-    event(3, 'crashed file', { before: name, after: name, synced: 512, written: 2512, survived: 2048, sectors: 'skogx' }),
+    event(3, 'crashed file', {
+      before: name,
+      after: name,
+      synced: 512,
+      written: 2512,
+      survived: 2048,
+      sectors: 'skogx',
+    }),
     event(3, 'crashed file', { before: 'index', after: 'new', synced: 9, written: 9, survived: 9, sectors: 's' }),
     event(3, 'crashed file', { after: 'index', synced: 5120, written: 5120, survived: 5120, sectors: 's'.repeat(10) }),
     event(3, 'crashed file', { before: 'table', synced: 7, written: 7, survived: 0, sectors: 'x' }),

@@ -46,6 +46,8 @@ test.each([
   ['read-index: Compare two reads', /wrote 1 entry.*wrote 0 entries/],
   ['index-states: Skip delete-only', /The entry remains/],
   ['resolved-timestamp: Wait for the resolved timestamp', /a at 8, then b at 10/],
+  ['torn-write: Lose power before the sync', /middle sector has garbage/],
+  ['torn-write: Lose power after the sync', /all their sectors have survived/],
   ['repeated-request: The answer is lost', /appended tea twice/],
   ['repeated-request: The request is lost', /appended tea once/],
   ['leftover-lock: Die after sending the first commit', /committed b too.*a=90 and b=110/],

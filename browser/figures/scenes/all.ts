@@ -14,6 +14,7 @@ import { indexStates } from './lab6/index-states';
 import { resolvedTimestamp } from './lab6/resolved-timestamp';
 import { leftoverLock } from './lab7/leftover-lock';
 import { repeatedRequest } from './lab7/repeated-request';
+import { tornWrite } from './lab7/torn-write';
 import { leaderDies } from './leader-dies';
 import { logRepair } from './log-repair';
 import { lostWrite } from './lost-write';
@@ -45,6 +46,7 @@ export const SCENES: readonly Scene[] = [
   indexEntry,
   indexStates,
   resolvedTimestamp,
+  tornWrite,
   repeatedRequest,
   leftoverLock,
 ];

@@ -94,7 +94,12 @@ function lineOf({ actor, kind, data }: StepEvent, lines: readonly ActingLine[]):
   return found && element('code', {}, ` ${found.line}`);
 }
 
-function row(store: StoreState, peer: PeerState | undefined, old: StoreState | undefined, columns: readonly string[]): HTMLElement {
+function row(
+  store: StoreState,
+  peer: PeerState | undefined,
+  old: StoreState | undefined,
+  columns: readonly string[],
+): HTMLElement {
   const oldPeer = old?.peers.find(({ region }) => region === peer?.region);
   const isRunning = store.condition === 'running';
   const role = isRunning ? String(peer?.fields['role'] ?? 'up') : store.condition;

@@ -35,7 +35,8 @@ export const repeatedRequest: Scene = {
       const order = { number: wanted.length, item: ITEMS[wanted.length % ITEMS.length]! };
       wanted.push(order);
       const call = { what: `append ${order.item}`, method: 'append', argument: order, timeoutMs: TIMEOUT_MS };
-      const [from, to] = lost === 'request' ? [clientAddress(client.id), store.id] : [store.id, clientAddress(client.id)];
+      const [from, to] =
+        lost === 'request' ? [clientAddress(client.id), store.id] : [store.id, clientAddress(client.id)];
       const repair = context.startFault({ kind: 'cut', from, to });
       await request(client, store, call);
       repair();
