@@ -194,7 +194,7 @@ describe('a project with a complete solution', () => {
       'type error',
     );
     const { earned, possible, version } = JSON.parse(project.read('all.json')) as GradeResults;
-    expect([earned, possible, `${version}\n`]).toEqual([1_105, 1_105, await project.output('npx typekv --version')]);
+    expect([earned, possible, `${version}\n`]).toEqual([1_405, 1_405, await project.output('npx typekv --version')]);
   });
 
   test('a missing file of TypeKV gives no verdict, and costs no points', async () => {

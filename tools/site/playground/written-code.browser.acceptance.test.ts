@@ -85,6 +85,32 @@ describeInBrowser('written code in the playground', () => {
     expect(await codeIn(active)).toBe(`\n${SENTENCE}`);
   });
 
+  test('a student adds, renames and deletes a file of their own, and another tab follows', async () => {
+    const [other, tab] = [await openTab(), await openTab()];
+    const choose = async (action: string, name?: string): Promise<void> => {
+      await tab.getByText('Files', { exact: true }).click();
+      await tab.getByRole('button', { name: action }).click();
+      if (name === undefined) return;
+      await tab.getByRole('dialog').getByRole('textbox').fill(name);
+      await tab.keyboard.press('Enter');
+    };
+    await choose('New file', 'Raw-Api.ts');
+    await tab.getByRole('dialog').getByRole('textbox').fill('own/keys.ts');
+    await tab.keyboard.press('Enter');
+    await paste(tab, 'own/keys.ts', SENTENCE);
+    await choose('Rename this file', 'names.ts');
+    await other.getByRole('tab', { name: 'names.ts' }).click();
+    expect(await download(tab)).toEqual({ 'labs/lab1/names.ts': SENTENCE });
+    await choose('Delete this file');
+    await tab.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+    for (const each of [tab, other]) await each.getByRole('tab', { name: 'names.ts' }).waitFor({ state: 'detached' });
+    await choose('Delete this file');
+    await tab.getByText('cannot be deleted').waitFor();
+    await tab.reload();
+    await showRequests(tab);
+    expect(await tab.locator('#files button').allTextContents()).toEqual(['raw-api.ts', 'standalone-storage.ts']);
+  });
+
   test('tabs that edit different files at once keep both, also after one is closed and the other reloads', async () => {
     const [one, other] = await Promise.all([openTab(), openTab()]);
     await Promise.all([paste(one, 'raw-api.ts', '// '), paste(other, 'standalone-storage.ts', '// ')]);
