@@ -53,12 +53,14 @@ export function drawLabels(frame: Frame, times: readonly number[]): void {
     if (lane === undefined || left < GUTTER) return;
     const next = indexes.slice(i + 1).find((other) => view.events[other]!.actor === event.actor);
     const room = Math.min(width, next === undefined ? width : x(view.events[next]!.at)) - left - 10;
+    const text = fit(context, describeEvent(view.run, index).replace(/^call: /, ''), room);
+    if (isFault(event)) {
+      // Cover the messages behind the text.
+      context.fillStyle = palette.color('surface');
+      context.fillRect(left + 2, lane.bandTop - 15, context.measureText(text).width + 4, 13);
+    }
     context.fillStyle = palette.color(isFault(event) ? 'bad' : 'muted');
-    context.fillText(
-      fit(context, describeEvent(view.run, index).replace(/^call: /, ''), room),
-      left + 4,
-      lane.bandTop - 5,
-    );
+    context.fillText(text, left + 4, lane.bandTop - 5);
   });
 }
 

@@ -1,4 +1,4 @@
-import { type Transmission, shortLabel as labelOf } from '#harness/report/model/messages';
+import { type Transmission, shortLabel } from '#harness/report/model/messages';
 
 import { font, type Frame, GUTTER } from './frame';
 import { colorOfGroup } from './palette';
@@ -164,6 +164,10 @@ function drawLabels(frame: Frame, lines: readonly TransmissionLine[]): void {
   }
 }
 
+function labelOf({ run }: Frame['view'], { message }: Transmission): string {
+  return run.hasOwnProtocol ? message.type : shortLabel(message);
+}
+
 interface LabelBox {
   readonly left: number;
   readonly top: number;
@@ -171,12 +175,12 @@ interface LabelBox {
 }
 
 function labelBox(
-  { context, width }: Frame,
+  { context, view, width }: Frame,
   { transmission, x1, y1, x2, y2 }: TransmissionLine,
   place = 0.5,
 ): LabelBox {
   context.font = font(11, 600);
-  const wide = context.measureText(labelOf(transmission.message)).width;
+  const wide = context.measureText(labelOf(view, transmission)).width;
   const [x, y] = [x1 + (x2 - x1) * place, y1 + (y2 - y1) * place];
   return { wide, left: Math.min(width - wide - 4, Math.max(GUTTER + 4, x + 5)), top: y + 4 };
 }
@@ -184,7 +188,7 @@ function labelBox(
 function drawLineLabel(frame: Frame, line: TransmissionLine, { left, top } = labelBox(frame, line)): void {
   const { context, palette, view } = frame;
   const { message } = line.transmission;
-  const text = labelOf(message);
+  const text = labelOf(view, line.transmission);
   context.lineWidth = 4;
   context.lineJoin = 'round';
   context.strokeStyle = palette.color('surface');

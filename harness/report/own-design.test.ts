@@ -63,6 +63,8 @@ test('a description is shown by its changes, and whole at the end, whatever its 
   const text = printReport(
     tinyReport([
       event(1, 'description', { role: 'backup', view: 1, waits: 'for 2', region: 'west' }),
+      event(1, 'reader', { reader: 1, opened: true, by: 'load' }),
+      event(1, 'reader', { reader: 1, opened: false, by: 'load' }),
       event(2, 'description', { role: 'primary', view: 1, region: 'west' }),
       event(3, 'description', { asks: 1, step: 'first' }, 'client 1'),
       event(4, 'description', { asks: 2, step: 'first' }, 'client 1'),

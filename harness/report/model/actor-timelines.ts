@@ -30,6 +30,9 @@ export interface TimelineSpan {
   readonly to: number;
 }
 
+/** The beginning of the name of a field that stands for a reader; see `readerOf`. */
+const OPEN_READER = 'open reader';
+
 /** The timelines of one actor, in the order of the regions; at least one. */
 export function timelinesOf(actor: string, events: readonly ReportEvent[]): ActorTimeline[] {
   const own = events.flatMap((event, index) => (event.actor === actor ? [{ event, index }] : []));
@@ -84,7 +87,10 @@ function conditionAfter({ kind }: ReportEvent, before: Condition): Condition {
 function statusAfter(event: ReportEvent, region: number | undefined, before: StoreStatus): StoreStatus {
   // A new incarnation has not reported a status yet.
   if (event.kind === 'start') return {};
-  if (event.kind === 'description') return describedStatus(event);
+  if (event.kind === 'description') {
+    const readers = Object.entries(before).filter(([name]) => name.startsWith(OPEN_READER));
+    return { ...describedStatus(event), ...Object.fromEntries(readers) };
+  }
   const status = statusOf(event);
   return status !== undefined && status.region === region ? { ...before, ...status } : before;
 }
@@ -110,7 +116,7 @@ function readerOf(event: ReportEvent): StoreStatus | undefined {
   const data = dataOf(event, 'reader');
   if (data?.reader === undefined) return undefined;
   return {
-    [`open reader ${data.reader}`]: data.opened === true ? `by ${data.by === '' ? 'unknown code' : data.by}` : '',
+    [`${OPEN_READER} ${data.reader}`]: data.opened === true ? `by ${data.by === '' ? 'unknown code' : data.by}` : '',
   };
 }
 

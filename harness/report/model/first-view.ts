@@ -92,6 +92,8 @@ function axisFor({ report, steps }: RunModel, shown: readonly number[], places: 
 /** A list of the last events has at most this many that differ only in their numbers. */
 export const SIMILAR_MAX = 3;
 
+const NOT_LISTED: ReadonlySet<Routine | undefined> = new Set(['state', 'timer', 'periodic']);
+
 /**
  * The indexes of the last events that tell what led to the failure, in the order of the run. Timers, changes of
  * internal state and repetitions would fill the list, and the end of the run only repeats the message of the report.
@@ -109,7 +111,7 @@ export function lastEvents(
     const { actor, kind } = events[index]!;
     const isEnd = isSimulation(actor) && END_KINDS.has(kind);
     const isCompletion = kind === 'written' || (kind === 'file done' && routine[index] === 'disk');
-    if (isEnd || isCompletion || routine[index] === 'state' || routine[index] === 'timer') continue;
+    if (isEnd || isCompletion || NOT_LISTED.has(routine[index])) continue;
     const shape = shows(index) ? describeEvent(run, index).replace(/\d+/g, '0') : '';
     similar.set(shape, (similar.get(shape) ?? 0) + 1);
     if (shape !== '' && similar.get(shape)! <= SIMILAR_MAX) found.unshift(index);

@@ -32,7 +32,7 @@ export function routineEvents(run: RunModel): (Routine | undefined)[] {
   const showsReaders = events.some(({ kind }) => kind === 'call');
   const refused = eventsOfRefused(run);
   const changesStatus = statusChangingEvents(events);
-  const periodic = events.some(({ kind }) => kind === 'description') ? periodicMessages(run) : undefined;
+  const periodic = run.hasOwnProtocol ? periodicMessages(run) : undefined;
   return events.map((event, index) => {
     if (refused.has(index)) return 'refused';
     if (DISK_KINDS.has(event.kind)) return event.data['error'] === undefined ? 'disk' : undefined;

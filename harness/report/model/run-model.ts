@@ -10,6 +10,8 @@ import type { StoreStatus } from '#harness/trace/vocabulary';
 /** The run of a report, with the relations between its events: messages, operations and the timelines of the actors. */
 export interface RunModel {
   readonly report: FailureReport;
+  /** Whether the messages are of the solution's own design, so that their names mean nothing to the report. */
+  readonly hasOwnProtocol: boolean;
   readonly transmissions: readonly Transmission[];
   /** Keyed by the number of the message. */
   readonly messages: ReadonlyMap<number, SentMessage>;
@@ -40,6 +42,7 @@ export function runModelOf(report: FailureReport): RunModel {
   const ofClients = [...described].filter(isClientActor).flatMap((actor) => timelinesOf(actor, report.events));
   return {
     report,
+    hasOwnProtocol: described.size > 0,
     transmissions,
     messages: new Map(messages.map((message) => [message.number, message])),
     operations,
