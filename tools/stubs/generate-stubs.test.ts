@@ -169,3 +169,21 @@ it('a bad shape is reported with the name of its file, and nothing is written', 
   );
   expect(tree.read(STUBS[0]!)).toBeUndefined();
 });
+
+test('a part with entry points has stubs only of these, and they may not need its other files', async () => {
+  const entry = (type: string): string =>
+    `import type { Table } from './table';\n\n` +
+    `/** Opens. */\nexport function open(): ${type} {\n  return 1 as Table;\n}\n`;
+  const small = new SmallTree({
+    'reference/lab7a/engine.ts': entry('number'),
+    'reference/lab7a/table.ts': 'export type Table = number;\n',
+  });
+  try {
+    const { files } = await generateStubs({ root: small.root, check: true });
+    expect([...files.keys()]).toEqual(['labs/lab7a/engine.ts']);
+    small.write('reference/lab7a/engine.ts', entry('Table'));
+    await expect(generateStubs({ root: small.root, check: true })).rejects.toThrow('./table, which is no entry point');
+  } finally {
+    small.remove();
+  }
+});

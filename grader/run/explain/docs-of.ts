@@ -7,7 +7,10 @@ import { SUITES } from '#grader/catalogue/suite-list';
  * returns the test's own section.
  */
 export function docsOf({ part, docsAnchor }: GradedTest, property: string): string {
-  const { page } = SUITES.find(({ name }) => name === part)!;
-  const [file, heading] = (anchorOf(property, page) ?? `${page}#${docsAnchor}`).split('#');
+  const { page, entryPoints } = SUITES.find(({ name }) => name === part)!;
+  const anchor = anchorOf(property, page);
+  // The pages of other parts explain a property for our design, so they would mislead a student who chooses the design.
+  const fits = anchor !== undefined && (entryPoints === undefined || anchor.startsWith(`${page}#`));
+  const [file, heading] = (fits ? anchor : `${page}#${docsAnchor}`).split('#');
   return `docs/${file}.md#${heading}`;
 }
