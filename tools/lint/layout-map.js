@@ -2,7 +2,8 @@
 
 // Plain Node loads the rules, and does not know the names of package.json.
 // eslint-disable-next-line typekv/layout
-const LISTED = require('../../kit/parts.json').map((part) => part.folder);
+const ENTRY_POINTS = new Map(require('../../kit/parts.json').map((part) => [part.folder, part.entryPoints]));
+const LISTED = [...ENTRY_POINTS.keys()];
 
 /** The folders of the parts, in the order of the course: a part may import the parts before it, never a later one. */
 const PARTS = [...new Set(LISTED)];
@@ -37,4 +38,4 @@ const TESTS_MAY_USE_HARNESS = ['part', 'cluster', 'server'];
 /** Folders whose code may read files in the root folder, for example package.json. Tests may do so everywhere. */
 const MAY_READ_ROOT = UPPER;
 
-module.exports = { PARTS, PART_FOLDERS, MAY_IMPORT, TESTS_MAY_USE_HARNESS, MAY_READ_ROOT };
+module.exports = { ENTRY_POINTS, PARTS, PART_FOLDERS, MAY_IMPORT, TESTS_MAY_USE_HARNESS, MAY_READ_ROOT };

@@ -1,6 +1,6 @@
 'use strict';
 
-const PARTS = require('../../kit/parts.json');
+const { ENTRY_POINTS } = require('./layout-map');
 
 /**
  * The stub generator keeps signatures and drops bodies. This rule rejects constructs in the reference that would copy a
@@ -55,7 +55,7 @@ module.exports = {
 /** If a part lists entry points, its other files have no stub. */
 function hasStub(filename) {
   const [, folder, file] = /(?:^|\/)reference\/(lab[^/]+)\/(.+)$/.exec(filename.replaceAll('\\', '/')) ?? [];
-  return PARTS.find((part) => part.folder === folder)?.entryPoints?.includes(file) ?? true;
+  return ENTRY_POINTS.get(folder)?.includes(file) ?? true;
 }
 
 function checkExport(exported) {

@@ -20,10 +20,9 @@ export function gradedTestsTable(part: string): string {
 function testRow(test: GradedTest): string[] {
   const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), test.faults.join(', ')];
   const anchor = escapeMarkup(test.docsAnchor);
+  const gate = test.gate === true ? ' (gate)' : '';
   return [
-    cell(
-      `${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${test.gate === true ? ' (gate)' : ''}`,
-    ),
+    cell(`${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${gate}`),
     numberCell(test.points),
     numberCell(seeds),
     cell(faults),

@@ -174,16 +174,12 @@ test('a part with entry points has stubs only of these, and they may not need it
   const entry = (type: string): string =>
     `import type { Table } from './table';\n\n` +
     `/** Opens. */\nexport function open(): ${type} {\n  return 1 as Table;\n}\n`;
-  const small = new SmallTree({
+  tree = new SmallTree({
     'reference/lab7a/engine.ts': entry('number'),
     'reference/lab7a/table.ts': 'export type Table = number;\n',
   });
-  try {
-    const { files } = await generateStubs({ root: small.root, check: true });
-    expect([...files.keys()]).toEqual(['labs/lab7a/engine.ts']);
-    small.write('reference/lab7a/engine.ts', entry('Table'));
-    await expect(generateStubs({ root: small.root, check: true })).rejects.toThrow('./table, which is no entry point');
-  } finally {
-    small.remove();
-  }
+  const { files } = await generateStubs({ root: tree.root, check: true });
+  expect([...files.keys()]).toEqual(['labs/lab7a/engine.ts']);
+  tree.write('reference/lab7a/engine.ts', entry('Table'));
+  await expect(generateStubs({ root: tree.root, check: true })).rejects.toThrow('./table, which is no entry point');
 });

@@ -8,8 +8,8 @@ import { linkTo, nameMarkup } from './frame';
 export function figuresSection({ options, submissions }: ClassResults): string | undefined {
   const tables = options.parts.flatMap((part) => tableOfPart(part, submissions) ?? []);
   if (tables.length === 0) return undefined;
-  return `<p>The figures do not depend on the machine, and less is better. A test that fails has none. A submission that \
-fails a gate is left out, because it does not solve the problem.</p>
+  return `<p>The figures do not depend on the machine, and less is better. A test that fails has none. \
+A submission that fails a gate is left out, because it does not solve the problem.</p>
 ${tables.join('\n')}`;
 }
 

@@ -71,7 +71,8 @@ function testRow({ id, name, points }: ClassTest, result: SubmissionTest, folder
   const about = failure === undefined ? passMarkup(result) : failureMarkup(failure, folder);
   return (
     '<tr><td ' +
-    `class="points${(failure ?? withheldBy) === undefined ? ' all' : ''}">${earned}/${points}</td><td><strong>${text(name)}</strong> ` +
+    `class="points${(failure ?? withheldBy) === undefined ? ' all' : ''}">${earned}/${points}</td>` +
+    `<td><strong>${text(name)}</strong> ` +
     `<code>${text(id)}</code>${about}</td></tr>`
   );
 }

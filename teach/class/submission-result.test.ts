@@ -1,0 +1,34 @@
+import type { GradeResults, TestResult } from '#grader/run/results';
+
+import type { JobEnd } from './jobs/job';
+import { figuresSection } from './overview/figures-section';
+import type { ClassResults, ClassTest, SubmissionResult } from './results';
+import { gradedResult } from './submission-result';
+
+const TESTS: readonly ClassTest[] = [
+  { id: 'lab7a/gate', part: 'lab7a', name: 'gate', points: 30, references: '', gate: true },
+  { id: 'lab7a/cost', part: 'lab7a', name: 'cost', points: 70, references: '' },
+];
+
+/** The job's results claim all points and name no gate, as those of a manipulated grade could. */
+function submission(name: string, gate: TestResult['verdict'], syncs: number): SubmissionResult {
+  const tests = [
+    { id: 'lab7a/gate', verdict: gate, earned: 30 },
+    { id: 'lab7a/cost', verdict: 'pass', earned: 70, figures: { '<syncs>': syncs } },
+  ];
+  const end = { kind: 'graded', results: { parts: [{ tests }] } as unknown as GradeResults, reports: [] };
+  const head = { key: name, name, source: name, notes: [], filesHash: null, folder: `submissions/${name}` };
+  return gradedResult(head, TESTS, end as unknown as JobEnd);
+}
+
+const submissions = [submission('sound', 'pass', 1500), submission('cheat', 'violation', 7)];
+
+test('a submission that fails a gate earns nothing, whatever its job reports', () => {
+  expect(submissions.map(({ earned }) => earned)).toEqual([100, 0]);
+});
+
+test('the designs side by side leave out a submission that fails a gate', () => {
+  const section = figuresSection({ options: { parts: ['lab7a'] }, submissions } as unknown as ClassResults);
+  expect(section).toMatch(/&lt;syncs&gt;[^]*Reference[^]*sound.*1,500/);
+  expect(section).not.toContain('cheat');
+});
