@@ -10,7 +10,7 @@ import { withDescriptions } from './described';
 import { Keyboard } from './keyboard';
 import { Marks } from './marks';
 import { openingStep } from './opening';
-import { diskPanel } from './panels/disks';
+import { diskPanel, filePanel } from './panels/disks';
 import { KeptOpen } from './panels/kept-open';
 import { keyPanel } from './panels/keys';
 import { logPanel } from './panels/logs';
@@ -114,7 +114,8 @@ class Page {
           session: this.session,
         }),
       'log-panel': () => logPanel(stores, before),
-      'disk-panel': () => diskPanel(stores, before),
+      'disk-panel': () =>
+        filePanel(this.session.branch.trace.filter(({ step }) => step <= moment.step)) ?? diskPanel(stores, before),
       'keys-panel': () => keyPanel(stores),
       'steps-panel': () => stepPanel(this.session, this.marks.all),
     };

@@ -214,7 +214,7 @@ tr.current td { background: var(--accent-soft); }
   #anomaly .wide { display: none; }
   #anomaly .narrow { display: block; }
   #files tr { display: grid; grid-template-columns: minmax(0, 1fr) repeat(3, 66px); }
-  #files tr > :nth-child(n):nth-child(n):is(th, td) { width: auto; min-width: 0; }
+  #files tr > * { width: auto !important; }
   #files tr > :last-child { grid-column: 1 / -1; padding-top: 0; border-top: 0; }
 }
 @media (max-width: 900px) {

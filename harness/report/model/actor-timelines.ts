@@ -126,8 +126,8 @@ export function peerExists({ region }: Pick<ActorTimeline, 'region'>, { status }
 }
 
 /**
- * Maps the index of each `status`, `state` or `description` event to the fields that the event changes. These fields always include
- * the region, if the event names one. If the role or the term changes, both are included.
+ * Maps the index of each `status`, `state` or `description` event to the fields that the event changes. These fields
+ * always include the region, if the event names one. If the role or the term changes, both are included.
  */
 export function statusChanges(
   events: readonly ReportEvent[],

@@ -38,7 +38,7 @@ const SEPARATED_MIN = 0.75;
 export function firstView(run: RunModel, routine: readonly (Routine | undefined)[], width: number): FirstView {
   const { events } = run.report;
   const count = Math.min(STEPS.max, Math.max(STEPS.min, Math.floor(width / PIXELS_PER_STEP)));
-  // In a short run, in a test that calls the solution directly, and in a run with files, the writes are often the subject.
+  // Writes are often the subject of a short run, of a test that calls the solution directly, and of a run with files.
   const showsDisk = events.length <= FEW_EVENTS || run.report.axis === 'step' || run.fileCalls.size > 0;
   const notable = [...events.keys()].filter(
     (index) => routine[index] === undefined || (showsDisk && changesDisk(run, index)),

@@ -1,5 +1,7 @@
-import type { DiskRecord, StoreState } from '#cli/debug/messages';
+import type { DiskRecord, StepEvent, StoreState } from '#cli/debug/messages';
 import { element } from '#browser/report/element';
+import { type FileCall, describeFileCall } from '#harness/report/model/files';
+import { unsyncedCalls } from '#harness/report/model/unsynced-calls';
 
 const STATES: Readonly<Record<DiskRecord['state'], string>> = {
   durable: '',
@@ -28,6 +30,30 @@ export function diskPanel(stores: readonly StoreState[], before: readonly StoreS
         ? [element('p', { class: 'muted' }, 'A crash would lose nothing.')]
         : []),
       element('details', { open: '' }, element('summary', {}, `${durable.length} durable records`), list(durable)),
+    ];
+  });
+}
+
+/**
+ * The panel with the calls of files that a power failure could undo; `undefined` if no store has used files.
+ * @param trace the events up to the current step
+ */
+export function filePanel(trace: readonly StepEvent[]): readonly HTMLElement[] | undefined {
+  const actors = new Set(trace.filter(({ kind }) => kind === 'file').map(({ actor }) => actor));
+  if (actors.size === 0) return undefined;
+  const line = (call: FileCall, tag: string): HTMLElement =>
+    element('li', {}, describeFileCall(call), ' ', element('span', { class: 'tag' }, tag));
+  return [...actors].flatMap((actor) => {
+    const { unsynced, inFlight } = unsyncedCalls(trace.filter((event) => event.actor === actor));
+    const lines = [
+      ...unsynced.map((call) => line(call, 'not synced')),
+      ...inFlight.map((call) => line(call, 'in flight')),
+    ];
+    return [
+      element('h2', {}, `Files of ${actor}`),
+      lines.length === 0
+        ? element('p', { class: 'muted' }, 'A power failure would lose nothing.')
+        : element('ul', { class: 'records' }, ...lines),
     ];
   });
 }
