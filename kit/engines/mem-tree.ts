@@ -20,7 +20,7 @@ export class MemTree {
   }
 
   static empty(): MemTree {
-    return new MemTree(COLUMN_FAMILIES.map(emptyPersistentTree));
+    return new MemTree(COLUMN_FAMILIES.map(() => emptyPersistentTree()));
   }
 
   /** The number of entries in all column families. */

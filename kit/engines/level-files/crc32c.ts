@@ -19,10 +19,10 @@ function makeTables(): readonly Int32Array[] {
   return tables;
 }
 
-/** The checksum of `bytes` from `start` to `end`, exclusive. */
-export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number {
+/** The checksum of `bytes` from `start` to `end`, exclusive. It continues the checksum `before`. */
+export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length, before = 0): number {
   const [t0, t1, t2, t3, t4, t5, t6, t7] = TABLES as [Int32Array, Int32Array, Int32Array, Int32Array, ...Int32Array[]];
-  let crc = -1;
+  let crc = ~before;
   let i = start;
   for (; i + 8 <= end; i += 8) {
     const word = crc ^ (bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24));
