@@ -23,6 +23,8 @@ export interface LinkCondition {
   stall: Window | undefined;
   lossPerMille: number;
   duplicationPerMille: number;
+  /** If set, the link holds the duplicates until this window ends. */
+  lateDuplicates: Window | undefined;
   reorderingPerMille: number;
   reorderingMs: number;
   delayMs: number;
@@ -47,6 +49,7 @@ export function normalLink(): LinkCondition {
     stall: undefined,
     lossPerMille: 0,
     duplicationPerMille: 0,
+    lateDuplicates: undefined,
     reorderingPerMille: 0,
     reorderingMs: 0,
     delayMs: 0,

@@ -1,6 +1,7 @@
 import type { Address } from '#harness/simulation/address';
 import type { LinkCondition, StoreCondition, Window } from '#harness/simulation/faults/conditions';
 import type { FaultDraw } from '#harness/simulation/faults/fault-draw';
+import type { TacticPlayer } from '#harness/simulation/faults/tactics/player';
 import type { SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 
@@ -12,6 +13,9 @@ export interface FaultData {
 /** The interface through which a fault acts on the simulation. */
 export interface FaultEnvironment {
   readonly network: SimulatedNetwork;
+  readonly tactics: TacticPlayer;
+  /** The stores that faults can hit. */
+  storeIds(): readonly number[];
   store(id: number): SimulatedNode<unknown> | undefined;
   /**
    * Runs `action` at a virtual time, or now if that time has passed. The action does not run if `heal` has ended all
@@ -33,6 +37,8 @@ export interface FaultDefinition<Fault extends FaultData> {
   readonly kind: Fault['kind'];
   /** The display name of the kind. Default: `kind`. */
   readonly name?: string;
+  /** Set only for a tactic (see `tactics/`): the maximum number of faults of this kind in a run. */
+  readonly tacticsMax?: number;
   draw(draw: FaultDraw): Fault;
   /** Describes the fault in one line, without its time. */
   describe(fault: Fault): string;

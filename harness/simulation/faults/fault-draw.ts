@@ -10,6 +10,10 @@ const WHEN = purpose('faults: when');
 const HOW_LONG = purpose('faults: how long');
 const HOW_MUCH = purpose('faults: how much');
 const HOW_LATE = purpose('faults: how late');
+const PARAMETER = purpose('faults: parameter');
+
+/** The maximum number of parameters of one fault; see `FaultDraw.parameter`. */
+const PARAMETERS_MAX = 64;
 
 /** The parameters from which the faults of a run are drawn. */
 export interface FaultSpace {
@@ -47,6 +51,11 @@ export class FaultDraw {
   /** Draws a delay: an integer in [`min`, `max`]. */
   lateness(min: number, max: number): number {
     return this.between(HOW_LATE, min, max);
+  }
+
+  /** Draws the `index`-th of several independent parameters: an integer in [`min`, `max`]. */
+  parameter(index: number, min: number, max: number): number {
+    return chooseBetween(this.choices, PARAMETER, this.subject, this.number * PARAMETERS_MAX + index, min, max);
   }
 
   private one<Element>(what: Purpose, elements: readonly Element[]): Element {

@@ -1,6 +1,7 @@
 import type { ActiveFaults } from '#harness/simulation/faults/active-faults';
 import type { FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 import { type Fault, type FaultPlan, definitionOf } from '#harness/simulation/faults/kinds';
+import { TacticPlayer } from '#harness/simulation/faults/tactics/player';
 import type { SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
@@ -10,6 +11,7 @@ type AnyStore = SimulatedNode<unknown>;
 
 /** Starts and ends the faults of a plan, as their definitions say. */
 export class FaultDriver implements FaultEnvironment {
+  readonly tactics: TacticPlayer;
   private readonly stores = new Map<number, AnyStore>();
   /** Whether `heal` was called. After that, no fault starts. */
   private healed = false;
@@ -18,11 +20,17 @@ export class FaultDriver implements FaultEnvironment {
     private readonly simulation: Simulation,
     readonly network: SimulatedNetwork,
     private readonly active: ActiveFaults,
-  ) {}
+  ) {
+    this.tactics = new TacticPlayer(simulation, this, (move) => definitionOf(move.kind).describe(move));
+  }
 
   inject(plan: FaultPlan, stores: readonly AnyStore[]): void {
     for (const store of stores) this.stores.set(store.id, store);
     for (const fault of plan) definitionOf(fault.kind).schedule(fault, this);
+  }
+
+  storeIds(): readonly number[] {
+    return [...this.stores.keys()];
   }
 
   store(id: number): AnyStore | undefined {
@@ -55,6 +63,7 @@ export class FaultDriver implements FaultEnvironment {
   heal(): void {
     this.healed = true;
     this.simulation.record(SIMULATION_ACTOR, 'heal', {});
+    this.tactics.stop();
     for (const fault of this.active.all()) this.end(fault);
     for (const store of this.stores.values()) store.heal();
   }

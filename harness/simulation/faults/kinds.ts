@@ -12,6 +12,13 @@ import { reordering } from '#harness/simulation/faults/kinds/reordering';
 import { slowDisk } from '#harness/simulation/faults/kinds/slow-disk';
 import { slowStore } from '#harness/simulation/faults/kinds/slow-store';
 import { stall } from '#harness/simulation/faults/kinds/stall';
+import { ambush } from '#harness/simulation/faults/tactics/ambush';
+import { chase } from '#harness/simulation/faults/tactics/chase';
+import { duel } from '#harness/simulation/faults/tactics/duel';
+import { echo } from '#harness/simulation/faults/tactics/echo';
+import { interruption } from '#harness/simulation/faults/tactics/interruption';
+import { lateRetry } from '#harness/simulation/faults/tactics/late-retry';
+import { powerCut } from '#harness/simulation/faults/tactics/power-cut';
 
 /**
  * All kinds of faults. The random choices for a kind depend on its position in this list. So add new kinds at the end,
@@ -31,6 +38,13 @@ const DEFINITIONS = [
   stall,
   asymmetricPartition,
   partition,
+  ambush,
+  chase,
+  duel,
+  echo,
+  interruption,
+  lateRetry,
+  powerCut,
 ] as const;
 
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;
@@ -55,4 +69,9 @@ const BY_KIND = new Map<string, FaultDefinition<Fault>>(
 
 export function definitionOf(kind: FaultKind): FaultDefinition<Fault> {
   return BY_KIND.get(kind)!;
+}
+
+/** Whether faults of this kind react to observations. They do nothing in a scenario that reports none. */
+export function isTactic(kind: FaultKind): boolean {
+  return definitionOf(kind).tacticsMax !== undefined;
 }

@@ -176,9 +176,10 @@ export class SimulatedNetwork {
     if (condition.stall !== undefined) return this.hold(flight, condition.stall);
     const arrival = this.arrivalOf(flight, condition);
     this.simulation.schedule(arrival - this.simulation.now, () => this.arrive(flight), flight);
-    if (!this.happens(DUPLICATION, flight, condition.duplicationPerMille)) return;
+    if (!this.happens(DUPLICATION, flight, condition.duplicationPerMille) || isOnConnection(flight)) return;
+    flight.copies++;
+    if (condition.lateDuplicates !== undefined) return this.hold(flight, condition.lateDuplicates);
     const later = this.latency(SECOND_LATENCY, flight) * 2;
-    flight.copies = 2;
     this.simulation.schedule(arrival + later - this.simulation.now, () => this.arrive(flight), flight);
   }
 
@@ -242,12 +243,17 @@ export class SimulatedNetwork {
     else flights.push(flight);
   }
 
-  /** Delivers the messages that a stall has held, in order. Called when the stall ends. */
+  /** Delivers the messages that a fault has held, in order. Called when the fault ends. */
   release(stall: Window): void {
     const flights = this.held.get(stall) ?? [];
     this.held.delete(stall);
     for (const flight of flights) this.depart(flight, this.faults.link(flight.link.from, flight.link.to));
   }
+}
+
+/** Whether this is a client's call or its answer. They use a connection, which never duplicates a message. */
+function isOnConnection({ link, messages: [first] }: Flight): boolean {
+  return (isClient(link.from) || isClient(link.to)) && (first!.call !== undefined || first!.isAnswer === true);
 }
 
 function copyOf(message: Message): Message {

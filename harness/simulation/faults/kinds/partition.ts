@@ -7,15 +7,18 @@ import type { FaultDefinition } from '#harness/simulation/faults/fault-definitio
 export interface PartitionFault extends Window {
   readonly kind: 'partition';
   readonly side: readonly Address[];
+  /** If set, `side` is separated only from these. */
+  readonly from?: readonly Address[];
 }
 
 export const partition: FaultDefinition<PartitionFault> = {
   kind: 'partition',
   ...DURING_WINDOW,
   draw: (draw) => ({ kind: 'partition', side: draw.side(), ...draw.window() }),
-  describe: ({ side }) => `${side.map(actorName).join(', ')} partitioned from all others`,
+  describe: ({ side, from }) => `${side.map(actorName).join(', ')} partitioned from ${from?.map(actorName).join(', ') ?? 'all others'}`,
   addresses: ({ side }) => side,
-  worsenLink({ side }, condition, from, to) {
-    if (side.includes(from) !== side.includes(to)) condition.cut = true;
+  worsenLink({ side, from: others }, condition, from, to) {
+    if (side.includes(from) === side.includes(to)) return;
+    if (others === undefined || others.includes(from) || others.includes(to)) condition.cut = true;
   },
 };

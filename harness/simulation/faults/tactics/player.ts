@@ -1,0 +1,163 @@
+import { type Address, actorName } from '#harness/simulation/address';
+import type { Window } from '#harness/simulation/faults/conditions';
+import type { FaultData, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
+import type { AsymmetricPartitionFault } from '#harness/simulation/faults/kinds/asymmetric-partition';
+import type { CrashFault } from '#harness/simulation/faults/kinds/crash';
+import type { DuplicationFault } from '#harness/simulation/faults/kinds/duplication';
+import type { PartitionFault } from '#harness/simulation/faults/kinds/partition';
+import type { SlowDiskFault } from '#harness/simulation/faults/kinds/slow-disk';
+import type { StallFault } from '#harness/simulation/faults/kinds/stall';
+import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
+
+/** Something that `actor` does, and that can be seen without knowing its protocol. */
+export interface Observation {
+  /**
+   * - `call`: a client begins an operation.
+   * - `answer`: a store's message completes an operation of the client `other`.
+   * - `write`: a store begins a write. If it reacts to a message, `other` is the sender.
+   * - `send`: a store sends a message to `other`.
+   * - `ready`: a store has started.
+   */
+  readonly kind: 'call' | 'answer' | 'write' | 'send' | 'ready';
+  readonly actor: Address;
+  readonly other?: Address | undefined;
+  /** For `call` and `answer`: whether the operation may change data. */
+  readonly isUpdate?: boolean;
+}
+
+type LastingMove = AsymmetricPartitionFault | DuplicationFault | PartitionFault | SlowDiskFault | StallFault;
+type WithoutWindow<Fault> = Fault extends Window ? Omit<Fault, keyof Window> : never;
+
+/** A simple fault that a tactic has started. */
+export type Move = LastingMove | CrashFault;
+
+/** A tactic gives up if it waits for longer than this. It is enough for several slow elections. */
+const PATIENCE_MS = 6_000;
+
+interface Wait {
+  readonly fits: (observation: Observation) => boolean;
+  readonly end: (observation: Observation | undefined) => void;
+}
+
+/** Plays the tactics of a run, one after another. After `heal`, a tactic never resumes. */
+export class TacticPlayer {
+  /** The faults that tactics have started so far. */
+  readonly moves: Move[] = [];
+  private readonly open = new Set<() => void>();
+  private wait: Wait | undefined;
+  private queue = Promise.resolve();
+  private unfinished = 0;
+  private onFinished: (() => void) | undefined;
+  private isStopped = false;
+
+  constructor(
+    private readonly simulation: Simulation,
+    private readonly environment: FaultEnvironment,
+    private readonly describe: (move: Move) => string,
+  ) {}
+
+  /** Plays a tactic at `atMs`, or as soon as the earlier ones have ended. Its moves end with it. */
+  enqueue(atMs: number, description: string, play: () => Promise<void>): void {
+    this.unfinished++;
+    const turn = async (): Promise<void> => {
+      this.note(SIMULATION_ACTOR, () => description);
+      await play();
+      for (const end of this.open) end();
+      if (--this.unfinished === 0) this.onFinished?.();
+    };
+    this.environment.at(atMs, () => {
+      this.queue = this.queue.then(turn).catch((error: unknown) => this.simulation.failWith(error));
+    });
+  }
+
+  /** Resolves when all tactics have ended. */
+  finished(): Promise<void> {
+    return this.unfinished === 0 ? Promise.resolve() : new Promise((resolve) => (this.onFinished = resolve));
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.wait = undefined;
+    for (const end of this.open) end();
+  }
+
+  /** The scenario calls this for everything that tactics may react to. */
+  observe(observation: Observation): void {
+    if (this.wait?.fits(observation) === true) this.wait.end(observation);
+  }
+
+  /** The ids of all stores, except the given ones. */
+  storesExcept(...excluded: readonly Address[]): Address[] {
+    return this.environment.storeIds().filter((id) => !excluded.includes(id));
+  }
+
+  /** Waits for the next observation that fits. Returns `undefined` if there is none within `patienceMs`. */
+  next(fits: Wait['fits'], patienceMs = PATIENCE_MS): Promise<Observation | undefined> {
+    return new Promise((resolve) => {
+      if (this.isStopped) return;
+      const end: Wait['end'] = (observation) => {
+        if (this.wait?.end !== end) return;
+        this.wait = late.run = undefined;
+        resolve(observation);
+      };
+      const late = this.simulation.schedule(patienceMs * MICROSECONDS_PER_MILLISECOND, () => end(undefined));
+      this.wait = { fits, end };
+    });
+  }
+
+  /** Waits until clients have completed `count` operations. Returns the store that answered the last one. */
+  async answers(count: number): Promise<Address | undefined> {
+    let seen = 0;
+    return (await this.next(({ kind }) => kind === 'answer' && ++seen >= count))?.actor;
+  }
+
+  sleep(milliseconds: number): Promise<void> {
+    return new Promise((resolve) => this.environment.at(this.nowMs + milliseconds, resolve));
+  }
+
+  /** Starts a fault now. It lasts until the returned function is called, or the tactic ends. */
+  start(fault: WithoutWindow<LastingMove>, reason: string): () => void {
+    const move: LastingMove & FaultData = { ...fault, fromMs: this.nowMs, toMs: Infinity };
+    const index = this.moves.push(move) - 1;
+    this.note(SIMULATION_ACTOR, () => `${this.describe(move)} (${reason})`);
+    this.environment.start(move);
+    const end = (): void => {
+      if (!this.open.delete(end)) return;
+      this.moves[index] = { ...move, toMs: this.nowMs };
+      this.note(SIMULATION_ACTOR, () => `end of: ${this.describe(move)}`);
+      this.environment.end(move);
+    };
+    this.open.add(end);
+    return end;
+  }
+
+  /** Separates the stores of `side` from the other stores. Clients still reach all stores. */
+  separate(side: readonly Address[], reason: string): () => void {
+    return this.start({ kind: 'partition', side, from: this.storesExcept(...side) }, reason);
+  }
+
+  /** The store loses its power and all unsynced writes, and starts again `downMs` later. */
+  crash(store: Address, downMs: number, reason: string): void {
+    this.moves.push({ kind: 'crash', store, atMs: this.nowMs, afterCalls: 0, downMs });
+    this.note(actorName(store), () => `${actorName(store)} loses its power (${reason})`);
+    const node = this.environment.store(store);
+    node?.crash('lost');
+    this.environment.at(this.nowMs + downMs, () => node?.restart());
+  }
+
+  /** `store` and as many of the following stores as a minority can have. */
+  minorityWith(store: Address): Address[] {
+    const all = this.storesExcept();
+    const size = Math.floor((all.length - 1) / 2);
+    return Array.from({ length: size }, (_, i) => all[(all.indexOf(store) + i) % all.length]!);
+  }
+
+  private get nowMs(): number {
+    return this.simulation.now / MICROSECONDS_PER_MILLISECOND;
+  }
+
+  private note(actor: string, what: () => string): void {
+    this.simulation.note(actor, 'fault', () => ({ what: what() }));
+  }
+}

@@ -1,0 +1,33 @@
+import type { FaultData, FaultDefinition } from '#harness/simulation/faults/fault-definition';
+
+import type { TacticPlayer } from './player';
+
+export interface TacticData extends FaultData {
+  /** The earliest start. The tactic also waits for the end of earlier tactics. */
+  readonly atMs: number;
+}
+
+/** Virtual milliseconds in which a store can sync a write, and its message can arrive. */
+export const SETTLE_MS = 25;
+
+interface Tactic<Fault extends TacticData> extends Pick<FaultDefinition<Fault>, 'kind' | 'draw' | 'describe'> {
+  /** How many of these tactics a run has at most. */
+  readonly countMax: number;
+  play(fault: Fault, player: TacticPlayer): Promise<void>;
+}
+
+/** Defines a kind of fault that reacts to observations. */
+export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): FaultDefinition<Fault> {
+  const { kind, draw, countMax } = definition;
+  const describe = (fault: Fault): string => `tactic "${kind}": ${definition.describe(fault)}`;
+  return {
+    kind,
+    draw,
+    describe,
+    tacticsMax: countMax,
+    time: ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
+    addresses: () => [],
+    schedule: (fault, { tactics }) =>
+      tactics.enqueue(fault.atMs, describe(fault), () => definition.play(fault, tactics)),
+  };
+}
