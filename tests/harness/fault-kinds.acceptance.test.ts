@@ -1,12 +1,14 @@
 import { runScenario } from '#harness/scenario/run-scenario';
 import { violation } from '#harness/scenario/verdict';
-import { KINDS } from '#harness/simulation/faults/kinds';
+import { KINDS as ALL_KINDS, isTactic } from '#harness/simulation/faults/kinds';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 
 import type { Assumption } from './assumptions/assumption';
 import { LINE_ASSUMPTIONS } from './assumptions/line-assumptions';
 import { STORE_ASSUMPTIONS } from './assumptions/store-assumptions';
 
+/** Tactics only combine the other kinds. The mutants of lab7b show their effect. */
+const KINDS = ALL_KINDS.filter((kind) => !isTactic(kind));
 const ASSUMPTIONS = [...LINE_ASSUMPTIONS, ...STORE_ASSUMPTIONS];
 /** Enough seeds to violate each assumption. */
 const SEEDS_ON = 150;

@@ -1,6 +1,13 @@
 import { type Choices, chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { FaultDraw, type FaultSpace } from '#harness/simulation/faults/fault-draw';
-import { type Fault, type FaultKind, type FaultPlan, KINDS, definitionOf, isTactic } from '#harness/simulation/faults/kinds';
+import {
+  type Fault,
+  type FaultKind,
+  type FaultPlan,
+  KINDS,
+  definitionOf,
+  isTactic,
+} from '#harness/simulation/faults/kinds';
 
 const SWARM = purpose('faults: is this kind on');
 const HOW_MANY = purpose('faults: how many');

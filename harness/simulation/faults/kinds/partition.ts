@@ -15,7 +15,8 @@ export const partition: FaultDefinition<PartitionFault> = {
   kind: 'partition',
   ...DURING_WINDOW,
   draw: (draw) => ({ kind: 'partition', side: draw.side(), ...draw.window() }),
-  describe: ({ side, from }) => `${side.map(actorName).join(', ')} partitioned from ${from?.map(actorName).join(', ') ?? 'all others'}`,
+  describe: ({ side, from }) =>
+    `${side.map(actorName).join(', ')} partitioned from ${from?.map(actorName).join(', ') ?? 'all others'}`,
   addresses: ({ side }) => side,
   worsenLink({ side, from: others }, condition, from, to) {
     if (side.includes(from) === side.includes(to)) return;

@@ -1,0 +1,110 @@
+import { check } from '#harness/scenario/check';
+import type { DesignClient, DesignGroup } from '#harness/scenario/design/design-group';
+import { purpose } from '#harness/simulation/choices/choices';
+import type { Operation, Result } from '#kit/design/replicated-store';
+
+const KEY = purpose('design: which key');
+const KIND = purpose('design: which operation');
+const PAUSE = purpose('design: pause');
+
+/** The virtual time in which an operation must complete while a majority is connected. */
+export const PROGRESS_MS = 10_000;
+
+/** This key gets only appends, so nothing hides a lost or repeated one. */
+const LOG = 'log';
+const KEYS = [LOG, LOG, LOG, 'x', 'y'];
+const OPERATIONS_MAX = 2_000;
+
+/** Random operations of several clients. Every value is unique. */
+export class MixedWorkload {
+  readonly clients: readonly DesignClient[];
+  private readonly acknowledged: string[] = [];
+  private readonly counts = new Map<number, number>();
+  private readonly lastSeen = new Map<string, string | null>();
+
+  constructor(
+    private readonly group: DesignGroup,
+    clientCount: number,
+  ) {
+    this.clients = Array.from({ length: clientCount }, () => group.client());
+  }
+
+  /** Runs operations with short pauses while `continues` is true. */
+  async runWhile(continues: () => boolean): Promise<void> {
+    const { context } = this.group;
+    const run = async (client: DesignClient): Promise<void> => {
+      for (let number = 1; number <= OPERATIONS_MAX && continues(); number++) {
+        const pauseMs = context.simulation.choices.choose(PAUSE, client.id, number, 80) - 40;
+        if (pauseMs > 0 && !context.leavesOut(client.id, number)) await context.simulation.sleep(pauseMs);
+        await this.step(client);
+      }
+    };
+    await Promise.all(this.clients.map(run));
+  }
+
+  /** Each client runs `count` operations. Each operation must complete in time. */
+  async runEach(count: number, situation: string): Promise<void> {
+    const run = async (client: DesignClient): Promise<void> => {
+      for (let i = 0; i < count; i++)
+        await this.group.context.within(PROGRESS_MS, `an operation ${situation}`, this.step(client));
+    };
+    await Promise.all(this.clients.map(run));
+  }
+
+  /** A new client reads all keys. Then the whole history is checked. */
+  async audit(): Promise<void> {
+    const client = this.group.client();
+    for (const key of new Set(KEYS))
+      await this.group.context.within(PROGRESS_MS, 'a get of a new client', this.execute(client, { kind: 'get', key }));
+    this.group.checkHistory();
+  }
+
+  private async step(client: DesignClient): Promise<void> {
+    const number = (this.counts.get(client.id) ?? 0) + 1;
+    this.counts.set(client.id, number);
+    const operation = this.draw(client, number);
+    const result = await this.execute(client, operation);
+    const name = `${client.id} ${operation.key}`;
+    if (operation.kind === 'get') this.lastSeen.set(name, (result ?? null) as string | null);
+    else if (operation.kind === 'put' || result === true) this.lastSeen.set(name, operation.value);
+  }
+
+  private draw({ id }: DesignClient, number: number): Operation {
+    const { choices } = this.group.context.simulation;
+    const key = KEYS[choices.choose(KEY, id, number, KEYS.length)]!;
+    const tenth = choices.choose(KIND, id, number, 10);
+    const value = `${id}.${number};`;
+    // A client that writes soon leaves an isolated leader. The last client only reads, so it may stay.
+    if (tenth < 2 || id === this.clients.at(-1)!.id) return { kind: 'get', key };
+    if (key === LOG || tenth < 4) return { kind: 'append', key, value };
+    if (tenth < 6) return { kind: 'put', key, value };
+    return { kind: 'cas', key, expected: this.lastSeen.get(`${id} ${key}`) ?? null, value };
+  }
+
+  /** Checks each get of `LOG` at once, so that the run ends near the cause of a lost or repeated append. */
+  private async execute(client: DesignClient, operation: Operation): Promise<Result | undefined> {
+    const before = this.acknowledged.length;
+    const result = await client.execute(operation);
+    if (result === undefined || operation.key !== LOG) return result;
+    if (operation.kind !== 'get') this.acknowledged.push(operation.value);
+    else checkAppends(client, String(result ?? ''), this.acknowledged.slice(0, before));
+    return result;
+  }
+}
+
+function checkAppends({ id }: DesignClient, value: string, acknowledged: readonly string[]): void {
+  const found = new Set<string>();
+  const get = `get("${LOG}") of client ${id}`;
+  for (const part of value.match(/[^;]*;/g) ?? []) {
+    check(!found.has(part), 'linearizability', () => `An append took effect twice: ${get} found "${part}" twice.`);
+    found.add(part);
+  }
+  const missing = acknowledged.find((part) => !found.has(part));
+  check(
+    missing === undefined,
+    'linearizability',
+    () =>
+      `An update is lost, or a read is stale: append("${LOG}", "${missing}") had completed before ${get} began, ` +
+      'but the result does not contain it.',
+  );
+}

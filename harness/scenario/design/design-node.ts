@@ -1,0 +1,98 @@
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { printObject } from '#harness/scenario/print-object';
+import { type Address, actorName, isClient } from '#harness/simulation/address';
+import type { NodeInterfaces } from '#harness/simulation/simulated-node';
+import { printMessage } from '#harness/trace/print-message';
+import type { Description, Node, TypedMessage } from '#kit/design/replicated-store';
+import type { Engine } from '#kit/engine';
+
+export interface Costs {
+  messages: number;
+  syncs: number;
+}
+
+/** What one incarnation of a server or client gets. It counts the costs, and reports observations to the tactics. */
+export class DesignNode {
+  /** The sender of the last message, and its arrival in virtual microseconds. */
+  lastHeard: { readonly from: Address; readonly at: number } | undefined;
+  private describe: () => Description = () => ({});
+  private shown: string | undefined;
+
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly interfaces: NodeInterfaces,
+    private readonly servers: readonly Address[],
+    private readonly costs: Costs,
+  ) {
+    this.shown = isClient(interfaces.address) ? '{}' : undefined;
+    this.noteDescription();
+  }
+
+  node(): Node<TypedMessage> {
+    const { address, runtime, messages } = this.interfaces;
+    return Object.freeze<Node<TypedMessage>>({
+      id: address,
+      servers: Object.freeze([...this.servers]),
+      runtime,
+      send: (to, message) => this.send(to, message),
+      onMessage: (receive) =>
+        messages.onMessage((from, _, body) => {
+          this.lastHeard = { from, at: this.context.simulation.now };
+          receive(from, body as TypedMessage);
+        }),
+      onDescribe: (describe) => void (this.describe = describe),
+    });
+  }
+
+  engine(): Engine {
+    const { address, engine, isAlive } = this.interfaces;
+    return Object.freeze<Engine>({
+      ...engine,
+      write: (batch, options) => {
+        if (isAlive()) {
+          if (options.sync) this.costs.syncs++;
+          const cause = this.lastHeard?.at === this.context.simulation.now ? this.lastHeard.from : undefined;
+          this.context.tactics.observe({ kind: 'write', actor: address, other: cause });
+        }
+        return engine.write(batch, options);
+      },
+    });
+  }
+
+  /** Records for reports what the solution says about itself, if that has changed. */
+  noteDescription(): void {
+    const { simulation } = this.context;
+    if (!simulation.trace.keepsEvents || !this.interfaces.isAlive()) return;
+    const description = this.description();
+    const text = JSON.stringify(description);
+    if (text !== this.shown) simulation.note(actorName(this.interfaces.address), 'description', () => description);
+    this.shown = text;
+  }
+
+  /** An error must not end the run, because only a run that keeps its events asks for descriptions. */
+  private description(): Description {
+    try {
+      const fields = Object.entries(this.describe());
+      return Object.fromEntries(fields.filter(([, value]) => ['string', 'number', 'boolean'].includes(typeof value)));
+    } catch {
+      return { error: 'the function given to onDescribe has thrown' };
+    }
+  }
+
+  private send(to: Address, message: TypedMessage): void {
+    const { address, messages, isAlive } = this.interfaces;
+    if (!isAlive()) return;
+    const sender = actorName(address);
+    check(
+      this.servers.includes(to) || (!isClient(address) && this.context.nodes.has(to)),
+      'messages',
+      () => `${sender} sends to ${printObject(to)}. A client can send to servers; a server to servers and clients.`,
+    );
+    const type: unknown = (message as TypedMessage | undefined)?.type;
+    check(typeof type === 'string', 'messages', () => `${sender} sends ${printObject(message)}, which has no type.`);
+    this.costs.messages++;
+    messages.send(to, type, message, { summary: printMessage });
+    if (!isClient(address)) this.context.tactics.observe({ kind: 'send', actor: address, other: to });
+  }
+}
