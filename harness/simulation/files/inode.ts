@@ -1,0 +1,100 @@
+import { SECTOR_BYTES } from '#kit/design/files';
+import { SectorFate } from '#harness/trace/vocabulary';
+
+/** A write, or without `bytes` a truncation to `offset`. */
+export type FileChange = { readonly offset: number; readonly bytes?: Uint8Array };
+
+/** Bytes that can grow. */
+class Content {
+  private buffer = new Uint8Array(0);
+  size = 0;
+
+  constructor(bytes?: Uint8Array) {
+    if (bytes !== undefined) this.apply({ offset: 0, bytes });
+  }
+
+  get bytes(): Uint8Array {
+    return this.buffer.subarray(0, this.size);
+  }
+
+  apply(change: FileChange): void {
+    const size = sizeAfter(this.size, change);
+    if (size > this.buffer.length) {
+      const larger = new Uint8Array(2 * size);
+      larger.set(this.bytes);
+      this.buffer = larger;
+    }
+    this.buffer.fill(0, size, this.size);
+    this.size = size;
+    if (change.bytes !== undefined) this.buffer.set(change.bytes, change.offset);
+  }
+}
+
+function sizeAfter(size: number, { offset, bytes }: FileChange): number {
+  return bytes === undefined ? offset : Math.max(size, offset + bytes.length);
+}
+
+/** One file: what readers see, what is certainly on the disk, and the changes between the two. */
+export class Inode {
+  visible = new Content();
+  durable = new Content();
+  private pending: FileChange[] = [];
+
+  change(change: FileChange): void {
+    this.visible.apply(change);
+    this.pending.push(change);
+  }
+
+  /** Returns a function that makes the changes until now durable. */
+  beginSync(): () => void {
+    const last = this.pending.at(-1);
+    return () => {
+      for (const change of this.pending.splice(0, this.pending.indexOf(last!) + 1)) this.durable.apply(change);
+    };
+  }
+
+  /**
+   * Gives the size and each sector the content of a moment of their own. Returns a `SectorFate` per sector.
+   * @param garbage the content of a sector that was never stored
+   */
+  losePower(below: (bound: number) => number, garbage: (offset: number) => Uint8Array): string {
+    const { pending, durable, visible } = this;
+    const last = pending.length;
+    if (last === 0) return SectorFate.synced.repeat(Math.ceil(visible.size / SECTOR_BYTES));
+    const common = below(2) === 0 ? below(last + 1) : undefined;
+    const moment = (): number => common ?? Math.min(last, below(2 * last + 1));
+    const sizes = [durable.size];
+    for (const change of pending) sizes.push(sizeAfter(sizes.at(-1)!, change));
+    const sizeMoment = moment();
+    const boundary = Math.ceil((sizes[sizeMoment]! + 1) / SECTOR_BYTES) * SECTOR_BYTES;
+    const isTorn = boundary < (sizes[sizeMoment + 1] ?? 0) && below(2) === 0;
+    const result = new Uint8Array(isTorn ? boundary : sizes[sizeMoment]!);
+    const moments = Array.from({ length: Math.ceil(result.length / SECTOR_BYTES) }, moment);
+    const fates = Array<string>(Math.ceil(Math.max(result.length, visible.size) / SECTOR_BYTES));
+    fates.fill(SectorFate.cutOff);
+    const before = durable.bytes.slice();
+    for (let version = 0; version <= last; version++) {
+      if (version > 0) durable.apply(pending[version - 1]!);
+      moments.forEach((wanted, sector) => {
+        if (wanted !== version) return;
+        const at = sector * SECTOR_BYTES;
+        const stored = at < durable.size ? sectorOf(durable.bytes, at) : garbage(at);
+        result.set(stored.subarray(0, result.length - at), at);
+        if (at >= durable.size) fates[sector] = SectorFate.garbage;
+        else if (!isSameSector(stored, visible.bytes, at)) fates[sector] = SectorFate.old;
+        else fates[sector] = isSameSector(stored, before, at) ? SectorFate.synced : SectorFate.kept;
+      });
+    }
+    [this.visible, this.durable, this.pending] = [new Content(result), new Content(result), []];
+    return fates.join('');
+  }
+}
+
+export function sectorOf(bytes: Uint8Array, offset: number): Uint8Array {
+  return bytes.subarray(offset, offset + SECTOR_BYTES);
+}
+
+function isSameSector(sector: Uint8Array, bytes: Uint8Array, offset: number): boolean {
+  const other = sectorOf(bytes, offset);
+  return sector.length === other.length && sector.every((byte, i) => byte === other[i]);
+}
