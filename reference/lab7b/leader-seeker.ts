@@ -17,13 +17,16 @@ export class LeaderSeeker {
   private readonly node: Node<Message>;
   /** The server that is believed to be the leader. */
   private target: number;
+  /** Goes round all servers. Redirects do not move it, as they could lead to the same unreachable leader for ever. */
+  private position: number;
   private sequence: number;
   private call: Call | undefined;
   private timer: Timer | undefined;
 
   constructor(node: Node<Message>) {
     this.node = node;
-    this.target = node.servers[node.runtime.random(node.servers.length)]!;
+    this.position = node.runtime.random(node.servers.length);
+    this.target = node.servers[this.position]!;
     this.sequence = 0;
   }
 
@@ -57,8 +60,10 @@ export class LeaderSeeker {
 
   private tryNextServerAfter(delayMs: number): void {
     const { servers, runtime } = this.node;
-    const following = servers[(servers.indexOf(this.target) + 1) % servers.length]!;
     this.timer?.cancel();
-    this.timer = runtime.setTimer(delayMs, () => this.sendTo(following));
+    this.timer = runtime.setTimer(delayMs, () => {
+      this.position = (this.position + 1) % servers.length;
+      this.sendTo(servers[this.position]!);
+    });
   }
 }
