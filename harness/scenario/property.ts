@@ -190,6 +190,12 @@ export type GradedProperty =
   | 'remaining locks'
   | 'snapshot isolation'
   | 'total balance'
+  // The transaction client.
+  | 'needless aborts'
+  | 'progress of transactions'
+  | 'repeatable reads'
+  | 'true outcomes'
+  | 'valid requests'
   // The scheduler.
   | 'back and forth'
   | 'convergence'

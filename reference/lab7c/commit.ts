@@ -18,7 +18,11 @@ export async function commitTransaction(host: ClientHost, transaction: PendingTr
 
   const { startTimestamp: startVersion, mutations } = transaction;
   const commitKeys = (some: readonly Mutation[]) =>
-    new Retries(host, PATIENCE_MS).send('kvCommit', some, (group) => ({ startVersion, commitVersion: commitTimestamp, keys: keysOf(group) }));
+    new Retries(host, PATIENCE_MS).send('kvCommit', some, (group) => ({
+      startVersion,
+      commitVersion: commitTimestamp,
+      keys: keysOf(group),
+    }));
 
   const decision = await commitKeys(mutations.slice(0, 1));
   const answer = decision.responses[0];

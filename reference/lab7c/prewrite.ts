@@ -9,7 +9,12 @@ import type { Retries } from './retries';
 const LOCK_LIFE_MS = 2000;
 
 /** Locks the keys of `some` of the transaction's mutations. Returns false if the transaction has to abort. */
-export async function prewrite(host: ClientHost, retries: Retries, transaction: PendingTransaction, some: readonly Mutation[]): Promise<boolean> {
+export async function prewrite(
+  host: ClientHost,
+  retries: Retries,
+  transaction: PendingTransaction,
+  some: readonly Mutation[],
+): Promise<boolean> {
   const { startTimestamp: startVersion, beganAtMs } = transaction;
   const primaryLock = transaction.mutations[0]!.key;
   // A TTL counts from the start timestamp, so it includes the age of the transaction.

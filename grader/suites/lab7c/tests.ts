@@ -1,3 +1,21 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 
-export const tests: readonly GradedTest[] = [];
+import { commits, conflicts, lostMessage, outages, pausedClient, readers, splits } from './commits';
+import { blockedWriter, crashedClient, failingResolver, twoCrashes } from './recovery';
+import { commitRate, everything } from './simulations';
+
+export const tests: readonly GradedTest[] = [
+  commits,
+  conflicts,
+  crashedClient,
+  blockedWriter,
+  twoCrashes,
+  readers,
+  lostMessage,
+  splits,
+  outages,
+  pausedClient,
+  failingResolver,
+  commitRate,
+  everything,
+];

@@ -1,0 +1,100 @@
+/**
+ * Compares the stores with what clients wanted, read and were told. The checks run after each request, so a run ends at
+ * the request that does the damage. The stores refuse conflicting writes by themselves. Together with whole
+ * transactions and repeatable reads, that gives snapshot isolation.
+ */
+import { lockOf, writeOf } from '#grader/scenarios/mvcc/region-model';
+import { check } from '#harness/scenario/check';
+import { printBytes, textOf } from '#kit/bytes';
+import type { Outcome, PendingTransaction } from '#kit/design/transaction-client';
+import { printTimestamp } from '#kit/timestamp';
+
+import type { ModelStore } from './model-store';
+
+export interface LedgerEntry extends PendingTransaction {
+  readonly name: string;
+  outcome?: Outcome;
+  /** Whether a `kvCommit` of this transaction has ended as `unknown`, or is still in flight. */
+  unansweredCommits: number;
+}
+
+export class CommitLedger {
+  readonly transactions = new Map<bigint, LedgerEntry>();
+  readonly issued = new Set<bigint>();
+  /** The greatest timestamp at which each key was read. */
+  private readonly reads = new Map<string, bigint>();
+  /** The keys whose commit was checked, as `start key`. */
+  private readonly checked = new Set<string>();
+
+  constructor(private readonly store: ModelStore) {}
+
+  noteRead(key: string, timestamp: bigint): void {
+    if (timestamp > (this.reads.get(key) ?? 0n)) this.reads.set(key, timestamp);
+  }
+
+  /** Checks a transaction after a request has changed it. */
+  checkStored(entry: LedgerEntry): void {
+    const at = this.commitTimestampOf(entry);
+    if (at === undefined) return;
+    const states = entry.mutations.map(({ key }) => this.stateOf(key, entry));
+    check(
+      states.every((state) => state === 'locked' || state === `committed at ${printTimestamp(at)}`),
+      'atomicity',
+      () => `Once a key is committed, all others must be locked, or committed at that timestamp. ${this.tell(entry)}`,
+    );
+    check(entry.outcome?.kind !== 'aborted', 'true outcomes', () => `commit returned "aborted". ${this.tell(entry)}`);
+    check(
+      at > entry.startTimestamp && this.issued.has(at),
+      'repeatable reads',
+      () => `A commit timestamp must come from the oracle, after the start timestamp. ${this.tell(entry)}`,
+    );
+    for (const { key } of entry.mutations) {
+      const name = `${entry.startTimestamp} ${textOf(key)}`;
+      if (this.checked.has(name)) continue;
+      this.checked.add(name);
+      const read = this.reads.get(textOf(key)) ?? 0n;
+      check(
+        read < at,
+        'repeatable reads',
+        () =>
+          `A reader has read ${printBytes(key)} at ${printTimestamp(read)}, and met no lock. Now a write appears ` +
+          `before that timestamp, so the reader's snapshot has changed. ${this.tell(entry)}`,
+      );
+    }
+  }
+
+  /** Checks the outcome at the moment at which `commit` returns it. */
+  checkOutcome(entry: LedgerEntry, outcome: Outcome): void {
+    entry.outcome = outcome;
+    this.checkStored(entry);
+    if (outcome.kind === 'committed')
+      check(
+        outcome.commitTimestamp !== undefined && this.commitTimestampOf(entry) === outcome.commitTimestamp,
+        'true outcomes',
+        () => `commit returned "committed" at ${printTimestamp(outcome.commitTimestamp)}. ${this.tell(entry)}`,
+      );
+    if (outcome.kind === 'unknown')
+      check(
+        entry.unansweredCommits > 0,
+        'true outcomes',
+        () => `commit returned "unknown", but none of its kvCommit requests lacks a reply. ${this.tell(entry)}`,
+      );
+  }
+
+  commitTimestampOf({ mutations, startTimestamp }: LedgerEntry): bigint | undefined {
+    return mutations.map(({ key }) => this.store.commitOf(key, startTimestamp)).find((at) => at > 0n);
+  }
+
+  /** Says what the stores have of a transaction. */
+  tell(entry: LedgerEntry): string {
+    const keys = entry.mutations.map(({ key }) => `${printBytes(key)} is ${this.stateOf(key, entry)}`);
+    return `Transaction ${printTimestamp(entry.startTimestamp)} of ${entry.name}: ${keys.join(', ')}.`;
+  }
+
+  private stateOf(key: Uint8Array, { startTimestamp }: LedgerEntry): string {
+    const at = this.store.commitOf(key, startTimestamp);
+    if (at > 0n) return `committed at ${printTimestamp(at)}`;
+    if (writeOf(this.store.data, key, startTimestamp) !== undefined) return 'rolled back';
+    return lockOf(this.store.data, key)?.startTimestamp === startTimestamp ? 'locked' : 'not locked';
+  }
+}

@@ -1,0 +1,150 @@
+/** Clients that stay alive. */
+import { CLEANUP_MS_MAX, CommitCases, KEYS, RECOVERY_MS_MAX } from '#grader/scenarios/commit/cases';
+import { type Fate, PAUSE_MS } from '#grader/scenarios/commit/client-process';
+import { COMMIT_MS_MAX } from '#grader/scenarios/commit/commit-session';
+import { check } from '#harness/scenario/check';
+
+import { commitTest } from './commit-test';
+
+export const commits = commitTest('commits', {
+  title: 'A transaction without competitors commits, and others can read its keys',
+  points: 5,
+  gate: true,
+  docsAnchor: 'atomicity',
+  async run(context) {
+    const cases = await CommitCases.start(context);
+    const { cluster, owner } = cases;
+    for (const keys of [['a'], ['a', 'b'], KEYS])
+      await cases.one(async () => {
+        const begun = await owner.begin();
+        const [requests, sinceMs] = [cluster.requests, cluster.nowMs];
+        const entry = await cases.within(COMMIT_MS_MAX, 'commit', owner.write(keys, begun));
+        const tookMs = cluster.nowMs - sinceMs;
+        cases.expectCommitted(entry, 'Nothing has failed');
+        await context.simulation.sleep(CLEANUP_MS_MAX);
+        await cases.readAll(CLEANUP_MS_MAX);
+        if (keys !== KEYS) return;
+        context.measure('virtual ms per commit of 4 keys', tookMs);
+        context.measure('requests per commit of 4 keys', cluster.requests - requests);
+      });
+  },
+});
+
+export const conflicts = commitTest('conflicts', {
+  title: 'A transaction aborts if another one has written its key since its start, and leaves no lock in the way',
+  points: 5,
+  docsAnchor: 'progress',
+  async run(context) {
+    const cases = await CommitCases.start(context);
+    for (const key of KEYS)
+      await cases.one(async () => {
+        const begun = await cases.owner.begin();
+        cases.expectCommitted(await cases.other.write([key]), 'Nothing has failed');
+        const { outcome } = await cases.within(
+          CLEANUP_MS_MAX,
+          'a commit with a conflict',
+          cases.owner.write(KEYS, begun),
+        );
+        check(outcome?.kind === 'aborted', 'true outcomes', () => `Expected "aborted" after a conflict on "${key}".`);
+        await cases.readAll(CLEANUP_MS_MAX);
+      });
+  },
+});
+
+export const readers = commitTest('readers', {
+  title:
+    'Readers keep their snapshots, and do not abort a client that is alive, also if it is slow and has begun long ago',
+  points: 10,
+  docsAnchor: 'snapshot-isolation',
+  network: { latencyMin: 1000, latencyMax: 50_000 },
+  seeds: 10,
+  coveragePoints: ['a read met a lock'],
+  async run(context) {
+    const cases = await CommitCases.start(context);
+    for (const ageMs of [0, 0, 0, 30_000])
+      await cases.one(async () => {
+        const begun = await cases.owner.begin();
+        await context.simulation.sleep(ageMs);
+        // Each reader has its own timestamp and key, so that a lock on one key does not stop the reads of the others.
+        const reads = async (): Promise<void> => {
+          for (const key of [...KEYS].reverse()) await cases.other.read([key]);
+        };
+        const work = cases.whileReading(cases.owner.write(KEYS, begun), 1);
+        const [entry] = await cases.within(COMMIT_MS_MAX, 'commit', Promise.all([work, reads()]));
+        cases.expectCommitted(entry, `The transaction began ${ageMs} ms before commit, and the others just read`);
+      });
+  },
+});
+
+const ONE_FAILURE: readonly Fate[] = ['is lost', 'is refused', 'is executed, but its answer is lost'];
+
+function despiteOne(name: string, title: string, points: number, fates: readonly Fate[]) {
+  return commitTest(name, {
+    title,
+    points,
+    docsAnchor: 'progress',
+    async run(context) {
+      const cases = await CommitCases.start(context);
+      for (const fate of fates)
+        await cases.eachRequest(fate, async (fault) => {
+          cases.owner.inject(fault);
+          const entry = await cases.within(COMMIT_MS_MAX, 'commit', cases.owner.write(KEYS));
+          cases.expectCommitted(entry, 'One request has failed, and there is no other transaction');
+          await cases.readAll();
+        });
+    },
+  });
+}
+
+export const lostMessage = despiteOne(
+  'lost-message',
+  'A transaction commits although any one request or answer is lost',
+  10,
+  ONE_FAILURE,
+);
+
+export const splits = despiteOne('splits', 'A transaction commits although its regions are split at any request', 5, [
+  'meets a split of all regions',
+]);
+
+export const outages = commitTest('outages', {
+  title: 'The outcome is true if a store becomes unreachable at any request, also if that request arrives late',
+  points: 15,
+  docsAnchor: 'outcomes',
+  coveragePoints: ['an outcome was unknown', 'an outcome was aborted'],
+  async run(context) {
+    const cases = await CommitCases.start(context);
+    for (const first of [...ONE_FAILURE, 'arrives after its timeout'] as const)
+      for (const later of ['is lost', 'is refused'] as const)
+        await cases.eachRequest(first, async (fault) => {
+          let unreachable: number | undefined;
+          cases.owner.inject((number, to) => {
+            if (to === unreachable) return later;
+            const fate = fault(number, to);
+            if (fate !== undefined) unreachable = to;
+            return fate;
+          });
+          await cases.within(COMMIT_MS_MAX, 'commit', cases.owner.write(KEYS));
+          await context.simulation.sleep(CLEANUP_MS_MAX);
+          for (const deliver of cases.owner.life.process.late) await deliver();
+          cases.owner.end();
+          await cases.readAll();
+        });
+  },
+});
+
+export const pausedClient = commitTest('paused-client', {
+  title: 'The outcome is true if the client is paused at any request, and readers take it for dead',
+  points: 10,
+  docsAnchor: 'outcomes',
+  coveragePoints: ['an outcome was aborted'],
+  async run(context) {
+    const cases = await CommitCases.start(context);
+    await cases.eachRequest('is held for 6 s, because the client is paused', async (fault) => {
+      cases.owner.inject(fault);
+      const limitMs = PAUSE_MS + COMMIT_MS_MAX + RECOVERY_MS_MAX;
+      await cases.within(limitMs, 'commit', cases.whileReading(cases.owner.write(KEYS), 500));
+      await cases.readAll();
+    });
+  },
+});
