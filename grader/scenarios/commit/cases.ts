@@ -82,10 +82,15 @@ export class CommitCases {
   }
 
   /** Reads the keys again and again, until `work` has ended. */
-  async whileReading<Result>(work: Promise<Result>, pauseMs: number): Promise<Result> {
+  async whileReading<Result>(
+    work: Promise<Result>,
+    pauseMs: number,
+    keys = KEYS,
+    reader = this.reader,
+  ): Promise<Result> {
     let isDone = false;
     const reads = async (): Promise<void> => {
-      for (; !isDone; await this.context.simulation.sleep(pauseMs)) await this.reader.read(KEYS);
+      for (; !isDone; await this.context.simulation.sleep(pauseMs)) await reader.read(keys);
     };
     return (await Promise.all([work.finally(() => (isDone = true)), reads()]))[0];
   }

@@ -19,6 +19,7 @@ import { type RegionStart, regionWith } from './model-store';
 
 /** What happens to a request. Each is the end of a sentence for the report. */
 export type Fate =
+  | 'is delayed by 90 ms'
   | 'is lost'
   | 'is refused'
   | 'is executed, but its answer is lost'
@@ -121,6 +122,8 @@ export class ClientProcess {
     switch (fate) {
       case undefined:
         return ask();
+      case 'is delayed by 90 ms':
+        return simulation.sleep(90).then(() => ask());
       case 'is refused':
         return simulation.sleep(5).then(() => ({ kind: 'refused' }));
       case 'is executed, but its answer is lost':

@@ -1,10 +1,14 @@
 /** Clients that stay alive. */
 import { CLEANUP_MS_MAX, CommitCases, KEYS, RECOVERY_MS_MAX } from '#grader/scenarios/commit/cases';
-import { type Fate, PAUSE_MS } from '#grader/scenarios/commit/client-process';
+import { type Fate, type Fates, PAUSE_MS } from '#grader/scenarios/commit/client-process';
 import { COMMIT_MS_MAX } from '#grader/scenarios/commit/commit-session';
 import { check } from '#harness/scenario/check';
 
 import { commitTest } from './commit-test';
+
+const SLOW: Fate = 'is delayed by 90 ms';
+/** Two competing commits end within this time, unless they wait for a TTL. */
+const RACE_MS_MAX = 1000;
 
 export const commits = commitTest('commits', {
   title: 'A transaction without competitors commits, and others can read its keys',
@@ -31,7 +35,7 @@ export const commits = commitTest('commits', {
 });
 
 export const conflicts = commitTest('conflicts', {
-  title: 'A transaction aborts if another one has written its key since its start, and leaves no lock in the way',
+  title: 'A write conflict aborts a transaction and leaves no lock in the way, and two transactions do not deadlock',
   points: 5,
   docsAnchor: 'progress',
   async run(context) {
@@ -48,6 +52,14 @@ export const conflicts = commitTest('conflicts', {
         check(outcome?.kind === 'aborted', 'true outcomes', () => `Expected "aborted" after a conflict on "${key}".`);
         await cases.readAll(CLEANUP_MS_MAX);
       });
+    // With the right two delays, each transaction gets one of the common keys.
+    for (const slow of [1, 2, 3, 4])
+      await cases.eachRequest(SLOW, (fates) => {
+        cases.owner.inject(fates);
+        cases.other.inject((number) => (number === slow ? SLOW : undefined));
+        const both = Promise.all([cases.owner.write(['a', 'd', 'f']), cases.other.write(['b', 'd', 'f'])]);
+        return cases.within(RACE_MS_MAX, 'a race of two commits', both);
+      });
   },
 });
 
@@ -56,23 +68,21 @@ export const readers = commitTest('readers', {
     'Readers keep their snapshots, and do not abort a client that is alive, also if it is slow and has begun long ago',
   points: 10,
   docsAnchor: 'snapshot-isolation',
-  network: { latencyMin: 1000, latencyMax: 50_000 },
-  seeds: 10,
   coveragePoints: ['a read met a lock'],
   async run(context) {
     const cases = await CommitCases.start(context);
-    for (const ageMs of [0, 0, 0, 30_000])
-      await cases.one(async () => {
-        const begun = await cases.owner.begin();
-        await context.simulation.sleep(ageMs);
-        // Each reader has its own timestamp and key, so that a lock on one key does not stop the reads of the others.
-        const reads = async (): Promise<void> => {
-          for (const key of [...KEYS].reverse()) await cases.other.read([key]);
-        };
-        const work = cases.whileReading(cases.owner.write(KEYS, begun), 1);
-        const [entry] = await cases.within(COMMIT_MS_MAX, 'commit', Promise.all([work, reads()]));
-        cases.expectCommitted(entry, `The transaction began ${ageMs} ms before commit, and the others just read`);
-      });
+    const commitAfter = async (ageMs: number, fates: Fates): Promise<void> => {
+      const begun = await cases.owner.begin();
+      await context.simulation.sleep(ageMs);
+      cases.owner.inject(fates);
+      // The first and the last key have their own readers, so that a lock on one does not stop the reads of the other.
+      const work = cases.whileReading(cases.owner.write(KEYS, begun), 1, ['a']);
+      const entry = await cases.within(COMMIT_MS_MAX, 'commit', cases.whileReading(work, 1, ['f'], cases.other));
+      cases.expectCommitted(entry, `The transaction began ${ageMs} ms before commit, and the others just read`);
+      await cases.readAll();
+    };
+    await cases.eachRequest(SLOW, (fates) => commitAfter(0, fates));
+    for (const ageMs of [0, 30_000]) await cases.one(() => commitAfter(ageMs, () => SLOW));
   },
 });
 
