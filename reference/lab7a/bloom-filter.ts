@@ -1,5 +1,5 @@
 /** A Bloom filter says that a key is certainly absent, or perhaps present. With ten bits per key, 1% of the absent keys pass. */
-import { checksum } from './checksum';
+import { checksum } from '#kit/design/checksum';
 
 const BITS_PER_KEY = 10;
 const PROBES = 6;

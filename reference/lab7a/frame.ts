@@ -4,9 +4,9 @@
  * After a power failure, a file can contain intact frames of a removed file. So the checksum depends on the name of the file.
  */
 import { bytesOf } from '#kit/bytes';
+import { checksum } from '#kit/design/checksum';
 import { TypeKVError } from '#kit/errors';
 
-import { checksum } from './checksum';
 import type { Encoder } from './encoding';
 
 const CHECKSUM_BYTES = 4;
