@@ -135,3 +135,12 @@ test('the name of a file stays text in the page', () => {
   expect(page).toContain('<td>&quot;&lt;img src=x&gt;&quot;</td>');
   expect(page).not.toContain('<img');
 });
+
+test('a tactic is listed at its time, and its move has one row', () => {
+  const tactic = { label: 'tactic "chase"', kind: 'chase', actors: [], fromMicros: 1000, toMicros: 1000 };
+  const move = { label: 'store 1 is isolated', kind: 'partition', actors: [], fromMicros: 2000, toMicros: null };
+  const events = [event(2, 'fault', { what: 'store 1 is isolated (it has served)' }, 'world')];
+  const [head, table] = printReport(tinyReport(events, { faults: [move, tactic] })).split('Events:');
+  expect(head).toContain('Faults:\n  1 ms: tactic "chase"\n  2 ms to the end: store 1 is isolated\n');
+  expect(table!.match(/is isolated| ends/g)).toEqual(['is isolated']);
+});

@@ -44,7 +44,7 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     ...(anomaly === undefined ? [] : [printAnomaly(anomaly, width)]),
     ...printPowerFailures(powerFailuresOf(report.events)),
     ...(isLong ? [`The last events, at most ${SIMILAR_MAX} of a kind:\n${printLastEvents(run, width)}`] : []),
-    `Faults:\n${report.faults.map(printFault).join('\n') || '  none'}`,
+    `Faults:\n${inOrder(report.faults).map(printFault).join('\n') || '  none'}`,
     ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),
     ...regions(report),
     `Events:${leftOut(report)}\n${table}`,
@@ -77,7 +77,12 @@ function regions({ events }: FailureReport): string[] {
   return lines.length === 0 ? [] : [`Regions:\n${lines.join('\n')}`];
 }
 
+function inOrder(faults: readonly ReportFault[]): readonly ReportFault[] {
+  return faults.toSorted((left, right) => left.fromMicros - right.fromMicros);
+}
+
 function printFault({ label, fromMicros, toMicros }: ReportFault): string {
+  if (toMicros === fromMicros) return `  ${fromMicros / 1000} ms: ${label}`;
   const until = toMicros === null ? 'the end' : `${toMicros / 1000} ms`;
   return `  ${fromMicros / 1000} ms to ${until}: ${label}`;
 }

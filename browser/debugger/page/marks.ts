@@ -54,7 +54,8 @@ export class Marks {
 
   private add(event: StepEvent): void {
     const { step, at, actor, kind, data } = event;
-    const found = kind === 'status' ? this.leader(event) : kind === 'return' ? this.answer(event) : otherMark(event);
+    const hasRole = kind === 'status' || kind === 'description';
+    const found = hasRole ? this.leader(event) : kind === 'return' ? this.answer(event) : otherMark(event);
     if (kind === 'invoke') this.calls.set(`${actor} ${data['operation']}`, String(data['what']));
     if (found !== undefined) this.all.push({ step, at, actor, ...found });
   }
@@ -68,7 +69,10 @@ export class Marks {
 
   private leader({ actor, data: { region, role, term } }: StepEvent): Found | undefined {
     const peer = `${actor} ${region ?? ''}`;
-    const text = role === 'leader' ? `leader, term ${term}${region === undefined ? '' : `, region ${region}`}` : '';
+    const text =
+      role === 'leader'
+        ? `leader${term === undefined ? '' : `, term ${term}`}${region === undefined ? '' : `, region ${region}`}`
+        : '';
     const isNew = text !== '' && this.leaders.get(peer) !== text;
     this.leaders.set(peer, text);
     return isNew ? { kind: 'leader', text } : undefined;

@@ -27,3 +27,11 @@ test('a role and a message from before the window are continued in it', () => {
   ]);
   expect(lastStep.map((index) => run.report.events[index]!.kind)).toEqual(['receive']);
 });
+
+test('a description from before the first column still labels its lane', () => {
+  const start = { step: 0, at: 0, actor: 'store 1', kind: 'start', data: {} };
+  const lines = [1, 2, 3].map((step) => ({ ...start, step, kind: 'log', data: { message: 'tick' } }));
+  const trace = [start, { ...start, kind: 'description', data: { role: 'primary' } }, ...lines];
+  const { run } = recentSteps(trace, 3, { columns: 2, actors: ['store 1'] });
+  expect(run.timelines.get('store 1')![0]!.spans.at(-1)!.status.role).toBe('primary');
+});

@@ -102,10 +102,10 @@ function stillTrue(trace: readonly StepEvent[], end: number): StepEvent[] {
   return found.reverse();
 }
 
-const STANDING: ReadonlySet<string> = new Set(['status', 'start', 'crash', 'pause', 'resume']);
-const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke', 'return']);
+const STANDING: ReadonlySet<string> = new Set(['status', 'description', 'start', 'crash', 'pause', 'resume']);
+const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke', 'return', 'file', 'file done']);
 /** The kinds of events that end a message or a call. */
-const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
+const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file done']);
 
 /**
  * A key for what an event is about: a peer's status, whether a store is running, a client operation, or a message. A
@@ -113,6 +113,8 @@ const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
  */
 function subjectOf({ actor, kind, data }: StepEvent): string {
   if (kind === 'status') return `${actor} status ${data['region'] ?? ''}`;
+  if (kind === 'description') return `${actor} description`;
+  if (kind === 'file' || kind === 'file done') return `${actor} file ${data['number']}`;
   if (STANDING.has(kind)) return `${actor} condition`;
   return data['message'] === undefined ? `${actor} operation ${data['operation']}` : `message ${data['message']}`;
 }

@@ -158,6 +158,7 @@ function faultList(faults: readonly ReportFault[]): string {
 }
 
 function stretch({ fromMicros, toMicros }: ReportFault): string {
+  if (toMicros === fromMicros) return `${fromMicros / 1000} ms`;
   return `${fromMicros / 1000} ms to ${toMicros === null ? 'the end' : `${toMicros / 1000} ms`}`;
 }
 

@@ -151,6 +151,6 @@ export function faultRows(faults: readonly ReportFault[]): Row[] {
   const row = (at: number, text: string): Row => ({ at, step: 0, folded: false, cells: [{ actor: 'fault', text }] });
   return faults.flatMap(({ label, kind, fromMicros, toMicros }) => [
     row(fromMicros, label),
-    ...(toMicros === null ? [] : [row(toMicros, `${kind} ends`)]),
+    ...(toMicros === null || toMicros === fromMicros ? [] : [row(toMicros, `${kind} ends`)]),
   ]);
 }

@@ -22,7 +22,9 @@ const LAST_EVENTS = 15;
  * into `width` characters. Otherwise it is a list, in which each event follows the name of its actor.
  */
 export function printTable(run: RunModel, width: number): string {
-  const faults = faultRows(run.report.faults).filter(({ at }) => at <= run.endOfRun);
+  // A fault that has an event of its own needs no second row.
+  const noted = new Set(run.report.events.flatMap(({ at, kind }) => (kind === 'fault' ? [at] : [])));
+  const faults = faultRows(run.report.faults).filter(({ at }) => at <= run.endOfRun && !noted.has(at));
   return printRows(run, withFaults(rowsOf(run), faults), run.report.actors, width);
 }
 
