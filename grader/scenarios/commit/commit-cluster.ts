@@ -1,10 +1,11 @@
+import { valueAt } from '#grader/scenarios/mvcc/region-model';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
-import { bytesOf } from '#kit/bytes';
+import { textOf } from '#kit/bytes';
 import type { Method } from '#kit/design/transaction-client';
 import { composeTimestamp } from '#kit/timestamp';
-import type { LockInfo } from '#kit/wire/kvrpc';
+import { type GetRequest, GetResponse } from '#kit/wire/kvrpc';
 
 import type { AnyRequest } from './check-request';
 import { CommitLedger } from './ledger';
@@ -83,13 +84,14 @@ export class CommitCluster {
         return response;
       });
     const methods = ['kvPrewrite', 'kvCommit', 'kvBatchRollback', 'kvCheckTxnStatus', 'kvResolveLock'] as const;
-    const read = ({ keys, version }: { keys: string[]; version: bigint }): LockInfo[] =>
-      keys.flatMap((key) => {
-        const lock = this.store.lockBefore(bytesOf(key), version);
-        if (lock === undefined) this.ledger.noteRead(key, version);
-        return lock ?? [];
-      });
-    return { read, ...Object.fromEntries(methods.map((method) => [method, execute(method)])) };
+    const kvGet = ({ key, version }: GetRequest): GetResponse => {
+      const lock = this.store.lockBefore(key, version);
+      if (lock !== undefined) return GetResponse.create({ error: { locked: lock } });
+      this.ledger.noteRead(textOf(key), version);
+      const value = valueAt(this.store.data, key, version);
+      return GetResponse.create({ value, notFound: value === undefined });
+    };
+    return { kvGet, ...Object.fromEntries(methods.map((method) => [method, execute(method)])) };
   }
 
   private answering<Request extends Partial<Envelope>>(handle: (request: Request) => unknown) {

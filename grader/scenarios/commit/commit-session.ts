@@ -5,7 +5,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { EMPTY_BYTES, bytesOf, copyBytes } from '#kit/bytes';
 import { type CommitClient, type CreateClient, type Outcome, REQUEST_TIMEOUT_MS } from '#kit/design/transaction-client';
 import { printTimestamp } from '#kit/timestamp';
-import { type LockInfo, Op } from '#kit/wire/kvrpc';
+import { type GetResponse, Op } from '#kit/wire/kvrpc';
 
 import { ClientProcess, type Fates, timestampOf } from './client-process';
 import type { CommitCluster, NodeService } from './commit-cluster';
@@ -65,9 +65,12 @@ export class CommitSession {
       for (let rest = keys, pauseMs = 2; ; pauseMs = Math.min(2 * pauseMs, READ_PAUSE_MS_MAX)) {
         const answers = rest.map((key) => {
           const node = this.cluster.storeOf(regionWith(store.regions, bytesOf(key)));
-          return this.untilAnswered(node, `get ${key}`, 'read', { keys: [key], version }) as Promise<LockInfo[]>;
+          return this.untilAnswered(node, `get ${key}`, 'kvGet', {
+            key: bytesOf(key),
+            version,
+          }) as Promise<GetResponse>;
         });
-        const met = await Promise.all(answers);
+        const met = (await Promise.all(answers)).map(({ error }) => (error?.locked ? [error.locked] : []));
         rest = rest.filter((_, i) => met[i]!.length > 0);
         if (rest.length === 0) return { kind: 'answered', response: 'done' };
         context.cover('a read met a lock');
