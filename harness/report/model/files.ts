@@ -92,7 +92,7 @@ export function describeFileCall({ call, name, to, offset, length = 0 }: FileCal
 
 /** `rename "a" to "b": undone`. */
 export function describeCrashedName({ survived, ...call }: CrashedName): string {
-  return `${describeFileCall(call)}: ${survived ? 'survived' : 'undone'}`;
+  return `${describeFileCall(call)}: ${survived ? 'took effect' : 'undone'}`;
 }
 
 /** The name by which the engine knew a file. */
