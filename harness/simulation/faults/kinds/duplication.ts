@@ -18,7 +18,8 @@ export const duplication: FaultDefinition<DuplicationFault> = {
   ...ON_LINK,
   draw: (draw) => ({ kind: 'duplication', ...draw.direction(), ...draw.window(), perMille: draw.amount(10, 400) }),
   describe: (fault) =>
-    `duplication of ${fault.perMille / 10} % ${describeDirection(fault)}${fault.isLate === true ? ', arriving at the end' : ''}`,
+    `duplication of ${fault.perMille / 10} % ${describeDirection(fault)}` +
+    (fault.isLate === true ? ', arriving at the end' : ''),
   onEnd: (fault, { network }) => network.release(fault),
   worsenLink(fault, condition, from, to) {
     if (!isOnLink(fault, from, to)) return;

@@ -3,8 +3,9 @@ import { actorName } from '#harness/simulation/address';
 import { type TacticData, tactic } from './tactic';
 
 /**
- * Tests whether an acknowledged update is synced on a majority. A bare majority serves, and one of its stores has a slow
- * disk. This store loses its power at an acknowledgement. Then it is the only store of that majority in the next one.
+ * Tests whether an acknowledged update is synced on a majority. A bare majority serves, and one of its stores has a
+ * slow disk. This store loses its power at an acknowledgement. Then it is the only store of that majority in the next
+ * one.
  */
 export interface PowerCutFault extends TacticData {
   readonly kind: 'power cut';
