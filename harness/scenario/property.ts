@@ -190,6 +190,11 @@ export type GradedProperty =
   | 'remaining locks'
   | 'snapshot isolation'
   | 'total balance'
+  // A storage engine.
+  | 'memory of an engine'
+  | 'read amplification'
+  | 'space amplification'
+  | 'write amplification'
   // The transaction client.
   | 'needless aborts'
   | 'progress of transactions'

@@ -40,7 +40,9 @@ const FOR_NODE = {
 
 function compileKit(output: string): void {
   const names = readdirSync(join(ROOT, 'kit'), { recursive: true, encoding: 'utf8' });
-  const sources = names.filter((name) => /\.(?:ts|json)$/.test(name) && !/\.test\.ts$|conformance/.test(name));
+  const sources = names.filter(
+    (name) => /\.(?:ts|json)$/.test(name) && !/(?:\.test|conformance(?:.lifecycle|.model)?)\.ts$/.test(name),
+  );
   const entryPoints = sources.map((name) => join('kit', name));
   buildSync({ ...FOR_NODE, entryPoints, outbase: '.', outdir: output, loader: { '.json': 'copy' } });
 }

@@ -1,10 +1,11 @@
 import type { Engine } from '#kit/engine';
 
 import { contents, NO_SYNC, put, reading, rejected, remove, scan, SYNC } from './engine-helpers';
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 import { engineTest } from './engine-test';
+import { expectEqual, expectThat } from './expect';
 
-export function describeBatches<E extends Engine>(subject: EngineSubject<E>): void {
+export function describeBatches<E extends Engine>(subject: SuiteSubject<E>): void {
   engineTest(subject, 'of two changes to one key in a batch, the later one holds', async (engine) => {
     await engine.write([put('c', 'old'), put('d', 'old')], NO_SYNC);
     await engine.write(
@@ -22,10 +23,10 @@ export function describeBatches<E extends Engine>(subject: EngineSubject<E>): vo
       ],
       NO_SYNC,
     );
-    expect([await contents(engine), await contents(engine, 'lock')]).toEqual([
-      ['"a"="2"', '"c"="new"', '"d"="2"'],
-      ['"a"="other"'],
-    ]);
+    expectEqual(
+      [await contents(engine), await contents(engine, 'lock')],
+      [['"a"="2"', '"c"="new"', '"d"="2"'], ['"a"="other"']],
+    );
   });
 
   engineTest(
@@ -37,10 +38,10 @@ export function describeBatches<E extends Engine>(subject: EngineSubject<E>): vo
       for (const options of [SYNC, NO_SYNC]) {
         for (const at of [0, 1, 2]) {
           const batch = good.toSpliced(at, 0, put('c', '2', 'unknown'));
-          expect(await rejected(engine.write(batch, options))).toBe('UnknownColumnFamily');
+          expectEqual(await rejected(engine.write(batch, options)), 'UnknownColumnFamily');
         }
       }
-      expect([await contents(engine), await contents(engine, 'lock')]).toEqual([['"a"="1"'], []]);
+      expectEqual([await contents(engine), await contents(engine, 'lock')], [['"a"="1"'], []]);
     },
   );
 
@@ -52,9 +53,9 @@ export function describeBatches<E extends Engine>(subject: EngineSubject<E>): vo
         await engine.write([], options);
         await engine.write([remove('missing'), remove('')], options);
       }
-      expect(await contents(engine)).toEqual([]);
+      expectEqual(await contents(engine), []);
       await engine.write([put('', ''), put('a', '')], NO_SYNC);
-      expect(await contents(engine)).toEqual(['""=""', '"a"=""']);
+      expectEqual(await contents(engine), ['""=""', '"a"=""']);
     },
   );
 
@@ -62,7 +63,7 @@ export function describeBatches<E extends Engine>(subject: EngineSubject<E>): vo
     for (let i = 0; i < 20; i++) {
       const options = { sync: i % 2 === 0 };
       await engine.write([put('a', String(i)), put('b', String(i), 'write')], options);
-      expect([await contents(engine), await contents(engine, 'write')]).toEqual([[`"a"="${i}"`], [`"b"="${i}"`]]);
+      expectEqual([await contents(engine), await contents(engine, 'write')], [[`"a"="${i}"`], [`"b"="${i}"`]]);
     }
   });
 
@@ -72,7 +73,7 @@ export function describeBatches<E extends Engine>(subject: EngineSubject<E>): vo
     const look = () =>
       reading(engine, async (snapshot) => {
         const values = new Set((await scan(snapshot)).map((entry) => entry.split('=')[1]!));
-        expect(values.size).toBeLessThanOrEqual(1);
+        expectThat(values.size <= 1, 'A snapshot shows values of several batches that each write all keys.');
         for (const value of values) seen.add(value);
       });
     const writes = Array.from({ length: 40 }, async (_, i) => {
@@ -84,13 +85,16 @@ export function describeBatches<E extends Engine>(subject: EngineSubject<E>): vo
     });
     for (let i = 0; i < 40; i++) await look();
     await Promise.all(writes);
-    expect(seen.size).toBeGreaterThan(0);
-    expect((await contents(engine)).length).toBe(50);
+    expectThat(seen.size > 0, 'No snapshot shows a completed batch.');
+    expectEqual((await contents(engine)).length, 50);
   });
 
   engineTest(subject, 'batches in flight at the same time all take effect', async (engine) => {
     const names = Array.from({ length: 200 }, (_, i) => String(i).padStart(3, '0'));
     await Promise.all(names.map((name, i) => engine.write([put(name, name)], { sync: i % 3 === 0 })));
-    expect(await contents(engine)).toEqual(names.map((name) => `"${name}"="${name}"`));
+    expectEqual(
+      await contents(engine),
+      names.map((name) => `"${name}"="${name}"`),
+    );
   });
 }

@@ -2,8 +2,9 @@ import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 
 import { contents, drain, NO_SYNC, reading } from './engine-helpers';
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 import { engineTest } from './engine-test';
+import { expectEqual } from './expect';
 
 /** Like a `Buffer` of Node, `slice` returns a view of the same memory instead of a copy. */
 class SharingBytes extends Uint8Array {
@@ -29,7 +30,7 @@ function spoil(...pieces: readonly Uint8Array[]): void {
   for (const bytes of pieces) new Uint8Array(bytes.buffer).fill(0x21);
 }
 
-export function describeBuffers<E extends Engine>(subject: EngineSubject<E>): void {
+export function describeBuffers<E extends Engine>(subject: SuiteSubject<E>): void {
   for (const [name, hold] of HOLDERS) {
     engineTest(subject, `what a caller does to its bytes after a call changes nothing: ${name}`, async (engine) => {
       const pieces = ['a', '1', 'b', '2', 'b'].map(hold);
@@ -53,13 +54,13 @@ export function describeBuffers<E extends Engine>(subject: EngineSubject<E>): vo
       ];
       spoil(...pieces);
       await Promise.all(writes);
-      expect([await contents(engine), await contents(engine, 'lock')]).toEqual([['"a"="1"'], ['"b"="2"']]);
+      expectEqual([await contents(engine), await contents(engine, 'lock')], [['"a"="1"'], ['"b"="2"']]);
 
       await reading(engine, async (snapshot) => {
         const [key, start, end] = [hold('a'), hold('a'), hold('b')];
         const [value, iterator] = [snapshot.get('default', key), snapshot.iterator('default', { start, end })];
         spoil(key, start, end);
-        expect([await value, await drain(iterator)]).toEqual([bytesOf('1'), ['"a"="1"']]);
+        expectEqual([await value, await drain(iterator)], [bytesOf('1'), ['"a"="1"']]);
       });
     });
   }
@@ -76,13 +77,13 @@ export function describeBuffers<E extends Engine>(subject: EngineSubject<E>): vo
       for (const key of keys) {
         (await snapshot.get('default', bytesOf(key)))!.fill(0xff);
         const entry = (await iterator.next())!;
-        expect(entry).toEqual({ key: bytesOf(key), value: bytesOf(`value ${key}`) });
+        expectEqual(entry, { key: bytesOf(key), value: bytesOf(`value ${key}`) });
         spoil(entry.key, entry.value);
-        expect(await snapshot.get('default', bytesOf(key))).toEqual(bytesOf(`value ${key}`));
+        expectEqual(await snapshot.get('default', bytesOf(key)), bytesOf(`value ${key}`));
       }
-      expect(await drain(snapshot.iterator('default'))).toEqual(expected);
+      expectEqual(await drain(snapshot.iterator('default')), expected);
     });
-    expect(await contents(engine)).toEqual(expected);
+    expectEqual(await contents(engine), expected);
   });
 
   engineTest(subject, 'bytes come out as plain Uint8Arrays, also when other kinds went in', async (engine) => {
@@ -93,7 +94,10 @@ export function describeBuffers<E extends Engine>(subject: EngineSubject<E>): vo
       const iterator = snapshot.iterator('default');
       for (let entry = await iterator.next(); entry; entry = await iterator.next()) {
         const value = (await snapshot.get('default', entry.key))!;
-        expect([entry.key, entry.value, value].map(Object.getPrototypeOf)).toEqual(Array(3).fill(Uint8Array.prototype));
+        expectEqual(
+          [entry.key, entry.value, value].map((bytes) => bytes.constructor.name),
+          Array(3).fill('Uint8Array'),
+        );
       }
     });
   });

@@ -4,8 +4,9 @@ import type { Engine } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 
 import { contents, put, NO_SYNC, reading, refused, rejected, remove, scan, toBytes } from './engine-helpers';
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 import { engineTest } from './engine-test';
+import { expectEqual } from './expect';
 
 /** Boundary keys that could break an encoding of column families, in ascending order. */
 const BORDER_KEYS = [
@@ -22,7 +23,7 @@ const BORDER_KEYS = [
 
 const NOT_FAMILIES = ['', 'Default', 'default ', 'unknown', '__proto__', 'constructor', 'length', '0', '1'];
 
-export function describeColumnFamilies<E extends Engine>(subject: EngineSubject<E>): void {
+export function describeColumnFamilies<E extends Engine>(subject: SuiteSubject<E>): void {
   engineTest(subject, 'column families hold equal keys apart, at the borders too', async (engine) => {
     for (const cf of COLUMN_FAMILIES) {
       await engine.write(
@@ -36,9 +37,9 @@ export function describeColumnFamilies<E extends Engine>(subject: EngineSubject<
       );
       const everything = { start: BORDER_KEYS[0], end: new Uint8Array(MAX_KEY_BYTES + 1).fill(0xff) };
       await reading(engine, async (snapshot) => {
-        expect(await scan(snapshot, cf)).toEqual(expected);
-        expect(await scan(snapshot, cf, everything)).toEqual(expected);
-        for (const key of BORDER_KEYS) expect(await snapshot.get(cf, key)).toEqual(toBytes(`${cf} ${printBytes(key)}`));
+        expectEqual(await scan(snapshot, cf), expected);
+        expectEqual(await scan(snapshot, cf, everything), expected);
+        for (const key of BORDER_KEYS) expectEqual(await snapshot.get(cf, key), toBytes(`${cf} ${printBytes(key)}`));
       });
     }
   });
@@ -54,7 +55,7 @@ export function describeColumnFamilies<E extends Engine>(subject: EngineSubject<
     );
     const counts = await Promise.all(COLUMN_FAMILIES.map(async (cf) => [cf, (await contents(engine, cf)).length]));
     const all = BORDER_KEYS.length;
-    expect(counts).toEqual([
+    expectEqual(counts, [
       ['default', all],
       ['lock', 0],
       ['write', all],
@@ -65,13 +66,16 @@ export function describeColumnFamilies<E extends Engine>(subject: EngineSubject<
   engineTest(subject, 'an unknown column family is refused by every call', async (engine) => {
     const snapshot = engine.snapshot();
     for (const cf of NOT_FAMILIES) {
-      expect({
-        cf,
-        put: await rejected(engine.write([put('a', '1', cf)], NO_SYNC)),
-        delete: await rejected(engine.write([remove('a', cf)], NO_SYNC)),
-        get: await rejected(snapshot.get(cf, toBytes('a'))),
-        iterator: refused(() => snapshot.iterator(cf)),
-      }).toEqual({ cf, put: UNKNOWN, delete: UNKNOWN, get: UNKNOWN, iterator: UNKNOWN });
+      expectEqual(
+        {
+          cf,
+          put: await rejected(engine.write([put('a', '1', cf)], NO_SYNC)),
+          delete: await rejected(engine.write([remove('a', cf)], NO_SYNC)),
+          get: await rejected(snapshot.get(cf, toBytes('a'))),
+          iterator: refused(() => snapshot.iterator(cf)),
+        },
+        { cf, put: UNKNOWN, delete: UNKNOWN, get: UNKNOWN, iterator: UNKNOWN },
+      );
     }
     snapshot.close();
   });

@@ -2,15 +2,16 @@ import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine } from '#kit/engine';
 
 import { contents, NO_SYNC, put, rejected, remove, SYNC } from './engine-helpers';
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 import { engineTest } from './engine-test';
+import { expectEqual, expectOneOf } from './expect';
 
-export function describeDurability<E extends Engine>(subject: EngineSubject<E>): void {
+export function describeDurability<E extends Engine>(subject: SuiteSubject<E>): void {
   if (subject.reopen) describeReopening(subject);
   if (subject.crash) describeCrashes(subject);
 }
 
-function describeReopening<E extends Engine>(subject: EngineSubject<E>): void {
+function describeReopening<E extends Engine>(subject: SuiteSubject<E>): void {
   engineTest(
     subject,
     'what was written is there after closing and reopening, in every column family',
@@ -26,7 +27,7 @@ function describeReopening<E extends Engine>(subject: EngineSubject<E>): void {
       await engine.close();
       const reopened = await subject.reopen!(engine);
       await reopened.open();
-      for (const cf of COLUMN_FAMILIES) expect(await contents(reopened, cf)).toEqual([`""="${cf}"`, `"c"="${cf}"`]);
+      for (const cf of COLUMN_FAMILIES) expectEqual(await contents(reopened, cf), [`""="${cf}"`, `"c"="${cf}"`]);
       await reopened.close();
     },
   );
@@ -36,16 +37,16 @@ function describeReopening<E extends Engine>(subject: EngineSubject<E>): void {
     await Promise.all([engine.close(), ...writes]);
     const reopened = await subject.reopen!(engine);
     await reopened.open();
-    expect((await contents(reopened)).length).toBe(20);
+    expectEqual((await contents(reopened)).length, 20);
     await reopened.close();
   });
 }
 
-function describeCrashes<E extends Engine>(subject: EngineSubject<E>): void {
+function describeCrashes<E extends Engine>(subject: SuiteSubject<E>): void {
   /** Defines a test that runs `before`, crashes the engine, and checks the data that survives. */
   const crashTest = (title: string, before: (engine: E) => Promise<void>, after: (left: string[]) => void) => {
     const run = subject.run ?? ((whole: () => Promise<void>) => whole());
-    test(title, () =>
+    subject.define(title, () =>
       run(async () => {
         const engine = await subject.make();
         await engine.open();
@@ -65,7 +66,7 @@ function describeCrashes<E extends Engine>(subject: EngineSubject<E>): void {
       await engine.write([remove('b'), put('c', '2')], NO_SYNC);
       await engine.write([put('d', '3')], SYNC);
     },
-    (left) => expect(left).toEqual(['"a"="1"', '"c"="2"', '"d"="3"']),
+    (left) => expectEqual(left, ['"a"="1"', '"c"="2"', '"d"="3"']),
   );
 
   crashTest(
@@ -74,7 +75,7 @@ function describeCrashes<E extends Engine>(subject: EngineSubject<E>): void {
       await engine.write([put('a', '1')], NO_SYNC);
       await engine.write([], SYNC);
     },
-    (left) => expect(left).toEqual(['"a"="1"']),
+    (left) => expectEqual(left, ['"a"="1"']),
   );
 
   crashTest(
@@ -83,7 +84,7 @@ function describeCrashes<E extends Engine>(subject: EngineSubject<E>): void {
       await engine.write([put('a', '1')], SYNC);
       await engine.write([put('a', '2'), put('b', '2')], NO_SYNC);
     },
-    (left) => expect([['"a"="1"'], ['"a"="2"', '"b"="2"']]).toContainEqual(left),
+    (left) => expectOneOf(left, [['"a"="1"'], ['"a"="2"', '"b"="2"']]),
   );
 
   crashTest(
@@ -92,6 +93,6 @@ function describeCrashes<E extends Engine>(subject: EngineSubject<E>): void {
       await engine.write([put('a', '1')], SYNC);
       void rejected(engine.write([put('a', '2'), put('b', '2')], SYNC));
     },
-    (left) => expect([['"a"="1"'], ['"a"="2"', '"b"="2"']]).toContainEqual(left),
+    (left) => expectOneOf(left, [['"a"="1"'], ['"a"="2"', '"b"="2"']]),
   );
 }

@@ -1,6 +1,6 @@
 import { bytesOf, printBytes } from '#kit/bytes';
 import type { Engine, EngineIterator, EngineSnapshot, IteratorRange, PutOperation, DeleteOperation } from '#kit/engine';
-import { TypeKVError } from '#kit/errors';
+import type { TypeKVError } from '#kit/errors';
 
 /** Helpers for the conformance suite. A string stands for its UTF-8 bytes. */
 export type Bytes = string | Uint8Array;
@@ -68,6 +68,7 @@ export function rejected(promise: Promise<unknown>): Promise<string> {
 }
 
 function codeOf(error: unknown): string {
-  if (error instanceof TypeKVError) return error.code;
+  // A graded engine has its own copy of the class.
+  if ((error as Error | undefined)?.name === 'TypeKVError') return (error as TypeKVError).code;
   throw error;
 }

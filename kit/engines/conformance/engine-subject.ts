@@ -19,3 +19,8 @@ export interface EngineSubject<E extends Engine = Engine> {
   /** Runs the body of a test to completion, for example inside a simulated world. Default: just calls it. */
   run?(body: () => Promise<void>): Promise<void>;
 }
+
+/** A subject, and the runner of its tests: jest, or the grader. */
+export interface SuiteSubject<E extends Engine = Engine> extends EngineSubject<E> {
+  define(title: string, body: () => Promise<void>): void;
+}

@@ -1,10 +1,10 @@
 import type { Engine } from '#kit/engine';
 
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 
 /** A test on a new engine that is open, and is closed after the test. */
 export function engineTest<E extends Engine>(
-  subject: EngineSubject<E>,
+  subject: SuiteSubject<E>,
   title: string,
   body: (engine: E) => Promise<void>,
 ): void {
@@ -16,12 +16,12 @@ export function engineTest<E extends Engine>(
 
 /** A test on a new engine that is not open yet, and is closed after the test. */
 export function newEngineTest<E extends Engine>(
-  subject: EngineSubject<E>,
+  subject: SuiteSubject<E>,
   title: string,
   body: (engine: E) => Promise<void>,
 ): void {
   const run = subject.run ?? ((whole: () => Promise<void>) => whole());
-  test(title, () =>
+  subject.define(title, () =>
     run(async () => {
       const engine = await subject.make();
       await body(engine);

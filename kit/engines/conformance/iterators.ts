@@ -2,8 +2,9 @@ import { bytesOf, compareBytes, EMPTY_BYTES } from '#kit/bytes';
 import type { Engine, KeyRange } from '#kit/engine';
 
 import { contents, NO_SYNC, put, reading, scan, toBytes } from './engine-helpers';
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 import { engineTest } from './engine-test';
+import { expectEqual } from './expect';
 
 /** Each range, with the keys among b, d and f that are in it. */
 const RANGES: readonly (readonly [claim: string, range: KeyRange | undefined, keys: string])[] = [
@@ -33,7 +34,7 @@ function shuffledKeys(): Uint8Array[] {
   return Array.from({ length: MANY }, (_, i) => toBytes(String((i * 7919) % MANY)));
 }
 
-export function describeIterators<E extends Engine>(subject: EngineSubject<E>): void {
+export function describeIterators<E extends Engine>(subject: SuiteSubject<E>): void {
   engineTest(
     subject,
     'an iterator gives the keys from start, up to but without end, in both directions',
@@ -48,11 +49,11 @@ export function describeIterators<E extends Engine>(subject: EngineSubject<E>): 
       await reading(engine, async (snapshot) => {
         for (const [claim, range, keys] of RANGES) {
           const expected = [...keys].map((key) => `"${key}"="x"`);
-          expect([claim, await scan(snapshot, 'default', range)]).toEqual([claim, expected]);
-          expect([claim, await scan(snapshot, 'default', { ...range, isDescending: true })]).toEqual([
-            claim,
-            expected.reverse(),
-          ]);
+          expectEqual([claim, await scan(snapshot, 'default', range)], [claim, expected]);
+          expectEqual(
+            [claim, await scan(snapshot, 'default', { ...range, isDescending: true })],
+            [claim, expected.reverse()],
+          );
         }
       });
     },
@@ -71,7 +72,7 @@ export function describeIterators<E extends Engine>(subject: EngineSubject<E>): 
       const iterator = snapshot.iterator('default');
       for (let entry = await iterator.next(); entry; entry = await iterator.next()) found.push(entry.key);
     });
-    expect(found).toEqual(keys);
+    expectEqual(found, keys);
   });
 
   engineTest(subject, 'after the last entry an iterator gives undefined, and then always', async (engine) => {
@@ -81,11 +82,10 @@ export function describeIterators<E extends Engine>(subject: EngineSubject<E>): 
         const iterator = snapshot.iterator('default', range);
         while (await iterator.next());
         await engine.write([put('c', '3')], NO_SYNC);
-        expect([await iterator.next(), await iterator.next(), await iterator.next()]).toEqual([
-          undefined,
-          undefined,
-          undefined,
-        ]);
+        expectEqual(
+          [await iterator.next(), await iterator.next(), await iterator.next()],
+          [undefined, undefined, undefined],
+        );
       }
     });
   });
@@ -100,10 +100,10 @@ export function describeIterators<E extends Engine>(subject: EngineSubject<E>): 
     }
     const inOrder = keys.toSorted(compareBytes).map((key) => new TextDecoder().decode(key));
     const expected = inOrder.map((key) => `"${key}"="${key}"`);
-    expect(await contents(engine)).toEqual(expected);
+    expectEqual(await contents(engine), expected);
     const range = { start: bytesOf(inOrder[4000]!), end: bytesOf(inOrder[6000]!) };
-    expect(await reading(engine, (snapshot) => scan(snapshot, 'default', range))).toEqual(expected.slice(4000, 6000));
+    expectEqual(await reading(engine, (snapshot) => scan(snapshot, 'default', range)), expected.slice(4000, 6000));
     const descending = await reading(engine, (snapshot) => scan(snapshot, 'default', { ...range, isDescending: true }));
-    expect(descending).toEqual(expected.slice(4000, 6000).reverse());
+    expectEqual(descending, expected.slice(4000, 6000).reverse());
   });
 }

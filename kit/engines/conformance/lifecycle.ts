@@ -2,10 +2,10 @@ import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 
 import { contents, NO_SYNC, put, refused, rejected, SYNC } from './engine-helpers';
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 import { engineTest, newEngineTest } from './engine-test';
 
-export function describeLifecycle<E extends Engine>(subject: EngineSubject<E>): void {
+export function describeLifecycle<E extends Engine>(subject: SuiteSubject<E>): void {
   if (subject.openHandles) describeHandles(subject);
 
   newEngineTest(subject, 'nothing works before open has completed', async (engine) => {
@@ -119,7 +119,7 @@ export function describeLifecycle<E extends Engine>(subject: EngineSubject<E>): 
   });
 }
 
-function describeHandles<E extends Engine>(subject: EngineSubject<E>): void {
+function describeHandles<E extends Engine>(subject: SuiteSubject<E>): void {
   const handles = (engine: E) => subject.openHandles!(engine);
 
   engineTest(subject, 'what is closed is let go of, by itself, by its snapshot or by its engine', async (engine) => {

@@ -2,10 +2,11 @@ import { bytesOf, printBytes } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 
 import { contents, drain, NO_SYNC, put, remove, scan } from './engine-helpers';
-import type { EngineSubject } from './engine-subject';
+import type { SuiteSubject } from './engine-subject';
 import { engineTest } from './engine-test';
+import { expectEqual } from './expect';
 
-export function describeSnapshots<E extends Engine>(subject: EngineSubject<E>): void {
+export function describeSnapshots<E extends Engine>(subject: SuiteSubject<E>): void {
   engineTest(subject, 'a snapshot has what was completed before it and nothing that comes after', async (engine) => {
     const empty = engine.snapshot();
     await engine.write([put('a', '1'), put('b', '1')], NO_SYNC);
@@ -14,16 +15,14 @@ export function describeSnapshots<E extends Engine>(subject: EngineSubject<E>): 
     const second = engine.snapshot();
     await engine.write([remove('a'), remove('c')], NO_SYNC);
 
-    expect([await scan(empty), await scan(first), await scan(second), await contents(engine)]).toEqual([
-      [],
-      ['"a"="1"', '"b"="1"'],
-      ['"a"="2"', '"c"="2"'],
-      [],
-    ]);
+    expectEqual(
+      [await scan(empty), await scan(first), await scan(second), await contents(engine)],
+      [[], ['"a"="1"', '"b"="1"'], ['"a"="2"', '"c"="2"'], []],
+    );
     const values = [empty, first, second].map((snapshot) =>
       Promise.all(['a', 'b', 'c'].map((key) => snapshot.get('default', bytesOf(key)))),
     );
-    expect(await Promise.all(values)).toEqual([
+    expectEqual(await Promise.all(values), [
       [undefined, undefined, undefined],
       [bytesOf('1'), bytesOf('1'), undefined],
       [bytesOf('2'), undefined, bytesOf('2')],
@@ -36,7 +35,7 @@ export function describeSnapshots<E extends Engine>(subject: EngineSubject<E>): 
     before.close();
     after.close();
     await engine.write([put('a', '2')], NO_SYNC);
-    expect(await scan(kept)).toEqual(['"a"="1"']);
+    expectEqual(await scan(kept), ['"a"="1"']);
   });
 
   engineTest(subject, 'an open iterator does not see later writes, ahead of it or behind it', async (engine) => {
@@ -54,10 +53,16 @@ export function describeSnapshots<E extends Engine>(subject: EngineSubject<E>): 
       [...names.map((name) => put(name, 'new')), put('0500 between', 'new'), remove('0700'), put('9', 'new')],
       NO_SYNC,
     );
-    expect(printBytes(first!.value)).toBe('"old"');
-    expect(await drain(iterator)).toEqual(names.slice(1).map((name) => `"${name}"="old"`));
+    expectEqual(printBytes(first!.value), '"old"');
+    expectEqual(
+      await drain(iterator),
+      names.slice(1).map((name) => `"${name}"="old"`),
+    );
     // An iterator that is opened only now belongs to the same snapshot.
-    expect(await scan(snapshot)).toEqual(names.map((name) => `"${name}"="old"`));
+    expectEqual(
+      await scan(snapshot),
+      names.map((name) => `"${name}"="old"`),
+    );
   });
 
   engineTest(subject, 'the iterators of one snapshot move independently', async (engine) => {
@@ -65,7 +70,7 @@ export function describeSnapshots<E extends Engine>(subject: EngineSubject<E>): 
     const snapshot = engine.snapshot();
     const [left, right] = [snapshot.iterator('default'), snapshot.iterator('default', { start: bytesOf('b') })];
     await left.next();
-    expect(await drain(right)).toEqual(['"b"="2"', '"c"="3"']);
-    expect(await drain(left)).toEqual(['"b"="2"', '"c"="3"']);
+    expectEqual(await drain(right), ['"b"="2"', '"c"="3"']);
+    expectEqual(await drain(left), ['"b"="2"', '"c"="3"']);
   });
 }
