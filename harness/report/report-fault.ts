@@ -1,4 +1,4 @@
-import { type Fault, definitionOf } from '#harness/simulation/faults/kinds';
+import { type Fault, descriptionOf } from '#harness/simulation/faults/kinds';
 import type { ReportFault } from '#harness/report/report-data';
 import { actorName } from '#harness/simulation/address';
 
@@ -9,7 +9,7 @@ const MICROSECONDS_PER_MILLISECOND = 1000;
  * @param names maps actor names in the trace to display names, for the actors that the report renames
  */
 export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = new Map()): ReportFault {
-  const definition = definitionOf(fault.kind);
+  const definition = descriptionOf(fault.kind);
   const { fromMs, toMs } = definition.time(fault);
   return {
     label: definition.describe(fault).replace(/\bstore \d+/g, (actor) => names.get(actor) ?? actor),
@@ -18,7 +18,7 @@ export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = n
       .addresses(fault)
       .map(actorName)
       .map((actor) => names.get(actor) ?? actor),
-    fromMicros: fromMs * MICROSECONDS_PER_MILLISECOND,
-    toMicros: toMs === Infinity ? null : toMs * MICROSECONDS_PER_MILLISECOND,
+    fromMicros: Math.round(fromMs * MICROSECONDS_PER_MILLISECOND),
+    toMicros: toMs === Infinity ? null : Math.round(toMs * MICROSECONDS_PER_MILLISECOND),
   };
 }

@@ -7,6 +7,8 @@ const COUNTED: ReadonlySet<string> = new Set<EventKind>(['invoke', 'return', 'cr
 /** The number of trace events per client call: the call and its answer. */
 const EXCHANGE_LENGTH = 2;
 
+const CRASHES: ReadonlySet<string> = new Set(['crash', 'power failure', 'process exit']);
+
 /**
  * Measures the size of a run as the number of events that a person has to read. It counts faults, client calls and
  * answers, crashes, and changes of a store's public status. It does not count ticks, disk completions, messages that
@@ -19,7 +21,7 @@ export function countEvents(run: Pick<RunResult, 'faults' | 'scriptedFaults' | '
   );
   const repeated = counted.filter((event, i) => isRepeated(event, counted[i - EXCHANGE_LENGTH]));
   // A planned crash appears both as a fault and as a trace event, and must count only once.
-  const planned = [...run.scriptedFaults, ...run.faults].filter(({ kind }) => kind !== 'crash');
+  const planned = [...run.scriptedFaults, ...run.faults].filter(({ kind }) => !CRASHES.has(kind));
   return counted.length - repeated.length + planned.length;
 }
 

@@ -1,9 +1,15 @@
 /** The interface between the storage engine of lab7a and its disk. */
 import type { EngineBackend } from '#kit/engines/engine-backend';
+import { TypeKVError } from '#kit/errors';
 
 /**
  * One directory of files. There are no handles: each call names its file. Concurrent calls take effect in any order.
  * Every call can fail with `DiskError`. A write that failed may have written a part of its bytes.
+ *
+ * A name has 1 to 255 ASCII letters, digits, `_`, `.` and `-`, and does not begin with `.` or `-`. Offsets, lengths and
+ * sizes are whole numbers from 0 on. Other arguments fail with `InvalidArgument`, on simulated and on real files.
+ *
+ * At a crash, each call in flight takes effect or not. A write may stop at the boundary of a sector.
  *
  * When the power fails:
  *
@@ -14,7 +20,7 @@ import type { EngineBackend } from '#kit/engines/engine-backend';
  * - Each `create`, `rename` and `remove` since the last `syncDirectory` has happened or not, independently of the
  *   others.
  *
- * When only the process ends, nothing is lost, and nothing becomes durable.
+ * When only the process ends, no completed call is lost, and nothing becomes durable.
  */
 export interface Files {
   /** The files, sorted by name. */
@@ -42,6 +48,25 @@ export interface FileInfo {
 
 /** The unit that a disk writes atomically. Sectors begin at multiples of this offset. */
 export const SECTOR_BYTES = 512;
+
+export function isFileName(name: unknown): boolean {
+  return typeof name === 'string' && /^\w[\w.-]{0,254}$/.test(name);
+}
+
+/** Each implementation of `Files` checks its names with this function. */
+export function checkFileName(name: unknown): void {
+  if (isFileName(name)) return;
+  const found = typeof name === 'string' ? JSON.stringify(name) : `a value of type ${typeof name}`;
+  const rule = 'use 1 to 255 letters, digits, "_", "." and "-", and do not begin with "." or "-"';
+  throw new TypeKVError('InvalidArgument', `${found} is not the name of a file: ${rule}`);
+}
+
+/** Each implementation of `Files` checks its offsets, lengths and sizes with this function. */
+export function checkFileNumbers(numbers: Readonly<Record<string, number>>): void {
+  for (const [what, value] of Object.entries(numbers))
+    if (!Number.isSafeInteger(value) || value < 0)
+      throw new TypeKVError('InvalidArgument', `the ${what} must be a whole number from 0 on, not ${value}`);
+}
 
 export interface EngineOptions {
   /** About how many bytes of values the engine may keep in memory. */

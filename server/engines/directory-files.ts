@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import type { FileInfo, Files } from '#kit/design/files';
+import { type FileInfo, type Files, checkFileName, checkFileNumbers, isFileName } from '#kit/design/files';
 import { TypeKVError } from '#kit/errors';
 import { removeFile, replaceFile, syncFolderInBackground } from '#server/system/files';
 
@@ -18,8 +18,6 @@ const BLOCKING_BYTES_MAX = 64 * 1024;
  * after this time without a turn of the event loop, a call goes through the thread pool.
  */
 const BLOCKING_MS_MAX = 4;
-
-const NAME = /^\w[\w.-]*$/;
 
 /** `Files` on a directory that exists. The caller makes sure that nobody else uses the directory. */
 export class DirectoryFiles implements Files {
@@ -41,7 +39,7 @@ export class DirectoryFiles implements Files {
   list(): Promise<readonly FileInfo[]> {
     return this.call('list', [], () => {
       // File managers leave files such as `.DS_Store`.
-      const names = fs.readdirSync(this.directory).filter((name) => NAME.test(name));
+      const names = fs.readdirSync(this.directory).filter(isFileName);
       return names.sort().map((name) => ({ name, size: fs.statSync(this.path(name)).size }));
     });
   }
@@ -52,7 +50,7 @@ export class DirectoryFiles implements Files {
 
   read(name: string, offset: number, length: number): Promise<Uint8Array> {
     return this.call('read', [name], () => {
-      checkNumbers({ offset, length });
+      checkFileNumbers({ offset, length });
       return this.open.use(name, (descriptor) =>
         this.mayBlock(length) ? readNow(descriptor, offset, length) : readInBackground(descriptor, offset, length),
       );
@@ -61,7 +59,7 @@ export class DirectoryFiles implements Files {
 
   write(name: string, offset: number, bytes: Uint8Array): Promise<void> {
     return this.call('write', [name], () => {
-      checkNumbers({ offset });
+      checkFileNumbers({ offset });
       return this.open.use(name, (descriptor) =>
         (this.mayBlock(bytes.length) ? writeNow : writeInBackground)(descriptor, offset, bytes),
       );
@@ -70,7 +68,7 @@ export class DirectoryFiles implements Files {
 
   truncate(name: string, size: number): Promise<void> {
     return this.call('truncate', [name], () => {
-      checkNumbers({ size });
+      checkFileNumbers({ size });
       return this.open.use(name, (descriptor) => promisify(fs.ftruncate)(descriptor, size));
     });
   }
@@ -121,7 +119,7 @@ export class DirectoryFiles implements Files {
   private async call<Result>(verb: string, names: string[], act: () => Result | Promise<Result>): Promise<Result> {
     let call: Result | Promise<Result> | undefined;
     try {
-      for (const name of names) checkName(name);
+      for (const name of names) checkFileName(name);
       if (this.isClosed) throw new Error('the engine is closed');
       call = act();
       if (call instanceof Promise) this.calls.add(call);
@@ -145,17 +143,6 @@ export class DirectoryFiles implements Files {
   private path(name: string): string {
     return join(this.directory, name);
   }
-}
-
-function checkName(name: string): void {
-  if (!NAME.test(name)) throw new TypeKVError('InvalidArgument', `${JSON.stringify(name)} is not the name of a file`);
-}
-
-/** Node takes an offset of -1 for the current position, and a negative size for 0. */
-function checkNumbers(numbers: Readonly<Record<string, number>>): void {
-  for (const [what, value] of Object.entries(numbers))
-    if (!Number.isSafeInteger(value) || value < 0)
-      throw new TypeKVError('InvalidArgument', `the ${what} must be a whole number from 0 on, not ${value}`);
 }
 
 function readNow(descriptor: number, offset: number, length: number): Uint8Array {

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { NotText, decodeText } from '#kit/decode-text';
 import type { Decision } from '#harness/simulation/decisions/decision';
 import type { RunVariation } from '#harness/scenario/context';
-import { definitionOf, type Fault, type FaultKind, KINDS } from '#harness/simulation/faults/kinds';
+import { type Fault, descriptionOf, isFaultKind } from '#harness/simulation/faults/kinds';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { currentVariation } from '#releases/renamed';
 import { UsageError } from '#grader/usage-error';
@@ -73,13 +73,13 @@ const FIELDS: Readonly<Record<keyof RunVariation, (value: unknown) => boolean>> 
  * Whether a value is a fault of a known kind with valid fields: counts, times, amounts, and the actors of its links.
  */
 function isFault(fault: unknown): boolean {
-  if (!isRecord(fault) || !KINDS.some((kind) => kind === fault.kind)) return false;
-  const { time } = definitionOf(fault.kind as FaultKind);
+  if (!isRecord(fault) || !isFaultKind(fault.kind)) return false;
+  const { time } = descriptionOf(fault.kind);
   const values = Object.entries(fault).filter(([key]) => key !== 'kind');
   if (!values.every(([, value]) => isValue(value))) return false;
   const { fromMs, toMs } = time(fault as unknown as Fault);
   // `toMs` may be Infinity, because a clock fault has no end. If a time field is missing, the comparison fails.
-  return isCount(fromMs) && toMs >= fromMs;
+  return fromMs >= 0 && toMs >= fromMs;
 }
 
 function isValue(value: unknown): boolean {

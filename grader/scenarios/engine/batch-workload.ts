@@ -2,22 +2,20 @@ import { bytesOf, compareBytes, textOf } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { Draws } from '#grader/scenarios/draws';
-import { check, checkBytes } from '#harness/scenario/check';
+import { check, checkBytes, printValue } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { mix } from '#harness/simulation/choices/mix';
 
 import type { EngineStore } from './engine-store';
+import { type Batch, explainValue, isSameValue } from './explain-state';
 
 const BATCH = purpose('engine test: batch');
 const KEYS = 24;
 
-interface Batch {
-  readonly id: number;
-  /** The keys of its writer after it, by `cf/key`. */
-  readonly state: ReadonlyMap<string, Uint8Array>;
-  /** For each writer, the position of its last completed batch when this one began. */
-  readonly after: readonly number[];
+interface Expected {
+  readonly position: number;
+  readonly reason: string;
 }
 
 /** Bytes that cannot be compressed. */
@@ -30,8 +28,9 @@ export function noise(seed: number, length: number): Uint8Array {
 /** Concurrent writers with keys of their own. Each batch also puts its id, so a reader knows which state to expect. */
 export class BatchWorkload {
   completed: number[];
-  durable: number[];
-  private readonly issued: number[];
+  /** For each writer, the position of the last batch that must survive a crash, and the reason. */
+  private durable: Expected[];
+  private issued = 0;
   private readonly batches: Batch[][];
 
   /** @param isUniform whether all batches have one size, so that a new record can end where an old one begins */
@@ -42,22 +41,25 @@ export class BatchWorkload {
     private readonly isUniform: boolean,
   ) {
     const none = (): number[] => Array<number>(writers).fill(0);
-    [this.completed, this.durable, this.issued] = [none(), none(), none()];
-    this.batches = none().map(() => [{ id: 0, state: new Map(), after: none() }]);
+    this.completed = none();
+    this.durable = none().map((position) => ({ position, reason: '' }));
+    this.batches = none().map(() => [{ id: 0, state: new Map(), after: none(), outcome: 'was not acknowledged' }]);
   }
 
   /** Each writer writes `count` batches. It stops at its first error, which it passes to `refused`. */
   async write(count: number, refused?: (error: unknown) => void): Promise<void> {
     const { node } = this.store;
     const engine = node.service;
+    // The ids do not depend on the moment of a crash, so a batch keeps its id if shrinking removes the crash.
+    const first = this.issued + 1;
+    this.issued += count;
     const run = async (writer: number): Promise<void> => {
-      for (let i = 0; i < count && node.service === engine; i++) await this.writeOne(writer);
+      for (let i = 0; i < count && node.service === engine; i++) await this.writeOne(writer, first + i);
     };
     await Promise.all(this.batches.map((_, writer) => run(writer).catch(refused)));
   }
 
-  private async writeOne(writer: number): Promise<void> {
-    const id = ++this.issued[writer]!;
+  private async writeOne(writer: number, id: number): Promise<void> {
     if (!this.context.shouldRun(writer + 1, id)) return;
     const draws = new Draws(this.context, BATCH, id * 4 + writer);
     const batch = this.drawBatch(draws, writer, id);
@@ -66,7 +68,8 @@ export class BatchWorkload {
       if (change.type === 'put') state.set(`${change.cf}/${textOf(change.key)}`, change.value.slice());
       else state.delete(`${change.cf}/${textOf(change.key)}`);
     const after = [...this.completed];
-    const position = this.batches[writer]!.push({ id, state, after }) - 1;
+    const issued: Batch = { id, state, after, outcome: 'was not acknowledged' };
+    const position = this.batches[writer]!.push(issued) - 1;
     const sync = draws.oneIn(3);
     const { simulation } = this.context;
     const actor = `client ${writer + 1}`;
@@ -79,7 +82,20 @@ export class BatchWorkload {
     if (this.store.node.service !== engine) return;
     simulation.record(actor, 'return', { operation: id, outcome: 'answered', result: 'ok' });
     this.completed[writer] = position;
-    if (sync) this.durable = this.durable.map((known, i) => Math.max(known, i === writer ? position : after[i]!));
+    issued.outcome = sync ? 'was acknowledged with sync' : 'was acknowledged without sync';
+    if (!sync) return;
+    this.expectDurable(
+      after.with(writer, 0),
+      `It was acknowledged before batch ${id} of ${actor}, which was acknowledged with sync`,
+    );
+    this.expectDurable(after.with(writer, position), 'It was acknowledged with sync');
+  }
+
+  /** From now on, the batches up to these positions must survive. */
+  expectDurable(positions: readonly number[], reason: string): void {
+    this.durable = this.durable.map((known, i) =>
+      positions[i]! > known.position ? { position: positions[i]!, reason } : known,
+    );
   }
 
   private drawBatch(draws: Draws, writer: number, id: number): WriteOperation[] {
@@ -97,34 +113,57 @@ export class BatchWorkload {
   /** Checks the engine after a start. What it shows now must survive the next crash, because a store acts on it. */
   async checkRecovered(): Promise<void> {
     const snapshot = this.store.engine.snapshot();
-    const found = await this.checkPrefix(snapshot, this.durable);
+    const found = await this.checkContent(snapshot, this.durable);
     snapshot.close();
     found.forEach((position, writer) => (this.batches[writer]!.length = position + 1));
-    [this.completed, this.durable] = [[...found], found];
+    this.completed = found;
+    this.expectDurable(found, 'The engine showed it after an earlier open');
   }
 
   /** The snapshot must have a prefix of the batches that includes `least`. Returns the prefix. */
-  async checkPrefix(snapshot: EngineSnapshot, least: readonly number[]): Promise<number[]> {
+  checkPrefix(snapshot: EngineSnapshot, least: readonly number[]): Promise<number[]> {
+    const reason = 'It was acknowledged before the snapshot was taken';
+    return this.checkContent(
+      snapshot,
+      least.map((position) => ({ position, reason })),
+    );
+  }
+
+  private async checkContent(snapshot: EngineSnapshot, least: readonly Expected[]): Promise<number[]> {
     const found = await readAll(snapshot);
     const positions = this.batches.map((batches, writer) => {
       const client = `client ${writer + 1}`;
       const id = Number(textOf(found.get(`raft/${client} last`) ?? bytesOf('0')));
       const position = batches.findIndex((batch) => batch.id === id);
       check(position >= 0, 'atomicity', () => `Batch ${id} of ${client} was lost in an earlier crash, and is back.`);
-      const { id: wanted } = batches[least[writer]!]!;
-      const message = (): string => `Batch ${wanted} of ${client} is lost. Its last batch in the engine is ${id}.`;
-      check(position >= least[writer]!, 'durability', message);
+      const { position: wanted, reason } = least[writer]!;
+      const has = id === 0 ? `no batch of ${client}` : `the batches of ${client} only up to batch ${id}`;
+      const message = (): string =>
+        `Batch ${batches[wanted]!.id} of ${client} is lost. ${reason}, so the engine must have it.\nThe engine has ${has}.`;
+      check(position >= wanted, 'durability', message);
       return position;
     });
     const last = positions.map((position, writer) => this.batches[writer]![position]!);
     last.forEach(({ id, after }, writer) => {
-      const isPrefix = after.every((position, other) => position <= positions[other]!);
-      check(isPrefix, 'atomicity', () => `Batch ${id} of client ${writer + 1} is there, but an earlier batch is not.`);
+      const other = after.findIndex((position, i) => position > positions[i]!);
+      check(other < 0, 'atomicity', () => {
+        const lost = `Batch ${this.batches[other]![after[other]!]!.id} of client ${other + 1} is lost`;
+        return (
+          `${lost}, but batch ${id} of client ${writer + 1} is there, which began after the lost one ` +
+          `was acknowledged. The survivors must be a prefix.`
+        );
+      });
     });
     const expected = new Map(last.flatMap(({ state }) => [...state]));
-    const when = `After the clients' batches ${last.map(({ id }) => id).join(', ')}`;
-    for (const name of new Set([...expected.keys(), ...found.keys()]))
-      checkBytes(found.get(name), expected.get(name), 'atomicity', `${when}, a scan of ${name}`);
+    for (const key of new Set([...expected.keys(), ...found.keys()]))
+      check(isSameValue(found.get(key), expected.get(key)), 'atomicity', () => {
+        const writer = this.batches.findIndex((_, i) => key.includes(`/client ${i + 1} `));
+        if (writer < 0) return `The engine has the key ${JSON.stringify(key)}, which no batch has written.`;
+        const wrong = { key, found: found.get(key) };
+        const why = explainValue(`client ${writer + 1}`, this.batches[writer]!, positions[writer]!, wrong);
+        return `${why}\nA scan of "${key}": expected ${printValue(expected.get(key))}, found ${printValue(wrong.found)}.`;
+      });
+    const when = `After batch ${last[0]!.id} of client 1`;
     for (let number = positions[0]! % 5; number < KEYS; number += 5) {
       const [cf, key] = [COLUMN_FAMILIES[number % 4]!, `client 1 key ${10 + number}`];
       const value = await snapshot.get(cf, bytesOf(key));

@@ -2,13 +2,14 @@ import type { CreateEngine } from '#kit/design/files';
 import type { Engine } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import { Draws } from '#grader/scenarios/draws';
-import { BESIDE_OPERATIONS, type ScenarioContext } from '#harness/scenario/context';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { violation } from '#harness/scenario/verdict';
 import { purpose } from '#harness/simulation/choices/choices';
 import { DiskTiming } from '#harness/simulation/disk/disk-timing';
+import { AFTER_STAGE, type FileEffect } from '#harness/simulation/faults/kinds/files';
 import { SimulatedDirectory } from '#harness/simulation/files/directory';
-import { simulatedFiles } from '#harness/simulation/files/simulated-files';
-import type { SimulatedNode } from '#harness/simulation/simulated-node';
+import { SimulatedFiles } from '#harness/simulation/files/simulated-files';
+import type { SimulatedNode, Unsynced } from '#harness/simulation/simulated-node';
 
 const FATE = purpose('files: what a power failure leaves');
 
@@ -26,9 +27,12 @@ export class EngineStore {
   readonly directory = new SimulatedDirectory();
   readonly node: SimulatedNode<Engine>;
   readsFail = false;
-  private fault: { readonly atCall: number; readonly act: () => boolean } | undefined;
-  private wentDown = (): void => undefined;
-  private crashes = 0;
+  private files: SimulatedFiles | undefined;
+  /** The fault that waits for a call. */
+  private armed: { readonly atCall: number; readonly fault: FileEffect } | undefined;
+  private stage = 0;
+  private hasStruck = false;
+  private readonly waitingForCrash: (() => void)[] = [];
 
   constructor(
     private readonly context: ScenarioContext,
@@ -37,12 +41,15 @@ export class EngineStore {
     const { simulation } = context;
     const { directory } = this;
     const timing = new DiskTiming(simulation.choices, 1, () => 1);
-    const fails = (call: string): boolean =>
-      directory.counters.calls === this.fault?.atCall ? this.fault.act() : this.readsFail && call === 'read';
+    const fails = (call: string): boolean => {
+      if (directory.counters.calls !== this.armed?.atCall) return this.readsFail && call === 'read';
+      this.strike(this.armed.fault);
+      return true;
+    };
     this.node = context.store(async ({ isAlive }, code) => {
-      const files = simulatedFiles({ simulation, actor: this.node.actor, directory, timing, isAlive, fails });
+      this.files = new SimulatedFiles({ simulation, actor: this.node.actor, directory, timing, isAlive, fails });
       const { createEngine } = code.load<{ createEngine: CreateEngine }>('#labs/lab7a/engine');
-      const engine = new CheckedEngine(createEngine(files, { memoryBytes }));
+      const engine = new CheckedEngine(createEngine(this.files.facade(), { memoryBytes }));
       try {
         await engine.open();
       } catch (error) {
@@ -51,32 +58,74 @@ export class EngineStore {
       }
       return engine;
     });
+    this.node.onCrash((unsynced) => this.afterCrash(unsynced));
   }
 
   get engine(): Engine {
     return this.node.service!;
   }
 
-  /** Plans a fault for the `calls`-th call from now. Shrinking can remove it by its `number`. */
-  plan(number: number, kind: 'power failure' | 'process exit' | 'failing call', calls: number): void {
-    if (!this.context.shouldRun(1, BESIDE_OPERATIONS + number)) return;
-    const act = (): boolean => {
-      this.context.cover(kind);
-      if (kind !== 'failing call') this.crash(kind === 'process exit');
-      return true;
-    };
-    this.fault = { atCall: this.directory.counters.calls + calls, act };
+  /**
+   * Runs `work` as a stage with at most one fault, until it is done or the store crashes. If the work makes too few
+   * calls for a crash, the crash follows it. Returns whether the fault has happened.
+   * @param stage is unique in the run. By this number, a shrunk run keeps the fault or leaves it out
+   */
+  async during(stage: number, drawn: FileEffect | undefined, work: () => Promise<unknown>): Promise<boolean> {
+    const fault = this.context.fileFault(stage, drawn);
+    [this.stage, this.hasStruck] = [stage, false];
+    if (fault !== undefined && 'call' in fault)
+      this.armed = { atCall: this.directory.counters.calls + fault.call, fault };
+    else if (fault !== undefined) this.strike(fault);
+    await this.untilCrash(work);
+    this.armed = undefined;
+    this.directory.capacity = Infinity;
+    const isCrash = fault?.kind === 'power failure' || fault?.kind === 'process exit';
+    if (isCrash && this.node.isUp) this.strike({ kind: fault.kind, call: AFTER_STAGE });
+    return this.hasStruck;
   }
 
-  crash(keepsPower = false): void {
-    this.fault = undefined;
+  private strike(planned: FileEffect): void {
+    const fault = planned.kind === 'flipped bit' ? this.flip(planned) : planned;
+    if (fault === undefined) return;
+    [this.armed, this.hasStruck] = [undefined, true];
+    this.context.cover(fault.kind);
+    this.context.recordFileFault({ ...fault, stage: this.stage, store: this.node.id }, 'random');
+    if (fault.kind === 'full disk') this.directory.capacity = this.directory.bytesUsed + fault.freeBytes;
+    else if (fault.kind === 'power failure') this.node.crash();
+    else if (fault.kind === 'process exit') this.node.crash('cached');
+  }
+
+  /** A position beyond the files wraps around. Returns the fault with its true position, unless all files are empty. */
+  private flip(fault: Extract<FileEffect, { kind: 'flipped bit' }>): FileEffect | undefined {
+    const files = this.directory.list().filter(({ size }) => size > 0);
+    if (files.length === 0) return undefined;
+    const file = fault.file % files.length;
+    const { name, size } = files[file]!;
+    const byte = fault.byte % size;
+    const { visible, durable } = this.directory.file(name);
+    for (const { bytes } of [visible, durable]) bytes[byte]! ^= 1 << fault.bit;
+    this.note(`a bit flips in byte ${byte} of ${JSON.stringify(name)}`);
+    return { ...fault, file, byte };
+  }
+
+  /** A power failure that belongs to the script of the test. */
+  crash(): void {
     if (!this.node.isUp) return;
-    const { simulation } = this.context;
-    const draws = new Draws(this.context, FATE, ++this.crashes);
-    if (keepsPower) this.note('only the process ends: the files lose nothing');
-    this.node.crash();
-    if (!keepsPower) this.directory.losePower(simulation, this.node.actor, (bound) => draws.below(bound));
-    this.wentDown();
+    const { stage, node } = this;
+    this.context.recordFileFault({ kind: 'power failure', call: AFTER_STAGE, stage, store: node.id }, 'scripted');
+    node.crash();
+  }
+
+  private afterCrash(unsynced: Unsynced | undefined): void {
+    const draws = new Draws(this.context, FATE, this.stage);
+    // The user of the debugger chooses `lost` or `kept`.
+    const below = (bound: number): number => {
+      if (unsynced === 'lost') return 0;
+      return unsynced === 'kept' ? bound - 1 : draws.below(bound);
+    };
+    this.files?.interrupt(below);
+    if (unsynced !== 'cached') this.directory.losePower(this.context.simulation, this.node.actor, below);
+    for (const resolve of this.waitingForCrash.splice(0)) resolve();
   }
 
   note(what: string): void {
@@ -96,7 +145,7 @@ export class EngineStore {
 
   /** Returns false if the store has crashed before `work` was done. */
   async untilCrash(work: () => Promise<unknown>): Promise<boolean> {
-    await Promise.race([new Promise<void>((resolve) => (this.wentDown = resolve)), work()]);
+    await Promise.race([new Promise<void>((resolve) => this.waitingForCrash.push(resolve)), work()]);
     return this.node.isUp;
   }
 }

@@ -1,6 +1,7 @@
 /** The calls of `Files` in a run, and what each power failure has left of the files. */
 import { dataOf, isSimulation } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
+import { describeFileCall } from '#harness/trace/print-file-call';
 import { type EventData, type NoteData, SectorFate } from '#harness/trace/vocabulary';
 import { quantity } from '#kit/quantity';
 
@@ -80,14 +81,6 @@ export function sectorRuns({ sectors }: CrashedFile): { fate: Fate; first: numbe
     first: index,
     count: run.length,
   }));
-}
-
-/** `write "log-3", 40 bytes at 512`. */
-export function describeFileCall({ call, name, to, offset, length = 0 }: FileCall): string {
-  const named = name === undefined ? `${call ?? 'a call of files'}` : `${call} ${JSON.stringify(name)}`;
-  if (call === 'rename') return `${named} to ${JSON.stringify(to)}`;
-  if (call === 'truncate') return `${named} to ${quantity(length, 'byte')}`;
-  return offset === undefined ? named : `${named}, ${quantity(length, 'byte')} at ${offset}`;
 }
 
 /** `rename "a" to "b": undone`. */

@@ -3,11 +3,11 @@ import {
   FATES,
   type PowerFailure,
   describeCrashedName,
-  describeFileCall,
   fateOfName,
   nameOfFile,
   sectorRuns,
 } from '#harness/report/model/files';
+import { describeFileCall } from '#harness/trace/print-file-call';
 import { SECTOR_BYTES } from '#kit/design/files';
 
 /** The number of power failures that the text shows. The page shows more. */

@@ -29,6 +29,12 @@ export interface FaultEnvironment {
   activeOf<Fault extends FaultData>(kind: Fault['kind']): readonly Fault[];
 }
 
+/** What reports and replay files need to know about a kind of fault. */
+export type FaultDescription<Fault extends FaultData> = Pick<
+  FaultDefinition<Fault>,
+  'kind' | 'name' | 'describe' | 'time' | 'addresses'
+>;
+
 /**
  * The complete definition of one kind of fault. All definitions are listed in `kinds.ts`. The code that draws, runs and
  * reports faults uses only that list, and has no special cases for any kind.

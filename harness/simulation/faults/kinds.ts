@@ -1,10 +1,11 @@
-import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
+import type { FaultDefinition, FaultDescription } from '#harness/simulation/faults/fault-definition';
 import { asymmetricPartition } from '#harness/simulation/faults/kinds/asymmetric-partition';
 import { clock } from '#harness/simulation/faults/kinds/clock';
 import { crash } from '#harness/simulation/faults/kinds/crash';
 import { delay } from '#harness/simulation/faults/kinds/delay';
 import { diskError } from '#harness/simulation/faults/kinds/disk-error';
 import { duplication } from '#harness/simulation/faults/kinds/duplication';
+import { FILE_FAULTS, type FileFault } from '#harness/simulation/faults/kinds/files';
 import { loss } from '#harness/simulation/faults/kinds/loss';
 import { partition } from '#harness/simulation/faults/kinds/partition';
 import { pause } from '#harness/simulation/faults/kinds/pause';
@@ -21,8 +22,8 @@ import { lateRetry } from '#harness/simulation/faults/tactics/late-retry';
 import { powerCut } from '#harness/simulation/faults/tactics/power-cut';
 
 /**
- * All kinds of faults. The random choices for a kind depend on its position in this list. So add new kinds at the end,
- * or existing seeds will draw different faults.
+ * All kinds of faults, except those of files. The random choices for a kind depend on its position in this list. So add
+ * new kinds at the end, or existing seeds will draw different faults.
  */
 const DEFINITIONS = [
   crash,
@@ -50,7 +51,7 @@ const DEFINITIONS = [
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;
 
 /** One fault of a run, as data. A correct solution must tolerate every kind of fault. */
-export type Fault = FaultOf<(typeof DEFINITIONS)[number]>;
+export type Fault = FaultOf<(typeof DEFINITIONS)[number]> | FileFault;
 
 export type FaultKind = Fault['kind'];
 
@@ -60,7 +61,7 @@ export type FaultKind = Fault['kind'];
  */
 export type FaultPlan = readonly Fault[];
 
-/** The names of all kinds of faults, in the order of `DEFINITIONS`. */
+/** The names of the kinds that `drawFaults` draws, in the order of `DEFINITIONS`. */
 export const KINDS: readonly FaultKind[] = DEFINITIONS.map(({ kind }) => kind);
 
 const BY_KIND = new Map<string, FaultDefinition<Fault>>(
@@ -71,7 +72,16 @@ export function definitionOf(kind: FaultKind): FaultDefinition<Fault> {
   return BY_KIND.get(kind)!;
 }
 
+/** Also knows the faults of files, which a scenario starts itself. */
+export function descriptionOf(kind: FaultKind): FaultDescription<Fault> {
+  return BY_KIND.get(kind) ?? (FILE_FAULTS.find((other) => other.kind === kind) as FaultDescription<Fault>);
+}
+
+export function isFaultKind(kind: unknown): kind is FaultKind {
+  return [...DEFINITIONS, ...FILE_FAULTS].some((other) => other.kind === kind);
+}
+
 /** Whether faults of this kind react to observations. They do nothing in a scenario that reports none. */
 export function isTactic(kind: FaultKind): boolean {
-  return definitionOf(kind).tacticsMax !== undefined;
+  return BY_KIND.get(kind)?.tacticsMax !== undefined;
 }

@@ -4,6 +4,9 @@ import type { Simulation } from '#harness/simulation/simulation';
 
 import { Inode, sectorOf } from './inode';
 
+/** The largest file. As on a real file system, a call beyond the limit fails with `DiskError`. */
+const FILE_BYTES_MAX = 2 ** 28;
+
 interface NameChange {
   readonly call: 'create' | 'rename' | 'remove';
   readonly file: Inode;
@@ -35,7 +38,19 @@ export class SimulatedDirectory {
     return file;
   }
 
+  read(name: string, offset: number, length: number): Uint8Array {
+    const bytes = this.file(name).visible.bytes.slice(offset, offset + length);
+    this.counters.bytesRead += bytes.length;
+    return bytes;
+  }
+
+  truncate(name: string, size: number): void {
+    checkSize(size);
+    this.file(name).change({ offset: size });
+  }
+
   write(name: string, offset: number, bytes: Uint8Array): void {
+    checkSize(offset + bytes.length);
     const file = this.file(name);
     const free = this.capacity === Infinity ? Infinity : Math.max(0, this.capacity - this.bytesUsed);
     const stored = bytes.subarray(0, Math.max(0, free + file.visible.size - offset));
@@ -61,10 +76,13 @@ export class SimulatedDirectory {
     };
   }
 
-  /** Decides what survives a power failure, and describes it in notes of `actor`. */
+  /**
+   * Decides what survives a power failure, and describes it in notes of `actor`.
+   * @param below draws an integer. With the smallest ones nothing unsynced survives, and with the largest ones all does
+   */
   losePower(simulation: Simulation, actor: string, below: (bound: number) => number): void {
     for (const change of this.pending.splice(0)) {
-      const survived = below(2) === 0;
+      const survived = below(2) === 1;
       if (survived) applyName(this.durable, change);
       simulation.note(actor, 'crashed name', () => ({ call: change.call, name: change.name, to: change.to, survived }));
     }
@@ -83,6 +101,10 @@ export class SimulatedDirectory {
     if (below(4) === 0) return Uint8Array.from({ length: SECTOR_BYTES }, () => below(256));
     return sectorOf(this.removed[below(this.removed.length + 1)] ?? new Uint8Array(0), offset);
   }
+}
+
+function checkSize(size: number): void {
+  if (size > FILE_BYTES_MAX) throw new TypeKVError('DiskError', `a simulated file has at most ${FILE_BYTES_MAX} bytes`);
 }
 
 function nameOf(names: ReadonlyMap<string, Inode>, file: Inode): string | undefined {

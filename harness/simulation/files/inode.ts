@@ -67,7 +67,7 @@ export class Inode {
     for (const change of pending) sizes.push(sizeAfter(sizes.at(-1)!, change));
     const sizeMoment = moment();
     const boundary = Math.ceil((sizes[sizeMoment]! + 1) / SECTOR_BYTES) * SECTOR_BYTES;
-    const isTorn = boundary < (sizes[sizeMoment + 1] ?? 0) && below(2) === 0;
+    const isTorn = boundary < (sizes[sizeMoment + 1] ?? 0) && below(2) === 1;
     const result = new Uint8Array(isTorn ? boundary : sizes[sizeMoment]!);
     const moments = Array.from({ length: Math.ceil(result.length / SECTOR_BYTES) }, moment);
     const fates = Array<string>(Math.ceil(Math.max(result.length, visible.size) / SECTOR_BYTES));

@@ -1,0 +1,78 @@
+import { gradedTest } from '#grader/catalogue/define-test';
+import { BatchWorkload } from '#grader/scenarios/engine/batch-workload';
+import { EngineStore } from '#grader/scenarios/engine/engine-store';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { FileEffect } from '#harness/simulation/faults/kinds/files';
+
+import { ABOUT, begin, drawsOf, recover } from './rounds';
+
+const KINDS = ['power failure', 'process exit'] as const;
+const CRASHES = { ...ABOUT, docsAnchor: 'crashes', faults: KINDS, coveragePoints: KINDS };
+
+/** A crash in one of the first `callsMax` calls of a stage, often in one of the very first. */
+function drawCrash(context: ScenarioContext, stage: number, callsMax: number, oneIn = 1): FileEffect | undefined {
+  const draws = drawsOf(context, stage);
+  if (!draws.oneIn(oneIn)) return undefined;
+  const kind = draws.oneIn(4) ? 'process exit' : 'power failure';
+  return { kind, call: draws.between(1, draws.oneIn(3) ? 5 : callsMax) };
+}
+
+async function crashOften(context: ScenarioContext, isUniform: boolean): Promise<void> {
+  const [store, workload] = begin(context, isUniform);
+  for (let stage = 0; stage < 3 * 17; stage += 3) {
+    for (const attempt of [stage, stage + 1])
+      if (!store.node.isUp)
+        await store.during(attempt, drawCrash(context, attempt, 20, 4), () => recover(store, workload));
+    await recover(store, workload);
+    await store.during(stage + 2, drawCrash(context, stage + 2, 80), () => workload.write(40));
+  }
+  await recover(store, workload);
+}
+
+export const powerFailures = gradedTest('lab7a', 'power-failures', {
+  ...CRASHES,
+  title: 'After each crash, also during recovery, the engine has a prefix of its batches with all synced ones',
+  points: 20,
+  seeds: 50,
+  run: (context) => crashOften(context, false),
+});
+
+export const equalBatches = gradedTest('lab7a', 'equal-batches', {
+  ...CRASHES,
+  title: 'With batches of equal size, a batch that a crash has lost does not come back',
+  points: 5,
+  seeds: 30,
+  run: (context) => crashOften(context, true),
+});
+
+/** The workload of `every-call` is repeated for each of its calls, but at most so often. */
+const CALLS_MAX = 300;
+
+/** Runs the same workload on new files, with a power failure in its `call`-th call. Returns whether it has as many. */
+async function crashInCall(context: ScenarioContext, call: number): Promise<boolean> {
+  const store = new EngineStore(context, 2048);
+  const workload = new BatchWorkload(context, store, 2, false);
+  await store.during(2 * call, { kind: 'power failure', call }, async () => {
+    if (await store.start()) await workload.write(12);
+  });
+  const hasCall = store.directory.counters.calls >= call;
+  await store.during(2 * call + 1, drawCrash(context, 2 * call + 1, 20), () => recover(store, workload));
+  await recover(store, workload);
+  await store.engine.close();
+  return hasCall;
+}
+
+export const everyCall = gradedTest('lab7a', 'every-call', {
+  ...CRASHES,
+  title: 'The power may fail in every single call of a run, and the recovery may crash again',
+  points: 10,
+  seeds: 2,
+  maxMilliseconds: 600_000,
+  async run(context) {
+    let hasMore = true;
+    for (let call = 1; call <= CALLS_MAX; call++) {
+      await context.part(async () => void (hasMore = await crashInCall(context, call)));
+      if (!hasMore) return;
+    }
+  },
+});

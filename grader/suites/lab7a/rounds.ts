@@ -1,0 +1,35 @@
+/** What the tests with a workload of batches share. */
+import { Draws } from '#grader/scenarios/draws';
+import { BatchWorkload } from '#grader/scenarios/engine/batch-workload';
+import { EngineStore } from '#grader/scenarios/engine/engine-store';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { purpose } from '#harness/simulation/choices/choices';
+
+const PLAN = purpose('engine test: plan');
+
+export const ABOUT = {
+  references: 'Pillai et al., All File Systems Are Not Created Equal (2014)',
+  maxEvents: 1_000_000,
+};
+
+/** The draws of one stage. They do not depend on the stages that shrinking has removed. */
+export function drawsOf(context: ScenarioContext, stage: number): Draws {
+  return new Draws(context, PLAN, stage + 1);
+}
+
+export function begin(context: ScenarioContext, isUniform = false): [EngineStore, BatchWorkload] {
+  const draws = new Draws(context, PLAN);
+  const store = new EngineStore(context, 2048 << draws.below(4));
+  return [store, new BatchWorkload(context, store, draws.between(1, 3), isUniform)];
+}
+
+/** Opens and checks the engine, unless it is open. */
+export async function recover(store: EngineStore, workload: BatchWorkload): Promise<void> {
+  if (!store.node.isUp && (await store.start())) await workload.checkRecovered();
+}
+
+export async function close(store: EngineStore, workload: BatchWorkload): Promise<void> {
+  await store.engine.close();
+  workload.expectDurable(workload.completed, 'It was acknowledged before the engine was closed');
+  store.crash();
+}
