@@ -10,7 +10,7 @@ const LIKE: Readonly<Partial<Record<Decision['do'], { readonly name: string; rea
     drop: { name: 'lost messages', kinds: ['loss', 'cut', 'partition'] },
     duplicate: { name: 'duplicated messages', kinds: ['duplication'] },
     delay: { name: 'late messages', kinds: ['delay', 'reordering', 'clog', 'slow store'] },
-    crash: { name: 'crashes', kinds: ['crash'] },
+    crash: { name: 'crashes', kinds: ['crash', 'power failure'] },
     pause: { name: 'pauses', kinds: ['pause', 'slow store'] },
     isolate: { name: 'cut links', kinds: ['cut', 'partition'] },
     cut: { name: 'cut links', kinds: ['cut', 'partition'] },

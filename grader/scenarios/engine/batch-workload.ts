@@ -139,7 +139,8 @@ export class BatchWorkload {
       const { position: wanted, reason } = least[writer]!;
       const has = id === 0 ? `no batch of ${client}` : `the batches of ${client} only up to batch ${id}`;
       const message = (): string =>
-        `Batch ${batches[wanted]!.id} of ${client} is lost. ${reason}, so the engine must have it.\nThe engine has ${has}.`;
+        `Batch ${batches[wanted]!.id} of ${client} is lost. ${reason}, so the engine must have it.\n` +
+        `The engine has ${has}.`;
       check(position >= wanted, 'durability', message);
       return position;
     });
@@ -161,7 +162,8 @@ export class BatchWorkload {
         if (writer < 0) return `The engine has the key ${JSON.stringify(key)}, which no batch has written.`;
         const wrong = { key, found: found.get(key) };
         const why = explainValue(`client ${writer + 1}`, this.batches[writer]!, positions[writer]!, wrong);
-        return `${why}\nA scan of "${key}": expected ${printValue(expected.get(key))}, found ${printValue(wrong.found)}.`;
+        const values = `expected ${printValue(expected.get(key))}, found ${printValue(wrong.found)}`;
+        return `${why}\nA scan of "${key}": ${values}.`;
       });
     const when = `After batch ${last[0]!.id} of client 1`;
     for (let number = positions[0]! % 5; number < KEYS; number += 5) {

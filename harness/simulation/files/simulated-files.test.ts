@@ -1,4 +1,4 @@
-/** The crash model of `kit/design/files.ts`. Each test collects the outcomes of many seeds, and names all that may occur. */
+/** The crash model of `kit/design/files.ts`. Each test collects the outcomes of many seeds. */
 import { type Files, SECTOR_BYTES } from '#kit/design/files';
 import type { RunResult } from '#harness/scenario/run-scenario';
 import { purpose } from '#harness/simulation/choices/choices';
