@@ -15,7 +15,7 @@ export function define(command: Command): Action {
     .addOption(assumeOption())
     .addOption(testOption())
     .addOption(new Option('--course <file>', 'also run the tests that this course file lists').hideHelp(IS_INSTALLED))
-    .option('--seed <n>', 'only this seed, and print what happened in it', integer)
+    .option('--seed <n>', 'only this seed; a failure gets a report as .html and .txt', integer)
     .option('--replay <file>', 'only the run in this file, which is written with a report')
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
     .option('--seed-base <n>', 'the first seed (default: 1)', integer)

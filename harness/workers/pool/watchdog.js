@@ -14,6 +14,7 @@ const inspector = require('node:inspector');
 const { workerData } = require('node:worker_threads');
 
 const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
+const { wantsProcessor } = require('../../../server/system/wants-processor.js');
 
 /**
  * @type {{ beats: SharedArrayBuffer, blockedSeconds: number, maxHeapMegabytes?: number, maxBytes: number, descriptor:
@@ -31,7 +32,7 @@ const SAMPLES_PER_SIGN = 4;
 const MEMORY_SAMPLE_MS = 50;
 /** A heartbeat is due early if the memory of the process has grown by this factor since the last one. */
 const GROWTH = 1.2;
-/** The main thread counts as idle if it uses less CPU time than this between two samples. */
+/** The main thread counts as idle if it uses less CPU time than this between two samples, and wants no more. */
 const IDLE_MICROSECONDS = 5_000;
 /** The main thread counts as blocked after this many consecutive idle samples without an event. */
 const BLOCKED_SAMPLES = (blockedSeconds * 1000) / SAMPLE_MS;
@@ -83,7 +84,8 @@ setInterval(() => {
     cpuAtLastBeat = cpu;
     idleSamples = 0;
   } else {
-    idleSamples = cpu - cpuAtLastSample < IDLE_MICROSECONDS ? idleSamples + 1 : 0;
+    const isIdle = cpu - cpuAtLastSample < IDLE_MICROSECONDS && !wantsProcessor(process.pid);
+    idleSamples = isIdle ? idleSamples + 1 : 0;
   }
   cpuAtLastSample = cpu;
   if (idleSamples >= BLOCKED_SAMPLES) return report({ kind: 'blocked' });
