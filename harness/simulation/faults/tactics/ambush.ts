@@ -18,7 +18,16 @@ const TRIGGERS = [
   { kind: 'send', text: 'has sent a message' },
 ] as const;
 
-const BLOWS = ['it restarts', 'it crashes', 'it is isolated', 'all stores lose their power'] as const;
+const BLOWS = [
+  'it restarts',
+  'it crashes',
+  'it is isolated',
+  'all stores lose their power',
+  'the next write of each store fails, and soon all lose their power',
+] as const;
+
+/** Few enough that a store has hardly rewritten what a failed write has left out. */
+const ANSWERS_AFTER_ERROR = 6;
 
 const triggerOf = ({ trigger }: AmbushFault) => TRIGGERS[trigger] ?? TRIGGERS[0];
 const blowOf = ({ blow }: AmbushFault) => BLOWS[blow] ?? BLOWS[0];
@@ -44,6 +53,12 @@ export const ambush = tactic<AmbushFault>({
     else if (blow === 'it is isolated') {
       player.separate(player.minorityWith(victim), reason);
       await player.sleep(fault.durationMs);
-    } else for (const store of player.storesExcept()) player.crash(store, 1, reason);
+    } else if (blow === 'all stores lose their power') {
+      for (const store of player.storesExcept()) player.crash(store, 1, reason);
+    } else {
+      for (const store of player.storesExcept()) player.failWrite(store, 1, reason);
+      await player.answers(ANSWERS_AFTER_ERROR);
+      for (const store of player.storesExcept()) player.crash(store, 1, 'only its disk remains');
+    }
   },
 });

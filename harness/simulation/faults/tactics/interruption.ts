@@ -16,7 +16,7 @@ export interface InterruptionFault extends TacticData {
 }
 
 /** Long enough for a waiting client to try each store again. */
-const RETRY_MS = 250;
+const RETRY_MS = 350;
 
 export const interruption = tactic<InterruptionFault>({
   kind: 'interruption',
@@ -30,8 +30,13 @@ export const interruption = tactic<InterruptionFault>({
   describe: () => 'two stores take over in turns, and each is cut off just after it has made another store write',
   async play({ rivalWrites, returnWrites }, player) {
     await player.answers(8);
-    const first = (await player.next(({ kind, other }) => kind === 'write' && isClient(other ?? 0)))?.actor;
-    if (first === undefined) return;
+    const write = await player.next(({ kind, other }) => kind === 'write' && isClient(other ?? 0));
+    if (write?.other === undefined) return;
+    const { actor: first, other: client } = write;
+    // Otherwise the client's retry gives the rival the same update, and nothing is lost if the rival's work prevails.
+    const detours = player
+      .storesExcept(first)
+      .map((to) => player.start({ kind: 'cut', from: client, to }, `only ${actorName(first)} may know its request`));
     const firstReturns = player.separate([first], `${actorName(first)} has just written for a client`);
     const rival = (await causedWrite(player, rivalWrites, (sender) => sender !== first))?.other;
     if (rival === undefined) return;
@@ -42,20 +47,23 @@ export const interruption = tactic<InterruptionFault>({
     await interrupt(player, first, RETRY_MS);
     player.separate([first], 'its work stays half done');
     rivalReturns();
+    for (const end of detours) end();
     await player.answers(15);
   },
 });
 
-/** Waits for the `count`-th write with which a store reacts to a message of a store that `fits`. */
+/** Waits until the messages of one store that `fits` have caused `count` writes. Returns the last one. */
 function causedWrite(
   player: TacticPlayer,
   count: number,
   fits: (sender: number) => boolean,
 ): Promise<Observation | undefined> {
-  let seen = 0;
-  return player.next(
-    ({ kind, other }) => kind === 'write' && other !== undefined && !isClient(other) && fits(other) && ++seen >= count,
-  );
+  const seen = new Map<number, number>();
+  return player.next(({ kind, other }) => {
+    if (kind !== 'write' || other === undefined || isClient(other) || !fits(other)) return false;
+    seen.set(other, (seen.get(other) ?? 0) + 1);
+    return seen.get(other) === count;
+  });
 }
 
 /** No store hears `store` any more. It still gets their answers, `delayMs` late, and has time to act on them. */

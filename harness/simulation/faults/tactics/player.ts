@@ -3,6 +3,7 @@ import type { Window } from '#harness/simulation/faults/conditions';
 import type { FaultData, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 import type { AsymmetricPartitionFault } from '#harness/simulation/faults/kinds/asymmetric-partition';
 import type { CrashFault } from '#harness/simulation/faults/kinds/crash';
+import type { DiskErrorFault } from '#harness/simulation/faults/kinds/disk-error';
 import type { DuplicationFault } from '#harness/simulation/faults/kinds/duplication';
 import type { PartitionFault } from '#harness/simulation/faults/kinds/partition';
 import type { SlowDiskFault } from '#harness/simulation/faults/kinds/slow-disk';
@@ -30,7 +31,7 @@ type LastingMove = AsymmetricPartitionFault | DuplicationFault | PartitionFault 
 type WithoutWindow<Fault> = Fault extends Window ? Omit<Fault, keyof Window> : never;
 
 /** A simple fault that a tactic has started. */
-export type Move = LastingMove | CrashFault;
+export type Move = LastingMove | CrashFault | DiskErrorFault;
 
 /** A tactic gives up if it waits for longer than this. It is enough for several slow elections. */
 const PATIENCE_MS = 6_000;
@@ -144,6 +145,14 @@ export class TacticPlayer {
     const node = this.environment.store(store);
     node?.crash('lost');
     this.environment.at(this.nowMs + downMs, () => node?.restart());
+  }
+
+  /** The store's next write fails. If the error crashes the store, it starts again `downMs` later. */
+  failWrite(store: Address, downMs: number, reason: string): void {
+    const move: DiskErrorFault = { kind: 'disk error', store, atMs: this.nowMs, downMs };
+    this.moves.push(move);
+    this.note(actorName(store), () => `${this.describe(move)} (${reason})`);
+    this.environment.store(store)?.failNextWrite(downMs);
   }
 
   /** `store` and as many of the following stores as a minority can have. */
