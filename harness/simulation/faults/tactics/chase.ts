@@ -1,7 +1,7 @@
 import { actorName, isClient } from '#harness/simulation/address';
 
-import type { Observation } from './player';
-import { type TacticData, tactic } from './tactic';
+import type { Observation, TacticPlayer } from './player';
+import { SETTLE_MS, type TacticData, tactic } from './tactic';
 
 /**
  * Isolates the store that serves clients until another one does, and then isolates that one. A replaced leader then
@@ -17,9 +17,12 @@ interface ChaseRound {
   readonly answers: number;
   /** Whether clients still reach the isolated store. */
   readonly keepsClients: boolean;
+  /** Whether the isolated store restarts. See `startOver`. */
+  readonly restarts: boolean;
 }
 
 const ANSWERS = [0, 0, 1, 1, 4, 12];
+const ROUNDS_MAX = 5;
 
 export const chase = tactic<ChaseFault>({
   kind: 'chase',
@@ -27,9 +30,10 @@ export const chase = tactic<ChaseFault>({
   draw: (draw) => ({
     kind: 'chase',
     atMs: draw.atMs(),
-    rounds: Array.from({ length: draw.amount(2, 5) }, (_, round) => ({
+    rounds: Array.from({ length: draw.amount(2, ROUNDS_MAX) }, (_, round) => ({
       answers: ANSWERS[draw.parameter(2 * round, 0, ANSWERS.length - 1)]!,
       keepsClients: draw.parameter(2 * round + 1, 0, 1) === 0,
+      restarts: draw.parameter(2 * ROUNDS_MAX + round, 0, 2) === 2,
     })),
   }),
   describe: ({ rounds }) => `the store that serves is isolated until another one serves, ${rounds.length} times`,
@@ -40,17 +44,30 @@ export const chase = tactic<ChaseFault>({
       let seen = 0;
       return player.next((event) => !side.includes(event.actor) && serves(event, answers) && ++seen >= answers);
     };
-    for (const { answers, keepsClients } of rounds) {
+    for (const { answers, keepsClients, restarts } of rounds) {
       const victim = (await nextServer(answers))?.actor;
       if (victim === undefined) return;
       rejoin?.();
       side = player.minorityWith(victim);
       const reason = `${actorName(victim)} has just served a client`;
       rejoin = keepsClients ? player.separate(side, reason) : player.start({ kind: 'partition', side }, reason);
+      if (restarts) await startOver(player, victim, side);
     }
     await nextServer(10);
   },
 });
+
+/**
+ * The victim restarts with undecided work on its disk, and must not take that work for decided. It hears the rest of
+ * its minority twice, and must not take them for a majority.
+ */
+async function startOver(player: TacticPlayer, victim: number, side: readonly number[]): Promise<void> {
+  await player.sleep(SETTLE_MS);
+  player.crash(victim, 1, 'its disk may have undecided work');
+  for (const from of side)
+    for (const to of side)
+      if (from !== to) player.start({ kind: 'duplication', from, to, perMille: 1_000 }, 'a minority must stay one');
+}
 
 function serves({ kind, other }: Observation, answers: number): boolean {
   return answers > 0 ? kind === 'answer' : kind === 'write' && other !== undefined && isClient(other);
