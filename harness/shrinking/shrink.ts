@@ -192,7 +192,8 @@ class Search {
     const names = namesOf(operations);
     await minimize(
       names,
-      (kept) => this.tries({ operations: only(operations, kept) }, 1),
+      // With thousands of operations, it would take seconds to build candidates that never run.
+      async (kept) => this.eventsLeft() > 0 && this.tries({ operations: only(operations, kept) }, 1),
       pieces && Math.ceil(names.length / pieces),
     );
   }
@@ -208,9 +209,14 @@ class Search {
     return false;
   }
 
+  /** The budget for the events of the next candidate. */
+  private eventsLeft(): number {
+    return this.options.maxEvents - this.spent - RUN_COST;
+  }
+
   /** Runs a candidate, and returns whether it violates the property. If so, the candidate becomes the best run. */
   private async tryRun(seed: number, variation: RunVariation): Promise<boolean> {
-    const left = this.options.maxEvents - this.spent - RUN_COST;
+    const left = this.eventsLeft();
     if (left <= 0) return false;
     // A candidate may have as many events as the best run so far. Allow at least one, because a test that only calls
     // functions has no events.

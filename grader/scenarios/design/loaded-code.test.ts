@@ -75,7 +75,9 @@ const FORGETFUL = {
 };
 
 test('a failure that a tactic finds replays with the same hash, and shrinks to one tactic', async () => {
-  const code = codeOf(FORGETFUL);
+  // These modules have no state. Loading them once makes the many short runs of shrinking cheap.
+  const modules = codeOf(FORGETFUL).instance({ forbidden: () => undefined, output: () => undefined });
+  const code = { instance: () => modules };
   const scenario: Scenario = { id: 'forgetful', faults: ['ambush'], run: underFaults(300, false) };
   const options = { seed: 1, code, keepEvents: true };
   const run = await runScenario(scenario, options);
