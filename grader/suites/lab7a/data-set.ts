@@ -65,5 +65,9 @@ export class DataSet {
 /** Records a figure, and checks its limit. */
 export function limit(context: ScenarioContext, property: Property, name: string, value: number, max: number): void {
   context.measure(name, value);
+  checkLimit(property, name, value, max);
+}
+
+export function checkLimit(property: Property, name: string, value: number, max: number): void {
   check(value <= max, property, () => `Expected at most ${max} for "${name}", found ${value.toFixed(1)}.`);
 }
