@@ -2,7 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { BatchWorkload } from '#grader/scenarios/engine/batch-workload';
 import { EngineStore } from '#grader/scenarios/engine/engine-store';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { FileEffect } from '#harness/simulation/faults/kinds/files';
+import { AFTER_STAGE, type FileEffect } from '#harness/simulation/faults/kinds/files';
 
 import { ABOUT, begin, drawsOf, recover } from './rounds';
 
@@ -17,8 +17,8 @@ function drawCrash(context: ScenarioContext, stage: number, callsMax: number, on
   return { kind, call: draws.between(1, draws.oneIn(3) ? 5 : callsMax) };
 }
 
-async function crashOften(context: ScenarioContext, isUniform: boolean): Promise<void> {
-  const [store, workload] = begin(context, isUniform);
+async function crashOften(context: ScenarioContext): Promise<void> {
+  const [store, workload] = begin(context);
   for (let stage = 0; stage < 3 * 17; stage += 3) {
     for (const attempt of [stage, stage + 1])
       if (!store.node.isUp)
@@ -34,15 +34,26 @@ export const powerFailures = gradedTest('lab7a', 'power-failures', {
   title: 'After each crash, also during recovery, the engine has a prefix of its batches with all synced ones',
   points: 20,
   seeds: 50,
-  run: (context) => crashOften(context, false),
+  run: crashOften,
 });
 
 export const equalBatches = gradedTest('lab7a', 'equal-batches', {
   ...CRASHES,
   title: 'With batches of equal size, a batch that a crash has lost does not come back',
   points: 5,
-  seeds: 30,
-  run: (context) => crashOften(context, true),
+  seeds: 40,
+  async run(context) {
+    const store = new EngineStore(context, 64 * 1024);
+    const workload = new BatchWorkload(context, store, 1, true);
+    for (let stage = 0; stage < 2 * 12; stage += 2) {
+      await recover(store, workload);
+      await store.during(stage, { kind: 'power failure', call: AFTER_STAGE }, () => workload.write(5));
+      await recover(store, workload);
+      // One new record takes the place of a torn one. An intact old record may follow it.
+      await store.during(stage + 1, { kind: 'process exit', call: AFTER_STAGE }, () => workload.write(1));
+    }
+    await recover(store, workload);
+  },
 });
 
 /** The workload of `every-call` is repeated for each of its calls, but at most so often. */

@@ -49,7 +49,7 @@ export const fullDisk = gradedTest('lab7a', 'full-disk', {
 
 export const flippedBit = gradedTest('lab7a', 'flipped-bit', {
   ...ABOUT,
-  title: 'If a bit flips in the files of a closed engine, it answers correctly or with DiskError',
+  title: 'If a bit flips in the files of an engine that was closed, it answers correctly or with DiskError',
   points: 5,
   seeds: 50,
   docsAnchor: 'damage',
@@ -61,8 +61,10 @@ export const flippedBit = gradedTest('lab7a', 'flipped-bit', {
     await close(store, workload);
     const draws = drawsOf(context, 0);
     const [file, byte, bit] = [draws.below(2 ** 20), draws.below(2 ** 24), draws.below(8)];
+    // An engine that verifies its files only in `open` misses a later flip.
+    if (draws.oneIn(2)) await store.start();
     await store.during(0, { kind: 'flipped bit', file, byte, bit }, async () => {
-      if (await store.start(true)) await workload.checkRecovered().catch(allowDiskError);
+      if (store.node.isUp || (await store.start(true))) await workload.checkRecovered().catch(allowDiskError);
     });
   },
 });

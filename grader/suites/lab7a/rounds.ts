@@ -17,10 +17,10 @@ export function drawsOf(context: ScenarioContext, stage: number): Draws {
   return new Draws(context, PLAN, stage + 1);
 }
 
-export function begin(context: ScenarioContext, isUniform = false): [EngineStore, BatchWorkload] {
+export function begin(context: ScenarioContext): [EngineStore, BatchWorkload] {
   const draws = new Draws(context, PLAN);
   const store = new EngineStore(context, 2048 << draws.below(4));
-  return [store, new BatchWorkload(context, store, draws.between(1, 3), isUniform)];
+  return [store, new BatchWorkload(context, store, draws.between(1, 3), false)];
 }
 
 /** Opens and checks the engine, unless it is open. */
