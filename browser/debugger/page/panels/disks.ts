@@ -1,6 +1,6 @@
 import type { DiskRecord, StepEvent, StoreState } from '#cli/debug/messages';
 import { element } from '#browser/report/element';
-import { type FileCall } from '#harness/report/model/files';
+import type { FileCall } from '#harness/report/model/files';
 import { describeFileCall } from '#harness/trace/print-file-call';
 import { unsyncedCalls } from '#harness/report/model/unsynced-calls';
 
