@@ -51,9 +51,9 @@ export class EngineStore {
       const { createEngine } = code.load<{ createEngine: CreateEngine }>('#labs/lab7a/engine');
       const engine = new CheckedEngine(createEngine(this.files.facade(), { memoryBytes }));
       try {
-        await engine.open();
+        await this.noted('open()', () => engine.open());
       } catch (error) {
-        await engine.close().catch(allowDiskError);
+        await this.noted('close()', () => engine.close()).catch(allowDiskError);
         throw error;
       }
       return engine;
@@ -126,6 +126,24 @@ export class EngineStore {
     this.files?.interrupt(below);
     if (unsynced !== 'cached') this.directory.losePower(this.context.simulation, this.node.actor, below);
     for (const resolve of this.waitingForCrash.splice(0)) resolve();
+  }
+
+  close(): Promise<void> {
+    return this.noted('close()', () => this.engine.close());
+  }
+
+  /** Shows a call of the engine and its end in reports. */
+  private async noted(what: string, call: () => Promise<void>): Promise<void> {
+    const note = (kind: 'call' | 'result', text: string): void =>
+      this.context.simulation.note(this.node.actor, kind, () => ({ what: text }));
+    note('call', what);
+    try {
+      await call();
+    } catch (error) {
+      note('result', `${what} throws${isDiskError(error) ? ' DiskError' : ''}`);
+      throw error;
+    }
+    note('result', `${what} returns`);
   }
 
   note(what: string): void {

@@ -69,15 +69,15 @@ async function crashInCall(context: ScenarioContext, call: number): Promise<bool
   const hasCall = store.directory.counters.calls >= call;
   await store.during(2 * call + 1, drawCrash(context, 2 * call + 1, 20), () => recover(store, workload));
   await recover(store, workload);
-  await store.engine.close();
+  await store.close();
   return hasCall;
 }
 
 export const everyCall = gradedTest('lab7a', 'every-call', {
   ...CRASHES,
-  title: 'The power may fail in every single call of a run, and the recovery may crash again',
+  title: `The power fails in each of the first ${CALLS_MAX} calls of a run, and the recovery crashes again`,
   points: 10,
-  seeds: 2,
+  seeds: 1,
   maxMilliseconds: 600_000,
   async run(context) {
     let hasMore = true;

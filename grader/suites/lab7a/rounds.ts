@@ -29,7 +29,7 @@ export async function recover(store: EngineStore, workload: BatchWorkload): Prom
 }
 
 export async function close(store: EngineStore, workload: BatchWorkload): Promise<void> {
-  await store.engine.close();
+  await store.close();
   workload.expectDurable(workload.completed, 'It was acknowledged before the engine was closed');
   store.crash();
 }
