@@ -57,7 +57,7 @@ async function next(
     return EXIT.pass;
   }
   if (test === undefined) {
-    process.stdout.write(printAllPass(graded, PARTS[PARTS.indexOf(graded.at(-1)!) + 1]));
+    process.stdout.write(printAllPass(graded, PARTS));
     return EXIT.pass;
   }
   const described = describe(test, { solution, assumed });

@@ -143,7 +143,8 @@ class SoakSession {
   }
 
   private addRound(): void {
-    for (const result of this.rounds.take()) this.totals.set(result.id, add(this.totals.get(result.id), result));
+    // Figures are left out: those of the reference are for the seeds of a grade, so they cannot be compared.
+    for (const { figures: _, ...result } of this.rounds.take()) this.totals.set(result.id, add(this.totals.get(result.id), result));
   }
 
   private get hasFailed(): boolean {

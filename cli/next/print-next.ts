@@ -64,14 +64,17 @@ function paragraph(label: string, text: string, columns: number): string[] {
   return [...wrap(`${label}: ${text}`, columns).map((line, i) => (i === 0 ? line : `  ${line}`)), ''];
 }
 
-export function printAllPass(graded: readonly Part[], next: Part | undefined): string {
+/** @param course all parts, in their order */
+export function printAllPass(graded: readonly Part[], course: readonly Part[]): string {
+  const next = course[course.indexOf(graded.at(-1)!) + 1];
   const names = graded.map(({ name }) => name).join(', ');
   const done = `All tests of ${names} pass.`;
-  const endsCourse = next === undefined || (next.optional === true && graded.at(-1)!.optional !== true);
-  const completed = endsCourse ? `${done} You have completed the course.` : done;
+  const startsOptional = next?.optional === true && graded.at(-1)!.optional !== true;
+  const isComplete = course.every((part) => part.optional === true || graded.includes(part));
+  const completed = isComplete ? `${done} You have completed the course.` : done;
   if (next === undefined) return `${completed}\n`;
   return (
-    `${completed}\n${endsCourse ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}: ` +
+    `${completed}\n${startsOptional ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}: ` +
     `read ${pagePaths(`docs/${next.page}.md`)}, then run npx typekv next ${next.name}.\n`
   );
 }

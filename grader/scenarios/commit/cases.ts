@@ -49,7 +49,7 @@ export class CommitCases {
   }
 
   /** Runs a case for each request of a client, until the client has no request with that number. */
-  async eachRequest(fate: Fate, run: (fates: Fates) => Promise<unknown>): Promise<void> {
+  async eachRequest(fate: Fate, run: (fates: Fates, target: number) => Promise<unknown>): Promise<void> {
     let isPastTheEnd = false;
     for (let target = 1; target <= REQUESTS_MAX; target++) {
       let isHit = false;
@@ -60,7 +60,7 @@ export class CommitCases {
       };
       // Empty parts keep the numbers of the later parts independent of which parts have run.
       if (isPastTheEnd) await this.context.part(() => undefined);
-      else await this.one(() => run(fates).then(() => (isPastTheEnd = !isHit)));
+      else await this.one(() => run(fates, target).then(() => (isPastTheEnd = !isHit)));
     }
   }
 

@@ -1,6 +1,6 @@
 /** One life of a client: the host that the solution gets, and the faults that hit its requests. */
 import { check } from '#harness/scenario/check';
-import { clientAddress } from '#harness/simulation/address';
+import { actorName, clientAddress } from '#harness/simulation/address';
 import { Incarnation } from '#harness/simulation/incarnation';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
@@ -29,18 +29,24 @@ export type Fate =
   | 'is held for 6 s, because the client is paused'
   | 'meets a split of all regions';
 
+export const SPLIT = 'meets a split of all regions';
 export const PAUSE_MS = 6000;
 const SPLIT_KEYS = ['b', 'd', 'f'];
 
 /** Decides the fate of the solution's request with this number, counted from 1. `to` is the id of the node. */
 export type Fates = (number: number, to: number) => Fate | undefined;
 
+/** Only the request with this number has the fate. */
+export function at(target: number, fate: Fate): Fates {
+  return (number) => (number === target ? fate : undefined);
+}
+
 export class ClientProcess {
   readonly host: ClientHost;
   readonly crashed: Promise<undefined>;
   /** Sends the requests that arrive after their timeout. */
   readonly late: (() => Promise<unknown>)[] = [];
-  private fates: Fates = () => undefined;
+  private fates: readonly Fates[] = [];
   private requests = 0;
   private regions: readonly RegionStart[];
   private readonly incarnation: Incarnation;
@@ -67,8 +73,8 @@ export class ClientProcess {
     return this.incarnation.alive;
   }
 
-  /** Counts the requests from 1 again. */
-  inject(fates: Fates): void {
+  /** Counts the requests from 1 again. One request can meet a split and suffer one other fate. */
+  inject(...fates: readonly Fates[]): void {
     this.fates = fates;
     this.requests = 0;
   }
@@ -104,18 +110,20 @@ export class ClientProcess {
     cluster.requests++;
     const name = method === 'tso' ? 'timestamp' : method;
     const ask = (more = {}) => client.ask(node, name, method, { ...request, ...more } as never, REQUEST_TIMEOUT_MS);
-    const fate = this.fates(++this.requests, node.id);
-    if (fate !== undefined) {
+    const number = ++this.requests;
+    const fates = this.fates.flatMap((fateOf) => fateOf(number, node.id) ?? []);
+    for (const fate of fates) {
       const what = `The request "${printRequest({ name, method, request })}" ${fate}.`;
-      if (!cluster.script.includes(`${client.actor}: ${what}`)) cluster.script.push(`${client.actor}: ${what}`);
+      cluster.context.recordRequestFault(clientAddress(client.id), `${name} from ${client.actor} to ${actorName(node.id)} ${fate}`);
       simulation.note(client.actor, 'call', () => ({ what }));
     }
-    const reply = await this.suffer(fate, ask);
+    if (fates.includes(SPLIT)) for (const key of SPLIT_KEYS) cluster.store.split(key);
+    const reply = await this.suffer(fates.find((fate) => fate !== SPLIT), ask);
     return new Promise((resolve) => this.incarnation.deliver(() => resolve(reply)));
   }
 
   private async suffer(
-    fate: Fate | undefined,
+    fate: Exclude<Fate, typeof SPLIT> | undefined,
     ask: (more?: object) => Promise<Reply<unknown>>,
   ): Promise<Reply<unknown>> {
     const { simulation } = this.cluster.context;
@@ -142,10 +150,7 @@ export class ClientProcess {
         this.incarnation.pause();
         await simulation.sleep(PAUSE_MS);
         this.incarnation.resume();
-        return ask();
-      case 'meets a split of all regions':
-        for (const key of SPLIT_KEYS) this.cluster.store.split(key);
-        return ask();
+        return this.isAlive ? ask() : { kind: 'unknown' };
     }
   }
 }

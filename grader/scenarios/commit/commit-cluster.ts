@@ -32,8 +32,6 @@ export class CommitCluster {
   ledger = new CommitLedger(this.store);
   readonly oracle: SimulatedNode<NodeService>;
   readonly stores: readonly SimulatedNode<NodeService>[];
-  /** What the test has done to clients and their requests, for the report. */
-  readonly script: string[] = [];
   /** The number of requests of the solution, including those for timestamps. */
   requests = 0;
   private logical = 0;
@@ -41,7 +39,6 @@ export class CommitCluster {
   private constructor(readonly context: ScenarioContext) {
     this.oracle = context.scheduler<NodeService>(() => Promise.resolve({ tso: this.answering(() => this.issue()) }));
     this.stores = Array.from({ length: STORES }, () => context.store(() => Promise.resolve(this.service())));
-    context.describe = () => this.script.slice(-10).join('\n');
     context.describeProgress = () =>
       [...new Set(this.store.data.locks.map(({ startTimestamp }) => startTimestamp))]
         .map((start) => this.ledger.tell(this.ledger.transactions.get(start)!))
@@ -66,7 +63,6 @@ export class CommitCluster {
   clear(): void {
     this.store = new ModelStore();
     this.ledger = new CommitLedger(this.store);
-    this.script.length = 0;
   }
 
   private issue(): object {

@@ -39,8 +39,8 @@ export class CommitSession {
     return (this.running = { process, solution: createClient(process.host) });
   }
 
-  inject(fates: Fates): void {
-    this.life.process.inject(fates);
+  inject(...fates: readonly Fates[]): void {
+    this.life.process.inject(...fates);
   }
 
   end(): void {

@@ -78,7 +78,9 @@ export const readers = commitTest('readers', {
       // The first and the last key have their own readers, so that a lock on one does not stop the reads of the other.
       const work = cases.whileReading(cases.owner.write(KEYS, begun), 1, ['a']);
       const entry = await cases.within(COMMIT_MS_MAX, 'commit', cases.whileReading(work, 1, ['f'], cases.other));
-      cases.expectCommitted(entry, `The transaction began ${ageMs} ms before commit, and the others just read`);
+      const age = ageMs === 0 ? '' : `The transaction was ${ageMs / 1000} s old when commit was called. `;
+      const why = `${age}Its client was slow but alive. The other clients only read, and resolve must not roll back`;
+      cases.expectCommitted(entry, `${why} a live transaction`);
       await cases.readAll();
     };
     await cases.eachRequest(SLOW, (fates) => commitAfter(0, fates));
@@ -109,7 +111,7 @@ function despiteOne(name: string, title: string, points: number, fates: readonly
 export const lostMessage = despiteOne(
   'lost-message',
   'A transaction commits although any one request or answer is lost',
-  10,
+  5,
   ONE_FAILURE,
 );
 
@@ -119,7 +121,7 @@ export const splits = despiteOne('splits', 'A transaction commits although its r
 
 export const outages = commitTest('outages', {
   title: 'The outcome is true if a store becomes unreachable at any request, also if that request arrives late',
-  points: 15,
+  points: 10,
   docsAnchor: 'outcomes',
   coveragePoints: ['an outcome was unknown', 'an outcome was aborted'],
   async run(context) {

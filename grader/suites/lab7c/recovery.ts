@@ -1,6 +1,6 @@
 /** Clients that crash, and the clients that meet their locks. */
 import { CommitCases, KEYS, RECOVERY_MS_MAX } from '#grader/scenarios/commit/cases';
-import type { Fate, Fates } from '#grader/scenarios/commit/client-process';
+import { type Fate, type Fates, SPLIT, at } from '#grader/scenarios/commit/client-process';
 
 import { commitTest } from './commit-test';
 
@@ -10,11 +10,6 @@ const NO_CRASH: Fate = 'is not sent: the client crashes';
 const RESOLVER_REQUESTS = [1, 2, 3, 4];
 /** A retry may need this long after the locks are gone. */
 const RETRY_MS = 1000;
-
-const at =
-  (target: number, fate: Fate): Fates =>
-  (number) =>
-    number === target ? fate : undefined;
 
 export const crashedClient = commitTest('crashed-client', {
   title: 'If a client crashes at any request, a reader finishes or undoes its transaction within 5 seconds',
@@ -81,7 +76,7 @@ export const failingResolver = commitTest('failing-resolver', {
   docsAnchor: 'recovery',
   async run(context) {
     const cases = await CommitCases.start(context);
-    for (const fate of ['is lost', 'outage', 'meets a split of all regions', CRASH] as const)
+    for (const fate of ['is lost', 'outage', SPLIT, 'split and loss', CRASH] as const)
       for (const target of RESOLVER_REQUESTS)
         await cases.eachRequest(CRASH, async (fault) => {
           cases.owner.inject(fault);
@@ -94,7 +89,8 @@ export const failingResolver = commitTest('failing-resolver', {
             if (number === target) unreachable = to;
             return to === unreachable && cases.cluster.nowMs < untilMs ? 'is lost' : undefined;
           };
-          cases.reader.inject(fate === 'outage' ? outage : at(target, fate));
+          if (fate === 'split and loss') cases.reader.inject(at(target, SPLIT), at(target + 1, 'is lost'));
+          else cases.reader.inject(fate === 'outage' ? outage : at(target, fate));
           await cases.readAll();
         });
   },

@@ -1,6 +1,6 @@
 /** Several clients that compete for few keys. */
 import { CommitCases, RECOVERY_MS_MAX } from '#grader/scenarios/commit/cases';
-import type { Fate } from '#grader/scenarios/commit/client-process';
+import { type Fate, SPLIT, at } from '#grader/scenarios/commit/client-process';
 import { COMMIT_MS_MAX, CommitSession } from '#grader/scenarios/commit/commit-session';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
@@ -21,7 +21,7 @@ const FATES: readonly Fate[] = [
   'is not sent: the client crashes',
   'is executed, but its answer is lost',
   'is held for 6 s, because the client is paused',
-  'meets a split of all regions',
+  'is delayed by 90 ms',
 ];
 
 /** Draws one transaction. It reads two keys, and writes one to three. A shrunk run may leave it out. */
@@ -32,7 +32,8 @@ async function transact(context: ScenarioContext, session: CommitSession, number
   await context.untilDue(id, number);
   await context.simulation.sleep(draws.between(1, hasFaults ? 200 : 20));
   const [target, fate] = [draws.between(1, hasFaults ? 30 : 1), draws.oneOf(FATES)];
-  if (hasFaults) session.inject((request) => (request === target ? fate : undefined));
+  // Regions split only once in a run, so the split comes close to another fault: at its request, or just before it.
+  if (hasFaults) session.inject(at(target, fate), at(target - draws.between(0, 2), SPLIT));
   const begun = await session.begin();
   await session.read(draws.some(ALL_KEYS, 2), begun);
   return (await session.write(draws.some(ALL_KEYS, draws.between(1, 3)), begun)).outcome?.kind;
@@ -72,7 +73,7 @@ export const commitRate = commitTest('commit-rate', {
 });
 
 export const everything = commitTest('everything', {
-  title: 'Transactions are atomic and isolated, and outcomes are true, while clients, stores and the network fail',
+  title: 'Transactions are atomic and isolated, and outcomes are true, while regions split and clients, stores and the network fail',
   points: 10,
   docsAnchor: 'atomicity',
   faults: ['crash', 'pause', 'loss', 'reordering', 'delay', 'clog', 'cut', 'partition'],

@@ -10,6 +10,7 @@ import { loss } from '#harness/simulation/faults/kinds/loss';
 import { partition } from '#harness/simulation/faults/kinds/partition';
 import { pause } from '#harness/simulation/faults/kinds/pause';
 import { reordering } from '#harness/simulation/faults/kinds/reordering';
+import { type RequestFault, requestFault } from '#harness/simulation/faults/kinds/request';
 import { slowDisk } from '#harness/simulation/faults/kinds/slow-disk';
 import { slowStore } from '#harness/simulation/faults/kinds/slow-store';
 import { stall } from '#harness/simulation/faults/kinds/stall';
@@ -22,7 +23,7 @@ import { lateRetry } from '#harness/simulation/faults/tactics/late-retry';
 import { powerCut } from '#harness/simulation/faults/tactics/power-cut';
 
 /**
- * All kinds of faults, except those of files. The random choices for a kind depend on its position in this list. So add
+ * All kinds of faults, except those of files and of requests. The random choices for a kind depend on its position in this list. So add
  * new kinds at the end, or existing seeds will draw different faults.
  */
 const DEFINITIONS = [
@@ -51,7 +52,7 @@ const DEFINITIONS = [
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;
 
 /** One fault of a run, as data. A correct solution must tolerate every kind of fault. */
-export type Fault = FaultOf<(typeof DEFINITIONS)[number]> | FileFault;
+export type Fault = FaultOf<(typeof DEFINITIONS)[number]> | FileFault | RequestFault;
 
 export type FaultKind = Fault['kind'];
 
@@ -72,9 +73,9 @@ export function definitionOf(kind: FaultKind): FaultDefinition<Fault> {
   return BY_KIND.get(kind)!;
 }
 
-/** Also knows the faults of files, which a scenario starts itself. */
+/** Also knows the faults of files and of requests, which a scenario starts itself. */
 export function descriptionOf(kind: FaultKind): FaultDescription<Fault> {
-  return BY_KIND.get(kind) ?? (FILE_FAULTS.find((other) => other.kind === kind) as FaultDescription<Fault>);
+  return BY_KIND.get(kind) ?? ([...FILE_FAULTS, requestFault].find((other) => other.kind === kind) as FaultDescription<Fault>);
 }
 
 export function isFaultKind(kind: unknown): kind is FaultKind {
