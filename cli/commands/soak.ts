@@ -144,7 +144,8 @@ class SoakSession {
 
   private addRound(): void {
     // Figures are left out: those of the reference are for the seeds of a grade, so they cannot be compared.
-    for (const { figures: _, ...result } of this.rounds.take()) this.totals.set(result.id, add(this.totals.get(result.id), result));
+    for (const { figures: _, ...result } of this.rounds.take())
+      this.totals.set(result.id, add(this.totals.get(result.id), result));
   }
 
   private get hasFailed(): boolean {

@@ -114,11 +114,17 @@ export class ClientProcess {
     const fates = this.fates.flatMap((fateOf) => fateOf(number, node.id) ?? []);
     for (const fate of fates) {
       const what = `The request "${printRequest({ name, method, request })}" ${fate}.`;
-      cluster.context.recordRequestFault(clientAddress(client.id), `${name} from ${client.actor} to ${actorName(node.id)} ${fate}`);
+      cluster.context.recordRequestFault(
+        clientAddress(client.id),
+        `${name} from ${client.actor} to ${actorName(node.id)} ${fate}`,
+      );
       simulation.note(client.actor, 'call', () => ({ what }));
     }
     if (fates.includes(SPLIT)) for (const key of SPLIT_KEYS) cluster.store.split(key);
-    const reply = await this.suffer(fates.find((fate) => fate !== SPLIT), ask);
+    const reply = await this.suffer(
+      fates.find((fate) => fate !== SPLIT),
+      ask,
+    );
     return new Promise((resolve) => this.incarnation.deliver(() => resolve(reply)));
   }
 

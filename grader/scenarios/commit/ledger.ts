@@ -77,7 +77,8 @@ export class CommitLedger {
       check(
         entry.unansweredCommits > 0,
         'true outcomes',
-        () => 'commit returned "unknown", but the client can know the outcome: it has sent no kvCommit, or each one was ' +
+        () =>
+          'commit returned "unknown", but the client can know the outcome: it has sent no kvCommit, or each one was ' +
           `answered or refused. A refused request has no effect. ${this.tell(entry)}`,
       );
   }

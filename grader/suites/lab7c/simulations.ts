@@ -73,7 +73,8 @@ export const commitRate = commitTest('commit-rate', {
 });
 
 export const everything = commitTest('everything', {
-  title: 'Transactions are atomic and isolated, and outcomes are true, while regions split and clients, stores and the network fail',
+  title:
+    'Transactions are atomic and isolated, and outcomes are true, while regions split and clients, stores and the network fail',
   points: 10,
   docsAnchor: 'atomicity',
   faults: ['crash', 'pause', 'loss', 'reordering', 'delay', 'clog', 'cut', 'partition'],

@@ -18,6 +18,7 @@ import { ambush } from '#harness/simulation/faults/tactics/ambush';
 import { chase } from '#harness/simulation/faults/tactics/chase';
 import { duel } from '#harness/simulation/faults/tactics/duel';
 import { echo } from '#harness/simulation/faults/tactics/echo';
+import { handover } from '#harness/simulation/faults/tactics/handover';
 import { interruption } from '#harness/simulation/faults/tactics/interruption';
 import { lateRetry } from '#harness/simulation/faults/tactics/late-retry';
 import { powerCut } from '#harness/simulation/faults/tactics/power-cut';
@@ -47,6 +48,7 @@ const DEFINITIONS = [
   interruption,
   lateRetry,
   powerCut,
+  handover,
 ] as const;
 
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;
@@ -75,7 +77,10 @@ export function definitionOf(kind: FaultKind): FaultDefinition<Fault> {
 
 /** Also knows the faults of files and of requests, which a scenario starts itself. */
 export function descriptionOf(kind: FaultKind): FaultDescription<Fault> {
-  return BY_KIND.get(kind) ?? ([...FILE_FAULTS, requestFault].find((other) => other.kind === kind) as FaultDescription<Fault>);
+  return (
+    BY_KIND.get(kind) ??
+    ([...FILE_FAULTS, requestFault].find((other) => other.kind === kind) as FaultDescription<Fault>)
+  );
 }
 
 export function isFaultKind(kind: unknown): kind is FaultKind {

@@ -3,7 +3,13 @@ import { clientAddress } from '#harness/simulation/address';
 
 import { type RequestFault, withRequestFault } from './request';
 
-const fault = (what: string, atMs: number): RequestFault => ({ kind: 'request', sender: clientAddress(1), what, fromMs: atMs, toMs: atMs });
+const fault = (what: string, atMs: number): RequestFault => ({
+  kind: 'request',
+  sender: clientAddress(1),
+  what,
+  fromMs: atMs,
+  toMs: atMs,
+});
 
 test('a report lists the faults of requests, and the repetitions of one as one window', () => {
   const happened = [fault('refused', 1), fault('lost', 2), fault('refused', 900), fault('refused', 5000)];
