@@ -132,7 +132,7 @@ export const tests: readonly GradedTest[] = [
     points: 5,
     seeds: 12,
     docsAnchor: 'durability',
-    faults: ['duel'],
+    faults: ['duel', 'handover'],
     run: underFaults(500, false),
   }),
   gradedTest('lab7b', 'interruption', {
