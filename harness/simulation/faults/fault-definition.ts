@@ -1,7 +1,6 @@
 import type { Address } from '#harness/simulation/address';
 import type { LinkCondition, StoreCondition, Window } from '#harness/simulation/faults/conditions';
 import type { FaultDraw } from '#harness/simulation/faults/fault-draw';
-import type { TacticPlayer } from '#harness/simulation/faults/tactics/player';
 import type { SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 
@@ -13,7 +12,6 @@ export interface FaultData {
 /** The interface through which a fault acts on the simulation. */
 export interface FaultEnvironment {
   readonly network: SimulatedNetwork;
-  readonly tactics: TacticPlayer;
   /** The stores that faults can hit. */
   storeIds(): readonly number[];
   store(id: number): SimulatedNode<unknown> | undefined;

@@ -1,7 +1,7 @@
 import type { ActiveFaults } from '#harness/simulation/faults/active-faults';
-import type { FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 import { type Fault, type FaultPlan, definitionOf } from '#harness/simulation/faults/kinds';
 import { TacticPlayer } from '#harness/simulation/faults/tactics/player';
+import type { TacticEnvironment } from '#harness/simulation/faults/tactics/tactic';
 import type { SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
@@ -10,7 +10,7 @@ import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 type AnyStore = SimulatedNode<unknown>;
 
 /** Starts and ends the faults of a plan, as their definitions say. */
-export class FaultDriver implements FaultEnvironment {
+export class FaultDriver implements TacticEnvironment {
   readonly tactics: TacticPlayer;
   private readonly stores = new Map<number, AnyStore>();
   /** Whether `heal` was called. After that, no fault starts. */

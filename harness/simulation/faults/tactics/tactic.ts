@@ -1,10 +1,15 @@
-import type { FaultData, FaultDefinition } from '#harness/simulation/faults/fault-definition';
+import type { FaultData, FaultDefinition, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 
 import type { TacticPlayer } from './player';
 
 export interface TacticData extends FaultData {
   /** The earliest start. The tactic also waits for the end of earlier tactics. */
   readonly atMs: number;
+}
+
+/** What the driver of faults gives to a tactic. */
+export interface TacticEnvironment extends FaultEnvironment {
+  readonly tactics: TacticPlayer;
 }
 
 /** Virtual milliseconds in which a store can sync a write, and its message can arrive. */
@@ -27,7 +32,7 @@ export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): Fau
     tacticsMax: countMax,
     time: ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     addresses: () => [],
-    schedule: (fault, { tactics }) =>
+    schedule: (fault, { tactics }: TacticEnvironment) =>
       tactics.enqueue(fault.atMs, describe(fault), () => definition.play(fault, tactics)),
   };
 }
