@@ -73,8 +73,7 @@ export const commitRate = commitTest('commit-rate', {
 });
 
 export const everything = commitTest('everything', {
-  title:
-    'Transactions are atomic and isolated, and outcomes are true, while regions split and clients, stores and the network fail',
+  title: 'Atomicity, isolation and true outcomes hold while regions split and clients, stores and the network fail',
   points: 10,
   docsAnchor: 'atomicity',
   faults: ['crash', 'pause', 'loss', 'reordering', 'delay', 'clog', 'cut', 'partition'],

@@ -24,8 +24,8 @@ import { lateRetry } from '#harness/simulation/faults/tactics/late-retry';
 import { powerCut } from '#harness/simulation/faults/tactics/power-cut';
 
 /**
- * All kinds of faults, except those of files and of requests. The random choices for a kind depend on its position in this list. So add
- * new kinds at the end, or existing seeds will draw different faults.
+ * All kinds of faults, except those of files and of requests. The random choices for a kind depend on its position in
+ * this list. So add new kinds at the end, or existing seeds will draw different faults.
  */
 const DEFINITIONS = [
   crash,
