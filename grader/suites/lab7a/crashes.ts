@@ -32,9 +32,30 @@ async function crashOften(context: ScenarioContext): Promise<void> {
 export const powerFailures = gradedTest('lab7a', 'power-failures', {
   ...CRASHES,
   title: 'After each crash, also during recovery, the engine has a prefix of its batches with all synced ones',
-  points: 20,
+  points: 15,
   seeds: 50,
   run: crashOften,
+});
+
+export const releasedFiles = gradedTest('lab7a', 'released-files', {
+  ...CRASHES,
+  title: 'The engine survives a crash while it removes the files that a snapshot has kept',
+  points: 5,
+  seeds: 24,
+  async run(context) {
+    const store = new EngineStore(context, 2048);
+    const workload = new BatchWorkload(context, store, 1, false);
+    for (let stage = 0; stage < 12; stage++) {
+      await recover(store, workload);
+      const snapshot = store.engine.snapshot();
+      await workload.write(25);
+      await store.during(stage, drawCrash(context, stage, 12), () => {
+        snapshot.close();
+        return workload.write(4);
+      });
+    }
+    await recover(store, workload);
+  },
 });
 
 export const equalBatches = gradedTest('lab7a', 'equal-batches', {
