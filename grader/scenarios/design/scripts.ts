@@ -10,17 +10,17 @@ import { MixedWorkload, PROGRESS_MS } from './workload';
 
 const DISK_BYTES_MAX = 400_000;
 
-function startGroup(context: ScenarioContext, serverCount = 3): DesignGroup {
+export function startGroup(context: ScenarioContext, serverCount = 3): DesignGroup {
   const group = new DesignGroup(context, serverCount);
   group.start();
   return group;
 }
 
-function inTime({ context }: DesignGroup, client: DesignClient, operation: Operation): Promise<unknown> {
+export function inTime({ context }: DesignGroup, client: DesignClient, operation: Operation): Promise<unknown> {
   return context.within(PROGRESS_MS, describeCall(operation), client.execute(operation));
 }
 
-function restartAll(group: DesignGroup): void {
+export function restartAll(group: DesignGroup): void {
   for (const server of group.servers) server.crash('lost');
   group.start();
 }

@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { lateAnswers, lateCopy, noChange } from '#grader/scenarios/design/late-messages';
 import {
   anyMajority,
   boundedDisk,
@@ -111,7 +112,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'chase', {
     ...DEFAULTS,
     title: 'Operations are linearizable while each server that serves is isolated',
-    points: 10,
+    points: 7,
     seeds: 20,
     docsAnchor: 'linearizability',
     faults: ['chase', 'duplication'],
@@ -162,10 +163,34 @@ export const tests: readonly GradedTest[] = [
     faults: ['echo'],
     run: underFaults(500, true),
   }),
+  gradedTest('lab7b', 'no-change', {
+    ...DEFAULTS,
+    title: 'An update that has changed nothing is not executed again',
+    points: 2,
+    seeds: 3,
+    docsAnchor: 'exactly-once',
+    run: noChange,
+  }),
+  gradedTest('lab7b', 'late-copy', {
+    ...DEFAULTS,
+    title: 'A late copy of a message does not undo a newer update',
+    points: 2,
+    seeds: 3,
+    docsAnchor: 'messages',
+    run: lateCopy,
+  }),
+  gradedTest('lab7b', 'late-answers', {
+    ...DEFAULTS,
+    title: 'Answers from before a get do not make it return an old value',
+    points: 2,
+    seeds: 3,
+    docsAnchor: 'linearizability',
+    run: lateAnswers,
+  }),
   gradedTest('lab7b', 'bounded-disk', {
     ...DEFAULTS,
     title: 'Disks stay small, also while a server is down',
-    points: 10,
+    points: 7,
     seeds: 1,
     docsAnchor: 'bounded-disk',
     run: boundedDisk,
