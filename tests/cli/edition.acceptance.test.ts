@@ -62,6 +62,12 @@ describe('a new project', () => {
     expect(readdirSync(join(home, 'dist', 'site', 'source'))).not.toContain('reference');
   });
 
+  test('the package has no other design and no mutant', () => {
+    const files = readdirSync(home, { recursive: true, encoding: 'utf8' });
+    expect(files).toContain(join('grader', 'suites', 'lab7a', 'tests.ts'));
+    expect(files.filter((name) => /\b(?:designs|zoo|second-solution)\b|\.patch\b/.test(name))).toEqual([]);
+  });
+
   test("the packed file has the instructor's public test, and no byte of the hidden one", () => {
     const archive = gunzipSync(readFileSync(join(student.path, 'typekv.tgz')));
     const texts = ['A get returns a value of 100 kB', SECRET, 'tests/exam', 'lab1/overwrite', 'rounds.at(-1));'];
