@@ -6,7 +6,7 @@ export type FileChange = { readonly offset: number; readonly bytes?: Uint8Array 
 
 /** Bytes that can grow. */
 class Content {
-  private buffer = new Uint8Array(0);
+  private allocated = new Uint8Array(0);
   size = 0;
 
   constructor(bytes?: Uint8Array) {
@@ -14,19 +14,19 @@ class Content {
   }
 
   get bytes(): Uint8Array {
-    return this.buffer.subarray(0, this.size);
+    return this.allocated.subarray(0, this.size);
   }
 
   apply(change: FileChange): void {
     const size = sizeAfter(this.size, change);
-    if (size > this.buffer.length) {
+    if (size > this.allocated.length) {
       const larger = new Uint8Array(2 * size);
       larger.set(this.bytes);
-      this.buffer = larger;
+      this.allocated = larger;
     }
-    this.buffer.fill(0, size, this.size);
+    this.allocated.fill(0, size, this.size);
     this.size = size;
-    if (change.bytes !== undefined) this.buffer.set(change.bytes, change.offset);
+    if (change.bytes !== undefined) this.allocated.set(change.bytes, change.offset);
   }
 }
 
