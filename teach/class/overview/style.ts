@@ -34,6 +34,7 @@ tbody th { font-weight: 500; }
 .wide code { white-space: nowrap; }
 .figures td, .figures thead th + th { min-width: 11ch; text-align: right; }
 .figures thead th { vertical-align: bottom; }
+h3:has(+ .wide > .figures) { margin-top: 20px; }
 .points { white-space: nowrap; font-weight: 600; }
 .all { color: var(--leader); }
 
