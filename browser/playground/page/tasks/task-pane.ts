@@ -64,8 +64,9 @@ export class TaskPane {
     const hasAdvanced = current > this.current && current > this.shown;
     this.current = current;
     if (!hasAdvanced) return this.showProgress();
+    const done = current === this.shown + 1 ? `“${before.title}”` : 'the tasks before this one';
     this.show(current);
-    this.news.textContent = `✓ You have done “${before.title}”.`;
+    this.news.textContent = `✓ You have done ${done}.`;
   }
 
   private choose(position: number): void {
