@@ -9,6 +9,7 @@ import { mix } from '#harness/simulation/choices/mix';
 
 import type { EngineStore } from './engine-store';
 import { type Batch, explainValue, isSameValue } from './explain-state';
+import { checkRepeatedReads } from './repeated-reads';
 
 const BATCH = purpose('engine test: batch');
 const KEYS = 24;
@@ -118,6 +119,13 @@ export class BatchWorkload {
     found.forEach((position, writer) => (this.batches[writer]!.length = position + 1));
     this.completed = found;
     this.expectDurable(found, 'The engine showed it after an earlier open');
+  }
+
+  /** Reads everything, and repeats each call that throws `DiskError`. All batches must have completed. */
+  async checkDespiteErrors(): Promise<void> {
+    const snapshot = this.store.engine.snapshot();
+    const state = new Map(this.batches.flatMap((batches) => [...batches.at(-1)!.state]));
+    await checkRepeatedReads(snapshot, state).finally(() => snapshot.close());
   }
 
   /** The snapshot must have a prefix of the batches that includes `least`. Returns the prefix. */

@@ -25,6 +25,7 @@ export const failingCalls = gradedTest('lab7a', 'failing-calls', {
       if (await failOne(stage + 1, 60, () => workload.write(15, allowDiskError))) store.crash();
     }
     await recover(store, workload);
+    await failOne(20, 12, () => workload.checkDespiteErrors().catch(allowDiskError));
   },
 });
 
@@ -64,7 +65,11 @@ export const flippedBit = gradedTest('lab7a', 'flipped-bit', {
     // An engine that verifies its files only in `open` misses a later flip.
     if (draws.oneIn(2)) await store.start();
     await store.during(0, { kind: 'flipped bit', file, byte, bit }, async () => {
-      if (store.node.isUp || (await store.start(true))) await workload.checkRecovered().catch(allowDiskError);
+      if (!store.node.isUp && !(await store.start(true))) return;
+      await workload.checkRecovered().catch((error: unknown) => {
+        allowDiskError(error);
+        return workload.checkDespiteErrors().catch(allowDiskError);
+      });
     });
   },
 });

@@ -1,12 +1,13 @@
 /** Clients that stay alive. */
 import { CLEANUP_MS_MAX, CommitCases, KEYS, RECOVERY_MS_MAX } from '#grader/scenarios/commit/cases';
-import { type Fate, type Fates, PAUSE_MS } from '#grader/scenarios/commit/client-process';
+import { type Fate, type Fates, PAUSE_MS, at } from '#grader/scenarios/commit/client-process';
 import { COMMIT_MS_MAX } from '#grader/scenarios/commit/commit-session';
 import { check } from '#harness/scenario/check';
 
 import { commitTest } from './commit-test';
 
 const SLOW: Fate = 'is delayed by 90 ms';
+const PAUSE: Fate = 'is held for 6 s, because the client is paused';
 /** Two competing commits end within this time, unless they wait for a TTL. */
 const RACE_MS_MAX = 1000;
 
@@ -152,11 +153,15 @@ export const pausedClient = commitTest('paused-client', {
   coveragePoints: ['an outcome was aborted'],
   async run(context) {
     const cases = await CommitCases.start(context);
-    await cases.eachRequest('is held for 6 s, because the client is paused', async (fault) => {
-      cases.owner.inject(fault);
+    const commitDespite = async (faults: readonly Fates[], keysRead: string[]): Promise<void> => {
+      cases.owner.inject(...faults);
       const limitMs = PAUSE_MS + COMMIT_MS_MAX + RECOVERY_MS_MAX;
-      await cases.within(limitMs, 'commit', cases.whileReading(cases.owner.write(KEYS), 500));
+      await cases.within(limitMs, 'commit', cases.whileReading(cases.owner.write(KEYS), 500, keysRead));
       await cases.readAll();
-    });
+    };
+    await cases.eachRequest(PAUSE, (pause) => commitDespite([pause], KEYS));
+    // A reader decides the transaction between two attempts of a request. It reads one key, so other locks stay.
+    for (const fate of ONE_FAILURE)
+      await cases.eachRequest(fate, (failure, target) => commitDespite([failure, at(target + 1, PAUSE)], ['d']));
   },
 });

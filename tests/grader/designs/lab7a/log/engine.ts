@@ -105,9 +105,12 @@ class LogEngine implements EngineBackend {
       cursor: (cf, { start = EMPTY_BYTES, end, isDescending }) => {
         const bound = end ? encodeColumnFamilyKey(cf, end) : columnFamilyEnd(cf);
         const entries = index.entries({ start: encodeColumnFamilyKey(cf, start), end: bound, isDescending });
+        let due = entries.next().value;
         const next = async () => {
-          const entry = entries.next().value;
-          return entry && { key: decodeColumnFamilyKey(entry[0]), value: await this.read(entry[1]) };
+          const entry = due && { key: decodeColumnFamilyKey(due[0]), value: await this.read(due[1]) };
+          // Advance only after the read, so that a failed read skips no entry.
+          due = entries.next().value;
+          return entry;
         };
         return { next, close: () => undefined };
       },
