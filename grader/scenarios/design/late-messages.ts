@@ -12,7 +12,7 @@ import { inTime, restartAll, startGroup } from './scripts';
 import { PROGRESS_MS } from './workload';
 
 /** Long enough for a client to try each server, and for the servers to execute what arrives. */
-const RETRY_MS = 400;
+export const RETRY_MS = 400;
 
 /** Updates of a key that has the value `old`. Each one changes nothing, but would if the key had the value `new`. */
 const updatesWithoutChange = (key: string): Operation[] => [
@@ -115,19 +115,23 @@ export async function lateAnswers(context: ScenarioContext): Promise<void> {
   }
 }
 
-function serversExcept({ servers }: DesignGroup, excluded: Address): Address[] {
+export function serversExcept({ servers }: DesignGroup, excluded: Address): Address[] {
   return servers.map(({ id }) => id).filter((id) => id !== excluded);
 }
 
 /** Begins an operation that may have to wait for the end of a fault. A failure is reported where it is awaited. */
-function begin(client: DesignClient, operation: Operation): Promise<unknown> {
+export function begin(client: DesignClient, operation: Operation): Promise<unknown> {
   const result = client.execute(operation);
   result.catch(() => undefined);
   return result;
 }
 
 /** Executes an operation. Returns the server that has answered, or `undefined` if a shrunk run leaves it out. */
-async function serverOf(group: DesignGroup, client: DesignClient, operation: Operation): Promise<Address | undefined> {
+export async function serverOf(
+  group: DesignGroup,
+  client: DesignClient,
+  operation: Operation,
+): Promise<Address | undefined> {
   const answer = group.context.tactics.next(({ kind }) => kind === 'answer', PROGRESS_MS);
   await inTime(group, client, operation);
   return (await answer)?.actor;

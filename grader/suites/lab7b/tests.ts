@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { halfWritten } from '#grader/scenarios/design/half-written';
 import { lateAnswers, lateCopy, noChange } from '#grader/scenarios/design/late-messages';
 import {
   anyMajority,
@@ -187,10 +188,18 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'linearizability',
     run: lateAnswers,
   }),
+  gradedTest('lab7b', 'half-written', {
+    ...DEFAULTS,
+    title: 'A value that a read has found on a minority is not lost',
+    points: 2,
+    seeds: 4,
+    docsAnchor: 'linearizability',
+    run: halfWritten,
+  }),
   gradedTest('lab7b', 'bounded-disk', {
     ...DEFAULTS,
     title: 'Disks stay small, also while a server is down',
-    points: 7,
+    points: 5,
     seeds: 1,
     docsAnchor: 'bounded-disk',
     run: boundedDisk,
