@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { KvClient } from '#cluster/client/kv-client';
+import { FAST_COMMITS } from '#cluster/profiles';
 import type { ClusterClient } from '#server/connect/cluster-client';
 import { purpose } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
@@ -54,7 +55,7 @@ export class Load {
     [this.findings, this.random] = [findings, random];
     this.newKeys = new NewKeys(observed(client.keys(), observe), random, findings);
     this.registers = new Registers(observed(client.keys(), observe), random);
-    this.transfers = new Transfers(client.transactions(), random, findings, observe);
+    this.transfers = new Transfers(client.transactions(FAST_COMMITS), random, findings, observe);
     this.sql = sqlPort === undefined ? undefined : new SqlTransfers(sqlPort, random, findings, observe);
   }
 

@@ -28,10 +28,11 @@ export type TransactionTimes = CallTimes &
     | 'prefetchesTimestamps'
     | 'keyPrefix'
     | 'origin'
+    | 'finishesLater'
   >;
 
 /** The time to live of a lock: how long the locks of a crashed client block others. See `TransactionOptions`. */
-const LOCK_TTL_MS = 3_000;
+export const LOCK_TTL_MS = 3_000;
 
 /** The information that a client needs to connect to a cluster. */
 export interface ReachableCluster extends Pick<ClusterFile, 'addresses' | 'network'> {

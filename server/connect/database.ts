@@ -1,5 +1,6 @@
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import type { ClusterClient } from './cluster-client';
+import { FAST_COMMITS } from '#cluster/profiles';
+import { type ClusterClient, LOCK_TTL_MS } from './cluster-client';
 import type { KeyValue } from '#kit/engine';
 
 import { type Bytes, type Data, type ScanOptions, Transaction } from './data';
@@ -18,6 +19,8 @@ export class Database implements Data {
   readonly raw: Data;
   readonly #cluster: ClusterClient;
   readonly #timeoutMs: number;
+  /** The work that removes the locks of transactions that have ended. */
+  readonly #finishing = new Set<Promise<unknown>>();
   #transactions: TransactionClient | undefined;
 
   /** @internal */
@@ -55,8 +58,19 @@ export class Database implements Data {
     yield* new Transaction(await this.#client.begin()).scan(options);
   }
 
-  /** Closes the connections. Open connections keep the process alive. */
+  /**
+   * Closes the connections. Open connections keep the process alive.
+   *
+   * A commit returns before its locks are removed. `close` waits for that, so that other clients need not wait until
+   * the locks expire. It waits at most that long itself: three seconds.
+   */
   async close(): Promise<void> {
+    if (this.#finishing.size > 0) {
+      let timer: NodeJS.Timeout | undefined;
+      const expired = new Promise((resolve) => (timer = setTimeout(resolve, LOCK_TTL_MS)));
+      await Promise.race([Promise.allSettled(this.#finishing), expired]);
+      clearTimeout(timer);
+    }
     this.#cluster.close();
   }
 
@@ -65,7 +79,12 @@ export class Database implements Data {
     return (this.#transactions ??= this.#cluster.transactions({
       timeoutMs,
       lockWaitMs: timeoutMs,
-      usesOnePhaseCommit: true,
+      ...FAST_COMMITS,
+      finishesLater: (work) => {
+        const forget = (): boolean => this.#finishing.delete(work);
+        this.#finishing.add(work);
+        work.then(forget, forget);
+      },
     }));
   }
 }

@@ -5,7 +5,6 @@ import { Unavailable } from '#kit/unavailable';
 import { commitTimestampOf } from './check-locks';
 import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
-import { inBackground } from './in-background';
 
 /**
  * The maximum number of keys for async commit. The limit exists because the primary lock lists all other keys. TiDB has
@@ -49,7 +48,7 @@ export class AsyncCommit {
   private commitAt(commitTimestamp: bigint): CommitOutcome | undefined {
     if (commitTimestamp === 0n) return undefined;
     cover('a transaction used async commit');
-    inBackground(this.requests.commit(this.requests.all, commitTimestamp));
+    this.requests.finishLater(this.requests.commit(this.requests.all, commitTimestamp));
     return { kind: 'committed', commitTimestamp };
   }
 
@@ -69,7 +68,7 @@ export class AsyncCommit {
     if (this.requests.isTooOld()) return { kind: 'unknown' };
     // `checkLocks` has rolled back a key that had no lock. The transaction can never commit now, so it is safe to roll
     // back the other keys.
-    inBackground(this.requests.rollback());
+    this.requests.finishLater(this.requests.rollback());
     if (error instanceof RequestRefused) throw error;
     return { kind: 'aborted', reason: error.message };
   }

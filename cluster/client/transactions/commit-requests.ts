@@ -5,6 +5,7 @@ import { type KeyError, type LockInfo, type Mutation, PrewriteRequest, type Prew
 
 import { type CheckedLocks, checkLocks } from './check-locks';
 import { Aborted } from './commit-outcome';
+import { inBackground } from './in-background';
 import type { LockResolver } from './lock-resolver';
 import { sendByRegion } from './requests-by-region';
 import { TOO_OLD, type TransactionOptions, isTooOld } from './transaction-options';
@@ -33,6 +34,12 @@ export class CommitRequests {
   ) {
     this.all = writes.mutations;
     [this.primary, ...this.secondaries] = writes.mutations as [Mutation, ...Mutation[]];
+  }
+
+  /** Lets a commit or a rollback of locks continue after the transaction's outcome is known. */
+  finishLater(work: Promise<unknown>): void {
+    inBackground(work);
+    this.options.finishesLater(work);
   }
 
   /**

@@ -41,6 +41,8 @@ export interface TransactionOptions {
    * Default 0: writes are not marked.
    */
   readonly origin?: number;
+  /** Called with the work that removes a transaction's locks after its outcome is known. The work may reject. */
+  readonly finishesLater?: (work: Promise<unknown>) => void;
 }
 
 const DEFAULTS = {
@@ -52,6 +54,7 @@ const DEFAULTS = {
   usesOnePhaseCommit: false,
   prefetchesTimestamps: false,
   origin: 0,
+  finishesLater: (): void => undefined,
 };
 
 /**

@@ -2,7 +2,6 @@ import { Unavailable } from '#kit/unavailable';
 
 import { Aborted, type CommitOutcome } from './commit-outcome';
 import { type CommitRequests, describeError } from './commit-requests';
-import { inBackground } from './in-background';
 import type { TransactionOptions } from './transaction-options';
 import type { TtlHeartbeat } from './ttl-heartbeat';
 
@@ -53,7 +52,7 @@ export class TwoPhaseCommit {
       this.requests.checkAge();
       return commitVersion;
     } catch (error) {
-      inBackground(this.requests.rollback());
+      this.requests.finishLater(this.requests.rollback());
       throw error;
     }
   }
@@ -62,14 +61,14 @@ export class TwoPhaseCommit {
     const { primary, secondaries } = this.requests;
     const [reply] = await this.requests.commit([primary], commitVersion);
     if (reply?.kind === 'answered' && reply.response.error === undefined) {
-      if (secondaries.length > 0) inBackground(this.requests.commit(secondaries, commitVersion));
+      if (secondaries.length > 0) this.requests.finishLater(this.requests.commit(secondaries, commitVersion));
       return { kind: 'committed', commitTimestamp: commitVersion };
     }
     if (reply?.kind === 'unknown') return { kind: 'unknown' };
     // The store reports an error, but an earlier, unanswered attempt may have committed the key. After the
     // transaction's lifetime, garbage collection may have deleted that commit record.
     if (reply?.kind === 'answered' && this.requests.isTooOld()) return { kind: 'unknown' };
-    inBackground(this.requests.rollback());
+    this.requests.finishLater(this.requests.rollback());
     const error = reply?.kind === 'answered' ? reply.response.error : undefined;
     const reason =
       error === undefined ? 'the region of the primary key does not answer the commit' : describeError(error);

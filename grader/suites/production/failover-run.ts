@@ -6,6 +6,7 @@ import type { ClientTransaction } from '#cluster/client/transactions/client-tran
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { CoveragePoint } from '#cluster/coverage';
 import { COPIER_PREFIX, RAW_KEYS_END } from '#cluster/keys/key-ranges';
+import { FAST_COMMITS } from '#cluster/profiles';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -39,8 +40,6 @@ const FEW_KEYS = keysUpTo(20);
 const MANY_KEYS = keysUpTo(140);
 const FIRST_KEY = FEW_KEYS[0]!;
 const RAW_KEY = bytesOf('raw');
-
-const FAST_COMMITS = { usesOnePhaseCommit: true, usesAsyncCommit: true };
 
 const HIBERNATED_AFTER_MS = 1_200;
 /**

@@ -2,6 +2,7 @@ import { KvClient } from '#cluster/client/kv-client';
 import { RegionRequests } from '#cluster/client/region-requests';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { FAST_COMMITS } from '#cluster/profiles';
 import type { ClusterClient } from '#server/connect/cluster-client';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
@@ -25,8 +26,7 @@ export class TypeKVDatabase implements MeasuredDatabase {
       timestamp: () => cluster.scheduler!.client.timestamp(),
       keyPrefix: TRANSACTION_PREFIX,
       lockWaitMs: TIMEOUT_MS,
-      // The same setting as in the client of the package `typekv`.
-      usesOnePhaseCommit: true,
+      ...FAST_COMMITS,
     });
   }
 
