@@ -15,7 +15,10 @@ const putAll = (database: Database, keys: string[]) =>
 
 test.each([
   [['a', 'b'], [{ tryOnePc: true }]],
-  [['a', 'z'], [{ useAsyncCommit: true }, { useAsyncCommit: true }]],
+  [
+    ['a', 'z'],
+    [{ useAsyncCommit: true }, { useAsyncCommit: true }],
+  ],
 ])('a transaction that writes %j returns after one round of prewrites', async (keys, requests) => {
   const { cluster, database } = await started();
   cluster.fault = ({ method }) => (method === 'kvCommit' ? 'request lost' : undefined);
