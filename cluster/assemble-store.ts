@@ -27,10 +27,9 @@ import type { StoreObserver } from './store/store-observer';
 import { Ticker } from './store/ticker';
 import type { Coprocessor } from './transactions/coprocessor';
 import { RAW_KEYS_END, TRANSACTION_PREFIX } from './keys/key-ranges';
-import type * as KnownVersionsFile from './production/known-versions';
+import type * as TableEngineFile from './production/table-engine';
 import type * as GuardFile from './transactions/safe-point-guard';
 import type * as TransactionService from './transactions/transaction-service';
-import type * as VersionCacheFile from './production/version-cache';
 
 /**
  * The modules of one store, linked with the parts of one solution. They are loaded by name, so that a store of lab2
@@ -51,8 +50,8 @@ export interface AssemblyOptions {
   readonly coprocessor?: Coprocessor | undefined;
   /** See `TransactionServiceOptions`. */
   readonly readsLocally?: boolean | undefined;
-  /** The capacity of the version cache, in keys. Default: see `KnownVersions`. */
-  readonly cachedKeys?: number | undefined;
+  /** The capacity of the table in memory, in bytes. Default: see `TableEngine`. */
+  readonly tableBytes?: number | undefined;
 }
 
 export interface AssemblyEnvironment extends StoreFile.StoreEnvironment {
@@ -102,7 +101,7 @@ export class AssembledStore {
       ticker,
       transport,
       admits: membership && ((order) => membership.admits(order)),
-      engine: this.isProduction ? this.withVersionCache(engine) : engine,
+      engine: this.isProduction ? this.withTable(engine) : engine,
       collectBatch: this.isProduction ? collectBatch : undefined,
     });
     this.group = member && this.schedulerGroup(member, Store, { transport, ticker });
@@ -160,10 +159,9 @@ export class AssembledStore {
     return new Membership({ discovery, scheme, engine, failed, clusterId: scheduler.clusterId });
   }
 
-  private withVersionCache(engine: Engine): Engine {
-    const { VersionCache } = this.code.load<typeof VersionCacheFile>('#cluster/production/version-cache');
-    const { KnownVersions } = this.code.load<typeof KnownVersionsFile>('#cluster/production/known-versions');
-    return new VersionCache(engine, RAW_KEYS_END, new KnownVersions(this.options.cachedKeys));
+  private withTable(disk: Engine): Engine {
+    const { TableEngine } = this.code.load<typeof TableEngineFile>('#cluster/production/table-engine');
+    return new TableEngine(disk, this.options.tableBytes);
   }
 
   /**

@@ -9,12 +9,11 @@ import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/serv
 import { RegionAccess, type RegionHost } from '#cluster/store/service/kv-service';
 import { endingAt } from '#cluster/store/service/region-reader';
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
-import type { KeyRange, WriteBatch } from '#kit/engine';
+import type { WriteBatch } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { MAX_BATCH_BYTES } from '#kit/limits';
-import { checkUserKey, lockKey, nextUserKey, versionRange } from '#kit/mvcc/keys';
+import { checkUserKey, lockKey } from '#kit/mvcc/keys';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
-import type { StorageReader } from '#kit/storage';
 import { RegionRefusal } from '#kit/store/region-errors';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import type { ComputeRequest, ComputeResponse } from '#kit/wire/coprocessor';
@@ -39,7 +38,6 @@ import { kvPrewriteWithTimestamp } from './prewrite-with-timestamp';
 import { LatchedStore, type OpenFor, type OpenRegion } from './latched-store';
 import { Latches } from './latches';
 import { keepMarks, markCopies } from './mark-copies';
-import { ReadAhead } from '#cluster/production/read-ahead';
 import { ReadBarrier } from './read-barrier';
 import { kvScanLock, kvTxnHeartBeat } from './lock-requests';
 import type { SafePointGuard } from './safe-point-guard';
@@ -58,8 +56,8 @@ export interface TransactionServiceOptions {
   /** The end of the key range of the raw API. Default: the store has no raw data. */
   readonly rawEnd?: Uint8Array;
   /**
-   * The store's profile; default `course`. In the production profile, a request with many keys prefetches entries, and
-   * a read runs in parallel with the confirmation that this store still leads.
+   * The store's profile; default `course`. In the production profile, a read runs in parallel with the confirmation
+   * that this store still leads.
    */
   readonly profile?: Profile;
   /**
@@ -91,8 +89,6 @@ interface Handler<Method extends keyof StoreMethods> {
    * longest key.
    */
   readonly startOf?: (request: StoreMethods[Method]['request']) => Uint8Array;
-  /** The end of the range that the request scans; `undefined` if it has none. */
-  readonly endOf?: (request: StoreMethods[Method]['request']) => Uint8Array | undefined;
   /**
    * The timestamp that must not be below the safe point. Requests that end a transaction have none, because the
    * collector sends them for old transactions.
@@ -115,7 +111,6 @@ const HANDLERS = {
   kvScan: {
     handle: scan,
     startOf: ({ startKey }) => startKey,
-    endOf: ({ endKey }) => endKey,
     versionOf: ({ version }) => version,
   } satisfies Handler<'kvScan'>,
   kvCheckTxnStatus: {
@@ -137,7 +132,6 @@ const HANDLERS = {
   coprocessor: {
     handle: runCoprocessor,
     startOf: ({ ranges }) => ranges[0]?.start ?? EMPTY_BYTES,
-    endOf: ({ ranges }) => ranges.at(-1)?.end,
     versionOf: ({ startTs }) => startTs,
   } satisfies Handler<'coprocessor'>,
 };
@@ -175,9 +169,6 @@ export function transactionCalls(
   return Object.fromEntries(calls) as TransactionCalls;
 }
 
-/** The minimum number of keys in a request for read-ahead. With fewer keys, read-ahead costs more than it saves. */
-const READ_AHEAD_KEYS = 16;
-
 /**
  * Validates a request, and runs its handler on the region.
  * @throws TypeKVError `KeyTooLarge`, `InvalidArgument`; Unavailable if it is not known whether the request took effect
@@ -186,7 +177,7 @@ async function answer(
   regions: RegionAccess,
   environment: RequestEnvironment,
   method: Method,
-  { handle, keysOf = () => [], startOf, endOf, versionOf }: Handler<Method>,
+  { handle, keysOf = () => [], startOf, versionOf }: Handler<Method>,
   request: StoreMethods[Method]['request'],
 ): Promise<StoreMethods[Method]['response']> {
   const keys = keysOf(request);
@@ -196,28 +187,17 @@ async function answer(
   const header = regions.headerOf(request.context, lockKey(startOf?.(request) ?? keys[0] ?? EMPTY_BYTES));
   try {
     const { latches, storage } = environment;
-    const rangeOf = (start: Uint8Array, end = endOf?.(request)): KeyRange => ({
-      start: lockKey(start),
-      ...(end && { end: lockKey(end) }),
-    });
     const isProduction = storage.profile === 'production';
     const { readsLocally = isProduction } = storage;
-    const readsAhead = isProduction && (startOf !== undefined || keys.length >= READ_AHEAD_KEYS);
-    const ahead = readsAhead ? (startOf === undefined ? rangeAround(keys) : rangeOf(startOf(request))) : undefined;
+    const scanStart = startOf && lockKey(startOf(request));
     const isCollected = (startOf === undefined ? keys : [startOf(request)]).some(
       (key) => !isRaw(lockKey(key), storage),
     );
     const version = storage.safePoint && isCollected ? versionOf?.(request) : undefined;
     const openFor: OpenFor = (purpose) => {
       const isUpdate = purpose === 'update';
-      const few = isUpdate && isProduction && !readsAhead ? keys : undefined;
-      return open(regions, header, storage, {
-        isUpdate,
-        ahead,
-        few,
-        version,
-        isLocal: isUpdate ? readsLocally : isProduction,
-      });
+      const isLocal = isUpdate ? readsLocally : isProduction;
+      return open(regions, header, storage, { isUpdate, scanStart, version, isLocal });
     };
     return await handle(new LatchedStore(latches, openFor), request, environment);
   } catch (error) {
@@ -235,14 +215,6 @@ function isRaw(key: Uint8Array, { rawEnd }: TransactionServiceOptions): boolean 
 async function collect(store: MvccStore, request: GCRequest, { storage }: RequestEnvironment): Promise<GCResponse> {
   await storage.safePoint?.allowCollection(request.safePoint);
   return kvGC(store, request);
-}
-
-/** The smallest encoded range that contains the locks and all versions of the keys. */
-function rangeAround(keys: readonly Uint8Array[]): KeyRange {
-  const [first, last] = [1, -1].map((sign) =>
-    keys.reduce((found, key) => (sign * compareBytes(key, found) < 0 ? key : found)),
-  );
-  return { start: lockKey(first!), end: lockKey(nextUserKey(last!)) };
 }
 
 async function get(store: MvccStore, request: GetRequest, { barrier }: RequestEnvironment): Promise<GetResponse> {
@@ -309,10 +281,8 @@ function checkOrigin({ origin = 1 }: PrewriteRequest): void {
 
 interface ReadPlan {
   readonly isUpdate: boolean;
-  /** The key range in which entries are prefetched; `undefined` for no read-ahead. */
-  readonly ahead: KeyRange | undefined;
-  /** The keys whose newest versions are prefetched in parallel, for a request with too few keys for read-ahead. */
-  readonly few: readonly Uint8Array[] | undefined;
+  /** The encoded key at which a scan starts; `undefined` if the request names its keys. */
+  readonly scanStart: Uint8Array | undefined;
   /** The timestamp to check against the safe point; `undefined` for none. */
   readonly version: bigint | undefined;
   /** Whether to take the snapshot from the leader's applied state, without a round of Raft. */
@@ -330,23 +300,20 @@ async function open(
   regions: RegionAccess,
   header: RaftRequestHeader,
   { rawEnd, safePoint }: TransactionServiceOptions,
-  { isUpdate, ahead, few, version, isLocal }: ReadPlan,
+  { isUpdate, scanStart, version, isLocal }: ReadPlan,
 ): Promise<OpenRegion> {
   const local = isLocal ? regions.leaderSnapshot(header) : undefined;
-  const { reader: plain, term } = local ?? (await regions.snapshot(header));
+  const { reader, term } = local ?? (await regions.snapshot(header));
   try {
     if (version !== undefined) await safePoint?.check(version, local && { regionId: header.regionId, term });
   } catch (error) {
-    plain.close();
+    reader.close();
     throw error;
   }
   if (local !== undefined)
     cover(isUpdate ? 'an update read the local data of the leader' : 'a read ran while the leadership was confirmed');
-  if (ahead !== undefined) cover('a request read ahead');
-  const reader = ahead ? new ReadAhead(plain, ahead) : plain;
-  if (few !== undefined && few.length > 1) fetchVersions(plain, few);
   // A scan that starts after the raw keys cannot meet raw data, so it needs no filter.
-  const seesRawLocks = rawEnd !== undefined && (ahead?.start === undefined || compareBytes(ahead.start, rawEnd) < 0);
+  const seesRawLocks = rawEnd !== undefined && (scanStart === undefined || compareBytes(scanStart, rawEnd) < 0);
   const region: OpenRegion = {
     reader: seesRawLocks ? new WithoutRawLocks(reader, rawEnd) : reader,
     async write(batch) {
@@ -356,19 +323,6 @@ async function open(
     confirm: local && (async () => (await regions.snapshot({ ...header, term })).reader.close()),
   };
   return isUpdate ? keepMarks(region) : region;
-}
-
-/**
- * Prefetches the newest version of each key in parallel, to warm the `VersionCache`. The handler would otherwise load
- * them one by one.
- */
-function fetchVersions(reader: StorageReader, keys: readonly Uint8Array[]): void {
-  for (const key of keys) {
-    const versions = reader.iterator('write', versionRange(key, {}));
-    const close = (): void => versions.close();
-    // An error can be ignored here, because the handler gets it again when it reads the key.
-    versions.next().then(close, close);
-  }
 }
 
 /** An upper bound of the encoding overhead of one operation in a message, in bytes. */

@@ -7,7 +7,7 @@ import { type BackendCursor, type BackendView, ignoreError, type MaybePromise, w
 import { LevelCursor } from './level-cursor';
 import { levelError } from './level-error';
 import type { LevelRange, LevelSnapshot } from './level-snapshot';
-import type { OpenSnapshot } from './shared-snapshots';
+import type { OpenSnapshot } from './open-snapshots';
 
 /** A snapshot of LevelDB. */
 export class LevelView implements BackendView {

@@ -6,7 +6,7 @@ import { ignoreError, type MaybePromise } from './engine-backend';
 import type { Database } from './level-database';
 import { levelError } from './level-error';
 import type { SyncedFile } from './level-files/synced-file';
-import { type OpenSnapshot, SharedSnapshots } from './shared-snapshots';
+import { type OpenSnapshot, OpenSnapshots } from './open-snapshots';
 
 /** See `LevelEngineOptions`. */
 export interface SyncEvents {
@@ -56,7 +56,7 @@ export class LevelWriter {
   private behind: Group | undefined;
   /** The error, if an acknowledged batch could not be written. */
   private lost: TypeKVError | undefined;
-  private readonly snapshots: SharedSnapshots;
+  private readonly snapshots: OpenSnapshots;
 
   /** @param last the sequence number of the last write in the database */
   constructor(
@@ -65,7 +65,7 @@ export class LevelWriter {
     private last: number,
     private readonly events: SyncEvents,
   ) {
-    this.snapshots = new SharedSnapshots(database);
+    this.snapshots = new OpenSnapshots(database);
   }
 
   /**

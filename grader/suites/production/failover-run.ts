@@ -33,10 +33,9 @@ export const FAILOVER_COVERAGE: readonly CoveragePoint[] = [
   'a closed connection started an election',
 ];
 
-const CACHED_KEYS = 4;
-/** More keys than the version cache holds. */
+const TABLE_BYTES = 8_000;
 const FEW_KEYS = keysUpTo(20);
-/** More keys than one prefetch reads. */
+/** More keys than the table in memory holds. */
 const MANY_KEYS = keysUpTo(140);
 const FIRST_KEY = FEW_KEYS[0]!;
 const RAW_KEY = bytesOf('raw');
@@ -70,7 +69,7 @@ export async function runFailover(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, CLOCKS);
   const cluster = await startProduction(context, {
     timestampBatchMs: TIMESTAMP_BATCH_MS,
-    cachedKeys: CACHED_KEYS,
+    tableBytes: TABLE_BYTES,
     clockOffsetMs: () => draws.below(CLOCK_OFFSET_MS_MAX),
   });
   const { group } = cluster;
@@ -166,7 +165,7 @@ class Steps {
 
   /**
    * Crashes the region's leader while a transaction is open. The next leader must serve that transaction's snapshot
-   * correctly from the version cache that it built as a follower.
+   * correctly from the table in memory that it kept as a follower.
    */
   async crashLeader(): Promise<void> {
     const value = await this.write(FEW_KEYS);

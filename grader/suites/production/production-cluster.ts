@@ -54,8 +54,8 @@ export interface ProductionOptions {
    * How far ahead the scheduler reserves timestamps with one disk write (see `SchedulerConfig`). Default: one second.
    */
   readonly timestampBatchMs?: number;
-  /** The capacity of the version cache, in keys. Default: each seed draws one. */
-  readonly cachedKeys?: number;
+  /** The capacity of the table in memory, in bytes. Default: each seed draws one. */
+  readonly tableBytes?: number;
   /**
    * Draws the offset of a store's clock. It is called before the stores start, because a clock's offset cannot be set
    * once the clock has been read. Default: no offsets.
@@ -82,7 +82,7 @@ export function covered(context: ScenarioContext, code: ModuleScope): ModuleScop
  */
 export async function startProduction(
   context: ScenarioContext,
-  { timestampBatchMs = 1_000, cachedKeys, clockOffsetMs, spareStores, ...fixed }: ProductionOptions = {},
+  { timestampBatchMs = 1_000, tableBytes, clockOffsetMs, spareStores, ...fixed }: ProductionOptions = {},
 ): Promise<ProductionCluster> {
   let draws = 0;
   const oneOf = <Value>(...values: Value[]): Value =>
@@ -131,7 +131,7 @@ export async function startProduction(
       coprocessor: (code) =>
         code.load<typeof CoprocessorFile>('#sql/coprocessor/coprocessor').sqlCoprocessor(SQL_PREFIX),
     }),
-    storage: { cachedKeys: cachedKeys ?? oneOf(4, 16, 1_000) },
+    storage: { tableBytes: tableBytes ?? oneOf(6_000, 16_000, 1_000_000) },
     onReader: requests.onReader,
   });
   if (clockOffsetMs !== undefined) for (const { clock } of group.stores) clock.set(clockOffsetMs(), 0);
