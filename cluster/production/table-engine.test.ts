@@ -28,7 +28,10 @@ async function started(capacityBytes?: number) {
     return { get: (cf, key) => own.get(cf, key), iterator, close: () => own.close() };
   };
   const write: Engine['write'] = (batch, options) => disk.around(() => inner.write(batch, options));
-  const engine = new TableEngine({ open: () => inner.open(), close: () => inner.close(), snapshot, write }, capacityBytes);
+  const engine = new TableEngine(
+    { open: () => inner.open(), close: () => inner.close(), snapshot, write },
+    capacityBytes,
+  );
   await engine.open();
   return { engine, disk };
 }
@@ -64,7 +67,8 @@ test('reads of a key at ever later timestamps need the disk only once', async ()
   const { engine, disk } = await started();
   const key = bytesOf('key');
   await engine.write([{ type: 'put', cf: 'write', key: versionKey(key, 5n), value: bytesOf('v') }], UNSYNCED);
-  for (const newest of [10n, 11n, 12n]) expect(await scan(engine, 'write', versionRange(key, { newest }))).toEqual(['v']);
+  for (const newest of [10n, 11n, 12n])
+    expect(await scan(engine, 'write', versionRange(key, { newest }))).toEqual(['v']);
   expect(disk.iterators).toBe(1);
 });
 
@@ -91,17 +95,20 @@ test('writes alone keep the table within its capacity, and deletes give its memo
   expect(engine.table.memoryBytes).toBeLessThan(30_000);
 });
 
-test.each([true, false])('after a failed write, readers see what the disk has (taken effect: %s)', async (hasEffect) => {
-  const { engine, disk } = await started();
-  await engine.write([put(1, 'old')], UNSYNCED);
-  await scan(engine);
-  disk.around = async (write) => {
-    if (hasEffect) await write();
-    throw new TypeKVError('DiskError', 'no space');
-  };
-  await expect(engine.write([put(1, 'new')], UNSYNCED)).rejects.toThrow('no space');
-  expect(await scan(engine)).toEqual([hasEffect ? 'new' : 'old']);
-});
+test.each([true, false])(
+  'after a failed write, readers see what the disk has (taken effect: %s)',
+  async (hasEffect) => {
+    const { engine, disk } = await started();
+    await engine.write([put(1, 'old')], UNSYNCED);
+    await scan(engine);
+    disk.around = async (write) => {
+      if (hasEffect) await write();
+      throw new TypeKVError('DiskError', 'no space');
+    };
+    await expect(engine.write([put(1, 'new')], UNSYNCED)).rejects.toThrow('no space');
+    expect(await scan(engine)).toEqual([hasEffect ? 'new' : 'old']);
+  },
+);
 
 test('two concurrent batches on one key leave the value of the disk, in whichever order it took them', async () => {
   const { engine, disk } = await started();
@@ -125,7 +132,14 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('write'), changes: fc.array(change, { maxLength: 12 }), isAwaited: fc.boolean() }),
   fc.record({ kind: fc.constant('snapshot') }),
   fc.record({ kind: fc.constant('get'), cf: family, number, age: fc.nat(2) }),
-  fc.record({ kind: fc.constant('open'), cf: family, from: bound, to: bound, isDescending: fc.boolean(), age: fc.nat(2) }),
+  fc.record({
+    kind: fc.constant('open'),
+    cf: family,
+    from: bound,
+    to: bound,
+    isDescending: fc.boolean(),
+    age: fc.nat(2),
+  }),
   fc.record({ kind: fc.constant('next'), count: fc.nat(12), age: fc.nat(3), isAwaited: fc.boolean() }),
 );
 
@@ -145,7 +159,9 @@ test('old snapshots and their iterators answer as those of the disk do, among wr
       else if (each.kind === 'write') {
         const batch = each.changes.map(({ cf, number: at, length }): WriteOperation => {
           const key = longKey(at);
-          return length === null ? { type: 'delete', cf, key } : { type: 'put', cf, key, value: new Uint8Array(length).fill(time) };
+          return length === null
+            ? { type: 'delete', cf, key }
+            : { type: 'put', cf, key, value: new Uint8Array(length).fill(time) };
         });
         writing = engine.write(batch, UNSYNCED);
         if (each.isAwaited) await writing;
@@ -165,7 +181,11 @@ test('old snapshots and their iterators answer as those of the disk do, among wr
           continue;
         }
         const { from, to, isDescending } = each;
-        const range = { ...(from !== undefined && { start: longKey(from) }), ...(to !== undefined && { end: longKey(to) }), isDescending };
+        const range = {
+          ...(from !== undefined && { start: longKey(from) }),
+          ...(to !== undefined && { end: longKey(to) }),
+          isDescending,
+        };
         iterators.unshift({ pair: pair.map((one) => one.iterator(each.cf, range)), busy: Promise.resolve() });
       }
       expect(engine.table.memoryBytes).toBeLessThanOrEqual(capacity);
