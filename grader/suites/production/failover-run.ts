@@ -94,6 +94,7 @@ export async function runFailover(context: ScenarioContext): Promise<void> {
   await checkRefused();
   if (hasSql(context)) await runSqlSteps(context, new SqlSteps(context, cluster));
   await context.within(STEP_MS_MAX, 'A read waits for a slow commit', steps.readDuringSlowCommit());
+  await context.within(STEP_MS_MAX, 'A read finishes an async commit', steps.abandonAsyncCommit());
 }
 
 async function runSqlSteps(context: ScenarioContext, sql: SqlSteps): Promise<void> {
@@ -245,6 +246,24 @@ class Steps {
     const { kind } = await transaction.commit();
     await reading;
     if (kind !== 'committed') return;
+    const found = await this.read((snapshot) => snapshot.batchGet(keys));
+    for (const [i, key] of keys.entries()) checkValue(key, value, found[i]);
+  }
+
+  /** A client reports an async commit, and ends before it has removed a lock. Readers must finish the commit. */
+  async abandonAsyncCommit(): Promise<void> {
+    const { context, cluster } = this;
+    const options = { ...clientOptions(context, cluster, context.client()), keyPrefix: COPIER_PREFIX };
+    const { requests } = options;
+    const send = requests.send.bind(requests);
+    requests.send = (method, ...rest) => (method === 'kvCommit' ? new Promise(() => undefined) : send(method, ...rest));
+    const protocols = { usesAsyncCommit: true, usesOnePhaseCommit: false };
+    const writer = new (clientClasses(cluster.code).TransactionClient)({ ...options, ...protocols });
+    const keys = [FIRST_KEY, MANY_KEYS.at(-1)!];
+    const value = bytesOf('abandoned');
+    const transaction = await retried(() => writer.begin());
+    for (const key of keys) transaction.put(key, value);
+    if ((await transaction.commit()).kind !== 'committed') return;
     const found = await this.read((snapshot) => snapshot.batchGet(keys));
     for (const [i, key] of keys.entries()) checkValue(key, value, found[i]);
   }
