@@ -56,6 +56,8 @@ export async function runExchange(context: ScenarioContext): Promise<void> {
   const added = group.stores.slice(REPLICAS);
   group.replicated!.seeds = added.map(({ id }) => id);
   for (const store of added) store.crash();
+  // A message that is still in flight would tell its receiver the address of its sender.
+  await context.simulation.sleep(REST_MS);
   for (const store of added) store.restart();
   const isLed = (): boolean => group.newestRegions().every(({ id }) => group.leader(id) !== undefined);
   await waitUntil(context, 'The new stores elect leaders after a restart', isLed, SETTLED_WITHIN_MS);
