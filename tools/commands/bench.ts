@@ -11,7 +11,11 @@ import type { ClusterFigure } from '#tools/bench/cluster/alternate';
 import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
 import { GrowthBench } from '#tools/bench/cluster/growth-bench';
 import { IdleBench } from '#tools/bench/cluster/idle-bench';
-import { SqlLatencyBench } from '#tools/bench/cluster/sql-latency-bench';
+import { type ComparedFigure, comparisonRows, median, ROUNDS } from '#tools/bench/comparison';
+import { isInstalled } from '#tools/bench/programs';
+import { BulkBench, type BulkWork, COUNT_AND_SUM, CREATE_INDEX } from '#tools/bench/sql/bulk-bench';
+import { SqlLatencyBench } from '#tools/bench/sql/sql-latency-bench';
+import { SysbenchBench } from '#tools/bench/sql/sysbench-bench';
 import { benchedSolutionOption, benchEngines } from '#cli/engine/bench-engines';
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import { manyRegions } from '#tools/bench/many-regions';
@@ -28,7 +32,9 @@ interface BenchFlags {
   /** A folder of published histories with known verdicts. */
   readonly histories?: string;
   readonly only?: string;
-  /** The duration of the overwrites of `growth`. */
+  /** The size of the table of `count` and `index`. */
+  readonly rows?: string;
+  /** The duration of the overwrites of `growth`, and of a window of `sysbench`. */
   readonly seconds?: string;
   /** Whose engine `engines` measures. */
   readonly solution?: string;
@@ -51,18 +57,30 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'growth', run: benchGrowth },
   { name: 'idle', run: benchIdle },
   { name: 'sql', run: benchSql },
+  { name: 'sysbench', run: benchSysbench },
+  { name: 'count', run: (flags) => benchBulk('count', COUNT_AND_SUM, flags) },
+  { name: 'index', run: (flags) => benchBulk('index', CREATE_INDEX, flags) },
   { name: 'protocol', run: benchProtocol },
   { name: 'linearizability', run: benchHistories },
   { name: 'snapshot-isolation', run: async () => benchSnapshotIsolation() },
 ];
 
 const GROWTH_SECONDS = 30;
+const SYSBENCH_SECONDS = 1;
 
 export function define(command: Command): Action {
   command
     .addOption(onlyOption())
     .option('--histories <dir>', 'a folder of published histories, for the checkers')
-    .option('--seconds <n>', `how long growth overwrites values (default: ${GROWTH_SECONDS})`)
+    .option(
+      '--seconds <n>',
+      `how long growth overwrites values (default: ${GROWTH_SECONDS}), ` +
+        `or a window of sysbench lasts (default: ${SYSBENCH_SECONDS})`,
+    )
+    .option(
+      '--rows <n>',
+      `the rows of count (default: ${COUNT_AND_SUM.defaultRows}) or index (default: ${CREATE_INDEX.defaultRows})`,
+    )
     .addOption(benchedSolutionOption());
   return bench;
 }
@@ -76,7 +94,8 @@ function onlyOption(): Option {
 
 /** Prints one line per figure. Asserts nothing: figures depend on the machine, and tests must not. */
 async function bench(flags: BenchFlags): Promise<ExitCode> {
-  checkSeconds(flags);
+  checkNumber(flags, 'seconds', ['growth', 'sysbench']);
+  checkNumber(flags, 'rows', ['count', 'index']);
   if (flags.solution !== undefined && (flags.only ?? 'engines') !== 'engines')
     throw new UsageError(`--solution has no effect on --only ${flags.only}. Use it with --only engines.`);
   try {
@@ -89,11 +108,14 @@ async function bench(flags: BenchFlags): Promise<ExitCode> {
   }
 }
 
-function checkSeconds({ seconds, only = 'growth' }: BenchFlags): void {
-  if (seconds === undefined) return;
-  if (!/^[1-9]\d*$/.test(seconds))
-    throw new UsageError(`--seconds must be a whole number from 1 on, not '${seconds}'.`);
-  if (only !== 'growth') throw new UsageError(`--seconds has no effect on --only ${only}. Use it with --only growth.`);
+/** @param benchmarks those that use the option */
+function checkNumber(flags: BenchFlags, option: 'seconds' | 'rows', benchmarks: readonly string[]): void {
+  const { [option]: value, only } = flags;
+  if (value === undefined) return;
+  if (!/^[1-9]\d*$/.test(value)) throw new UsageError(`--${option} must be a whole number from 1 on, not '${value}'.`);
+  if (only === undefined || benchmarks.includes(only)) return;
+  const uses = benchmarks.map((name) => `--only ${name}`).join(' or ');
+  throw new UsageError(`--${option} has no effect on --only ${only}. Use it with ${uses}.`);
 }
 
 /** @throws UsageError if a published history cannot be read */
@@ -108,6 +130,15 @@ async function benchHistories({ histories }: BenchFlags): Promise<void> {
 
 function print(what: string, figure: string): void {
   process.stdout.write(`${what.padEnd(72)} ${figure}\n`);
+}
+
+function explain(benchmark: string, sentences: string): void {
+  process.stdout.write(`${benchmark}: ${sentences}\n`);
+}
+
+function printComparison(benchmark: string, figures: readonly ComparedFigure[]): void {
+  for (const [what, figure] of comparisonRows(figures)) print(`${benchmark}: ${what}`, figure);
+  explain(benchmark, `Each figure is the median of ${ROUNDS} windows in turns, with the slowest and the fastest one.`);
 }
 
 async function benchGrade(): Promise<void> {
@@ -174,13 +205,25 @@ async function benchTransactions(): Promise<void> {
 
 async function benchCluster(): Promise<void> {
   const cluster = new ClusterBench();
-  const { figures, syncsPerSecond } = await unlessInterrupted(cluster.run(), () => cluster.cleanUp());
+  await unlessInterrupted(printCluster(cluster), () => cluster.cleanUp());
+}
+
+async function printCluster(cluster: ClusterBench): Promise<void> {
+  const { figures, syncsPerSecond } = await cluster.run();
   for (const figure of figures) printClusterFigure(figure);
   print(
     'cluster: synced writes of one writer to the same disk',
     `${Math.round(syncsPerSecond).toLocaleString('en')} writes/s`,
   );
-  if (!cluster.hasEtcd) print('cluster: etcd, for comparison', 'not installed (Debian: etcd-server)');
+  if (!cluster.hasEtcd) {
+    print('cluster: etcd, for comparison', 'not installed (Debian: etcd-server)');
+    return print('cluster: puts and gets with h2load', 'skipped: they are a comparison with etcd');
+  }
+  explain('cluster', 'These ratios include the clients. etcd is called through grpc-js, with one call per request.');
+  if (!isInstalled('h2load'))
+    return print('cluster: puts and gets with h2load', 'skipped: h2load is not installed (Debian: nghttp2-client)');
+  printComparison('cluster', await cluster.runH2load());
+  explain('cluster', 'The ratios with h2load compare the servers: the same native client, unary calls, one key.');
 }
 
 async function benchGrowth(flags: BenchFlags): Promise<void> {
@@ -218,6 +261,29 @@ async function benchSql(): Promise<void> {
       `sql: SELECT 1 beside ${beside} that never ends`,
       `p50 ${p50Ms.toFixed(1)} ms, max ${maxMs.toFixed(0)} ms; KILL QUERY ${killMs.toFixed(0)} ms`,
     );
+}
+
+async function benchSysbench(flags: BenchFlags): Promise<void> {
+  if (!isInstalled('sysbench')) return print('sysbench', 'skipped: sysbench is not installed (Debian: sysbench)');
+  const sysbench = new SysbenchBench();
+  const seconds = Number(flags.seconds ?? SYSBENCH_SECONDS);
+  printComparison('sysbench', await unlessInterrupted(sysbench.run(seconds), () => sysbench.cleanUp()));
+  explain('sysbench', 'TypeKV is a SQL server on three stores. It answers a commit when two stores have synced it.');
+  if (sysbench.hasGalera)
+    explain('sysbench', 'Galera is three nodes. It answers a commit when all have received it, and one has synced it.');
+  else print('sysbench: Galera, for comparison', 'skipped: not installed (Debian: mariadb-server, galera-4)');
+  if (sysbench.hasMariaDb) explain('sysbench', 'MariaDB is one server with one copy. It syncs each commit.');
+  else print('sysbench: MariaDB, for comparison', 'skipped: not installed (Debian: mariadb-server)');
+}
+
+async function benchBulk(name: string, work: BulkWork, flags: BenchFlags): Promise<void> {
+  const rows = Number(flags.rows ?? work.defaultRows);
+  const bulk = new BulkBench();
+  const { loadSeconds, seconds } = await unlessInterrupted(bulk.run(work, rows), () => bulk.cleanUp());
+  const table = `${rows.toLocaleString('en')} row${rows === 1 ? '' : 's'}`;
+  const rounds = seconds.map((round) => round.toFixed(2)).join(', ');
+  print(`${name}: INSERT of ${table}, 3 stores`, `${loadSeconds.toFixed(2)} s`);
+  print(`${name}: ${work.title} ${table}`, `${median(seconds).toFixed(2)} s, the median of ${rounds}`);
 }
 
 function printClusterFigure({

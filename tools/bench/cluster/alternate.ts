@@ -1,3 +1,5 @@
+import { inTurns } from '#tools/bench/comparison';
+
 import { closedLoop, emptyTally, type Tally } from './closed-loop';
 import { ETCD, type MeasuredCase } from './measured-cases';
 
@@ -45,12 +47,9 @@ export async function alternate(cases: readonly MeasuredCase[], options: Alterna
   // Run fewer rounds on a busy machine, where many operations take longer than a short window.
   const rounds = Math.max(1, Math.min(options.rounds, Math.floor(leftMs / (WINDOW_MS_MIN + overtimeMs))));
   const windowMs = Math.max(WINDOW_MS_MIN, Math.min(WINDOW_MS_MAX, leftMs / rounds - overtimeMs));
-  for (let round = 0; round < rounds; round++) {
-    // Reverse every second round, so that no case always follows the same other case.
-    for (const { clients, operate, tally } of round % 2 === 0 ? tallies : tallies.toReversed()) {
-      signal.throwIfAborted();
-      await closedLoop(clients, windowMs, operate, tally);
-    }
+  for (const { clients, operate, tally } of inTurns(tallies, rounds)) {
+    signal.throwIfAborted();
+    await closedLoop(clients, windowMs, operate, tally);
   }
   return tallies.map((measured) => {
     const isBeside = ({ database, operation, clients }: MeasuredCase): boolean =>

@@ -10,11 +10,14 @@ import { storeProgram } from '#cli/store-program';
 import { LevelEngine } from '#kit/engines/level-engine';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
+import type { ComparedFigure } from '#tools/bench/comparison';
+import { BenchPrograms, isInstalled } from '#tools/bench/programs';
 import { type ClusterFigure, alternate } from './alternate';
 import { INITIAL_KEYS, REGION_STARTS } from './benched-regions';
 import { makeDividedCluster } from './divided-cluster';
 import type { EtcdDatabase } from './etcd-database';
-import { EtcdMembers, PORTS_PER_MEMBER, isEtcdInstalled } from './etcd-members';
+import { EtcdMembers, PORTS_PER_MEMBER } from './etcd-members';
+import { etcdTarget, type GrpcTarget, H2loadBench, typekvTarget } from './h2load-bench';
 import { type Candidate, ETCD, measuredCases } from './measured-cases';
 import type { MeasuredDatabase } from './measured-database';
 import { TypeKVDatabase } from './typekv-database';
@@ -23,9 +26,7 @@ import { UnaryConnection } from './unary-connection';
 const STORES = 3;
 const WRITERS = 64;
 
-/**
- * The time budget for the setup and all measurements. With the cleanup, the whole command takes less than 90 seconds.
- */
+/** The time budget for the setup and all measurements, except those with h2load. */
 const TOTAL_MS = 75_000;
 
 export interface ClusterBenchOptions {
@@ -52,12 +53,15 @@ export class ClusterBench {
   readonly hasEtcd: boolean;
   private readonly deadline = performance.now() + TOTAL_MS;
   private readonly ending = new AbortController();
+  private readonly programs = new BenchPrograms();
+  /** The databases that `run` has started. */
+  private readonly targets: { etcd?: GrpcTarget; typekv?: GrpcTarget } = {};
   private readonly closers: (() => Promise<void> | void)[] = [];
   /** The running tasks that may start a process. `cleanUp` waits for them. */
   private readonly tasks: Promise<unknown>[] = [];
 
   constructor(private readonly options: ClusterBenchOptions = {}) {
-    this.hasEtcd = options.withEtcd ?? isEtcdInstalled();
+    this.hasEtcd = options.withEtcd ?? isInstalled('etcd');
   }
 
   /** @throws Error if the machine is too slow */
@@ -72,9 +76,16 @@ export class ClusterBench {
     return Promise.race([figures, tooSlow]);
   }
 
+  /** Measures the databases with h2load. Call it after `run`, and only if etcd and h2load are installed. */
+  runH2load(): Promise<ComparedFigure[]> {
+    const { etcd, typekv } = this.targets;
+    return this.track(new H2loadBench(this.programs, this.directory).run([etcd!, typekv!], this.ending.signal));
+  }
+
   /** Stops all processes and removes the data. It also aborts an unfinished run. */
   async cleanUp(): Promise<void> {
     this.ending.abort();
+    await this.programs.stop();
     await this.close();
     // Wait until every process that was starting has started or failed.
     await Promise.allSettled(this.tasks);
@@ -119,6 +130,7 @@ export class ClusterBench {
     signal.throwIfAborted();
     this.closers.push(() => cluster.stop());
     await cluster.start();
+    this.targets.typekv = typekvTarget(cluster);
     const client = new ClusterClient(cluster.record);
     const unary = new UnaryConnection(cluster.addresses);
     this.closers.push(() => {
@@ -136,6 +148,7 @@ export class ClusterBench {
   private async startEtcd(basePort: number): Promise<EtcdDatabase> {
     const members = new EtcdMembers(this.directory, STORES, basePort);
     this.closers.push(() => members.stop());
+    this.targets.etcd = etcdTarget(members);
     const leader = await members.leader();
     await fill(leader, this.ending.signal);
     return leader;

@@ -14,7 +14,7 @@ export class EtcdDatabase implements MeasuredDatabase {
   private readonly client: Client;
 
   /** @param address `host:port` */
-  constructor(address: string) {
+  constructor(readonly address: string) {
     // Use a private connection pool, so that closing this client closes its connection.
     this.client = new Client(address, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
   }

@@ -1,15 +1,13 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+
+import { ENVIRONMENT } from '#tools/bench/programs';
 
 import { EtcdDatabase } from './etcd-database';
 
 /** The ports that a member listens on: one for clients, one for the other members. */
 export const PORTS_PER_MEMBER = 2;
-
-export function isEtcdInstalled(): boolean {
-  return spawnSync('etcd', ['--version'], { stdio: 'ignore' }).status === 0;
-}
 
 /** Members of etcd as processes on this machine, with etcd's defaults: each write is synced by a majority. */
 export class EtcdMembers {
@@ -33,7 +31,7 @@ export class EtcdMembers {
         'initial-cluster': cluster,
       };
       const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-      return spawn('etcd', words, { stdio: 'ignore' });
+      return spawn('etcd', words, { stdio: 'ignore', env: ENVIRONMENT });
     });
     // Unlike stores, etcd does not exit with its parent, so kill it on exit.
     process.on('exit', this.kill);

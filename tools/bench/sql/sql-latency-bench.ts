@@ -4,17 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { storeProgram } from '#cli/store-program';
-import { Commands } from '#cli/torture/machines/commands';
-import { startSqlServer } from '#cli/torture/sql-transfers';
 import { freePorts } from '#server/supervisor/free-ports';
-import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { AnswerError, SqlClient } from '#sql/protocol/sql-client';
 
-import { startsOf } from './benched-regions';
-import { makeDividedCluster } from './divided-cluster';
+import { SQL_CLUSTER_PORTS, SqlCluster } from './sql-cluster';
 
-const STORES = 3;
 const ROWS = 5_000;
 const MEASURED_MS = 3_000;
 const PAUSE_MS = 5;
@@ -41,12 +35,10 @@ export interface SqlLatency {
 /** One run with three stores and a SQL server. Its data is in a temporary directory, which `cleanUp` removes. */
 export class SqlLatencyBench {
   private readonly directory = mkdtempSync(join(tmpdir(), 'typekv-bench-'));
-  private readonly commands = new Commands(() => undefined);
-  private starting: Promise<unknown> | undefined;
-  private cluster: LocalCluster | undefined;
+  private readonly cluster = new SqlCluster(this.directory);
 
   async run(): Promise<SqlLatency[]> {
-    const port = await (this.starting = this.start());
+    const port = await this.cluster.start(await freePorts(SQL_CLUSTER_PORTS));
     const [prober, worker] = [await SqlClient.connect(port), await SqlClient.connect(port)];
     try {
       const rows = Array.from({ length: ROWS }, (_, i) => `(${(i * 7_919) % ROWS}, '${'a'.repeat(40)}!')`);
@@ -64,21 +56,8 @@ export class SqlLatencyBench {
 
   /** Stops all processes and removes the data. It also aborts an unfinished run. */
   async cleanUp(): Promise<void> {
-    await Promise.allSettled([this.starting]);
-    await this.commands.stop();
-    await this.cluster?.stop();
+    await this.cluster.stop();
     rmSync(this.directory, { recursive: true, force: true });
-  }
-
-  /** @returns the port of the SQL server */
-  private async start(): Promise<number> {
-    const { directory, commands } = this;
-    const basePort = await freePorts(STORES + 1);
-    const program = storeProgram('reference');
-    this.cluster = await makeDividedCluster({ directory, stores: STORES, starts: startsOf(1), basePort, program });
-    await this.cluster.start();
-    await startSqlServer({ commands, directory, port: basePort + STORES, solution: 'reference' });
-    return basePort + STORES;
   }
 }
 

@@ -1,0 +1,45 @@
+import { storeProgram } from '#cli/store-program';
+import { Commands } from '#cli/torture/machines/commands';
+import { startSqlServer } from '#cli/torture/sql-transfers';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import { startsOf } from '#tools/bench/cluster/benched-regions';
+import { makeDividedCluster } from '#tools/bench/cluster/divided-cluster';
+
+const STORES = 3;
+export const SQL_CLUSTER_PORTS = STORES + 1;
+
+/** Three stores and a SQL server, each in a process of its own. */
+export class SqlCluster {
+  private readonly commands = new Commands(() => undefined);
+  private starting: Promise<number> | undefined;
+  private cluster: LocalCluster | undefined;
+  private isStopped = false;
+
+  constructor(private readonly directory: string) {}
+
+  /**
+   * @param basePort the first of `SQL_CLUSTER_PORTS` free ports
+   * @returns the port of the SQL server
+   */
+  async start(basePort: number): Promise<number> {
+    if (this.isStopped) throw new Error('the cluster was not started, because the benchmark is over');
+    return (this.starting = this.startProcesses(basePort));
+  }
+
+  /** Completes when all processes have ended. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await Promise.allSettled([this.starting]);
+    await this.commands.stop();
+    await this.cluster?.stop();
+  }
+
+  private async startProcesses(basePort: number): Promise<number> {
+    const { directory, commands } = this;
+    const program = storeProgram('reference');
+    this.cluster = await makeDividedCluster({ directory, stores: STORES, starts: startsOf(1), basePort, program });
+    await this.cluster.start();
+    await startSqlServer({ commands, directory, port: basePort + STORES, solution: 'reference' });
+    return basePort + STORES;
+  }
+}
