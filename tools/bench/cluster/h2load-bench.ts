@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 
 import { bytesOf } from '#kit/bytes';
+import type { RawGetResponse } from '#kit/wire/gen/kvrpcpb';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { compare, type ComparedFigure, TYPEKV } from '#tools/bench/comparison';
@@ -60,7 +61,7 @@ export function typekvTarget(cluster: LocalCluster): GrpcTarget {
   const request = (method: 'rawPut' | 'rawGet', value?: Uint8Array): GrpcRequest => {
     const { path, requestSerialize, responseDeserialize } = STORE_SERVICE[method]!;
     const read = (answer: Buffer): Uint8Array | undefined => {
-      const response = responseDeserialize(answer);
+      const response: Partial<RawGetResponse> = responseDeserialize(answer);
       if (response.regionError || response.error) throw new Error(response.regionError?.message ?? response.error);
       return response.value;
     };
