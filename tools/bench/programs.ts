@@ -7,10 +7,17 @@ import { THIS_SYSTEM } from '#server/system/system';
 /** Debian installs servers in a folder that only root has in its path. Output is parsed, so it must be in English. */
 export const ENVIRONMENT = { ...process.env, PATH: `${process.env['PATH']}${delimiter}/usr/sbin`, LC_ALL: 'C' };
 
-const LAST_LINES = 3;
+const REPORTED_LINES = 3;
 
 export function isInstalled(program: string): boolean {
   return spawnSync(program, ['--version'], { stdio: 'ignore', env: ENVIRONMENT }).status === 0;
+}
+
+/** The first lines that report an error, or else the last lines. MariaDB prints much general advice after an error. */
+function reasonIn(output: string): string {
+  const lines = output.trim().split(/\n+/);
+  const errors = lines.filter((line) => /\b(?:ERROR|FATAL)\b/.test(line));
+  return (errors.length > 0 ? errors.slice(0, REPORTED_LINES) : lines.slice(-REPORTED_LINES)).join(' ');
 }
 
 /** The programs of one run of a benchmark. */
@@ -22,7 +29,7 @@ export class BenchPrograms {
    * Runs a program until it ends.
    * @param timeoutMs when the program is killed. Default: never
    * @returns its standard output and standard error
-   * @throws Error with the end of the output, unless the exit code is 0
+   * @throws Error with the reason from the output, unless the exit code is 0
    */
   async run(program: string, words: readonly string[], timeoutMs?: number): Promise<string> {
     if (this.isStopped) throw new Error(`${program} was not started, because the benchmark is over`);
@@ -48,7 +55,7 @@ export class BenchPrograms {
     this.running.delete(child);
     clearTimeout(timer);
     if (end === 0) return output;
-    throw new Error(`${program} ended with ${end}: ${output.trim().split(/\n+/).slice(-LAST_LINES).join(' ')}`);
+    throw new Error(`${program} ended with ${end}: ${reasonIn(output)}`);
   }
 
   /** Kills all programs, and starts no more. A clean shutdown is unnecessary, because their data is deleted. */

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 
 import { bytesOf } from '#kit/bytes';
-import type { RawGetResponse } from '#kit/wire/gen/kvrpcpb';
+import type { RawGetResponse } from '#kit/wire/kvrpc';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { compare, type ComparedFigure, TYPEKV } from '#tools/bench/comparison';

@@ -119,7 +119,7 @@ export class MariaDbServers {
 }
 
 function commonOptions(data: string): string[] {
-  return ['--no-defaults', `--datadir=${data}`, `--user=${user()}`, '--skip-name-resolve'];
+  return ['--no-defaults', `--datadir=${data}`, `--tmpdir=${data}`, `--user=${user()}`, '--skip-name-resolve'];
 }
 
 /** The last value in the first row of a query. */
