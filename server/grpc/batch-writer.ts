@@ -1,7 +1,7 @@
 import { concatBytes } from '#kit/bytes';
 
-/** The writable side of a gRPC stream. */
-interface MessageStream {
+/** The writable side of a gRPC stream, or of a connection for frames. */
+export interface MessageStream {
   /** @returns false if the stream's buffer is full. The stream emits `drain` when it has room again */
   write(message: Uint8Array): boolean;
   on(event: 'drain', listener: () => void): unknown;

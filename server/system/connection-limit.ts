@@ -43,6 +43,10 @@ export class ConnectionLimit {
     group.add(socket);
   }
 
+  isPreferred(socket: Socket): boolean {
+    return this.preferred.has(socket);
+  }
+
   closeUnused(): void {
     for (const socket of this.unused.keys()) this.close(socket);
   }

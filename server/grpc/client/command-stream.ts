@@ -1,7 +1,9 @@
-import { type ClientDuplexStream, Metadata, type ServiceError, status } from '@grpc/grpc-js';
+import { type ClientDuplexStream, type ServiceError, status } from '@grpc/grpc-js';
 import { type TinyKvClient, TinyKvService } from '#cluster/services/gen/tinykvpb';
-import { type AnswerBatch, CommandBatch } from '#kit/wire/kvrpc';
+import { AnswerBatch, CommandBatch } from '#kit/wire/kvrpc';
 import { BatchWriter } from '#server/grpc/batch-writer';
+import type { FrameSocket } from '#server/grpc/frames/frame-socket';
+import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
 
 /** Why a request has no response. */
@@ -10,6 +12,8 @@ export interface CallError {
   readonly details: string;
 }
 
+const ENDED = { code: status.UNAVAILABLE, details: 'the store has ended the connection' };
+
 interface Waiting {
   readonly resolve: (outcome: Outcome<Uint8Array, CallError>) => void;
   readonly timer: NodeJS.Timeout;
@@ -17,36 +21,55 @@ interface Waiting {
 
 /**
  * A long-lived stream to a store that multiplexes and batches requests. A unary call costs several times as much
- * processor time, in the client and in the store.
+ * processor time, in the client and in the store. The stream moves to frames if the store offers them.
  */
 export class CommandStream {
   /** Whether the stream has ended or was closed. The caller must then open a new one. */
   isOver = false;
   private readonly waiting = new Map<number, Waiting>();
   private readonly call: ClientDuplexStream<Uint8Array, AnswerBatch>;
-  private readonly writer: BatchWriter;
+  private writer: BatchWriter;
+  private frames: FrameSocket | undefined;
   private lastId = 0;
 
   /** @param isUnknown called if the store runs an earlier release, which does not implement this stream */
-  constructor(client: TinyKvClient, isUnknown: () => void) {
+  constructor(client: TinyKvClient, target: FrameTarget, isUnknown: () => void) {
     const { path, responseDeserialize } = TinyKvService.commands;
     this.call = client.makeBidiStreamRequest<Uint8Array, AnswerBatch>(
       path,
       asBuffer,
       responseDeserialize,
-      new Metadata(),
+      askingForFrames(),
       {},
     );
     this.writer = new BatchWriter(this.call);
-    this.call.on('data', ({ answers }: AnswerBatch) => {
-      for (const { id, status: code, details, response } of answers)
-        this.end(id, code === 0 ? { response } : { error: { code, details } });
-    });
+    this.call.on('data', (batch: AnswerBatch) => this.receive(batch));
     this.call.on('error', (error: ServiceError) => {
       if (error.code === status.UNIMPLEMENTED) isUnknown();
       this.endAll(error);
     });
-    this.call.on('end', () => this.endAll({ code: status.UNAVAILABLE, details: 'the store has ended the connection' }));
+    // A store that stops ends both connections. The last answers may still be on their way as frames.
+    this.call.on('end', () => (this.frames === undefined ? this.endAll(ENDED) : this.close()));
+    moveToFrames(this.call, target, (frames) => this.use(frames));
+  }
+
+  private use(frames: FrameSocket): void {
+    if (this.isOver) return frames.destroy();
+    this.frames = frames;
+    this.writer = new BatchWriter(frames);
+    frames.receive = (payload) => this.receive(AnswerBatch.decode(payload));
+    frames.on('close', () => {
+      this.frames = undefined;
+      this.isOver = true;
+      // Requests from before the move may still get their answers on the gRPC stream. Its end fails the others.
+      if (this.call.readableEnded) this.endAll(ENDED);
+      else this.call.end();
+    });
+  }
+
+  private receive({ answers }: AnswerBatch): void {
+    for (const { id, status: code, details, response } of answers)
+      this.end(id, code === 0 ? { response } : { error: { code, details } });
   }
 
   /** Sends an encoded request, and returns the encoded response or an error. */
@@ -65,7 +88,7 @@ export class CommandStream {
   /** Accepts no more requests. The stream ends when the requests in flight have completed. */
   close(): void {
     this.isOver = true;
-    if (this.waiting.size === 0) this.call.end();
+    this.endIfDone();
   }
 
   private end(id: number, outcome: Outcome<Uint8Array, CallError>): void {
@@ -74,11 +97,18 @@ export class CommandStream {
     this.waiting.delete(id);
     clearTimeout(request.timer);
     request.resolve(outcome);
-    if (this.isOver && this.waiting.size === 0) this.call.end();
+    this.endIfDone();
+  }
+
+  private endIfDone(): void {
+    if (!this.isOver || this.waiting.size > 0) return;
+    this.call.end();
+    this.frames?.destroy();
   }
 
   private endAll(error: CallError): void {
     this.isOver = true;
     for (const id of [...this.waiting.keys()]) this.end(id, { error });
+    this.frames?.destroy();
   }
 }

@@ -31,7 +31,7 @@ class KnownStore {
 
   constructor(
     readonly address: string,
-    security: Security | undefined,
+    readonly security: Security | undefined,
     private readonly wanted: StoreOfCluster | undefined,
   ) {
     this.client = openChannel(address, security, wanted);
@@ -53,7 +53,7 @@ class KnownStore {
   async send(method: keyof StoreMethods, request: Buffer, timeoutMs: number): Promise<Outcome<object, CallError>> {
     if (!this.takesCommands || request.length > MAX_BATCH_BYTES) return this.sendUnary(method, request, timeoutMs);
     if (this.commands === undefined || this.commands.isOver)
-      this.commands = new CommandStream(this.client, () => (this.takesCommands = false));
+      this.commands = new CommandStream(this.client, this, () => (this.takesCommands = false));
     const outcome = await this.commands.send(method, request, timeoutMs);
     if ('response' in outcome)
       return { response: STORE_SERVICE[method]!.responseDeserialize(asBuffer(outcome.response)) };

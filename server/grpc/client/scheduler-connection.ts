@@ -5,6 +5,8 @@ import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
+import type { FrameSocket } from '#server/grpc/frames/frame-socket';
+import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
@@ -102,8 +104,8 @@ class Member {
 
   constructor(
     readonly storeId: number,
-    private readonly address: string,
-    security: Security | undefined,
+    readonly address: string,
+    readonly security: Security | undefined,
     cluster: ClusterIdentity | undefined,
   ) {
     this.client = openChannel(address, security, cluster && { cluster, storeId });
@@ -143,7 +145,7 @@ class Member {
   private onStream(method: string, request: object, timeoutMs: number): Promise<object> {
     let stream = this.streams.get(method);
     if (stream === undefined || stream.isOver)
-      this.streams.set(method, (stream = new RequestStream(this.client, method, this.address)));
+      this.streams.set(method, (stream = new RequestStream(this.client, method, this)));
     return stream.call(request, timeoutMs);
   }
 }
@@ -153,25 +155,38 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-/** A long-lived stream for one method. The responses arrive in the order of the requests. */
+/** A long-lived stream for one method. On each of its two connections, responses have the order of requests. */
 class RequestStream {
   isOver = false;
   private readonly waiting: Waiting[] = [];
+  private readonly waitingForFrames: Waiting[] = [];
   private readonly stream: ClientDuplexStream<object, object>;
+  private readonly encode: (request: object) => Buffer;
+  private frames: FrameSocket | undefined;
 
-  constructor(client: Client, method: string, address: string) {
+  constructor(client: Client, method: string, target: FrameTarget) {
     const { path, requestSerialize, responseDeserialize } = SCHEDULER_SERVICE[method]!;
     this.stream = client.makeBidiStreamRequest(
       path,
       requestSerialize,
       responseDeserialize as (bytes: Buffer) => object,
-      new Metadata(),
+      askingForFrames(),
       {},
     );
+    this.encode = requestSerialize;
     this.stream.on('data', (response: object) => this.waiting.shift()?.resolve(response));
     this.stream
-      .on('error', (error: ServiceError) => this.end(error.details, errorOf(error, address)))
+      .on('error', (error: ServiceError) => this.end(error.details, errorOf(error, target.address)))
       .on('end', () => this.end('the stream ended'));
+    moveToFrames(this.stream, target, (frames) => {
+      if (this.isOver) return frames.destroy();
+      this.frames = frames;
+      frames.receive = (payload) => {
+        const response = responseDeserialize(payload);
+        this.waitingForFrames.shift()?.resolve(response);
+      };
+      frames.on('close', () => this.end('the connection was closed'));
+    });
   }
 
   /**
@@ -182,8 +197,9 @@ class RequestStream {
     const timer = setTimeout(() => this.end('no answer in time'), timeoutMs);
     try {
       return await new Promise((resolve, reject) => {
-        this.waiting.push({ resolve, reject });
-        this.stream.write(request);
+        (this.frames === undefined ? this.waiting : this.waitingForFrames).push({ resolve, reject });
+        if (this.frames === undefined) this.stream.write(request);
+        else this.frames.write(this.encode(request));
       });
     } finally {
       clearTimeout(timer);
@@ -193,9 +209,10 @@ class RequestStream {
   end(reason: string, error: Error = new Unavailable(reason)): void {
     if (this.isOver) return;
     this.isOver = true;
-    for (const { reject } of this.waiting.splice(0))
+    for (const { reject } of [...this.waiting.splice(0), ...this.waitingForFrames.splice(0)])
       reject(error instanceof Unavailable ? new Unavailable(`the scheduler does not answer: ${reason}`) : error);
     this.stream.cancel();
+    this.frames?.destroy();
   }
 }
 

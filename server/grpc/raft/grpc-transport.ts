@@ -120,11 +120,11 @@ class Link {
     const wanted = cluster && { cluster, storeId };
     this.client = openChannel(address, security, wanted);
     this.livenessClient = openChannel(address, security, wanted);
-    this.liveness = new RaftStream(this.livenessClient, sender, (reason) => {
+    this.liveness = new RaftStream(this.livenessClient, { address, security }, sender, (reason) => {
       lost(address, reason);
       disconnected();
     });
-    this.others = new RaftStream(this.client, sender, (reason) => lost(address, reason));
+    this.others = new RaftStream(this.client, { address, security }, sender, (reason) => lost(address, reason));
   }
 
   send(message: RaftMessage): void {

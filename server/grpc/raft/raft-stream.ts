@@ -1,6 +1,8 @@
 import type { ClientWritableStream, ServiceError } from '@grpc/grpc-js';
 import { TinyKvService, type TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { BatchRaftMessage, type Done, type RaftMessage } from '#kit/wire/raft-server';
+import type { FrameSocket } from '#server/grpc/frames/frame-socket';
+import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { isDown } from '#server/grpc/open-channel';
 import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
@@ -27,10 +29,12 @@ const WRONG_STORE_DELAY_MS = 1_000;
  * The stream of Raft messages to one store. The first message opens it. If it breaks, it is reopened after a delay.
  *
  * `send` never blocks: it drops messages while the store is down or the queue is full. Messages that are queued
- * together are sent as one batch, because gRPC's cost per message hardly depends on its size.
+ * together are sent as one batch, because gRPC's cost per message hardly depends on its size. The stream moves to
+ * frames if the other store offers them.
  */
 export class RaftStream {
   private call: ClientWritableStream<Uint8Array> | undefined;
+  private frames: FrameSocket | undefined;
   /**
    * The unsent messages, each encoded as a batch of one. In protobuf, concatenating them gives the encoding of one
    * larger batch.
@@ -50,6 +54,7 @@ export class RaftStream {
    */
   constructor(
     private readonly client: TinyKvClient,
+    private readonly target: FrameTarget,
     private readonly sender?: StoreAddress,
     private readonly lost: (reason: string | undefined) => void = () => undefined,
   ) {}
@@ -81,13 +86,21 @@ export class RaftStream {
       path,
       asBuffer,
       responseDeserialize,
-      metadataOf(this.sender),
+      askingForFrames(metadataOf(this.sender)),
       {},
       (error) => this.ended(call, error),
     );
-    call.on('drain', () => {
+    const unblock = (): void => {
       if (call === this.call) this.isBlocked = false;
       this.flush(call);
+    };
+    call.on('drain', unblock);
+    moveToFrames(call, this.target, (frames) => {
+      if (call !== this.call) return frames.destroy();
+      this.frames = frames;
+      frames.on('drain', unblock);
+      // Ending the stream, instead of cancelling it, lets its status tell whether the other store has stopped.
+      frames.on('close', () => call.end());
     });
     // Ignore the event: the callback above receives the same error.
     call.on('error', () => undefined);
@@ -100,7 +113,7 @@ export class RaftStream {
       this.queuedBytes -= batch.length;
       const { unsent } = this;
       const names = this.queuedNames.splice(0, this.queuedNames.length - this.queue.length);
-      this.isBlocked = !call.write(batch, () => names.forEach((name) => unsent.delete(name)));
+      this.isBlocked = !(this.frames ?? call).write(batch, () => names.forEach((name) => unsent.delete(name)));
     }
   }
 
@@ -108,7 +121,8 @@ export class RaftStream {
   private ended(call: ClientWritableStream<Uint8Array>, error: ServiceError | null): void {
     if (call !== this.call) return;
     if (this.pausedUntil !== Infinity) this.lost(error?.details);
-    this.call = undefined;
+    this.frames?.destroy();
+    this.call = this.frames = undefined;
     this.queue = [];
     this.queuedNames = [];
     this.unsent = new Set();

@@ -2,6 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { type AddressInfo, createServer, type Server as Listener, type Socket } from 'node:net';
 import { ServerCredentials, type Server } from '@grpc/grpc-js';
 import { formatListenAddress, type ListenAddress, ListenError, parseListenAddress } from '#server/grpc/listen-address';
+import { FRAMES_MARK } from '#server/grpc/frames/frame-socket';
 import { ServerConnections } from './server-connections';
 
 export interface RunningServer {
@@ -24,6 +25,8 @@ export interface RunOptions {
   readonly credentials?: ServerCredentials | undefined;
   /** The one whose `options` the server has. */
   readonly connections?: ServerConnections;
+  /** Takes the connections that begin with `FRAMES_MARK`. Default: all connections speak gRPC. */
+  readonly acceptFrames?: (socket: Socket) => void;
 }
 
 /** The time after the grace period in which the ends of streams are still sent, in milliseconds. */
@@ -47,19 +50,32 @@ export async function runServer(
   {
     graceMs,
     endCalls,
+    acceptFrames,
     credentials = ServerCredentials.createInsecure(),
     connections = new ServerConnections(),
   }: RunOptions,
 ): Promise<RunningServer> {
   const requested = parseListenAddress(listen);
   const injector = server.createConnectionInjector(credentials);
+  /** The connections that have not sent their first byte, which tells their protocol. */
+  const silent = new Set<Socket>();
   const listeners = await listenOnAll(requested, (socket) => {
     connections.add(socket.on('error', () => undefined));
-    injector.injectConnection(socket);
+    if (acceptFrames === undefined) return injector.injectConnection(socket);
+    silent.add(socket.once('close', () => silent.delete(socket)));
+    socket.once('readable', () => {
+      const first = socket.read(1) as Buffer | null;
+      silent.delete(socket);
+      if (first === null) return void socket.destroy();
+      if (first[0] === FRAMES_MARK) return acceptFrames(socket);
+      socket.unshift(first);
+      injector.injectConnection(socket);
+    });
   });
   const stopNow = async (): Promise<void> => {
     // A listener has closed when its last connection has.
     const closed = listeners.map((listener) => new Promise((resolve) => listener.close(resolve)));
+    for (const socket of silent) socket.destroy();
     endCalls?.();
     server.tryShutdown(() => undefined);
     let timer = setTimeout(() => (timer = setTimeout(() => connections.closeAll(), FLUSH_MS)), graceMs);

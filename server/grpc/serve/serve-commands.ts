@@ -1,7 +1,7 @@
-import { type ServerDuplexStream, status } from '@grpc/grpc-js';
+import { status } from '@grpc/grpc-js';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
 import { AnswerBatch, type Command, type CommandBatch } from '#kit/wire/kvrpc';
-import { BatchWriter } from '#server/grpc/batch-writer';
+import { BatchWriter, type MessageStream } from '#server/grpc/batch-writer';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { outcomeOf, statusOfError } from '#server/grpc/unary-handler';
@@ -11,44 +11,59 @@ const MAX_UNANSWERED = 4_096;
 
 type Answer = AnswerBatch['answers'][number];
 
-/**
- * Answers the requests of one `Commands` stream, each as soon as it is done.
- * @param calls missing methods are UNIMPLEMENTED
- * @returns a function that ends the stream after the requests in progress, but at the latest after `graceMs`
- */
-export function serveCommands(
-  call: ServerDuplexStream<CommandBatch, Uint8Array>,
-  calls: Partial<StoreCalls>,
-): (graceMs: number) => void {
-  const writer = new BatchWriter(call);
-  let unanswered = 0;
-  let isEnding = false;
-  const endIfDone = (): void => {
-    // End the stream in the next turn of the event loop, after the batch writer has flushed the last answers.
-    if (isEnding && unanswered === 0) setImmediate(() => call.end());
-  };
-  const answer = async (command: Command): Promise<void> => {
-    writer.add(AnswerBatch.encode({ answers: [{ id: command.id, ...(await answerOf(calls, command)) }] }).finish());
-    if (--unanswered < MAX_UNANSWERED && call.isPaused()) call.resume();
-    endIfDone();
-  };
-  call.on('data', ({ commands }: CommandBatch) => {
-    unanswered += commands.length;
-    if (unanswered >= MAX_UNANSWERED) call.pause();
-    for (const command of commands) void answer(command);
-  });
-  const end = (): void => {
-    isEnding = true;
-    endIfDone();
-  };
-  call.on('end', end);
-  // An error means that the client is gone. Its requests still run to completion, as unary calls do.
-  call.on('error', () => undefined);
-  return (graceMs) => {
-    end();
-    // End the stream explicitly, so that the client can tell a stop from a broken connection.
-    setTimeout(() => call.end(), graceMs).unref();
-  };
+/** The connection on which commands arrive: a gRPC stream, or its connection for frames. */
+export interface CommandLane extends MessageStream {
+  pause(): unknown;
+  resume(): unknown;
+  end(): unknown;
+}
+
+/** Answers the requests of one lane, each as soon as it is done. */
+export class CommandServer {
+  private readonly writer: BatchWriter;
+  private unanswered = 0;
+  private isPaused = false;
+  private isEnding = false;
+
+  /** @param calls missing methods are UNIMPLEMENTED */
+  constructor(
+    private readonly lane: CommandLane,
+    private readonly calls: Partial<StoreCalls>,
+  ) {
+    this.writer = new BatchWriter(lane);
+  }
+
+  receive({ commands }: CommandBatch): void {
+    this.unanswered += commands.length;
+    if (this.unanswered >= MAX_UNANSWERED) {
+      this.isPaused = true;
+      this.lane.pause();
+    }
+    for (const command of commands) void this.answer(command);
+  }
+
+  /** Ends the lane after the requests in progress, but at the latest after `graceMs`. */
+  end(graceMs?: number): void {
+    this.isEnding = true;
+    this.endIfDone();
+    // End the lane explicitly, so that the client can tell a stop from a broken connection.
+    if (graceMs !== undefined) setTimeout(() => this.lane.end(), graceMs).unref();
+  }
+
+  private async answer(command: Command): Promise<void> {
+    const answer = await answerOf(this.calls, command);
+    this.writer.add(AnswerBatch.encode({ answers: [{ id: command.id, ...answer }] }).finish());
+    if (--this.unanswered < MAX_UNANSWERED && this.isPaused) {
+      this.isPaused = false;
+      this.lane.resume();
+    }
+    this.endIfDone();
+  }
+
+  private endIfDone(): void {
+    // End the lane in the next turn of the event loop, after the batch writer has flushed the last answers.
+    if (this.isEnding && this.unanswered === 0) setImmediate(() => this.lane.end());
+  }
 }
 
 /** Executes one command. Never rejects: an error becomes a status in the answer. */

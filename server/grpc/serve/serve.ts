@@ -1,5 +1,6 @@
 import { Server } from '@grpc/grpc-js';
 import type { RawCalls } from '#cluster/services/store-methods';
+import { FrameOffers } from '#server/grpc/frames/frame-offers';
 import { ServerHealth } from './health-service';
 import { addInspection } from './inspection-service';
 import { MESSAGE_LIMITS, STORE_MESSAGE_LIMITS } from '#server/grpc/limits';
@@ -75,7 +76,8 @@ export async function startStoreServer({
   ];
   const connections = new ServerConnections();
   const server = new Server(connections.options({ ...STORE_OPTIONS, interceptors }));
-  const service = new StoreService(handlers);
+  const offers = new FrameOffers(security, (socket, peer) => connections.usedFrames(socket, peer));
+  const service = new StoreService(handlers, offers);
   service.addTo(server);
   if (inspect !== undefined) addInspection(server, inspect);
   const health = describe(server, [
@@ -84,10 +86,12 @@ export async function startStoreServer({
   ]);
   const endCalls = (): void => {
     health.stop();
+    offers.withdrawAll();
     service.stop(STORE_STOP_GRACE_MS);
   };
   const credentials = security && serverCredentials(security);
-  return runServer(server, listen, { graceMs: STORE_STOP_GRACE_MS, endCalls, credentials, connections });
+  const acceptFrames = offers.accept.bind(offers);
+  return runServer(server, listen, { graceMs: STORE_STOP_GRACE_MS, endCalls, credentials, connections, acceptFrames });
 }
 
 const STORE_SERVICE_NAME = 'tinykvpb.TinyKv';

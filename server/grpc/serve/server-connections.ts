@@ -36,6 +36,13 @@ export class ServerConnections {
     socket.once('close', () => this.sockets.get(peer) === socket && this.sockets.delete(peer));
   }
 
+  /** Records a frame. It counts for its own connection, and for that of the gRPC stream of `peer`. */
+  usedFrames(socket: Socket, peer: string): void {
+    const stream = this.sockets.get(peer);
+    this.limit.used(socket, stream !== undefined && this.limit.isPreferred(stream));
+    if (stream !== undefined) this.limit.used(stream);
+  }
+
   closeAll(): void {
     this.limit.closeAll();
   }

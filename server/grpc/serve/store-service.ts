@@ -11,13 +11,14 @@ import { methodNames } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
 import { concatBytes } from '#kit/bytes';
 import { errorText, TypeKVError } from '#kit/errors';
-import { type CommandBatch, type RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
-import { type BatchRaftMessage, Done, type RaftMessage, type SnapshotChunk } from '#kit/wire/raft-server';
+import { CommandBatch, type RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
+import { BatchRaftMessage, Done, type RaftMessage, type SnapshotChunk } from '#kit/wire/raft-server';
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
-import { serveCommands } from './serve-commands';
+import type { FrameOffers } from '#server/grpc/frames/frame-offers';
+import { CommandServer } from './serve-commands';
 import { senderIn, type StoreAddress } from '#server/grpc/store-address';
 
 export interface StoreHandlers {
@@ -36,7 +37,7 @@ export interface StoreHandlers {
 }
 
 /**
- * The service definition, except that responses of `commands` are not serialized again: `serveCommands` has already
+ * The service definition, except that responses of `commands` are not serialized again: `CommandServer` has already
  * encoded them.
  */
 const SERVED = {
@@ -50,7 +51,10 @@ export class StoreService {
   private readonly open = new Set<(graceMs: number) => void>();
   private readonly calls: Partial<StoreCalls>;
 
-  constructor(private readonly handlers: StoreHandlers) {
+  constructor(
+    private readonly handlers: StoreHandlers,
+    private readonly offers: FrameOffers,
+  ) {
     const { calls } = handlers;
     const names = methodNames(STORE_METHODS).filter((name) => calls[name] !== undefined);
     this.calls = {
@@ -66,11 +70,14 @@ export class StoreService {
       raft: (call: ServerReadableStream<RaftMessage, Done>, done: sendUnaryData<Done>) =>
         this.takeMessages(call, done, (message) => [message]),
       batchRaft: (call: ServerReadableStream<BatchRaftMessage, Done>, done: sendUnaryData<Done>) =>
-        this.takeMessages(call, done, ({ messages }) => messages),
+        this.offerForMessages(
+          call,
+          this.takeMessages(call, done, ({ messages }) => messages),
+        ),
       snapshot: (call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>) =>
         this.takeSnapshot(call, done),
     });
-    if (this.handlers.scheduler !== undefined) addSchedulerService(server, this.handlers.scheduler);
+    if (this.handlers.scheduler !== undefined) addSchedulerService(server, this.handlers.scheduler, this.offers);
   }
 
   /**
@@ -82,16 +89,37 @@ export class StoreService {
   }
 
   private takeCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>): void {
-    const end = serveCommands(call, this.calls);
+    const commands = new CommandServer(call, this.calls);
+    const end = (graceMs: number): void => commands.end(graceMs);
     this.open.add(end);
+    call.on('data', (batch: CommandBatch) => commands.receive(batch)).on('end', () => commands.end());
+    // An error means that the client is gone. Its requests still run to completion, as unary calls do.
+    call.on('error', () => undefined);
     call.on('finish', () => this.open.delete(end)).on('cancelled', () => this.open.delete(end));
+    this.offers.offer(call, (frames) => {
+      const framed = new CommandServer(frames, this.calls);
+      const endFramed = (graceMs: number): void => framed.end(graceMs);
+      this.open.add(endFramed);
+      frames.on('close', () => this.open.delete(endFramed));
+      return (payload) => framed.receive(CommandBatch.decode(payload));
+    });
   }
 
+  /** The stream and its connection for frames end together, so that the sender opens both again. */
+  private offerForMessages(call: ServerReadableStream<BatchRaftMessage, Done>, endCall: () => void): void {
+    this.offers.offer(call, (frames) => {
+      frames.on('close', endCall);
+      call.once('cancelled', () => frames.destroy());
+      return (payload) => this.handlers.receive(BatchRaftMessage.decode(payload).messages);
+    });
+  }
+
+  /** @returns a function that ends the stream */
   private takeMessages<Part>(
     call: ServerReadableStream<Part, Done>,
     done: sendUnaryData<Done>,
     messagesOf: (part: Part) => readonly RaftMessage[],
-  ): void {
+  ): () => void {
     const sender = senderIn(call.metadata);
     if (sender !== undefined) this.handlers.hear?.(sender);
     const end = onceEnded(call, (answer) => {
@@ -100,6 +128,7 @@ export class StoreService {
     });
     this.open.add(end);
     call.on('data', (part: Part) => this.handlers.receive(messagesOf(part)));
+    return end;
   }
 
   private takeSnapshot(call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>): void {

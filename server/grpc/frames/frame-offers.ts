@@ -1,0 +1,74 @@
+import { randomBytes } from 'node:crypto';
+import type { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { Metadata } from '@grpc/grpc-js';
+
+import { EMPTY_BYTES } from '#kit/bytes';
+import { type Security, secureContextOf } from '#server/grpc/security';
+import { FRAMES_HEADER, FrameSocket } from './frame-socket';
+
+/** The store's side of a gRPC stream. */
+export interface ServedCall extends EventEmitter {
+  readonly metadata: Metadata;
+  sendMetadata(metadata: Metadata): void;
+  getPeer(): string;
+}
+
+/** Serves a stream on its connection for frames. @returns the handler of each frame */
+export type ServeFrames = (frames: FrameSocket) => (payload: Buffer) => void;
+
+interface Offer {
+  readonly call: ServedCall;
+  readonly serve: ServeFrames;
+}
+
+/**
+ * The open tickets of a store. A ticket is random, works once, and ends with its gRPC stream. It stands for the checks
+ * that this stream has passed, and its connection can carry only the messages of this stream.
+ */
+export class FrameOffers {
+  private readonly offers = new Map<string, Offer>();
+
+  /** @param used called for each frame, with its connection and the `host:port` of the gRPC stream that it serves */
+  constructor(
+    private readonly security: Security | undefined,
+    private readonly used: (socket: Socket, peer: string) => void,
+  ) {}
+
+  /** Sends a ticket, if the caller has asked for one. */
+  offer(call: ServedCall, serve: ServeFrames): void {
+    if (call.metadata.get(FRAMES_HEADER).length === 0) return;
+    const ticket = randomBytes(16).toString('hex');
+    this.offers.set(ticket, { call, serve });
+    for (const event of ['cancelled', 'close']) call.once(event, () => this.offers.delete(ticket));
+    const metadata = new Metadata();
+    metadata.set(FRAMES_HEADER, ticket);
+    call.sendMetadata(metadata);
+  }
+
+  /** Ends all tickets, because the store stops. */
+  withdrawAll(): void {
+    this.offers.clear();
+  }
+
+  /** Takes a connection whose first byte, `FRAMES_MARK`, was read. Without a valid ticket, it is closed. */
+  accept(socket: Socket): void {
+    const { security } = this;
+    const secured = security && new TLSSocket(socket, { isServer: true, secureContext: secureContextOf(security) });
+    const frames: FrameSocket = new FrameSocket(secured ?? socket, (greeting) => {
+      const ticket = greeting.toString('latin1');
+      const offer = this.offers.get(ticket);
+      if (offer === undefined) return frames.destroy();
+      this.offers.delete(ticket);
+      const peer = offer.call.getPeer();
+      this.used(socket, peer);
+      frames.write(EMPTY_BYTES);
+      const receive = offer.serve(frames);
+      frames.receive = (payload) => {
+        this.used(socket, peer);
+        receive(payload);
+      };
+    });
+  }
+}
