@@ -8,6 +8,9 @@ import { type Span, TablePage, isBefore } from './table-page';
 /** A page with more bytes of keys and values is split. An entry that is larger by itself stays on the disk. */
 const PAGE_BYTES_MAX = 16 * 1024;
 
+/** A full table takes the page of one in this many misses. */
+const MISSES_PER_ADMISSION = 4;
+
 /** The pages and gaps of one column family, in the order of their keys. Together they cover all keys. */
 export class PageList {
   pages = [new TablePage(EMPTY_BYTES, undefined, 0, true)];
@@ -44,6 +47,7 @@ export class MemoryTable {
   private version = 0;
   private writesInFlight = 0;
   private usedBytes = 0;
+  private misses = 0;
   private readonly pageBytesMax: number;
   private readonly families = new Map<string, PageList>(DATA_COLUMN_FAMILIES.map((cf) => [cf, new PageList()]));
   private readonly resident = new Map<TablePage, PageList>();
@@ -116,6 +120,14 @@ export class MemoryTable {
     this.add(family, page);
     this.mergeIfEmpty(family, position);
     this.evict();
+  }
+
+  /**
+   * Whether a miss should add a page. If the data are much larger than the table, most pages are evicted before their
+   * second use, and adding them only costs time. A range that is read often still gets in soon.
+   */
+  admits(): boolean {
+    return this.usedBytes + this.pageBytesMax <= this.capacityBytes || ++this.misses % MISSES_PER_ADMISSION === 0;
   }
 
   /** Whether a page fits in without an eviction. */

@@ -7,9 +7,11 @@ import type { MaybePromise } from '#kit/engines/engine-backend';
 import type { MemoryTable, PageList } from './memory-table';
 import { type Span, TablePage, isBefore } from './table-page';
 
-/** The entries per load. A snapshot that uses what it has loaded gets twice as many the next time. */
+/** The entries per load. A snapshot that uses what it has loaded gets four times as many the next time. */
 const LOAD_ENTRIES_MIN = 8;
 const LOAD_ENTRIES_MAX = 1_024;
+/** The first load of `default`. Only raw scans iterate over it, and most of them read more than a few entries. */
+const VALUE_ENTRIES = 32;
 const LOAD_BYTES_MAX = 256 * 1024;
 
 /** A get costs the disk much less than a load. So only one in this many gets that miss the table loads a page. */
@@ -26,7 +28,7 @@ export interface TableState {
 export class TableReader {
   /** The page that this reader has loaded last. It serves as read-ahead, also if the table has not taken it. */
   private loaded: TablePage | undefined;
-  private loadEntries = LOAD_ENTRIES_MIN;
+  private loadEntries = 0;
 
   constructor(
     private readonly state: TableState,
@@ -42,17 +44,17 @@ export class TableReader {
   get(key: Uint8Array): MaybePromise<Uint8Array | undefined> {
     const page = this.inMemory({ start: key, end: undefined }, false);
     if (page !== undefined) return page.get(key);
-    const isSampled = ++this.family.missedGets % MISSES_PER_LOAD === 0;
+    const isSampled = ++this.family.missedGets % MISSES_PER_LOAD === 0 && this.state.table.admits();
     if (!isSampled && !this.hasUsedLoaded) return this.state.disk().get(this.cf, key);
     const start = copyBytes(key);
-    return this.load({ start, end: successorOf(start) }, false).then((loaded) =>
+    return this.load({ start, end: successorOf(start) }, false, isSampled).then((loaded) =>
       this.isUnchanged(loaded) ? loaded.get(start) : this.state.disk().get(this.cf, start),
     );
   }
 
   /** The page in which a scan of `span` begins. A loaded page can change before the caller gets it. */
   firstPageOf(span: Span, isDescending: boolean): MaybePromise<TablePage> {
-    return this.inMemory(span, isDescending) ?? this.load(span, isDescending);
+    return this.inMemory(span, isDescending) ?? this.load(span, isDescending, this.state.table.admits());
   }
 
   private inMemory(span: Span, isDescending: boolean): TablePage | undefined {
@@ -70,12 +72,14 @@ export class TableReader {
     return this.loaded !== undefined && this.loaded.reads >= Math.max(LOAD_ENTRIES_MIN, this.loaded.count) / 2;
   }
 
-  private async load(span: Span, isDescending: boolean): Promise<TablePage> {
+  /** @param isAdmitted whether the table may take the page */
+  private async load(span: Span, isDescending: boolean, isAdmitted: boolean): Promise<TablePage> {
     const { family, state } = this;
     const missed = family.pages[family.find(span, isDescending)]!;
     const canFill = missed.isGap && this.isUnchanged(missed);
-    const entries = this.hasUsedLoaded ? 2 * this.loadEntries : this.loadEntries / 2;
-    this.loadEntries = Math.min(LOAD_ENTRIES_MAX, Math.max(LOAD_ENTRIES_MIN, entries));
+    const entries = this.hasUsedLoaded ? 4 * this.loadEntries : this.loadEntries / 4;
+    const entriesMin = this.cf === 'default' ? VALUE_ENTRIES : LOAD_ENTRIES_MIN;
+    this.loadEntries = Math.min(LOAD_ENTRIES_MAX, Math.max(entriesMin, entries));
     // Beyond the span, the disk may have to skip many deleted entries. That pays only if someone reads the result.
     const { start, end } = canFill || this.loaded !== undefined ? missed : intersectionOf(missed, span);
     const exact = isDescending ? { start, end: span.end } : { start: span.start, end };
@@ -84,7 +88,8 @@ export class TableReader {
     if (!page.isFirstOf(span, isDescending)) page = await this.read(exact, isDescending);
     // A long scan must not displace what other requests read often.
     const isLongScan = this.loadEntries === LOAD_ENTRIES_MAX || page.liveBytes >= LOAD_BYTES_MAX;
-    if (canFill && (!isLongScan || state.table.hasRoomFor(page))) state.table.fill(family, page, state.version);
+    if (canFill && isAdmitted && (!isLongScan || state.table.hasRoomFor(page)))
+      state.table.fill(family, page, state.version);
     return (this.loaded = page);
   }
 
