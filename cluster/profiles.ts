@@ -16,6 +16,8 @@ export type Profile = 'course' | 'production';
 export interface RaftFeatures {
   readonly preVote: boolean;
   readonly readsWithoutLog: boolean;
+  /** Default false. */
+  readonly readsWithLease?: boolean;
   readonly jointConsensus: boolean;
   readonly hasLearners: boolean;
 }
@@ -26,8 +28,11 @@ export interface ProductionConfig extends RaftFeatures {
   readonly electionTicks?: number;
 }
 
-/** `basic` is the Raft of the paper. `production` adds PreVote, ReadIndex and learners. */
-export const RAFT_KINDS = ['basic', 'production'] as const;
+/**
+ * `basic` is the Raft of the paper. `read-index` adds PreVote, ReadIndex and learners. `production` also has leases,
+ * which depend on clocks.
+ */
+export const RAFT_KINDS = ['basic', 'read-index', 'production'] as const;
 export type RaftKind = (typeof RAFT_KINDS)[number];
 
 /** Which parts a solution has. */
@@ -47,13 +52,14 @@ export interface RaftParts {
  * understands them if the solution has lab5c, because it may start on the data of a production cluster.
  */
 export function raftFeatures(kind: RaftKind, parts: RaftParts): RaftFeatures {
-  const isProduction = kind === 'production';
+  const isExtended = kind !== 'basic';
   const jointConsensus = parts.changesRegions && parts.jointConsensus;
   return {
-    preVote: isProduction && parts.preVote,
-    readsWithoutLog: isProduction && parts.readsWithoutLog,
+    preVote: isExtended && parts.preVote,
+    readsWithoutLog: isExtended && parts.readsWithoutLog,
+    readsWithLease: kind === 'production' && parts.readsWithoutLog,
     jointConsensus,
-    hasLearners: isProduction && jointConsensus,
+    hasLearners: isExtended && jointConsensus,
   };
 }
 

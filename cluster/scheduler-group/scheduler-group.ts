@@ -104,7 +104,8 @@ export class SchedulerGroup {
       removed: () => this.stepDown(),
       acknowledged: () => undefined,
     };
-    const config = productionConfig(options.raft);
+    // The scheduler has a `Lease` of its own, so promises would only delay its elections.
+    const config = { ...productionConfig(options.raft), readsWithLease: false };
     this.store = new code.Store(
       {
         clusterId: scheduler.clusterId,

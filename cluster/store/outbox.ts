@@ -13,6 +13,7 @@
  * `withDurableCommit` is the safety rule for all of them.
  */
 import { cover } from '#cluster/coverage';
+import type { VotePromise } from '#cluster/production/leader-lease';
 import type { RaftNode } from '#cluster/raft-node';
 import { fixFields } from '#cluster/raft/fix-fields';
 import { hasPeer } from '#kit/store/region';
@@ -34,6 +35,8 @@ export interface OutboxEnvironment {
   readonly snapshots: { send(peer: StorePeer, message: Message): void };
   /** Whether a message announces that the region hibernates. */
   readonly announcesHibernation: (message: Message) => boolean;
+  /** Only with leases. */
+  readonly promise?: VotePromise | undefined;
 }
 
 /** The flags of the envelope. `early` marks a message that may have overtaken the messages of a ready. */
@@ -71,7 +74,10 @@ export class Outbox {
     const { region } = this.#peer;
     const toPeer = region.peers.find(({ id }) => id === message.to) ?? this.#senders.get(message.to);
     const whole = envelope(this.#peer, message, toPeer);
-    if (whole !== undefined) this.#environment.transport.send({ ...whole, ...marks });
+    if (whole === undefined) return;
+    const { transport, promise } = this.#environment;
+    if (promise === undefined) transport.send({ ...whole, ...marks });
+    else promise.send({ ...whole, ...marks }, (marked) => transport.send(marked));
   }
 
   /** Sends a leader's appends at the start of the round that writes their entries. */

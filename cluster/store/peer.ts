@@ -32,6 +32,7 @@ import { Outbox } from './outbox';
 import { PendingPeers } from './pending-peers';
 import { receiveFlagged, withTransferMark } from './legacy-pre-vote';
 import { ElectionTiming } from '#cluster/production/election-timing';
+import { LeaderLease, type LeaseEnvironment, VotePromise } from '#cluster/production/leader-lease';
 import type { PeerHost } from './peer-host';
 import type { SnapshotSender } from './snapshots/snapshot-sender';
 import type { StoreConfig } from './store-config';
@@ -58,6 +59,8 @@ export interface PeerEnvironment {
   readonly random: (bound: number) => number;
   /** The clock of this store, in milliseconds. Only needed for leases. */
   readonly now?: () => number;
+  /** Only with `readsWithLease`. */
+  readonly leases?: LeaseEnvironment | undefined;
   readonly observer: StoreObserver;
   /** Only needed if regions hibernate. */
   readonly hibernation?: PeerHibernation;
@@ -105,9 +108,10 @@ export class Peer implements RegionPeer, ChangingPeer {
   readonly #elections: ElectionTiming | undefined;
   /** The reads that wait for ReadIndex; `undefined` if reads go through the log. */
   readonly #reads: WaitingReads | undefined;
+  readonly #lease: LeaderLease | undefined;
 
   constructor(loaded: LoadedPeer, environment: PeerEnvironment) {
-    const { config, engine, transport, snapshots, hibernation } = environment;
+    const { config, engine, transport, snapshots, hibernation, leases } = environment;
     const { electionTicks, storeId } = config;
     const { region, raftState, applyState } = loaded;
     const self = loaded.self ?? peerOnStore(region, storeId);
@@ -123,13 +127,15 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.applyState = applyState;
     this.raft = makeRaftNode(self, loaded, environment);
     const announcesHibernation = (message: Message): boolean => hibernation?.isAnnouncedBy(this, message) ?? false;
-    this.outbox = new Outbox(this, { transport, snapshots, announcesHibernation });
+    const promise = leases && new VotePromise(leases);
+    this.outbox = new Outbox(this, { transport, snapshots, announcesHibernation, promise });
     this.#compaction = new LogCompaction(this, config, (follower) => snapshots.bytesSent(this, follower));
     this.#pending = new PendingPeers(this, electionTicks);
     this.#roles = new RoleKeeper(this);
     const hasPreVote = this.raft.inspect().config.preVote !== 'none';
     this.#elections = hasPreVote ? new ElectionTiming(this.raft, (message) => this.outbox.send(message)) : undefined;
-    this.#reads = config.readsWithoutLog ? new WaitingReads(this, engine, electionTicks) : undefined;
+    this.#lease = leases && new LeaderLease(leases);
+    this.#reads = config.readsWithoutLog ? new WaitingReads(this, engine, electionTicks, this.#lease) : undefined;
     fixFields(this, ['regionId', 'self', 'raft', 'outbox']);
   }
 
@@ -153,12 +159,15 @@ export class Peer implements RegionPeer, ChangingPeer {
     if (refused !== undefined) return callback.answer(refusal(term, refused));
     if (this.#reads !== undefined && isRead(command) && !isStale(command, term))
       return this.#reads.add({ command, callback });
-    if (command.adminRequest === undefined) proposeCommand(this, command, callback);
-    else proposeAdmin(this, command, callback, config);
+    if (command.adminRequest === undefined) return proposeCommand(this, command, callback);
+    proposeAdmin(this, command, callback, config);
+    this.#lease?.suspendUntil(this.raft.lastEntry().index);
   }
 
   /** Handles a message for this peer. */
-  receive({ fromPeer, message, committed, preVote, early }: RaftMessage): void {
+  receive(envelope: RaftMessage): void {
+    const { fromPeer, message, committed, preVote, early } = envelope;
+    this.#lease?.received(envelope);
     this.ticksWithoutMessage = 0;
     if (fromPeer !== undefined) this.outbox.learnSender(fromPeer);
     if (committed !== undefined) this.raft.learnCommitted(committed);

@@ -101,6 +101,14 @@ export interface StoreConfig {
   readonly maxClockDrift?: number | null;
 
   /**
+   * Whether leaders have the short leases of a real cluster (`LeaderLease`), which also work while regions change. Needs
+   * `readsWithoutLog`. Default false.
+   */
+  readonly readsWithLease?: boolean;
+  /** How long a member holds back its votes for such a lease, in milliseconds. At least 1. Default 50. */
+  readonly promiseMs?: number;
+
+  /**
    * A command with at least this many bytes of keys and values is large. The production profile limits the large
    * commands in flight (`LargeCommands`). At least 1. Default 256 KiB.
    */
@@ -163,6 +171,8 @@ const DEFAULTS = {
   hasLearners: false,
   readsWithoutLog: false,
   maxClockDrift: null,
+  readsWithLease: false,
+  promiseMs: 50,
   regionMaxBytes: 96 * 1024 * 1024,
   largeCommandBytes: 256 * 1024,
   splitCheckTicks: 20,
@@ -180,6 +190,7 @@ export function storeConfigWithDefaults(config: StoreConfig): Required<StoreConf
     'clusterId',
     'storeId',
     'tickMs',
+    'promiseMs',
     'logEntriesThreshold',
     'logBytesLimit',
     'storeLogBytesLimit',
@@ -215,6 +226,7 @@ export function storeConfigWithDefaults(config: StoreConfig): Required<StoreConf
     complete.maxClockDrift === null || (complete.readsWithoutLog && !complete.changesRegions),
     'maxClockDrift needs readsWithoutLog, and regions that do not change',
   );
+  check(!complete.readsWithLease || complete.readsWithoutLog, 'readsWithLease needs readsWithoutLog');
   check(!complete.jointConsensus || complete.changesRegions, 'jointConsensus needs changesRegions');
   check(!complete.hasLearners || complete.jointConsensus, 'hasLearners needs jointConsensus');
   return complete;

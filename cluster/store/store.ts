@@ -21,6 +21,7 @@ import { trimLogs } from './disk/trim-logs';
 import { Hibernation, leaderStoreOf } from './regions/hibernation';
 import type { CommandAnswer } from '#cluster/services/command-answer';
 import { LargeCommands } from '#cluster/production/large-commands';
+import type { LeaseEnvironment } from '#cluster/production/leader-lease';
 import type { Peer } from './peer';
 import { type ReportsEnvironment, SchedulerReports } from './regions/scheduler-reports';
 import { LogBudget } from './snapshots/log-budget';
@@ -115,6 +116,7 @@ export class Store {
       random,
       hibernation: this.hibernation,
       now: () => runtime.now(),
+      leases: this.config.readsWithLease ? this.leaseEnvironment() : undefined,
     };
     this.peers = new StorePeers({ config: this.config, ...ofPeers });
     this.largeCommands = new LargeCommands(LARGE_COMMANDS_MAX * this.config.largeCommandBytes, runtime);
@@ -143,6 +145,16 @@ export class Store {
       bytesSent: (peer, to) => snapshots.bytesSent(peer, to),
       log: (message) => runtime.log(message),
     });
+  }
+
+  private leaseEnvironment(): LeaseEnvironment {
+    const { runtime } = this.environment;
+    return {
+      promiseMs: this.config.promiseMs,
+      startedAt: runtime.now(),
+      now: () => runtime.now(),
+      later: (delayMs, callback) => void runtime.setTimer(delayMs, () => this.state === 'running' && callback()),
+    };
   }
 
   private pacing(isRunning: (peer: StorePeer) => boolean): Pacing {
@@ -327,8 +339,12 @@ export class Store {
       if (refused !== undefined) return resolve({ response: refused, reader: undefined });
       const peer = this.peers.get(command.header!.regionId)!;
       this.hibernation?.requested(peer);
+      let hasRead = false;
       peer.request(command, {
-        answer: (response, reader) => resolve({ response, reader }),
+        answer: (response, reader) => {
+          hasRead = reader !== undefined;
+          resolve({ response, reader });
+        },
         outcomeUnknown: () =>
           reject(
             new Unavailable(
@@ -336,6 +352,8 @@ export class Store {
             ),
           ),
       });
+      // A read under a lease leaves no work for a round.
+      if (hasRead) return;
       this.peers.changed(peer);
       if (this.config.readsWithoutLog) this.arrivedReads.add(peer);
       this.loop.start();

@@ -1,4 +1,5 @@
 import { cover } from '#cluster/coverage';
+import type { LeaderLease, LeaseRound } from '#cluster/production/leader-lease';
 import type { RaftNode } from '#cluster/raft-node';
 import { proposeCommand } from '#labs/lab2b/propose';
 import { toHex } from '#kit/bytes';
@@ -22,6 +23,7 @@ interface Group {
   readonly reads: readonly Read[];
   /** The term in which this peer leads. */
   readonly term: number;
+  readonly round: LeaseRound | undefined;
   ticks: number;
 }
 
@@ -52,17 +54,22 @@ export class WaitingReads {
     private readonly peer: ReadingPeer,
     private readonly engine: Pick<Engine, 'snapshot'>,
     private readonly electionTicks: number,
+    private readonly lease?: LeaderLease,
   ) {}
 
+  /** Answers the read at once if the leader has a lease. */
   add(read: Read): void {
-    this.arrived.push(read);
+    if (this.lease?.isValid(this.peer.raft.inspect()) !== true) return void this.arrived.push(read);
+    cover('a read was answered under a lease');
+    this.answerRead(read);
   }
 
   /** Starts one ReadIndex request for all reads that have arrived since the last call. */
   start(): void {
     if (this.arrived.length === 0) return;
     const context = contextOf(++this.lastContext);
-    this.groups.set(toHex(context), { reads: this.arrived, term: this.peer.raft.inspect().term, ticks: 0 });
+    const round = this.lease?.beginRound(this.peer.raft);
+    this.groups.set(toHex(context), { reads: this.arrived, term: this.peer.raft.inspect().term, round, ticks: 0 });
     this.arrived = [];
     this.peer.outbox.sendMessagesOf(() => this.peer.raft.readIndex(context));
     this.answer();
@@ -80,6 +87,7 @@ export class WaitingReads {
       const key = toHex(context);
       const group = this.groups.get(key);
       this.groups.delete(key);
+      if (group?.round !== undefined) this.lease!.endRound(group.round);
       for (const read of group?.reads ?? []) this.answerRead(read);
     }
   }

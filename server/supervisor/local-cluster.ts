@@ -264,9 +264,9 @@ function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterEr
 }
 
 function raftOf({ program, raft }: LocalClusterOptions): RaftFeatures {
-  if (raft === 'production' && !program.preVote && !program.readsWithoutLog && !program.jointConsensus)
+  if (raft !== undefined && raft !== 'basic' && !program.preVote && !program.readsWithoutLog && !program.jointConsensus)
     throw new ClusterError(
-      '--raft production has no effect: lab5a, lab5b and lab5c of this solution are missing or have stubs.',
+      `--raft ${raft} has no effect: lab5a, lab5b and lab5c of this solution are missing or have stubs.`,
     );
   return raftFeatures(raft ?? 'production', program);
 }

@@ -27,6 +27,8 @@ const CLUSTER_COVERAGE = [
 
 const RANDOM_COVERAGE = COVERAGE_POINTS.filter((point) => !FAILOVER_COVERAGE.includes(point));
 
+const NEEDS_READ_INDEX = COVERAGE_POINTS.filter((point) => /without the log|lease|promise/.test(point));
+
 const NEEDS_SQL = [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query/.test(point))];
 
 export const tests: readonly GradedTest[] = [
@@ -40,7 +42,7 @@ export const tests: readonly GradedTest[] = [
     faults: ALL_FAULTS,
     coveragePoints: [...RANDOM_COVERAGE, ...CLUSTER_COVERAGE, ...SQL_COVERAGE, ...FEED_COVERAGE],
     coverageOfParts: {
-      lab5b: ['a read was answered without the log'],
+      lab5b: NEEDS_READ_INDEX,
       lab5c: ['a region had a learner', 'a region had a joint configuration'],
       lab6a: NEEDS_SQL,
       lab6b: NEEDS_SQL,

@@ -47,6 +47,10 @@ export interface RaftMessage {
   early?:
     | boolean
     | undefined;
+  /** In the response to a heartbeat of ReadIndex: the sender holds back its votes for a while, so the leader may have a lease. */
+  promises?:
+    | boolean
+    | undefined;
   /** With a snapshot, and with entries that change the peers: where the receiver finds the stores of the peers. */
   knownStores?: StoreList | undefined;
 }
@@ -151,6 +155,7 @@ function createBaseRaftMessage(): RaftMessage {
     committed: undefined,
     preVote: undefined,
     early: undefined,
+    promises: undefined,
     knownStores: undefined,
   };
 }
@@ -195,6 +200,9 @@ export const RaftMessage: MessageFns<RaftMessage> = {
     }
     if (message.early !== undefined) {
       writer.uint32(96).bool(message.early);
+    }
+    if (message.promises !== undefined) {
+      writer.uint32(104).bool(message.promises);
     }
     if (message.knownStores !== undefined) {
       StoreList.encode(message.knownStores, writer.uint32(162).fork()).join();
@@ -311,6 +319,14 @@ export const RaftMessage: MessageFns<RaftMessage> = {
             message.early = reader.bool();
             continue;
           }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.promises = reader.bool();
+            continue;
+          }
           case 20: {
             if (tag !== 162) {
               break;
@@ -358,6 +374,7 @@ export const RaftMessage: MessageFns<RaftMessage> = {
       : undefined;
     message.preVote = object.preVote ?? undefined;
     message.early = object.early ?? undefined;
+    message.promises = object.promises ?? undefined;
     message.knownStores = (object.knownStores !== undefined && object.knownStores !== null)
       ? StoreList.fromPartial(object.knownStores)
       : undefined;
