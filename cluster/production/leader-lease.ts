@@ -3,7 +3,8 @@
  * without another round.
  *
  * A member that answers such a round **promises** to help no other member become leader for `promiseMs`. A majority has
- * answered, and each election needs one of them. So no other leader exists until the first of these promises ends.
+ * answered, and each election needs one of them. So no other leader exists until the first of these promises ends. The
+ * leader is part of that majority, but needs no promise: it loses its lease with its term, before it votes.
  *
  * The leases of lab5b last for an election timeout, and their members ignore vote requests meanwhile. Then the
  * followers could not replace a dead leader at once. Here a promise is short, and only delays the messages of an
@@ -21,35 +22,46 @@ export const CLOCK_DRIFT_MAX = 0.1;
 
 export interface LeaseEnvironment extends Pick<Runtime, 'now'> {
   readonly promiseMs: number;
-  /** When the store has started. It does not know what it had promised before, so it promises again then. */
-  readonly startedAt: number;
   /** Calls `callback` after about this time, unless the store has stopped. */
   readonly later: (delayMs: number, callback: () => void) => void;
 }
 
-/** A member's side of the leases. */
-export class VotePromise {
-  private endsAt: number;
+/**
+ * The members' side of the leases. The promises belong to the store, because they must outlive a peer: a split replaces
+ * the uninitialized peer of its right half, which may have answered a round.
+ */
+export class VotePromises {
+  /** A store does not know what it had promised before it started. So it begins with a promise for every region. */
+  private readonly firstEndsAt: number;
+  /** The end of the latest promise, by the id of the region. */
+  private readonly endsAt = new Map<number, number>();
 
   constructor(private readonly environment: LeaseEnvironment) {
-    this.endsAt = environment.startedAt + environment.promiseMs;
+    this.firstEndsAt = environment.now() + environment.promiseMs;
   }
 
   /**
-   * Sends a message of this member, at once or after its promise. A candidate's vote for itself counts only after
+   * Sends a message of a member, at once or after its promise. A candidate's vote for itself counts only after
    * answers to its requests, so those wait as well.
    */
   send(envelope: RaftMessage, send: (envelope: RaftMessage) => void): void {
     const { now, later, promiseMs } = this.environment;
     const message = envelope.message!;
     if (isAnswerToRound(message)) {
-      this.endsAt = now() + promiseMs;
+      this.endsAt.set(envelope.regionId, now() + promiseMs);
       return send({ ...envelope, promises: true });
     }
-    if (!isOfElection(message) || envelope.preVote === true || now() >= this.endsAt) return send(envelope);
+    if (!isOfElection(message) || envelope.preVote === true) return send(envelope);
+    const leftMs = (this.endsAt.get(envelope.regionId) ?? this.firstEndsAt) - now();
+    if (leftMs <= 0) return send(envelope);
     cover('a vote waited for the end of a promise');
-    later(this.endsAt - now(), () => this.send(envelope, send));
+    later(Math.ceil(leftMs), () => this.send(envelope, send));
   }
+}
+
+/** What the peers of a store share. */
+export interface StoreLeases extends Pick<LeaseEnvironment, 'now' | 'promiseMs'> {
+  readonly promises: VotePromises;
 }
 
 /** A round of ReadIndex that may give a lease. */
@@ -69,7 +81,7 @@ export class LeaderLease {
   /** No lease begins before the entry at this index is applied. */
   private suspendedUntilIndex = 0;
 
-  constructor(private readonly environment: LeaseEnvironment) {}
+  constructor(private readonly environment: Pick<LeaseEnvironment, 'now' | 'promiseMs'>) {}
 
   /** Whether the applied data has every acknowledged write. A leader acknowledges a write only after applying it. */
   isValid({ role, term }: Readonly<RaftState>): boolean {
@@ -103,6 +115,8 @@ export class LeaderLease {
    * Called when the leader has proposed an administrative command, whose entry is at most at `index`. Followers can
    * apply it before the leader does. After a split, they could then elect a leader for the new region, which no
    * promise covers. After changes of the members, a majority need not contain a member that has promised.
+   *
+   * Raft leaves a joint configuration without a command. That is safe: its rounds have a majority of the new members.
    */
   suspendUntil(index: number): void {
     this.suspendedUntilIndex = index;

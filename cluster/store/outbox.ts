@@ -13,7 +13,7 @@
  * `withDurableCommit` is the safety rule for all of them.
  */
 import { cover } from '#cluster/coverage';
-import type { VotePromise } from '#cluster/production/leader-lease';
+import type { VotePromises } from '#cluster/production/leader-lease';
 import type { RaftNode } from '#cluster/raft-node';
 import { fixFields } from '#cluster/raft/fix-fields';
 import { hasPeer } from '#kit/store/region';
@@ -36,7 +36,7 @@ export interface OutboxEnvironment {
   /** Whether a message announces that the region hibernates. */
   readonly announcesHibernation: (message: Message) => boolean;
   /** Only with leases. */
-  readonly promise?: VotePromise | undefined;
+  readonly promises?: VotePromises | undefined;
 }
 
 /** The flags of the envelope. `early` marks a message that may have overtaken the messages of a ready. */
@@ -75,9 +75,9 @@ export class Outbox {
     const toPeer = region.peers.find(({ id }) => id === message.to) ?? this.#senders.get(message.to);
     const whole = envelope(this.#peer, message, toPeer);
     if (whole === undefined) return;
-    const { transport, promise } = this.#environment;
-    if (promise === undefined) transport.send({ ...whole, ...marks });
-    else promise.send({ ...whole, ...marks }, (marked) => transport.send(marked));
+    const { transport, promises } = this.#environment;
+    if (promises === undefined) transport.send({ ...whole, ...marks });
+    else promises.send({ ...whole, ...marks }, (marked) => transport.send(marked));
   }
 
   /** Sends a leader's appends at the start of the round that writes their entries. */

@@ -32,7 +32,7 @@ import { Outbox } from './outbox';
 import { PendingPeers } from './pending-peers';
 import { receiveFlagged, withTransferMark } from './legacy-pre-vote';
 import { ElectionTiming } from '#cluster/production/election-timing';
-import { LeaderLease, type LeaseEnvironment, VotePromise } from '#cluster/production/leader-lease';
+import { LeaderLease, type StoreLeases } from '#cluster/production/leader-lease';
 import type { PeerHost } from './peer-host';
 import type { SnapshotSender } from './snapshots/snapshot-sender';
 import type { StoreConfig } from './store-config';
@@ -60,7 +60,7 @@ export interface PeerEnvironment {
   /** The clock of this store, in milliseconds. Only needed for leases. */
   readonly now?: () => number;
   /** Only with `readsWithLease`. */
-  readonly leases?: LeaseEnvironment | undefined;
+  readonly leases?: StoreLeases | undefined;
   readonly observer: StoreObserver;
   /** Only needed if regions hibernate. */
   readonly hibernation?: PeerHibernation;
@@ -127,8 +127,7 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.applyState = applyState;
     this.raft = makeRaftNode(self, loaded, environment);
     const announcesHibernation = (message: Message): boolean => hibernation?.isAnnouncedBy(this, message) ?? false;
-    const promise = leases && new VotePromise(leases);
-    this.outbox = new Outbox(this, { transport, snapshots, announcesHibernation, promise });
+    this.outbox = new Outbox(this, { transport, snapshots, announcesHibernation, promises: leases?.promises });
     this.#compaction = new LogCompaction(this, config, (follower) => snapshots.bytesSent(this, follower));
     this.#pending = new PendingPeers(this, electionTicks);
     this.#roles = new RoleKeeper(this);

@@ -105,7 +105,10 @@ export interface StoreConfig {
    * `readsWithoutLog`. Default false.
    */
   readonly readsWithLease?: boolean;
-  /** How long a member holds back its votes for such a lease, in milliseconds. At least 1. Default 50. */
+  /**
+   * How long a member holds back its votes for such a lease, in milliseconds. It must be the same on all stores. At
+   * least 1. Default 50.
+   */
   readonly promiseMs?: number;
 
   /**
@@ -227,6 +230,7 @@ export function storeConfigWithDefaults(config: StoreConfig): Required<StoreConf
     'maxClockDrift needs readsWithoutLog, and regions that do not change',
   );
   check(!complete.readsWithLease || complete.readsWithoutLog, 'readsWithLease needs readsWithoutLog');
+  check(!complete.readsWithLease || complete.maxClockDrift === null, 'readsWithLease excludes maxClockDrift');
   check(!complete.jointConsensus || complete.changesRegions, 'jointConsensus needs changesRegions');
   check(!complete.hasLearners || complete.jointConsensus, 'hasLearners needs jointConsensus');
   return complete;

@@ -21,7 +21,7 @@ import { trimLogs } from './disk/trim-logs';
 import { Hibernation, leaderStoreOf } from './regions/hibernation';
 import type { CommandAnswer } from '#cluster/services/command-answer';
 import { LargeCommands } from '#cluster/production/large-commands';
-import type { LeaseEnvironment } from '#cluster/production/leader-lease';
+import { type LeaseEnvironment, type StoreLeases, VotePromises } from '#cluster/production/leader-lease';
 import type { Peer } from './peer';
 import { type ReportsEnvironment, SchedulerReports } from './regions/scheduler-reports';
 import { LogBudget } from './snapshots/log-budget';
@@ -116,7 +116,7 @@ export class Store {
       random,
       hibernation: this.hibernation,
       now: () => runtime.now(),
-      leases: this.config.readsWithLease ? this.leaseEnvironment() : undefined,
+      leases: this.config.readsWithLease ? this.leases() : undefined,
     };
     this.peers = new StorePeers({ config: this.config, ...ofPeers });
     this.largeCommands = new LargeCommands(LARGE_COMMANDS_MAX * this.config.largeCommandBytes, runtime);
@@ -147,14 +147,14 @@ export class Store {
     });
   }
 
-  private leaseEnvironment(): LeaseEnvironment {
+  private leases(): StoreLeases {
     const { runtime } = this.environment;
-    return {
+    const environment: LeaseEnvironment = {
       promiseMs: this.config.promiseMs,
-      startedAt: runtime.now(),
       now: () => runtime.now(),
       later: (delayMs, callback) => void runtime.setTimer(delayMs, () => this.state === 'running' && callback()),
     };
+    return { ...environment, promises: new VotePromises(environment) };
   }
 
   private pacing(isRunning: (peer: StorePeer) => boolean): Pacing {

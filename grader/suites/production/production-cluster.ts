@@ -48,6 +48,8 @@ export interface ProductionOptions {
   readonly stores?: number;
   /** See `StoreConfig`. Default: each seed draws one. */
   readonly regionMaxBytes?: number;
+  /** See `StoreConfig`. */
+  readonly promiseMs?: number;
   /** Default `STORE_DOWN_AFTER_MS`. */
   readonly storeDownAfterMs?: number;
   /**
@@ -87,7 +89,7 @@ export async function startProduction(
   let draws = 0;
   const oneOf = <Value>(...values: Value[]): Value =>
     values[context.simulation.choices.choose(SETTING, 0, ++draws, values.length)]!;
-  const raft = raftFeatures(oneOf('production', 'production', 'production', 'basic'), {
+  const raft = raftFeatures(oneOf('production', 'production', 'read-index', 'basic'), {
     changesRegions: true,
     preVote: context.hasPart('lab5a'),
     readsWithoutLog: context.hasPart('lab5b'),
@@ -104,6 +106,7 @@ export async function startProduction(
     config: {
       ...productionConfig(raft),
       regionMaxBytes: fixed.regionMaxBytes ?? oneOf(3_000, 8_000),
+      ...(fixed.promiseMs !== undefined && { promiseMs: fixed.promiseMs }),
       largeCommandBytes: LARGE_COMMAND_BYTES,
       hibernateTicks: oneOf(2, 10),
       logBytesLimit: 10_000,

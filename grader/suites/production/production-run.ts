@@ -26,6 +26,10 @@ import { SqlWorkload } from './sql-workload';
 const SCHEDULE = purpose('production: schedule');
 const BURSTS = purpose('production: bursts');
 const FAULTS = purpose('production: long faults');
+const PROMISES = purpose('production: promises');
+
+/** The promise of a real cluster, and one so long that an election and a write fit into a lease. */
+const PROMISE_MS = [50, 300];
 
 /** The duration of each busy period. */
 const BUSY_MS = 2_500;
@@ -45,7 +49,7 @@ const TRANSACTION_CLIENTS = [4, 5, 6, 7, 8, 9];
 export const SETTLED_WITHIN_MS = 30_000;
 
 export async function runProduction(context: ScenarioContext): Promise<void> {
-  const cluster = await startProduction(context);
+  const cluster = await startProduction(context, { promiseMs: new Draws(context, PROMISES).oneOf(PROMISE_MS) });
   const { group } = cluster;
   const draws = new Draws(context, SCHEDULE);
   const clients = new Clients(context, cluster);
