@@ -9,6 +9,7 @@ import { runExchange } from './exchange-run';
 import { FAILOVER_COVERAGE, runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
 import { FOREIGN_KEY_COVERAGE, runForeignKeys } from './foreign-key-run';
+import { LEASE_COVERAGE, runLeases } from './lease-run';
 import { runProduction } from './production-run';
 import { runSilentStore } from './silent-store-run';
 import { SQL_COVERAGE } from './sql-workload';
@@ -25,9 +26,7 @@ const CLUSTER_COVERAGE = [
   'a client crashed during a transaction',
 ];
 
-const RANDOM_COVERAGE = COVERAGE_POINTS.filter((point) => !FAILOVER_COVERAGE.includes(point));
-
-const NEEDS_READ_INDEX = COVERAGE_POINTS.filter((point) => /without the log|lease|promise/.test(point));
+const RANDOM_COVERAGE = COVERAGE_POINTS.filter((point) => ![...FAILOVER_COVERAGE, ...LEASE_COVERAGE].includes(point));
 
 const NEEDS_SQL = [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query/.test(point))];
 
@@ -42,7 +41,7 @@ export const tests: readonly GradedTest[] = [
     faults: ALL_FAULTS,
     coveragePoints: [...RANDOM_COVERAGE, ...CLUSTER_COVERAGE, ...SQL_COVERAGE, ...FEED_COVERAGE],
     coverageOfParts: {
-      lab5b: NEEDS_READ_INDEX,
+      lab5b: ['a read was answered without the log'],
       lab5c: ['a region had a learner', 'a region had a joint configuration'],
       lab6a: NEEDS_SQL,
       lab6b: NEEDS_SQL,
@@ -91,5 +90,16 @@ export const tests: readonly GradedTest[] = [
     coveragePoints: FOREIGN_KEY_COVERAGE,
     coverageOfParts: { lab6a: FOREIGN_KEY_COVERAGE, lab6b: FOREIGN_KEY_COVERAGE },
     run: runForeignKeys,
+  }),
+  gradedTest('production', 'leases', {
+    ...STORE_DEFAULTS,
+    title: 'A leader with a lease answers no stale read, while the clocks drift as much as they may',
+    points: 0,
+    seeds: 2,
+    references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), section 6.4.1',
+    docsAnchor: 'the-production-suite',
+    coveragePoints: LEASE_COVERAGE,
+    coverageOfParts: { lab5b: LEASE_COVERAGE },
+    run: runLeases,
   }),
 ];
