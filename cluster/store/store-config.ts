@@ -101,8 +101,8 @@ export interface StoreConfig {
   readonly maxClockDrift?: number | null;
 
   /**
-   * Whether leaders have the short leases of a real cluster (`LeaderLease`), which also work while regions change. Needs
-   * `readsWithoutLog`. Default false.
+   * Whether leaders have the short leases of a real cluster (`LeaderLease`), which also work while regions change.
+   * Needs `readsWithoutLog`. Default false.
    */
   readonly readsWithLease?: boolean;
   /**
