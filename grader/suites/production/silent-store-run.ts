@@ -19,6 +19,7 @@ import { purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { EMPTY_BYTES, bytesOf, printBytes } from '#kit/bytes';
+import { peerOnStore } from '#kit/store/region';
 import { Unavailable } from '#kit/unavailable';
 
 import { watchLogBytes } from './log-bytes';
@@ -120,7 +121,8 @@ class SilentStoreRun {
 
   async silence(): Promise<void> {
     const { context, busy, idle, server } = this;
-    this.silenceStore(this.victim());
+    const victim = this.victim();
+    this.silenceStore(victim);
     const sql = server && new SqlClient(context.client(), [server]);
     await Promise.all([
       this.repeat('A put', () => this.put(busy)),
@@ -129,7 +131,26 @@ class SilentStoreRun {
       sql && this.repeat('An INSERT', () => this.insert(sql), 2),
       this.afterFailover('an idle client', idle),
       this.afterFailover('a new client', this.newClient()),
+      this.watchTransfers(victim),
     ]);
+  }
+
+  /** A region refuses writes during a transfer. The clients meet such a region only by chance, so this looks at all. */
+  private async watchTransfers(silent: KvStore): Promise<void> {
+    const { simulation } = this.context;
+    const others = this.cluster.group.stores.filter((store) => store !== silent);
+    await simulation.sleep(FAILOVER_MS);
+    while (this.silentMs < SILENT_MS) {
+      for (const peer of others.flatMap(({ service }) => service!.store.allPeers()))
+        check(
+          peer.inspect().transferTarget !== peerOnStore(peer.region, silent.id)?.id,
+          PROPERTY,
+          () =>
+            `${Math.round(this.silentMs)} ms after ${this.situation}, expected that region ${peer.regionId} accepts ` +
+            'writes. Found that it transfers its leadership to that store.',
+        );
+      await simulation.sleep(REQUEST_INTERVAL_MS);
+    }
   }
 
   /** The scheduler, the leader of a region, or the store that new clients ask first. */

@@ -1,4 +1,4 @@
-/** Scripted statements for two situations that the random SQL workload reaches in few seeds. No fault is injected. */
+/** Scripted statements for situations that the random SQL workload reaches in few seeds. */
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -12,6 +12,13 @@ const TEXT = 'x'.repeat(900);
 
 /** When the second server prefetches its timestamp, in milliseconds after the first one has begun its insert. */
 const PREFETCH_DELAYS_MS = [0, 20, 40, 80];
+
+/** When a transaction begins to count, in milliseconds after an insert has begun. */
+const COUNT_DELAYS_MS = [40, 80, 140];
+const COUNTS = 6;
+const COUNT_PAUSE_MS = 30;
+/** With this factor, a commit takes longer than a few statements. */
+const SLOW_DISK_FACTOR = 100;
 
 export class SqlSteps {
   private readonly first: SqlServerNode;
@@ -66,6 +73,30 @@ export class SqlSteps {
       'answers',
       () => `A table spans several regions. Expected the count, sum, minimum and maximum ${expected}, found ${found}.`,
     );
+  }
+
+  /** Transactions count the rows while slow disks delay an insert. Each must always find the same number. */
+  async countDuringCommits(): Promise<void> {
+    const { context, cluster, first, second } = this;
+    const statements = ['BEGIN', ...Array<string>(COUNTS).fill('SELECT COUNT(*) FROM parts'), 'COMMIT'];
+    for (const [i, delayMs] of COUNT_DELAYS_MS.entries()) {
+      const ends = cluster.group.stores.map(({ id }) =>
+        context.startFault({ kind: 'slow disk', store: id, factor: SLOW_DISK_FACTOR }),
+      );
+      const insert = { statements: [`INSERT INTO parts VALUES (${ROWS + i + 1}, 'late')`], pauseMs: 0 };
+      const [{ results }] = await Promise.all([
+        context.simulation
+          .sleep(delayMs)
+          .then(() => second.service!.runScript({ statements, pauseMs: COUNT_PAUSE_MS })),
+        first.service!.runScript(insert).then(() => ends.forEach((end) => end())),
+      ]);
+      const counts = results.slice(1, 1 + COUNTS).map(String);
+      check(
+        new Set(counts).size <= 1,
+        'snapshot isolation',
+        () => `A transaction counted the rows of a table several times, and found ${counts.join(', ')}.`,
+      );
+    }
   }
 
   /** @returns the values of the result, or the number of affected rows, separated by commas */
