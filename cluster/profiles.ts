@@ -63,7 +63,7 @@ export function raftFeatures(kind: RaftKind, parts: RaftParts): RaftFeatures {
   };
 }
 
-const OF_ONE_REGION = raftFeatures('production', {
+const OF_ONE_REGION = raftFeatures('read-index', {
   changesRegions: false,
   preVote: true,
   readsWithoutLog: true,
@@ -85,7 +85,7 @@ export function idleHeartbeatTicks(electionTicks: number): number {
   return Math.floor(electionTicks / 4);
 }
 
-/** @param features default: the production features that do not need lab5c */
+/** @param features default: the features that need neither lab5c nor clocks */
 export function productionConfig(features: RaftFeatures = OF_ONE_REGION): ProductionConfig {
   return { profile: 'production', ...(features.preVote && { electionTicks: PATIENT_ELECTION_TICKS }), ...features };
 }
