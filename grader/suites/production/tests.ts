@@ -10,6 +10,7 @@ import { FAILOVER_COVERAGE, runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
 import { FOREIGN_KEY_COVERAGE, runForeignKeys } from './foreign-key-run';
 import { LEASE_COVERAGE, runLeases } from './lease-run';
+import { runOvertakenLoad } from './overtaken-load-run';
 import { runProduction } from './production-run';
 import { runSilentStore } from './silent-store-run';
 import { SQL_COVERAGE } from './sql-workload';
@@ -101,5 +102,14 @@ export const tests: readonly GradedTest[] = [
     coveragePoints: LEASE_COVERAGE,
     coverageOfParts: { lab5b: LEASE_COVERAGE },
     run: runLeases,
+  }),
+  gradedTest('production', 'overtaken-load', {
+    ...STORE_DEFAULTS,
+    title: 'A read finds a write that has overtaken a scan of its key',
+    points: 0,
+    seeds: 1,
+    references: LINEARIZABILITY,
+    docsAnchor: 'the-production-suite',
+    run: runOvertakenLoad,
   }),
 ];
