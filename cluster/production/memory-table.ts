@@ -9,7 +9,7 @@ import { type Span, TablePage, isBefore } from './table-page';
 const PAGE_BYTES_MAX = 16 * 1024;
 
 /** A full table takes the page of one in this many misses. */
-const MISSES_PER_ADMISSION = 4;
+const MISSES_PER_ADMISSION = 8;
 
 /** The pages and gaps of one column family, in the order of their keys. Together they cover all keys. */
 export class PageList {
@@ -60,6 +60,10 @@ export class MemoryTable {
 
   get memoryBytes(): number {
     return this.usedBytes;
+  }
+
+  get isFull(): boolean {
+    return this.usedBytes > 0.9 * this.capacityBytes;
   }
 
   /** `undefined` for a column family that the table does not cache. */
@@ -127,7 +131,7 @@ export class MemoryTable {
    * second use, and adding them only costs time. A range that is read often still gets in soon.
    */
   admits(): boolean {
-    return this.usedBytes + this.pageBytesMax <= this.capacityBytes || ++this.misses % MISSES_PER_ADMISSION === 0;
+    return !this.isFull || ++this.misses % MISSES_PER_ADMISSION === 0;
   }
 
   /** Whether a page fits in without an eviction. */

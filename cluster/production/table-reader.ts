@@ -1,5 +1,5 @@
 import { cover } from '#cluster/coverage';
-import { compareBytes, concatBytes, copyBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, concatBytes, copyBytes, equalBytes } from '#kit/bytes';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { EngineSnapshot, KeyValue } from '#kit/engine';
 import type { MaybePromise } from '#kit/engines/engine-backend';
@@ -7,15 +7,20 @@ import type { MaybePromise } from '#kit/engines/engine-backend';
 import type { MemoryTable, PageList } from './memory-table';
 import { type Span, TablePage, isBefore } from './table-page';
 
-/** The entries per load. A snapshot that uses what it has loaded gets four times as many the next time. */
-const LOAD_ENTRIES_MIN = 8;
-const LOAD_ENTRIES_MAX = 1_024;
-/** The first load of `default`. Only raw scans iterate over it, and most of them read more than a few entries. */
+/** The entries of a snapshot's first load: for the versions of one key, for raw values, and for a scan of versions. */
+const KEY_ENTRIES = 4;
 const VALUE_ENTRIES = 32;
+const SCAN_ENTRIES = 128;
+
+/** A snapshot that uses what it has loaded gets twice as many entries the next time, up to these limits. */
+const LOAD_ENTRIES_MAX = 1_024;
 const LOAD_BYTES_MAX = 256 * 1024;
 
 /** A get costs the disk much less than a load. So only one in this many gets that miss the table loads a page. */
 const MISSES_PER_LOAD = 32;
+const MISSES_PER_LOAD_WHEN_FULL = 1_024;
+
+const ALL_KEYS: Span = { start: EMPTY_BYTES, end: undefined };
 
 /** The state that a snapshot reads: a version of the table, and the same data on the disk. */
 export interface TableState {
@@ -44,7 +49,8 @@ export class TableReader {
   get(key: Uint8Array): MaybePromise<Uint8Array | undefined> {
     const page = this.inMemory({ start: key, end: undefined }, false);
     if (page !== undefined) return page.get(key);
-    const isSampled = ++this.family.missedGets % MISSES_PER_LOAD === 0 && this.state.table.admits();
+    const period = this.state.table.isFull ? MISSES_PER_LOAD_WHEN_FULL : MISSES_PER_LOAD;
+    const isSampled = ++this.family.missedGets % period === 0;
     if (!isSampled && !this.hasUsedLoaded) return this.state.disk().get(this.cf, key);
     const start = copyBytes(key);
     return this.load({ start, end: successorOf(start) }, false, isSampled).then((loaded) =>
@@ -69,27 +75,28 @@ export class TableReader {
   }
 
   private get hasUsedLoaded(): boolean {
-    return this.loaded !== undefined && this.loaded.reads >= Math.max(LOAD_ENTRIES_MIN, this.loaded.count) / 2;
+    return this.loaded !== undefined && this.loaded.reads >= Math.max(KEY_ENTRIES, this.loaded.count / 2);
   }
 
   /** @param isAdmitted whether the table may take the page */
   private async load(span: Span, isDescending: boolean, isAdmitted: boolean): Promise<TablePage> {
     const { family, state } = this;
     const missed = family.pages[family.find(span, isDescending)]!;
-    const canFill = missed.isGap && this.isUnchanged(missed);
-    const entries = this.hasUsedLoaded ? 4 * this.loadEntries : this.loadEntries / 4;
-    const entriesMin = this.cf === 'default' ? VALUE_ENTRIES : LOAD_ENTRIES_MIN;
-    this.loadEntries = Math.min(LOAD_ENTRIES_MAX, Math.max(entriesMin, entries));
-    // Beyond the span, the disk may have to skip many deleted entries. That pays only if someone reads the result.
-    const { start, end } = canFill || this.loaded !== undefined ? missed : intersectionOf(missed, span);
+    const canFill = isAdmitted && missed.isGap && this.isUnchanged(missed);
+    const entriesMin = this.cf === 'default' ? VALUE_ENTRIES : isOfOneKey(span) ? KEY_ENTRIES : SCAN_ENTRIES;
+    const grown = this.hasUsedLoaded ? 2 * this.loaded!.count : 0;
+    this.loadEntries = Math.min(LOAD_ENTRIES_MAX, Math.max(entriesMin, grown));
+    // Beyond the span, the disk may have to skip many deleted entries. That pays only for a page of the table, which
+    // must end with its gap, and for a request that reads one key after the other.
+    const readsAhead = this.loaded !== undefined && isOfOneKey(span);
+    const { start, end } = canFill ? missed : readsAhead ? ALL_KEYS : span;
     const exact = isDescending ? { start, end: span.end } : { start: span.start, end };
     const isWidened = canFill && !isDescending && this.cf === 'write';
     let page = await this.read(isWidened ? withNewerVersions(exact, missed) : exact, isDescending);
     if (!page.isFirstOf(span, isDescending)) page = await this.read(exact, isDescending);
     // A long scan must not displace what other requests read often.
     const isLongScan = this.loadEntries === LOAD_ENTRIES_MAX || page.liveBytes >= LOAD_BYTES_MAX;
-    if (canFill && isAdmitted && (!isLongScan || state.table.hasRoomFor(page)))
-      state.table.fill(family, page, state.version);
+    if (canFill && (!isLongScan || state.table.hasRoomFor(page))) state.table.fill(family, page, state.version);
     return (this.loaded = page);
   }
 
@@ -119,6 +126,13 @@ export class TableReader {
  */
 function withNewerVersions({ start, end }: Span, gap: Span): Span {
   return intersectionOf({ start: start.slice(0, -UINT64_BYTES), end }, gap);
+}
+
+/** Whether a span looks like a `versionRange`. A wrong guess only changes how much is loaded. */
+function isOfOneKey({ start, end }: Span): boolean {
+  return (
+    end?.length === start.length + 1 && equalBytes(start.subarray(0, -UINT64_BYTES), end.subarray(0, -UINT64_BYTES - 1))
+  );
 }
 
 function intersectionOf(left: Span, right: Span): Span {
