@@ -36,7 +36,8 @@ export class PageList {
 
 /**
  * An ordered cache of the newest data of a store, bounded in bytes. It keeps whole ranges of keys, so it also knows
- * which keys do not exist. Reads add pages (`TableReader`), writes keep them current, and the clock algorithm evicts them.
+ * which keys do not exist. Reads add pages (`TableReader`), and writes keep them current. The oldest page is
+ * evicted first, but one that was read meanwhile gets a second chance.
  *
  * Each batch gets the next **version**. A page has no old entries; it only knows the version of its last change. So a
  * snapshot can use the pages that have not changed since its own version.
@@ -51,8 +52,8 @@ export class MemoryTable {
   private readonly pageBytesMax: number;
   private readonly families = new Map<string, PageList>(DATA_COLUMN_FAMILIES.map((cf) => [cf, new PageList()]));
   private readonly resident = new Map<TablePage, PageList>();
-  /** The hand of the clock. An iterator of a map also visits the entries that are added later. */
-  private hand = this.resident.entries();
+  /** Yields the oldest page of `resident`. A new iterator for each eviction would step over all deleted entries. */
+  private oldest = this.resident.entries();
 
   constructor(private readonly capacityBytes: number) {
     this.pageBytesMax = Math.min(PAGE_BYTES_MAX, capacityBytes / 16);
@@ -164,14 +165,11 @@ export class MemoryTable {
 
   private evict(): void {
     while (this.usedBytes > this.capacityBytes) {
-      const next = this.hand.next();
-      if (next.done === true) {
-        this.hand = this.resident.entries();
-        continue;
-      }
-      const [page, family] = next.value;
+      const [page, family] = this.oldest.next().value!;
       if (page.isReferenced) {
         page.isReferenced = false;
+        this.resident.delete(page);
+        this.resident.set(page, family);
         continue;
       }
       cover('a page was evicted from the table');
@@ -195,6 +193,6 @@ export class MemoryTable {
     this.resident.delete(page);
     this.usedBytes -= page.memoryBytes;
     // An iterator that stands still keeps all earlier storage of its map alive.
-    if (this.usedBytes < this.capacityBytes / 2) this.hand = this.resident.entries();
+    if (this.usedBytes < this.capacityBytes / 2) this.oldest = this.resident.entries();
   }
 }

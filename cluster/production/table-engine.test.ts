@@ -85,6 +85,22 @@ test('a scan of ten times the capacity reads ahead, stays within the capacity, a
   expect(disk.snapshots).toBe(0);
 });
 
+test('a full table replaces its old pages by those of a range that is now read often', async () => {
+  const { engine, disk } = await started(100_000);
+  await engine.write(
+    Array.from({ length: 5_000 }, (_, i) => put(i, 'v'.repeat(100))),
+    UNSYNCED,
+  );
+  const read = async (from: number, to: number) => {
+    for (let i = from; i < to; i += 20) await scan(engine, 'default', { start: keyOf(i), end: keyOf(i + 20) });
+  };
+  await read(0, 4_000);
+  for (let i = 0; i < 60; i++) await read(4_500, 4_800);
+  disk.snapshots = 0;
+  await read(4_500, 4_800);
+  expect(disk.snapshots).toBe(0);
+});
+
 test('writes alone keep the table within its capacity, and deletes give its memory back', async () => {
   const { engine } = await started(100_000);
   await scan(engine);
@@ -143,7 +159,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('next'), count: fc.nat(12), age: fc.nat(3), isAwaited: fc.boolean() }),
 );
 
-test('old snapshots and their iterators answer as those of the disk do, among writes, loads and evictions', async () => {
+test('old snapshots answer as those of the disk do, among writes, loads and evictions', async () => {
   // Long keys, so that the loads of `write` are widened.
   const longKey = (at: number) => bytesOf(`${at >> 3}-version${at & 7}`);
   const steps = fc.array(step, { minLength: 150, maxLength: 200 });

@@ -128,7 +128,7 @@ test('if the connection for frames fails, the stream stays on gRPC', async () =>
   expect(await get('after')).toBe('after');
 });
 
-test('a connection with a used or invented ticket, or with a long first frame, is closed without an answer', async () => {
+test('a used or invented ticket, or a long first frame, closes the connection without an answer', async () => {
   const { get, server } = await started();
   const write = jest.spyOn(FrameSocket.prototype, 'write');
   while (write.mock.calls.length < 2) await get('key');
