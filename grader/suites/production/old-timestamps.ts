@@ -58,6 +58,8 @@ export class SuspendedClient {
     // Read all the time, so that some reads meet the collection.
     while ((await retried(() => this.scheduler.gcSafePoint())) < deletedBefore) await this.readOnce();
     for (let i = 0; i < 3; i++) await this.readOnce();
+    const found = await this.transactions.run((transaction) => transaction.get(KEY));
+    check(found === undefined, 'snapshot isolation', () => 'A deleted key has its old value after a collection.');
   }
 
   private async readOnce(): Promise<void> {

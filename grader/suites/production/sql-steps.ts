@@ -14,7 +14,7 @@ const TEXT = 'x'.repeat(900);
 const PREFETCH_DELAYS_MS = [0, 20, 40, 80];
 
 /** When a transaction begins to count, in milliseconds after an insert has begun. */
-const COUNT_DELAYS_MS = [40, 80, 140];
+const COUNT_DELAYS_MS = [40, 80, 140, 20, 60, 110, 200];
 const COUNTS = 6;
 const COUNT_PAUSE_MS = 30;
 /** With this factor, a commit takes longer than a few statements. */
