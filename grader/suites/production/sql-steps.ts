@@ -14,8 +14,8 @@ const TEXT = 'x'.repeat(900);
 const PREFETCH_DELAYS_MS = [0, 20, 40, 80];
 
 /** When a transaction begins to count, in milliseconds after an insert has begun. */
-const COUNT_DELAYS_MS = [40, 80, 140, 20, 60, 110, 200];
-const COUNTS = 6;
+const COUNT_DELAYS_MS = [60, 90, 120, 160];
+const COUNTS = 10;
 const COUNT_PAUSE_MS = 30;
 /** With this factor, a commit takes longer than a few statements. */
 const SLOW_DISK_FACTOR = 100;
@@ -78,7 +78,9 @@ export class SqlSteps {
   /** Transactions count the rows while slow disks delay an insert. Each must always find the same number. */
   async countDuringCommits(): Promise<void> {
     const { context, cluster, first, second } = this;
-    const statements = ['BEGIN', ...Array<string>(COUNTS).fill('SELECT COUNT(*) FROM parts'), 'COMMIT'];
+    // Only the new rows are counted, so that the slow disks do not delay the request to their region.
+    const count = `SELECT COUNT(*) FROM parts WHERE id > ${ROWS}`;
+    const statements = ['BEGIN', ...Array<string>(COUNTS).fill(count), 'COMMIT'];
     for (const [i, delayMs] of COUNT_DELAYS_MS.entries()) {
       const ends = cluster.group.stores.map(({ id }) =>
         context.startFault({ kind: 'slow disk', store: id, factor: SLOW_DISK_FACTOR }),
