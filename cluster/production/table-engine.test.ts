@@ -63,6 +63,16 @@ test('a range that was read once is read again without the disk, also after writ
   expect(disk.snapshots).toBe(0);
 });
 
+test('snapshots between two writes share one snapshot of the disk, and closing one closes no other', async () => {
+  const { engine, disk } = await started();
+  await engine.write([put(1, 'a', 'raft')], UNSYNCED);
+  const [one, two] = [engine.snapshot(), engine.snapshot()];
+  await one.get('raft', keyOf(1));
+  one.close();
+  expect(await two.get('raft', keyOf(1))).toEqual(bytesOf('a'));
+  expect(disk.snapshots).toBe(1);
+});
+
 test('reads of a key at ever later timestamps need the disk only once', async () => {
   const { engine, disk } = await started();
   const key = bytesOf('key');

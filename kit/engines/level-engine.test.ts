@@ -205,16 +205,14 @@ test('writes that arrive while another one is synced are written together', asyn
   await engine.close();
 });
 
-test('readers opened between two writes share a LevelDB snapshot, and closing one closes no other', async () => {
+test('closing a reader closes no other that was opened between the same writes', async () => {
   const engine = await opened();
-  const snapshot = jest.spyOn(ClassicLevel.prototype, 'snapshot');
   await engine.write([put('a', '1')], SYNC);
   const [one, two] = [engine.snapshot(), engine.snapshot()];
   one.close();
   await engine.write([put('a', '2')], SYNC);
   const later = engine.snapshot();
   expect(await Promise.all([scan(two), scan(later)])).toEqual([['"a"="1"'], ['"a"="2"']]);
-  expect(snapshot).toHaveBeenCalledTimes(2);
   await engine.close();
 });
 
