@@ -51,6 +51,8 @@ export class Outbox {
    * peer id.
    */
   readonly #senders = new Map<number, PeerId>();
+  /** Whether the peer was removed. Votes that still wait for a promise are then dropped. */
+  #isClosed = false;
 
   constructor(peer: SendingPeer, environment: OutboxEnvironment) {
     this.#peer = peer;
@@ -77,7 +79,7 @@ export class Outbox {
     if (whole === undefined) return;
     const { transport, promises } = this.#environment;
     if (promises === undefined) transport.send({ ...whole, ...marks });
-    else promises.send({ ...whole, ...marks }, (marked) => transport.send(marked));
+    else promises.send({ ...whole, ...marks }, (marked) => this.#isClosed || transport.send(marked));
   }
 
   /** Sends a leader's appends at the start of the round that writes their entries. */
@@ -140,6 +142,7 @@ export class Outbox {
     const { raft, applyState } = this.#peer;
     for (const message of raft.takeMessages())
       if (message.msgType === MessageType.MsgHeartbeat) this.send(withDurableCommit(message, applyState.appliedIndex));
+    this.#isClosed = true;
   }
 
   /** Every message carries the term, so none may leave before the term is on disk (Raft, figure 2). */

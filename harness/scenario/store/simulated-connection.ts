@@ -29,12 +29,7 @@ export class SimulatedConnection implements StoreConnection {
     if (directory !== undefined && (await directory.find(storeId)) === undefined)
       return { kind: 'refused', isRemoved: directory.isRemoved(storeId) };
     const outcome = await this.client.ask(this.group.stores[storeId - 1]!, method, method, request as never, timeoutMs);
-    if (outcome.kind !== 'answered') return outcome;
-    const { refusal } = (outcome.response ?? {}) as { refusal?: string };
-    if (refusal !== undefined) throw new RequestRefused(refusal);
-    return outcome.response === 'unknown'
-      ? { kind: 'unknown' }
-      : { kind: 'answered', response: outcome.response as Response };
+    return outcome.kind === 'answered' ? resultOf<Response>(outcome.response) : outcome;
   }
 }
 
@@ -48,7 +43,14 @@ export function connectionOf({ call }: Pick<NodeInterfaces, 'call'>, directory?:
       if (directory !== undefined && (await directory.find(storeId)) === undefined)
         return { kind: 'refused', isRemoved: directory.isRemoved(storeId) };
       const outcome = await call(storeId, method, request, timeoutMs);
-      return outcome.kind === 'answered' && outcome.response === 'unknown' ? { kind: 'unknown' } : (outcome as never);
+      return outcome.kind === 'answered' ? resultOf<never>(outcome.response) : outcome;
     },
   };
+}
+
+/** Reads what `simulatedCalls` has answered. @throws RequestRefused, as a real connection does */
+function resultOf<Response>(response: unknown): CallResult<Response> {
+  const { refusal } = (response ?? {}) as { refusal?: string };
+  if (refusal !== undefined) throw new RequestRefused(refusal);
+  return response === 'unknown' ? { kind: 'unknown' } : { kind: 'answered', response: response as Response };
 }
