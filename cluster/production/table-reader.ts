@@ -1,8 +1,9 @@
 import { cover } from '#cluster/coverage';
-import { EMPTY_BYTES, compareBytes, concatBytes, copyBytes, equalBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, copyBytes, equalBytes } from '#kit/bytes';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { EngineSnapshot, KeyValue } from '#kit/engine';
 import type { MaybePromise } from '#kit/engines/engine-backend';
+import { nextUserKey } from '#kit/mvcc/keys';
 
 import type { MemoryTable, PageList } from './memory-table';
 import { type Span, TablePage, isBefore } from './table-page';
@@ -53,7 +54,7 @@ export class TableReader {
     const isSampled = ++this.family.missedGets % period === 0;
     if (!isSampled && !this.hasUsedLoaded) return this.state.disk().get(this.cf, key);
     const start = copyBytes(key);
-    return this.load({ start, end: successorOf(start) }, false, isSampled).then((loaded) =>
+    return this.load({ start, end: nextUserKey(start) }, false, isSampled).then((loaded) =>
       this.isUnchanged(loaded) ? loaded.get(start) : this.state.disk().get(this.cf, start),
     );
   }
@@ -110,7 +111,7 @@ export class TableReader {
         bytes += entry.key.length + entry.value.length;
         if (entries.push(entry) < expected && bytes < LOAD_BYTES_MAX) continue;
         if (isDescending) start = entry.key;
-        else end = successorOf(entry.key);
+        else end = nextUserKey(entry.key);
         break;
       }
     } finally {
@@ -140,9 +141,4 @@ function intersectionOf(left: Span, right: Span): Span {
     start: compareBytes(left.start, right.start) > 0 ? left.start : right.start,
     end: left.end !== undefined && isBefore(left.end, right.end) ? left.end : right.end,
   };
-}
-
-/** The smallest key after `key`. */
-export function successorOf(key: Uint8Array): Uint8Array {
-  return concatBytes(key, Uint8Array.of(0));
 }

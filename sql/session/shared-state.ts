@@ -37,7 +37,7 @@ export interface SharedState {
 
 /**
  * Repeats the releases of locks until the cluster has answered. A lock is valid for as long as its server has a lease,
- * so a release that is given up would block other sessions for ever.
+ * so a release that is given up would block other sessions forever.
  */
 export class LockReleases {
   private readonly pending = new Map<Promise<void>, number>();
