@@ -59,6 +59,7 @@ export function loadModules(
     parts: new Map(Object.entries(folders)),
     ownFolders,
     requireShared: require,
+    hasPlainExports: true,
   });
   return loader.instance({ forbidden: () => undefined, output: log });
 }

@@ -79,7 +79,13 @@ function generate(protoc: string, root: string, temporary: string): string | und
     'BigInt.asUintN(64, BigInt(v)) !== BigInt(v)',
   );
   const library = 'from "@bufbuild/protobuf/wire";';
-  replaceInFiles(join(temporary, MESSAGES, 'gen'), library, `${library}\nimport { nextWriter } from "../next-writer";`);
+  const imports = [
+    'import { NO_BYTES, readNumber } from "../fast-fields";',
+    'import { nextWriter } from "../next-writer";',
+  ];
+  replaceInFiles(join(temporary, MESSAGES, 'gen'), library, [library, ...imports].join('\n'));
+  replaceInFiles(join(temporary, MESSAGES, 'gen'), 'new Uint8Array(0)', 'NO_BYTES');
+  replaceInFiles(join(temporary, MESSAGES, 'gen'), 'longToNumber(reader.uint64())', 'readNumber(reader, longToNumber)');
   replaceInFiles(join(temporary, MESSAGES, 'gen'), 'new BinaryWriter()', 'nextWriter()');
   // Decode from a plain `Uint8Array`. The bytes in a decoded message are views of the input, and a view of a `Buffer`
   // is a `Buffer`, which our interfaces never use.

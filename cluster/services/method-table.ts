@@ -2,10 +2,11 @@
  * A service is described by one table that maps each method to its request and response messages. The TypeScript types
  * of client and server, the list of method names and the gRPC service are derived from that table.
  */
+import type { BinaryWriter } from '@bufbuild/protobuf/wire';
 
 /** Encodes and decodes one kind of message. The generated code has one per message, with the name of its type. */
 export interface MessageCodec<Message> {
-  encode(message: Message): { finish(): Uint8Array };
+  encode(message: Message, writer?: BinaryWriter): { finish(): Uint8Array };
   decode(bytes: Uint8Array): Message;
 }
 

@@ -11,6 +11,7 @@ const path = require('node:path');
 const { install } = require('@cspotcode/source-map-support');
 
 const { readCacheFile, writeCacheFile } = require('./cache-file.js');
+const { plainExports } = require('./plain-exports.js');
 
 const ROOT = path.join(__dirname, '..', '..');
 const FOLDER = path.join(ROOT, '.cache', 'compiled');
@@ -38,17 +39,18 @@ const SETTINGS = JSON.stringify([require('@swc/core/package.json').version, OPTI
 const outputs = new Map();
 
 require.extensions['.ts'] = (module, file) => {
-  const output = compile(file);
+  const source = readFileSync(file, 'utf8');
+  const output = compile(file, source);
   outputs.set(file, output);
   // Strip the source map, which is longer than the code, so that Node does not have to parse it.
   module._compile(output.slice(0, output.lastIndexOf('//# sourceMappingURL=')), file, 'commonjs');
+  module.exports = plainExports(module.exports, source);
 };
 install({ environment: 'node', retrieveFile: (file) => outputs.get(file) ?? '', redirectConflictingLibrary: true });
 require('./find-own-file.js');
 
 /** Compiles a file, or takes the output from the cache. A cache entry contains its key and the output. */
-function compile(file) {
-  const source = readFileSync(file, 'utf8');
+function compile(file, source) {
   const key = createHash('sha256').update(`${SETTINGS}\n${file}\n${source}`).digest('hex');
   const entry = path.join(FOLDER, `${encodeURIComponent(path.relative(ROOT, file))}.js`);
   const known = readCacheFile(entry).toString();

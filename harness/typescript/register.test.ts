@@ -35,3 +35,17 @@ test('a stack names the lines of the source, also from the cache', () => {
   const program = `interface Unused {\n  readonly field: string;\n}\n\nthrow new Error('wrong' as string);\n`;
   for (const { stderr } of [run(program), run(program)]) expect(stderr).toContain(`${file}:5:7`);
 });
+
+test('constants are exported as frozen values, and a variable stays live', () => {
+  writeFileSync(join(folder, 'fixed.ts'), 'export const one = 1;\n');
+  writeFileSync(
+    join(folder, 'live.ts'),
+    '/** A counter. */ export let count = 0;\nexport const add = () => count++;\n',
+  );
+  const { stdout } = run(`
+    import { add, count } from './live';
+    add();
+    const { value, writable } = Object.getOwnPropertyDescriptor(require('./fixed'), 'one')!;
+    console.log(count, value, writable);`);
+  expect(stdout).toBe('1 1 false\n');
+});

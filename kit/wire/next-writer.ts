@@ -14,11 +14,18 @@ const REUSES_WRITERS = (globalThis as { readonly typekvReusesWriters?: boolean }
 
 let free: ReusedWriter | undefined;
 
+/** Writes a small number without the bigint that the library makes of it. The bytes are the same. */
+export class NumberWriter extends BinaryWriter {
+  override uint64(value: string | number | bigint): this {
+    return typeof value === 'number' && value >>> 0 === value ? this.uint32(value) : super.uint64(value);
+  }
+}
+
 /**
  * A writer that can be reused as soon as it has returned a copy of its bytes. If an encoder throws before that, the
  * writer is abandoned.
  */
-class ReusedWriter extends BinaryWriter {
+class ReusedWriter extends NumberWriter {
   override finish(): Uint8Array<ArrayBuffer> {
     const bytes = super.finish();
     if (bytes.length <= KEPT_BYTES_MAX) keep(this);

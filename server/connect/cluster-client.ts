@@ -25,6 +25,7 @@ export type TransactionTimes = CallTimes &
     | 'lockTtlMs'
     | 'usesOnePhaseCommit'
     | 'usesAsyncCommit'
+    | 'defersCommits'
     | 'prefetchesTimestamps'
     | 'keyPrefix'
     | 'origin'

@@ -1,5 +1,3 @@
-import { concatBytes } from '#kit/bytes';
-
 /** The writable side of a gRPC stream, or of a connection for frames. */
 export interface MessageStream {
   /** @returns false if the stream's buffer is full. The stream emits `drain` when it has room again */
@@ -23,16 +21,23 @@ export class BatchWriter {
     });
   }
 
-  /** @param batch one message, encoded as a batch: see `takeBatch` */
-  add(batch: Uint8Array): void {
+  /**
+   * @param batch one message, encoded as a batch: see `takeBatch`
+   * @param isAlone whether the stream has no other request in flight. Then waiting for the end of the turn would only
+   *   add latency, so the message waits just for the pending promises
+   */
+  add(batch: Uint8Array, isAlone: boolean): void {
     this.queue.push(batch);
     if (this.isScheduled || this.isBlocked) return;
     this.isScheduled = true;
-    setImmediate(() => {
-      this.isScheduled = false;
-      this.flush();
-    });
+    if (isAlone) process.nextTick(this.flushScheduled);
+    else setImmediate(this.flushScheduled);
   }
+
+  private readonly flushScheduled = (): void => {
+    this.isScheduled = false;
+    this.flush();
+  };
 
   private flush(): void {
     while (this.queue.length > 0 && !this.isBlocked) this.isBlocked = !this.stream.write(takeBatch(this.queue));
@@ -53,5 +58,5 @@ export function takeBatch(queue: Uint8Array[]): Uint8Array {
   let [count, bytes] = [1, queue[0]!.length];
   while (count < queue.length && bytes + queue[count]!.length <= MAX_BATCH_BYTES) bytes += queue[count++]!.length;
   const batch = queue.splice(0, count);
-  return batch.length === 1 ? batch[0]! : concatBytes(...batch);
+  return batch.length === 1 ? batch[0]! : Buffer.concat(batch, bytes);
 }

@@ -24,3 +24,8 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 
 /** The outcome of a gRPC call: its response or its error. */
 export type Outcome<Response, Reason = unknown> = { readonly response: Response } | { readonly error: Reason };
+
+/** The same bytes as a plain `Uint8Array`. The bytes in a decoded message are views of the same class as its input. */
+export function asBytes(buffer: Uint8Array): Uint8Array {
+  return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
+}

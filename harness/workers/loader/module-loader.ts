@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
 import { NotImplemented } from '#kit/errors';
+import { plainExports } from '#harness/typescript/plain-exports';
 import { type ModuleFunction, compileModule } from '#harness/workers/loader/compile';
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import { showPath } from '#harness/workers/loader/show-path';
@@ -31,6 +32,8 @@ export interface ModuleLoaderOptions {
   readonly overlay?: string | undefined;
   /** Loads the stateless modules that all stores share: `#kit/…`, and the packages that given code uses. */
   readonly requireShared: (name: string) => unknown;
+  /** See `plainExports`. It pays only for instances that live long, as in a server. Default: false. */
+  readonly hasPlainExports?: boolean;
 }
 
 const PARAMETERS = ['exports', 'require', 'module'] as const;
@@ -147,6 +150,7 @@ export class ModuleLoader implements CodeSource {
       const parameterNames = [...PARAMETERS, ...this.capabilityNames];
       compiled = compileModule({ file, source, parameterNames, restricted: home !== undefined });
       if (home !== undefined && this.isOfFirstRelease) compiled = adapted(nameOf(file, home), source, compiled);
+      else if (this.options.hasPlainExports === true) compiled = withPlainExports(source, compiled);
       this.compiled.set(file, compiled);
     }
     return compiled;
@@ -221,6 +225,14 @@ function adapted(name: string, source: string, run: ModuleFunction): ModuleFunct
     run(exports, require, module, ...capabilities);
     const own = module as { exports: object };
     own.exports = adaptExports(name, source, own.exports);
+  };
+}
+
+function withPlainExports(source: string, run: ModuleFunction): ModuleFunction {
+  return (exports, require, module, ...capabilities) => {
+    run(exports, require, module, ...capabilities);
+    const own = module as { exports: unknown };
+    own.exports = plainExports(own.exports, source);
   };
 }
 

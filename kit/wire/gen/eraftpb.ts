@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { NO_BYTES, readNumber } from "../fast-fields";
 import { nextWriter } from "../next-writer";
 
 export const protobufPackage = "eraftpb";
@@ -161,7 +162,7 @@ export interface ConfChangeV2 {
 }
 
 function createBaseEntry(): Entry {
-  return { entryType: 0, term: 0, index: 0, data: new Uint8Array(0) };
+  return { entryType: 0, term: 0, index: 0, data: NO_BYTES };
 }
 
 export const Entry: MessageFns<Entry> = {
@@ -213,7 +214,7 @@ export const Entry: MessageFns<Entry> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -221,7 +222,7 @@ export const Entry: MessageFns<Entry> = {
               break;
             }
 
-            message.index = longToNumber(reader.uint64());
+            message.index = readNumber(reader, longToNumber);
             continue;
           }
           case 4: {
@@ -252,7 +253,7 @@ export const Entry: MessageFns<Entry> = {
     message.entryType = object.entryType ?? 0;
     message.term = object.term ?? 0;
     message.index = object.index ?? 0;
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? NO_BYTES;
     return message;
   },
 };
@@ -307,7 +308,7 @@ export const SnapshotMetadata: MessageFns<SnapshotMetadata> = {
               break;
             }
 
-            message.index = longToNumber(reader.uint64());
+            message.index = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -315,7 +316,7 @@ export const SnapshotMetadata: MessageFns<SnapshotMetadata> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -345,7 +346,7 @@ export const SnapshotMetadata: MessageFns<SnapshotMetadata> = {
 };
 
 function createBaseSnapshot(): Snapshot {
-  return { data: new Uint8Array(0), metadata: undefined };
+  return { data: NO_BYTES, metadata: undefined };
 }
 
 export const Snapshot: MessageFns<Snapshot> = {
@@ -405,7 +406,7 @@ export const Snapshot: MessageFns<Snapshot> = {
   },
   fromPartial(object: DeepPartial<Snapshot>): Snapshot {
     const message = createBaseSnapshot();
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? NO_BYTES;
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
       ? SnapshotMetadata.fromPartial(object.metadata)
       : undefined;
@@ -511,7 +512,7 @@ export const Message: MessageFns<Message> = {
               break;
             }
 
-            message.to = longToNumber(reader.uint64());
+            message.to = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -519,7 +520,7 @@ export const Message: MessageFns<Message> = {
               break;
             }
 
-            message.from = longToNumber(reader.uint64());
+            message.from = readNumber(reader, longToNumber);
             continue;
           }
           case 4: {
@@ -527,7 +528,7 @@ export const Message: MessageFns<Message> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
           case 5: {
@@ -535,7 +536,7 @@ export const Message: MessageFns<Message> = {
               break;
             }
 
-            message.logTerm = longToNumber(reader.uint64());
+            message.logTerm = readNumber(reader, longToNumber);
             continue;
           }
           case 6: {
@@ -543,7 +544,7 @@ export const Message: MessageFns<Message> = {
               break;
             }
 
-            message.index = longToNumber(reader.uint64());
+            message.index = readNumber(reader, longToNumber);
             continue;
           }
           case 7: {
@@ -559,7 +560,7 @@ export const Message: MessageFns<Message> = {
               break;
             }
 
-            message.commit = longToNumber(reader.uint64());
+            message.commit = readNumber(reader, longToNumber);
             continue;
           }
           case 9: {
@@ -665,7 +666,7 @@ export const HardState: MessageFns<HardState> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -673,7 +674,7 @@ export const HardState: MessageFns<HardState> = {
               break;
             }
 
-            message.vote = longToNumber(reader.uint64());
+            message.vote = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -681,7 +682,7 @@ export const HardState: MessageFns<HardState> = {
               break;
             }
 
-            message.commit = longToNumber(reader.uint64());
+            message.commit = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -745,7 +746,7 @@ export const ConfState: MessageFns<ConfState> = {
         switch (tag >>> 3) {
           case 1: {
             if (tag === 8) {
-              message.nodes.push(longToNumber(reader.uint64()));
+              message.nodes.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -753,7 +754,7 @@ export const ConfState: MessageFns<ConfState> = {
             if (tag === 10) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.nodes.push(longToNumber(reader.uint64()));
+                message.nodes.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -859,7 +860,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
         switch (tag >>> 3) {
           case 1: {
             if (tag === 8) {
-              message.voters.push(longToNumber(reader.uint64()));
+              message.voters.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -867,7 +868,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
             if (tag === 10) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.voters.push(longToNumber(reader.uint64()));
+                message.voters.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -877,7 +878,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
           }
           case 2: {
             if (tag === 16) {
-              message.learners.push(longToNumber(reader.uint64()));
+              message.learners.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -885,7 +886,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
             if (tag === 18) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.learners.push(longToNumber(reader.uint64()));
+                message.learners.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -895,7 +896,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
           }
           case 3: {
             if (tag === 24) {
-              message.votersOutgoing.push(longToNumber(reader.uint64()));
+              message.votersOutgoing.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -903,7 +904,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
             if (tag === 26) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.votersOutgoing.push(longToNumber(reader.uint64()));
+                message.votersOutgoing.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -913,7 +914,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
           }
           case 4: {
             if (tag === 32) {
-              message.learnersNext.push(longToNumber(reader.uint64()));
+              message.learnersNext.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -921,7 +922,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
             if (tag === 34) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.learnersNext.push(longToNumber(reader.uint64()));
+                message.learnersNext.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -964,7 +965,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
 };
 
 function createBaseConfChange(): ConfChange {
-  return { changeType: 0, nodeId: 0, context: new Uint8Array(0) };
+  return { changeType: 0, nodeId: 0, context: NO_BYTES };
 }
 
 export const ConfChange: MessageFns<ConfChange> = {
@@ -1010,7 +1011,7 @@ export const ConfChange: MessageFns<ConfChange> = {
               break;
             }
 
-            message.nodeId = longToNumber(reader.uint64());
+            message.nodeId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -1040,7 +1041,7 @@ export const ConfChange: MessageFns<ConfChange> = {
     const message = createBaseConfChange();
     message.changeType = object.changeType ?? 0;
     message.nodeId = object.nodeId ?? 0;
-    message.context = object.context ?? new Uint8Array(0);
+    message.context = object.context ?? NO_BYTES;
     return message;
   },
 };
@@ -1089,7 +1090,7 @@ export const ConfChangeSingle: MessageFns<ConfChangeSingle> = {
               break;
             }
 
-            message.nodeId = longToNumber(reader.uint64());
+            message.nodeId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -1116,7 +1117,7 @@ export const ConfChangeSingle: MessageFns<ConfChangeSingle> = {
 };
 
 function createBaseConfChangeV2(): ConfChangeV2 {
-  return { transition: 0, changes: [], context: new Uint8Array(0) };
+  return { transition: 0, changes: [], context: NO_BYTES };
 }
 
 export const ConfChangeV2: MessageFns<ConfChangeV2> = {
@@ -1189,7 +1190,7 @@ export const ConfChangeV2: MessageFns<ConfChangeV2> = {
     const message = createBaseConfChangeV2();
     message.transition = object.transition ?? 0;
     message.changes = object.changes?.map((e) => ConfChangeSingle.fromPartial(e)) || [];
-    message.context = object.context ?? new Uint8Array(0);
+    message.context = object.context ?? NO_BYTES;
     return message;
   },
 };

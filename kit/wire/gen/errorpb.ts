@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { NO_BYTES, readNumber } from "../fast-fields";
 import { nextWriter } from "../next-writer";
 import { Peer, Region } from "./metapb";
 
@@ -92,7 +93,7 @@ export const NotLeader: MessageFns<NotLeader> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -167,7 +168,7 @@ export const StoreNotMatch: MessageFns<StoreNotMatch> = {
               break;
             }
 
-            message.requestStoreId = longToNumber(reader.uint64());
+            message.requestStoreId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -175,7 +176,7 @@ export const StoreNotMatch: MessageFns<StoreNotMatch> = {
               break;
             }
 
-            message.actualStoreId = longToNumber(reader.uint64());
+            message.actualStoreId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -234,7 +235,7 @@ export const RegionNotFound: MessageFns<RegionNotFound> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -260,7 +261,7 @@ export const RegionNotFound: MessageFns<RegionNotFound> = {
 };
 
 function createBaseKeyNotInRegion(): KeyNotInRegion {
-  return { key: new Uint8Array(0), regionId: 0, startKey: new Uint8Array(0), endKey: new Uint8Array(0) };
+  return { key: NO_BYTES, regionId: 0, startKey: NO_BYTES, endKey: NO_BYTES };
 }
 
 export const KeyNotInRegion: MessageFns<KeyNotInRegion> = {
@@ -309,7 +310,7 @@ export const KeyNotInRegion: MessageFns<KeyNotInRegion> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -345,10 +346,10 @@ export const KeyNotInRegion: MessageFns<KeyNotInRegion> = {
   },
   fromPartial(object: DeepPartial<KeyNotInRegion>): KeyNotInRegion {
     const message = createBaseKeyNotInRegion();
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
     message.regionId = object.regionId ?? 0;
-    message.startKey = object.startKey ?? new Uint8Array(0);
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
+    message.endKey = object.endKey ?? NO_BYTES;
     return message;
   },
 };

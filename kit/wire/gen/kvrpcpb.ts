@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { NO_BYTES, readNumber } from "../fast-fields";
 import { nextWriter } from "../next-writer";
 import { Error } from "./errorpb";
 import { Peer, RegionEpoch } from "./metapb";
@@ -138,6 +139,8 @@ export interface CommitRequest {
   startVersion: bigint;
   keys: Uint8Array[];
   commitVersion: bigint;
+  /** The transaction is committed already, and nobody waits for the response. So the host may defer the write briefly. */
+  isBackground?: boolean | undefined;
 }
 
 export interface CommitResponse {
@@ -415,7 +418,7 @@ export interface Answer {
 }
 
 function createBaseRawGetRequest(): RawGetRequest {
-  return { context: undefined, key: new Uint8Array(0), cf: "" };
+  return { context: undefined, key: NO_BYTES, cf: "" };
 }
 
 export const RawGetRequest: MessageFns<RawGetRequest> = {
@@ -489,14 +492,14 @@ export const RawGetRequest: MessageFns<RawGetRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
     message.cf = object.cf ?? "";
     return message;
   },
 };
 
 function createBaseRawGetResponse(): RawGetResponse {
-  return { regionError: undefined, error: "", value: new Uint8Array(0), notFound: false };
+  return { regionError: undefined, error: "", value: NO_BYTES, notFound: false };
 }
 
 export const RawGetResponse: MessageFns<RawGetResponse> = {
@@ -582,14 +585,14 @@ export const RawGetResponse: MessageFns<RawGetResponse> = {
       ? Error.fromPartial(object.regionError)
       : undefined;
     message.error = object.error ?? "";
-    message.value = object.value ?? new Uint8Array(0);
+    message.value = object.value ?? NO_BYTES;
     message.notFound = object.notFound ?? false;
     return message;
   },
 };
 
 function createBaseRawPutRequest(): RawPutRequest {
-  return { context: undefined, key: new Uint8Array(0), value: new Uint8Array(0), cf: "" };
+  return { context: undefined, key: NO_BYTES, value: NO_BYTES, cf: "" };
 }
 
 export const RawPutRequest: MessageFns<RawPutRequest> = {
@@ -674,8 +677,8 @@ export const RawPutRequest: MessageFns<RawPutRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
+    message.value = object.value ?? NO_BYTES;
     message.cf = object.cf ?? "";
     return message;
   },
@@ -751,7 +754,7 @@ export const RawPutResponse: MessageFns<RawPutResponse> = {
 };
 
 function createBaseRawDeleteRequest(): RawDeleteRequest {
-  return { context: undefined, key: new Uint8Array(0), cf: "" };
+  return { context: undefined, key: NO_BYTES, cf: "" };
 }
 
 export const RawDeleteRequest: MessageFns<RawDeleteRequest> = {
@@ -825,7 +828,7 @@ export const RawDeleteRequest: MessageFns<RawDeleteRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
     message.cf = object.cf ?? "";
     return message;
   },
@@ -901,7 +904,7 @@ export const RawDeleteResponse: MessageFns<RawDeleteResponse> = {
 };
 
 function createBaseRawScanRequest(): RawScanRequest {
-  return { context: undefined, startKey: new Uint8Array(0), limit: 0, cf: "" };
+  return { context: undefined, startKey: NO_BYTES, limit: 0, cf: "" };
 }
 
 export const RawScanRequest: MessageFns<RawScanRequest> = {
@@ -986,7 +989,7 @@ export const RawScanRequest: MessageFns<RawScanRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.startKey = object.startKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
     message.limit = object.limit ?? 0;
     message.cf = object.cf ?? "";
     return message;
@@ -1075,7 +1078,7 @@ export const RawScanResponse: MessageFns<RawScanResponse> = {
 };
 
 function createBaseGetRequest(): GetRequest {
-  return { context: undefined, key: new Uint8Array(0), version: 0n };
+  return { context: undefined, key: NO_BYTES, version: 0n };
 }
 
 export const GetRequest: MessageFns<GetRequest> = {
@@ -1152,14 +1155,14 @@ export const GetRequest: MessageFns<GetRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
     message.version = (object.version !== undefined && object.version !== null) ? BigInt(object.version) : 0n;
     return message;
   },
 };
 
 function createBaseGetResponse(): GetResponse {
-  return { regionError: undefined, error: undefined, value: new Uint8Array(0), notFound: false };
+  return { regionError: undefined, error: undefined, value: NO_BYTES, notFound: false };
 }
 
 export const GetResponse: MessageFns<GetResponse> = {
@@ -1247,7 +1250,7 @@ export const GetResponse: MessageFns<GetResponse> = {
     message.error = (object.error !== undefined && object.error !== null)
       ? KeyError.fromPartial(object.error)
       : undefined;
-    message.value = object.value ?? new Uint8Array(0);
+    message.value = object.value ?? NO_BYTES;
     message.notFound = object.notFound ?? false;
     return message;
   },
@@ -1257,7 +1260,7 @@ function createBasePrewriteRequest(): PrewriteRequest {
   return {
     context: undefined,
     mutations: [],
-    primaryLock: new Uint8Array(0),
+    primaryLock: NO_BYTES,
     startVersion: 0n,
     lockTtl: 0,
     useAsyncCommit: false,
@@ -1355,7 +1358,7 @@ export const PrewriteRequest: MessageFns<PrewriteRequest> = {
               break;
             }
 
-            message.lockTtl = longToNumber(reader.uint64());
+            message.lockTtl = readNumber(reader, longToNumber);
             continue;
           }
           case 11: {
@@ -1411,7 +1414,7 @@ export const PrewriteRequest: MessageFns<PrewriteRequest> = {
       ? Context.fromPartial(object.context)
       : undefined;
     message.mutations = object.mutations?.map((e) => Mutation.fromPartial(e)) || [];
-    message.primaryLock = object.primaryLock ?? new Uint8Array(0);
+    message.primaryLock = object.primaryLock ?? NO_BYTES;
     message.startVersion = (object.startVersion !== undefined && object.startVersion !== null)
       ? BigInt(object.startVersion)
       : 0n;
@@ -1528,7 +1531,7 @@ export const PrewriteResponse: MessageFns<PrewriteResponse> = {
 };
 
 function createBaseCommitRequest(): CommitRequest {
-  return { context: undefined, startVersion: 0n, keys: [], commitVersion: 0n };
+  return { context: undefined, startVersion: 0n, keys: [], commitVersion: 0n, isBackground: undefined };
 }
 
 export const CommitRequest: MessageFns<CommitRequest> = {
@@ -1550,6 +1553,9 @@ export const CommitRequest: MessageFns<CommitRequest> = {
         throw new globalThis.Error("value provided for field message.commitVersion of type uint64 too large");
       }
       writer.uint32(32).uint64(message.commitVersion);
+    }
+    if (message.isBackground !== undefined) {
+      writer.uint32(128).bool(message.isBackground);
     }
     return writer;
   },
@@ -1599,6 +1605,14 @@ export const CommitRequest: MessageFns<CommitRequest> = {
             message.commitVersion = reader.uint64() as bigint;
             continue;
           }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.isBackground = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1626,6 +1640,7 @@ export const CommitRequest: MessageFns<CommitRequest> = {
     message.commitVersion = (object.commitVersion !== undefined && object.commitVersion !== null)
       ? BigInt(object.commitVersion)
       : 0n;
+    message.isBackground = object.isBackground ?? undefined;
     return message;
   },
 };
@@ -1704,7 +1719,7 @@ export const CommitResponse: MessageFns<CommitResponse> = {
 function createBaseScanRequest(): ScanRequest {
   return {
     context: undefined,
-    startKey: new Uint8Array(0),
+    startKey: NO_BYTES,
     limit: 0,
     version: 0n,
     endKey: undefined,
@@ -1819,7 +1834,7 @@ export const ScanRequest: MessageFns<ScanRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.startKey = object.startKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
     message.limit = object.limit ?? 0;
     message.version = (object.version !== undefined && object.version !== null) ? BigInt(object.version) : 0n;
     message.endKey = object.endKey ?? undefined;
@@ -2067,7 +2082,7 @@ export const BatchRollbackResponse: MessageFns<BatchRollbackResponse> = {
 };
 
 function createBaseCheckTxnStatusRequest(): CheckTxnStatusRequest {
-  return { context: undefined, primaryKey: new Uint8Array(0), lockTs: 0n, currentTs: 0n };
+  return { context: undefined, primaryKey: NO_BYTES, lockTs: 0n, currentTs: 0n };
 }
 
 export const CheckTxnStatusRequest: MessageFns<CheckTxnStatusRequest> = {
@@ -2158,7 +2173,7 @@ export const CheckTxnStatusRequest: MessageFns<CheckTxnStatusRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.primaryKey = object.primaryKey ?? new Uint8Array(0);
+    message.primaryKey = object.primaryKey ?? NO_BYTES;
     message.lockTs = (object.lockTs !== undefined && object.lockTs !== null) ? BigInt(object.lockTs) : 0n;
     message.currentTs = (object.currentTs !== undefined && object.currentTs !== null) ? BigInt(object.currentTs) : 0n;
     return message;
@@ -2218,7 +2233,7 @@ export const CheckTxnStatusResponse: MessageFns<CheckTxnStatusResponse> = {
               break;
             }
 
-            message.lockTtl = longToNumber(reader.uint64());
+            message.lockTtl = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -2429,7 +2444,7 @@ export const ResolveLockResponse: MessageFns<ResolveLockResponse> = {
 };
 
 function createBaseTxnHeartBeatRequest(): TxnHeartBeatRequest {
-  return { context: undefined, primaryLock: new Uint8Array(0), startVersion: 0n, adviseLockTtl: 0 };
+  return { context: undefined, primaryLock: NO_BYTES, startVersion: 0n, adviseLockTtl: 0 };
 }
 
 export const TxnHeartBeatRequest: MessageFns<TxnHeartBeatRequest> = {
@@ -2497,7 +2512,7 @@ export const TxnHeartBeatRequest: MessageFns<TxnHeartBeatRequest> = {
               break;
             }
 
-            message.adviseLockTtl = longToNumber(reader.uint64());
+            message.adviseLockTtl = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -2520,7 +2535,7 @@ export const TxnHeartBeatRequest: MessageFns<TxnHeartBeatRequest> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.primaryLock = object.primaryLock ?? new Uint8Array(0);
+    message.primaryLock = object.primaryLock ?? NO_BYTES;
     message.startVersion = (object.startVersion !== undefined && object.startVersion !== null)
       ? BigInt(object.startVersion)
       : 0n;
@@ -2584,7 +2599,7 @@ export const TxnHeartBeatResponse: MessageFns<TxnHeartBeatResponse> = {
               break;
             }
 
-            message.lockTtl = longToNumber(reader.uint64());
+            message.lockTtl = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -2616,7 +2631,7 @@ export const TxnHeartBeatResponse: MessageFns<TxnHeartBeatResponse> = {
 };
 
 function createBaseScanLockRequest(): ScanLockRequest {
-  return { context: undefined, maxVersion: 0n, startKey: new Uint8Array(0), limit: 0, endKey: new Uint8Array(0) };
+  return { context: undefined, maxVersion: 0n, startKey: NO_BYTES, limit: 0, endKey: NO_BYTES };
 }
 
 export const ScanLockRequest: MessageFns<ScanLockRequest> = {
@@ -2718,9 +2733,9 @@ export const ScanLockRequest: MessageFns<ScanLockRequest> = {
     message.maxVersion = (object.maxVersion !== undefined && object.maxVersion !== null)
       ? BigInt(object.maxVersion)
       : 0n;
-    message.startKey = object.startKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
     message.limit = object.limit ?? 0;
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.endKey = object.endKey ?? NO_BYTES;
     return message;
   },
 };
@@ -2809,7 +2824,7 @@ export const ScanLockResponse: MessageFns<ScanLockResponse> = {
 };
 
 function createBaseGCRequest(): GCRequest {
-  return { context: undefined, safePoint: 0n, startKey: new Uint8Array(0) };
+  return { context: undefined, safePoint: 0n, startKey: NO_BYTES };
 }
 
 export const GCRequest: MessageFns<GCRequest> = {
@@ -2887,13 +2902,13 @@ export const GCRequest: MessageFns<GCRequest> = {
       ? Context.fromPartial(object.context)
       : undefined;
     message.safePoint = (object.safePoint !== undefined && object.safePoint !== null) ? BigInt(object.safePoint) : 0n;
-    message.startKey = object.startKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
     return message;
   },
 };
 
 function createBaseGCResponse(): GCResponse {
-  return { regionError: undefined, error: undefined, nextKey: new Uint8Array(0) };
+  return { regionError: undefined, error: undefined, nextKey: NO_BYTES };
 }
 
 export const GCResponse: MessageFns<GCResponse> = {
@@ -2970,7 +2985,7 @@ export const GCResponse: MessageFns<GCResponse> = {
     message.error = (object.error !== undefined && object.error !== null)
       ? KeyError.fromPartial(object.error)
       : undefined;
-    message.nextKey = object.nextKey ?? new Uint8Array(0);
+    message.nextKey = object.nextKey ?? NO_BYTES;
     return message;
   },
 };
@@ -2979,10 +2994,10 @@ function createBaseChangesRequest(): ChangesRequest {
   return {
     context: undefined,
     feedId: 0,
-    startKey: new Uint8Array(0),
-    endKey: new Uint8Array(0),
+    startKey: NO_BYTES,
+    endKey: NO_BYTES,
     fromVersion: 0n,
-    fromKey: new Uint8Array(0),
+    fromKey: NO_BYTES,
     skipCopies: false,
   };
 }
@@ -3045,7 +3060,7 @@ export const ChangesRequest: MessageFns<ChangesRequest> = {
               break;
             }
 
-            message.feedId = longToNumber(reader.uint64());
+            message.feedId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -3109,12 +3124,12 @@ export const ChangesRequest: MessageFns<ChangesRequest> = {
       ? Context.fromPartial(object.context)
       : undefined;
     message.feedId = object.feedId ?? 0;
-    message.startKey = object.startKey ?? new Uint8Array(0);
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
+    message.endKey = object.endKey ?? NO_BYTES;
     message.fromVersion = (object.fromVersion !== undefined && object.fromVersion !== null)
       ? BigInt(object.fromVersion)
       : 0n;
-    message.fromKey = object.fromKey ?? new Uint8Array(0);
+    message.fromKey = object.fromKey ?? NO_BYTES;
     message.skipCopies = object.skipCopies ?? false;
     return message;
   },
@@ -3219,7 +3234,7 @@ export const ChangesResponse: MessageFns<ChangesResponse> = {
 };
 
 function createBaseChangedKey(): ChangedKey {
-  return { key: new Uint8Array(0), value: new Uint8Array(0), deleted: false, startVersion: 0n, commitVersion: 0n };
+  return { key: NO_BYTES, value: NO_BYTES, deleted: false, startVersion: 0n, commitVersion: 0n };
 }
 
 export const ChangedKey: MessageFns<ChangedKey> = {
@@ -3318,8 +3333,8 @@ export const ChangedKey: MessageFns<ChangedKey> = {
   },
   fromPartial(object: DeepPartial<ChangedKey>): ChangedKey {
     const message = createBaseChangedKey();
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
+    message.value = object.value ?? NO_BYTES;
     message.deleted = object.deleted ?? false;
     message.startVersion = (object.startVersion !== undefined && object.startVersion !== null)
       ? BigInt(object.startVersion)
@@ -3516,7 +3531,7 @@ export const CheckSecondaryLocksResponse: MessageFns<CheckSecondaryLocksResponse
 };
 
 function createBaseKvPair(): KvPair {
-  return { error: undefined, key: new Uint8Array(0), value: new Uint8Array(0) };
+  return { error: undefined, key: NO_BYTES, value: NO_BYTES };
 }
 
 export const KvPair: MessageFns<KvPair> = {
@@ -3590,14 +3605,14 @@ export const KvPair: MessageFns<KvPair> = {
     message.error = (object.error !== undefined && object.error !== null)
       ? KeyError.fromPartial(object.error)
       : undefined;
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
+    message.value = object.value ?? NO_BYTES;
     return message;
   },
 };
 
 function createBaseMutation(): Mutation {
-  return { op: 0, key: new Uint8Array(0), value: new Uint8Array(0) };
+  return { op: 0, key: NO_BYTES, value: NO_BYTES };
 }
 
 export const Mutation: MessageFns<Mutation> = {
@@ -3669,8 +3684,8 @@ export const Mutation: MessageFns<Mutation> = {
   fromPartial(object: DeepPartial<Mutation>): Mutation {
     const message = createBaseMutation();
     message.op = object.op ?? 0;
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
+    message.value = object.value ?? NO_BYTES;
     return message;
   },
 };
@@ -3772,9 +3787,9 @@ export const KeyError: MessageFns<KeyError> = {
 
 function createBaseLockInfo(): LockInfo {
   return {
-    primaryLock: new Uint8Array(0),
+    primaryLock: NO_BYTES,
     lockVersion: 0n,
-    key: new Uint8Array(0),
+    key: NO_BYTES,
     lockTtl: 0,
     useAsyncCommit: false,
     minCommitTs: 0n,
@@ -3859,7 +3874,7 @@ export const LockInfo: MessageFns<LockInfo> = {
               break;
             }
 
-            message.lockTtl = longToNumber(reader.uint64());
+            message.lockTtl = readNumber(reader, longToNumber);
             continue;
           }
           case 8: {
@@ -3903,11 +3918,11 @@ export const LockInfo: MessageFns<LockInfo> = {
   },
   fromPartial(object: DeepPartial<LockInfo>): LockInfo {
     const message = createBaseLockInfo();
-    message.primaryLock = object.primaryLock ?? new Uint8Array(0);
+    message.primaryLock = object.primaryLock ?? NO_BYTES;
     message.lockVersion = (object.lockVersion !== undefined && object.lockVersion !== null)
       ? BigInt(object.lockVersion)
       : 0n;
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
     message.lockTtl = object.lockTtl ?? 0;
     message.useAsyncCommit = object.useAsyncCommit ?? false;
     message.minCommitTs = (object.minCommitTs !== undefined && object.minCommitTs !== null)
@@ -3919,7 +3934,7 @@ export const LockInfo: MessageFns<LockInfo> = {
 };
 
 function createBaseWriteConflict(): WriteConflict {
-  return { startTs: 0n, conflictTs: 0n, key: new Uint8Array(0), primary: new Uint8Array(0) };
+  return { startTs: 0n, conflictTs: 0n, key: NO_BYTES, primary: NO_BYTES };
 }
 
 export const WriteConflict: MessageFns<WriteConflict> = {
@@ -4011,8 +4026,8 @@ export const WriteConflict: MessageFns<WriteConflict> = {
     message.conflictTs = (object.conflictTs !== undefined && object.conflictTs !== null)
       ? BigInt(object.conflictTs)
       : 0n;
-    message.key = object.key ?? new Uint8Array(0);
-    message.primary = object.primary ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
+    message.primary = object.primary ?? NO_BYTES;
     return message;
   },
 };
@@ -4062,7 +4077,7 @@ export const Context: MessageFns<Context> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -4086,7 +4101,7 @@ export const Context: MessageFns<Context> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -4172,7 +4187,7 @@ export const CommandBatch: MessageFns<CommandBatch> = {
 };
 
 function createBaseCommand(): Command {
-  return { id: 0, method: "", request: new Uint8Array(0) };
+  return { id: 0, method: "", request: NO_BYTES };
 }
 
 export const Command: MessageFns<Command> = {
@@ -4210,7 +4225,7 @@ export const Command: MessageFns<Command> = {
               break;
             }
 
-            message.id = longToNumber(reader.uint64());
+            message.id = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -4248,7 +4263,7 @@ export const Command: MessageFns<Command> = {
     const message = createBaseCommand();
     message.id = object.id ?? 0;
     message.method = object.method ?? "";
-    message.request = object.request ?? new Uint8Array(0);
+    message.request = object.request ?? NO_BYTES;
     return message;
   },
 };
@@ -4309,7 +4324,7 @@ export const AnswerBatch: MessageFns<AnswerBatch> = {
 };
 
 function createBaseAnswer(): Answer {
-  return { id: 0, response: new Uint8Array(0), status: 0, details: "" };
+  return { id: 0, response: NO_BYTES, status: 0, details: "" };
 }
 
 export const Answer: MessageFns<Answer> = {
@@ -4350,7 +4365,7 @@ export const Answer: MessageFns<Answer> = {
               break;
             }
 
-            message.id = longToNumber(reader.uint64());
+            message.id = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -4395,7 +4410,7 @@ export const Answer: MessageFns<Answer> = {
   fromPartial(object: DeepPartial<Answer>): Answer {
     const message = createBaseAnswer();
     message.id = object.id ?? 0;
-    message.response = object.response ?? new Uint8Array(0);
+    message.response = object.response ?? NO_BYTES;
     message.status = object.status ?? 0;
     message.details = object.details ?? "";
     return message;

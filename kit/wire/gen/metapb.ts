@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { NO_BYTES, readNumber } from "../fast-fields";
 import { nextWriter } from "../next-writer";
 
 export const protobufPackage = "metapb";
@@ -123,7 +124,7 @@ export const Cluster: MessageFns<Cluster> = {
               break;
             }
 
-            message.id = longToNumber(reader.uint64());
+            message.id = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -269,7 +270,7 @@ export const Store: MessageFns<Store> = {
               break;
             }
 
-            message.id = longToNumber(reader.uint64());
+            message.id = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -426,7 +427,7 @@ export const RegionEpoch: MessageFns<RegionEpoch> = {
               break;
             }
 
-            message.confVer = longToNumber(reader.uint64());
+            message.confVer = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -434,7 +435,7 @@ export const RegionEpoch: MessageFns<RegionEpoch> = {
               break;
             }
 
-            message.version = longToNumber(reader.uint64());
+            message.version = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -461,7 +462,7 @@ export const RegionEpoch: MessageFns<RegionEpoch> = {
 };
 
 function createBaseRegion(): Region {
-  return { id: 0, startKey: new Uint8Array(0), endKey: new Uint8Array(0), regionEpoch: undefined, peers: [] };
+  return { id: 0, startKey: NO_BYTES, endKey: NO_BYTES, regionEpoch: undefined, peers: [] };
 }
 
 export const Region: MessageFns<Region> = {
@@ -505,7 +506,7 @@ export const Region: MessageFns<Region> = {
               break;
             }
 
-            message.id = longToNumber(reader.uint64());
+            message.id = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -558,8 +559,8 @@ export const Region: MessageFns<Region> = {
   fromPartial(object: DeepPartial<Region>): Region {
     const message = createBaseRegion();
     message.id = object.id ?? 0;
-    message.startKey = object.startKey ?? new Uint8Array(0);
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
+    message.endKey = object.endKey ?? NO_BYTES;
     message.regionEpoch = (object.regionEpoch !== undefined && object.regionEpoch !== null)
       ? RegionEpoch.fromPartial(object.regionEpoch)
       : undefined;
@@ -610,7 +611,7 @@ export const Peer: MessageFns<Peer> = {
               break;
             }
 
-            message.id = longToNumber(reader.uint64());
+            message.id = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -618,7 +619,7 @@ export const Peer: MessageFns<Peer> = {
               break;
             }
 
-            message.storeId = longToNumber(reader.uint64());
+            message.storeId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {

@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { NO_BYTES, readNumber } from "../fast-fields";
 import { nextWriter } from "../next-writer";
 import { ConfChangeType } from "./eraftpb";
 import { Error } from "./errorpb";
@@ -179,7 +180,7 @@ export interface RaftCmdResponse {
 }
 
 function createBaseGetRequest(): GetRequest {
-  return { cf: "", key: new Uint8Array(0) };
+  return { cf: "", key: NO_BYTES };
 }
 
 export const GetRequest: MessageFns<GetRequest> = {
@@ -240,13 +241,13 @@ export const GetRequest: MessageFns<GetRequest> = {
   fromPartial(object: DeepPartial<GetRequest>): GetRequest {
     const message = createBaseGetRequest();
     message.cf = object.cf ?? "";
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
     return message;
   },
 };
 
 function createBaseGetResponse(): GetResponse {
-  return { value: new Uint8Array(0) };
+  return { value: NO_BYTES };
 }
 
 export const GetResponse: MessageFns<GetResponse> = {
@@ -295,13 +296,13 @@ export const GetResponse: MessageFns<GetResponse> = {
   },
   fromPartial(object: DeepPartial<GetResponse>): GetResponse {
     const message = createBaseGetResponse();
-    message.value = object.value ?? new Uint8Array(0);
+    message.value = object.value ?? NO_BYTES;
     return message;
   },
 };
 
 function createBasePutRequest(): PutRequest {
-  return { cf: "", key: new Uint8Array(0), value: new Uint8Array(0) };
+  return { cf: "", key: NO_BYTES, value: NO_BYTES };
 }
 
 export const PutRequest: MessageFns<PutRequest> = {
@@ -373,8 +374,8 @@ export const PutRequest: MessageFns<PutRequest> = {
   fromPartial(object: DeepPartial<PutRequest>): PutRequest {
     const message = createBasePutRequest();
     message.cf = object.cf ?? "";
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
+    message.value = object.value ?? NO_BYTES;
     return message;
   },
 };
@@ -423,7 +424,7 @@ export const PutResponse: MessageFns<PutResponse> = {
 };
 
 function createBaseDeleteRequest(): DeleteRequest {
-  return { cf: "", key: new Uint8Array(0) };
+  return { cf: "", key: NO_BYTES };
 }
 
 export const DeleteRequest: MessageFns<DeleteRequest> = {
@@ -484,7 +485,7 @@ export const DeleteRequest: MessageFns<DeleteRequest> = {
   fromPartial(object: DeepPartial<DeleteRequest>): DeleteRequest {
     const message = createBaseDeleteRequest();
     message.cf = object.cf ?? "";
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
     return message;
   },
 };
@@ -1083,7 +1084,7 @@ export const ChangePeerV2Response: MessageFns<ChangePeerV2Response> = {
 };
 
 function createBaseSplitRequest(): SplitRequest {
-  return { splitKey: new Uint8Array(0), newRegionId: 0, newPeerIds: [] };
+  return { splitKey: NO_BYTES, newRegionId: 0, newPeerIds: [] };
 }
 
 export const SplitRequest: MessageFns<SplitRequest> = {
@@ -1136,12 +1137,12 @@ export const SplitRequest: MessageFns<SplitRequest> = {
               break;
             }
 
-            message.newRegionId = longToNumber(reader.uint64());
+            message.newRegionId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
             if (tag === 24) {
-              message.newPeerIds.push(longToNumber(reader.uint64()));
+              message.newPeerIds.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -1149,7 +1150,7 @@ export const SplitRequest: MessageFns<SplitRequest> = {
             if (tag === 26) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.newPeerIds.push(longToNumber(reader.uint64()));
+                message.newPeerIds.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -1174,7 +1175,7 @@ export const SplitRequest: MessageFns<SplitRequest> = {
   },
   fromPartial(object: DeepPartial<SplitRequest>): SplitRequest {
     const message = createBaseSplitRequest();
-    message.splitKey = object.splitKey ?? new Uint8Array(0);
+    message.splitKey = object.splitKey ?? NO_BYTES;
     message.newRegionId = object.newRegionId ?? 0;
     message.newPeerIds = object.newPeerIds?.map((e) => e) || [];
     return message;
@@ -1275,7 +1276,7 @@ export const CompactLogRequest: MessageFns<CompactLogRequest> = {
               break;
             }
 
-            message.compactIndex = longToNumber(reader.uint64());
+            message.compactIndex = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -1283,7 +1284,7 @@ export const CompactLogRequest: MessageFns<CompactLogRequest> = {
               break;
             }
 
-            message.compactTerm = longToNumber(reader.uint64());
+            message.compactTerm = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -1759,7 +1760,7 @@ export const RaftRequestHeader: MessageFns<RaftRequestHeader> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -1783,7 +1784,7 @@ export const RaftRequestHeader: MessageFns<RaftRequestHeader> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -1814,7 +1815,7 @@ export const RaftRequestHeader: MessageFns<RaftRequestHeader> = {
 };
 
 function createBaseRaftResponseHeader(): RaftResponseHeader {
-  return { error: undefined, uuid: new Uint8Array(0), currentTerm: 0 };
+  return { error: undefined, uuid: NO_BYTES, currentTerm: 0 };
 }
 
 export const RaftResponseHeader: MessageFns<RaftResponseHeader> = {
@@ -1868,7 +1869,7 @@ export const RaftResponseHeader: MessageFns<RaftResponseHeader> = {
               break;
             }
 
-            message.currentTerm = longToNumber(reader.uint64());
+            message.currentTerm = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -1889,7 +1890,7 @@ export const RaftResponseHeader: MessageFns<RaftResponseHeader> = {
   fromPartial(object: DeepPartial<RaftResponseHeader>): RaftResponseHeader {
     const message = createBaseRaftResponseHeader();
     message.error = (object.error !== undefined && object.error !== null) ? Error.fromPartial(object.error) : undefined;
-    message.uuid = object.uuid ?? new Uint8Array(0);
+    message.uuid = object.uuid ?? NO_BYTES;
     message.currentTerm = object.currentTerm ?? 0;
     return message;
   },

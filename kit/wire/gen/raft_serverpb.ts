@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { NO_BYTES, readNumber } from "../fast-fields";
 import { nextWriter } from "../next-writer";
 import { HardState, Message } from "./eraftpb";
 import { Peer, Region, RegionEpoch, StoreList } from "./metapb";
@@ -149,8 +150,8 @@ function createBaseRaftMessage(): RaftMessage {
     message: undefined,
     regionEpoch: undefined,
     isTombstone: false,
-    startKey: new Uint8Array(0),
-    endKey: new Uint8Array(0),
+    startKey: NO_BYTES,
+    endKey: NO_BYTES,
     hibernates: undefined,
     committed: undefined,
     preVote: undefined,
@@ -228,7 +229,7 @@ export const RaftMessage: MessageFns<RaftMessage> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -366,8 +367,8 @@ export const RaftMessage: MessageFns<RaftMessage> = {
       ? RegionEpoch.fromPartial(object.regionEpoch)
       : undefined;
     message.isTombstone = object.isTombstone ?? false;
-    message.startKey = object.startKey ?? new Uint8Array(0);
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
+    message.endKey = object.endKey ?? NO_BYTES;
     message.hibernates = object.hibernates ?? undefined;
     message.committed = (object.committed !== undefined && object.committed !== null)
       ? CommittedEntry.fromPartial(object.committed)
@@ -421,7 +422,7 @@ export const CommittedEntry: MessageFns<CommittedEntry> = {
               break;
             }
 
-            message.index = longToNumber(reader.uint64());
+            message.index = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -429,7 +430,7 @@ export const CommittedEntry: MessageFns<CommittedEntry> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -560,7 +561,7 @@ export const RaftLocalState: MessageFns<RaftLocalState> = {
               break;
             }
 
-            message.lastIndex = longToNumber(reader.uint64());
+            message.lastIndex = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -568,7 +569,7 @@ export const RaftLocalState: MessageFns<RaftLocalState> = {
               break;
             }
 
-            message.lastTerm = longToNumber(reader.uint64());
+            message.lastTerm = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -633,7 +634,7 @@ export const RaftApplyState: MessageFns<RaftApplyState> = {
               break;
             }
 
-            message.appliedIndex = longToNumber(reader.uint64());
+            message.appliedIndex = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -708,7 +709,7 @@ export const RaftTruncatedState: MessageFns<RaftTruncatedState> = {
               break;
             }
 
-            message.index = longToNumber(reader.uint64());
+            message.index = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -716,7 +717,7 @@ export const RaftTruncatedState: MessageFns<RaftTruncatedState> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -864,7 +865,7 @@ export const StoreIdent: MessageFns<StoreIdent> = {
               break;
             }
 
-            message.clusterId = longToNumber(reader.uint64());
+            message.clusterId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -872,7 +873,7 @@ export const StoreIdent: MessageFns<StoreIdent> = {
               break;
             }
 
-            message.storeId = longToNumber(reader.uint64());
+            message.storeId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -899,7 +900,7 @@ export const StoreIdent: MessageFns<StoreIdent> = {
 };
 
 function createBaseKeyValue(): KeyValue {
-  return { key: new Uint8Array(0), value: new Uint8Array(0) };
+  return { key: NO_BYTES, value: NO_BYTES };
 }
 
 export const KeyValue: MessageFns<KeyValue> = {
@@ -959,8 +960,8 @@ export const KeyValue: MessageFns<KeyValue> = {
   },
   fromPartial(object: DeepPartial<KeyValue>): KeyValue {
     const message = createBaseKeyValue();
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? NO_BYTES;
+    message.value = object.value ?? NO_BYTES;
     return message;
   },
 };
@@ -1015,7 +1016,7 @@ export const RaftSnapshotData: MessageFns<RaftSnapshotData> = {
               break;
             }
 
-            message.fileSize = longToNumber(reader.uint64());
+            message.fileSize = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -1110,7 +1111,7 @@ export const SnapshotCFFile: MessageFns<SnapshotCFFile> = {
               break;
             }
 
-            message.size = longToNumber(reader.uint64());
+            message.size = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -1201,7 +1202,7 @@ export const SnapshotMeta: MessageFns<SnapshotMeta> = {
 };
 
 function createBaseSnapshotChunk(): SnapshotChunk {
-  return { message: undefined, data: new Uint8Array(0) };
+  return { message: undefined, data: NO_BYTES };
 }
 
 export const SnapshotChunk: MessageFns<SnapshotChunk> = {
@@ -1264,7 +1265,7 @@ export const SnapshotChunk: MessageFns<SnapshotChunk> = {
     message.message = (object.message !== undefined && object.message !== null)
       ? RaftMessage.fromPartial(object.message)
       : undefined;
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? NO_BYTES;
     return message;
   },
 };

@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { NO_BYTES, readNumber } from "../fast-fields";
 import { nextWriter } from "../next-writer";
 import { ConfChangeType } from "./eraftpb";
 import { Cluster, Peer, Region, RegionEpoch, Store, StoreList } from "./metapb";
@@ -401,7 +402,7 @@ export const RequestHeader: MessageFns<RequestHeader> = {
               break;
             }
 
-            message.clusterId = longToNumber(reader.uint64());
+            message.clusterId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -462,7 +463,7 @@ export const ResponseHeader: MessageFns<ResponseHeader> = {
               break;
             }
 
-            message.clusterId = longToNumber(reader.uint64());
+            message.clusterId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -1156,7 +1157,7 @@ export const AllocIDResponse: MessageFns<AllocIDResponse> = {
               break;
             }
 
-            message.id = longToNumber(reader.uint64());
+            message.id = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -1228,7 +1229,7 @@ export const GetStoreRequest: MessageFns<GetStoreRequest> = {
               break;
             }
 
-            message.storeId = longToNumber(reader.uint64());
+            message.storeId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -1604,7 +1605,7 @@ export const GetAllStoresResponse: MessageFns<GetAllStoresResponse> = {
 };
 
 function createBaseGetRegionRequest(): GetRegionRequest {
-  return { header: undefined, regionKey: new Uint8Array(0) };
+  return { header: undefined, regionKey: NO_BYTES };
 }
 
 export const GetRegionRequest: MessageFns<GetRegionRequest> = {
@@ -1667,7 +1668,7 @@ export const GetRegionRequest: MessageFns<GetRegionRequest> = {
     message.header = (object.header !== undefined && object.header !== null)
       ? RequestHeader.fromPartial(object.header)
       : undefined;
-    message.regionKey = object.regionKey ?? new Uint8Array(0);
+    message.regionKey = object.regionKey ?? NO_BYTES;
     return message;
   },
 };
@@ -1813,7 +1814,7 @@ export const GetRegionByIDRequest: MessageFns<GetRegionByIDRequest> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -1842,7 +1843,7 @@ export const GetRegionByIDRequest: MessageFns<GetRegionByIDRequest> = {
 };
 
 function createBaseScanRegionsRequest(): ScanRegionsRequest {
-  return { header: undefined, startKey: new Uint8Array(0), limit: 0, endKey: new Uint8Array(0) };
+  return { header: undefined, startKey: NO_BYTES, limit: 0, endKey: NO_BYTES };
 }
 
 export const ScanRegionsRequest: MessageFns<ScanRegionsRequest> = {
@@ -1927,9 +1928,9 @@ export const ScanRegionsRequest: MessageFns<ScanRegionsRequest> = {
     message.header = (object.header !== undefined && object.header !== null)
       ? RequestHeader.fromPartial(object.header)
       : undefined;
-    message.startKey = object.startKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? NO_BYTES;
     message.limit = object.limit ?? 0;
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.endKey = object.endKey ?? NO_BYTES;
     return message;
   },
 };
@@ -2324,7 +2325,7 @@ export const Member: MessageFns<Member> = {
               break;
             }
 
-            message.memberId = longToNumber(reader.uint64());
+            message.memberId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -2653,7 +2654,7 @@ export const RegionHeartbeatRequest: MessageFns<RegionHeartbeatRequest> = {
               break;
             }
 
-            message.approximateSize = longToNumber(reader.uint64());
+            message.approximateSize = readNumber(reader, longToNumber);
             continue;
           }
           case 14: {
@@ -2661,7 +2662,7 @@ export const RegionHeartbeatRequest: MessageFns<RegionHeartbeatRequest> = {
               break;
             }
 
-            message.term = longToNumber(reader.uint64());
+            message.term = readNumber(reader, longToNumber);
             continue;
           }
           case 15: {
@@ -2966,7 +2967,7 @@ export const RegionHeartbeatResponse: MessageFns<RegionHeartbeatResponse> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 5: {
@@ -3158,12 +3159,12 @@ export const AskSplitResponse: MessageFns<AskSplitResponse> = {
               break;
             }
 
-            message.newRegionId = longToNumber(reader.uint64());
+            message.newRegionId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
             if (tag === 24) {
-              message.newPeerIds.push(longToNumber(reader.uint64()));
+              message.newPeerIds.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -3171,7 +3172,7 @@ export const AskSplitResponse: MessageFns<AskSplitResponse> = {
             if (tag === 26) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.newPeerIds.push(longToNumber(reader.uint64()));
+                message.newPeerIds.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -3388,12 +3389,12 @@ export const SplitID: MessageFns<SplitID> = {
               break;
             }
 
-            message.newRegionId = longToNumber(reader.uint64());
+            message.newRegionId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
             if (tag === 16) {
-              message.newPeerIds.push(longToNumber(reader.uint64()));
+              message.newPeerIds.push(readNumber(reader, longToNumber));
 
               continue;
             }
@@ -3401,7 +3402,7 @@ export const SplitID: MessageFns<SplitID> = {
             if (tag === 18) {
               const end2 = reader.uint32() + reader.pos;
               while (reader.pos < end2) {
-                message.newPeerIds.push(longToNumber(reader.uint64()));
+                message.newPeerIds.push(readNumber(reader, longToNumber));
               }
 
               continue;
@@ -3471,7 +3472,7 @@ export const TimeInterval: MessageFns<TimeInterval> = {
               break;
             }
 
-            message.startTimestamp = longToNumber(reader.uint64());
+            message.startTimestamp = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -3479,7 +3480,7 @@ export const TimeInterval: MessageFns<TimeInterval> = {
               break;
             }
 
-            message.endTimestamp = longToNumber(reader.uint64());
+            message.endTimestamp = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -3549,7 +3550,7 @@ export const RecordPair: MessageFns<RecordPair> = {
               break;
             }
 
-            message.value = longToNumber(reader.uint64());
+            message.value = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -3675,7 +3676,7 @@ export const StoreStats: MessageFns<StoreStats> = {
               break;
             }
 
-            message.storeId = longToNumber(reader.uint64());
+            message.storeId = readNumber(reader, longToNumber);
             continue;
           }
           case 2: {
@@ -3683,7 +3684,7 @@ export const StoreStats: MessageFns<StoreStats> = {
               break;
             }
 
-            message.capacity = longToNumber(reader.uint64());
+            message.capacity = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -3691,7 +3692,7 @@ export const StoreStats: MessageFns<StoreStats> = {
               break;
             }
 
-            message.available = longToNumber(reader.uint64());
+            message.available = readNumber(reader, longToNumber);
             continue;
           }
           case 4: {
@@ -3747,7 +3748,7 @@ export const StoreStats: MessageFns<StoreStats> = {
               break;
             }
 
-            message.usedSize = longToNumber(reader.uint64());
+            message.usedSize = readNumber(reader, longToNumber);
             continue;
           }
           case 15: {
@@ -4006,7 +4007,7 @@ export const ScatterRegionRequest: MessageFns<ScatterRegionRequest> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -4432,7 +4433,7 @@ export const GetOperatorRequest: MessageFns<GetOperatorRequest> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
         }
@@ -4461,7 +4462,7 @@ export const GetOperatorRequest: MessageFns<GetOperatorRequest> = {
 };
 
 function createBaseGetOperatorResponse(): GetOperatorResponse {
-  return { header: undefined, regionId: 0, desc: new Uint8Array(0), status: 0, kind: new Uint8Array(0) };
+  return { header: undefined, regionId: 0, desc: NO_BYTES, status: 0, kind: NO_BYTES };
 }
 
 export const GetOperatorResponse: MessageFns<GetOperatorResponse> = {
@@ -4513,7 +4514,7 @@ export const GetOperatorResponse: MessageFns<GetOperatorResponse> = {
               break;
             }
 
-            message.regionId = longToNumber(reader.uint64());
+            message.regionId = readNumber(reader, longToNumber);
             continue;
           }
           case 3: {
@@ -4561,9 +4562,9 @@ export const GetOperatorResponse: MessageFns<GetOperatorResponse> = {
       ? ResponseHeader.fromPartial(object.header)
       : undefined;
     message.regionId = object.regionId ?? 0;
-    message.desc = object.desc ?? new Uint8Array(0);
+    message.desc = object.desc ?? NO_BYTES;
     message.status = object.status ?? 0;
-    message.kind = object.kind ?? new Uint8Array(0);
+    message.kind = object.kind ?? NO_BYTES;
     return message;
   },
 };

@@ -2,6 +2,7 @@ import { type ClientDuplexStream, type ServiceError, status } from '@grpc/grpc-j
 import { type TinyKvClient, TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { AnswerBatch, CommandBatch } from '#kit/wire/kvrpc';
 import { BatchWriter } from '#server/grpc/batch-writer';
+import { encodeMessage } from '#server/grpc/encode-message';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
@@ -13,10 +14,12 @@ export interface CallError {
 }
 
 const ENDED = { code: status.UNAVAILABLE, details: 'the store has ended the connection' };
+const LATE = { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' };
 
 interface Waiting {
   readonly resolve: (outcome: Outcome<Uint8Array, CallError>) => void;
-  readonly timer: NodeJS.Timeout;
+  /** A value of `performance.now()`. */
+  readonly deadline: number;
 }
 
 /**
@@ -31,6 +34,8 @@ export class CommandStream {
   private writer: BatchWriter;
   private frames: FrameSocket | undefined;
   private lastId = 0;
+  /** Is due no later than the first deadline. A timer for each request would cost as much as encoding it. */
+  private timeout: { readonly timer: NodeJS.Timeout; readonly at: number } | undefined;
 
   /** @param isUnknown called if the store runs an earlier release, which does not implement this stream */
   constructor(client: TinyKvClient, target: FrameTarget, isUnknown: () => void) {
@@ -76,13 +81,33 @@ export class CommandStream {
   send(method: string, request: Uint8Array, timeoutMs: number): Promise<Outcome<Uint8Array, CallError>> {
     const id = ++this.lastId;
     return new Promise((resolve) => {
-      const timer = setTimeout(
-        () => this.end(id, { error: { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' } }),
-        timeoutMs,
-      );
-      this.waiting.set(id, { resolve, timer });
-      this.writer.add(CommandBatch.encode({ commands: [{ id, method, request }] }).finish());
+      const deadline = performance.now() + timeoutMs;
+      this.waiting.set(id, { resolve, deadline });
+      this.expireAt(deadline);
+      this.writer.add(encodeMessage(CommandBatch, { commands: [{ id, method, request }] }), this.waiting.size === 1);
     });
+  }
+
+  private expireAt(at: number): void {
+    if (this.timeout !== undefined && this.timeout.at <= at) return;
+    this.stopTimer();
+    this.timeout = { timer: setTimeout(() => this.expire(), Math.max(1, Math.ceil(at - performance.now()))), at };
+  }
+
+  private expire(): void {
+    const now = performance.now();
+    let next = Infinity;
+    this.timeout = undefined;
+    for (const [id, { deadline }] of this.waiting) {
+      if (deadline <= now) this.end(id, { error: LATE });
+      else next = Math.min(next, deadline);
+    }
+    if (next < Infinity) this.expireAt(next);
+  }
+
+  private stopTimer(): void {
+    clearTimeout(this.timeout?.timer);
+    this.timeout = undefined;
   }
 
   /** Accepts no more requests. The stream ends when the requests in flight have completed. */
@@ -95,13 +120,13 @@ export class CommandStream {
     const request = this.waiting.get(id);
     if (request === undefined) return;
     this.waiting.delete(id);
-    clearTimeout(request.timer);
     request.resolve(outcome);
     this.endIfDone();
   }
 
   private endIfDone(): void {
     if (!this.isOver || this.waiting.size > 0) return;
+    this.stopTimer();
     this.call.end();
     this.frames?.destroy();
   }
@@ -109,6 +134,7 @@ export class CommandStream {
   private endAll(error: CallError): void {
     this.isOver = true;
     for (const id of [...this.waiting.keys()]) this.end(id, { error });
+    this.stopTimer();
     this.frames?.destroy();
   }
 }

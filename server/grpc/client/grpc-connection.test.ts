@@ -100,6 +100,16 @@ test('a call that gets no answer in time is unknown', async () => {
   expect(failures).toMatchObject([{ storeId: 1, reason: 'no answer in time' }]);
 });
 
+test('calls on one stream time out one by one, in the order of their deadlines', async () => {
+  await serveConnected(() => new Promise(() => undefined));
+  const ended: number[] = [];
+  const call = (timeoutMs: number) =>
+    connection.call(1, 'rawPut', request, timeoutMs).then(() => ended.push(timeoutMs));
+  void call(HOUR);
+  await Promise.all([call(400), call(20)]);
+  expect(ended).toEqual([20, 400]);
+});
+
 test('a call whose store stops before it answers is unknown', async () => {
   await serveConnected(() => {
     void server.stop();

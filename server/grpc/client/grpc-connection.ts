@@ -3,8 +3,11 @@ import { NotOffered, RequestRefused, ResponseTooLarge } from '#cluster/client/re
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import type { MessageCodec } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
-import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
+import { copyBytes } from '#kit/bytes';
+import { encodeMessage } from '#server/grpc/encode-message';
+import type { Outcome } from '#server/grpc/grpc-adapters';
 import { type CallError, CommandStream } from './command-stream';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
@@ -55,8 +58,8 @@ class KnownStore {
     if (this.commands === undefined || this.commands.isOver)
       this.commands = new CommandStream(this.client, this, () => (this.takesCommands = false));
     const outcome = await this.commands.send(method, request, timeoutMs);
-    if ('response' in outcome)
-      return { response: STORE_SERVICE[method]!.responseDeserialize(asBuffer(outcome.response)) };
+    // Decoded from a copy, so that a value that the caller keeps does not keep the answers to other requests.
+    if ('response' in outcome) return { response: STORE_METHODS[method].response.decode(copyBytes(outcome.response)) };
     return this.takesCommands ? outcome : this.sendUnary(method, request, timeoutMs);
   }
 
@@ -210,7 +213,7 @@ export class GrpcConnection implements StoreConnection {
  * @throws RequestRefused if the message is too large
  */
 function encode<Method extends keyof StoreMethods>(method: Method, request: StoreMethods[Method]['request']): Buffer {
-  const message = STORE_SERVICE[method]!.requestSerialize(request);
+  const message = encodeMessage(STORE_METHODS[method].request as MessageCodec<typeof request>, request);
   if (message.length <= MAX_STORE_MESSAGE_BYTES) return message;
   throw new RequestRefused(
     `InvalidArgument: the request has ${message.length} bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}`,

@@ -3,6 +3,7 @@ import { TinyKvService, type TinyKvClient } from '#cluster/services/gen/tinykvpb
 import { BatchRaftMessage, type Done, type RaftMessage } from '#kit/wire/raft-server';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
+import { encodeMessage } from '#server/grpc/encode-message';
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { isDown } from '#server/grpc/open-channel';
 import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
@@ -66,7 +67,7 @@ export class RaftStream {
     if (name !== undefined && this.unsent.has(name)) return;
     if (this.queue.length === 0) queueMicrotask(() => this.flush(call));
     // Encoded immediately, because the sender may modify the message afterwards.
-    const bytes = BatchRaftMessage.encode({ messages: [message] }).finish();
+    const bytes = encodeMessage(BatchRaftMessage, { messages: [message] });
     this.unsent.add(name);
     this.queuedNames.push(name);
     this.queue.push(bytes);

@@ -1,8 +1,11 @@
 import { status } from '@grpc/grpc-js';
+import type { MethodMessages } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
+import { EMPTY_BYTES } from '#kit/bytes';
 import { AnswerBatch, type Command, type CommandBatch } from '#kit/wire/kvrpc';
 import { BatchWriter, type MessageStream } from '#server/grpc/batch-writer';
-import { STORE_SERVICE } from '#server/grpc/client-methods';
+import { encodeMessage } from '#server/grpc/encode-message';
+import { asBytes } from '#server/grpc/grpc-adapters';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { outcomeOf, statusOfError } from '#server/grpc/unary-handler';
 
@@ -52,7 +55,7 @@ export class CommandServer {
 
   private async answer(command: Command): Promise<void> {
     const answer = await answerOf(this.calls, command);
-    this.writer.add(AnswerBatch.encode({ answers: [{ id: command.id, ...answer }] }).finish());
+    this.writer.add(encodeMessage(AnswerBatch, { answers: [answer] }), this.unanswered === 1);
     if (--this.unanswered < MAX_UNANSWERED && this.isPaused) {
       this.isPaused = false;
       this.lane.resume();
@@ -67,23 +70,23 @@ export class CommandServer {
 }
 
 /** Executes one command. Never rejects: an error becomes a status in the answer. */
-async function answerOf(calls: Partial<StoreCalls>, { method, request }: Command): Promise<Omit<Answer, 'id'>> {
+async function answerOf(calls: Partial<StoreCalls>, { id, method, request }: Command): Promise<Answer> {
   if (!Object.hasOwn(STORE_METHODS, method) || calls[method as keyof StoreCalls] === undefined)
-    return failed(status.UNIMPLEMENTED, `there is no method ${method}`);
-  const { requestDeserialize, responseSerialize } = STORE_SERVICE[method]!;
+    return failed(id, status.UNIMPLEMENTED, `there is no method ${method}`);
+  const codecs: MethodMessages = STORE_METHODS[method as keyof StoreCalls];
   const outcome = await outcomeOf(method, async () => {
-    const handle = calls[method as keyof StoreCalls] as (this: unknown, request: object) => Promise<object>;
-    return responseSerialize(await handle.call(calls, requestDeserialize(request as Buffer)));
+    const handle = calls[method as keyof StoreCalls] as (this: unknown, request: unknown) => Promise<object>;
+    return encodeMessage(codecs.response, await handle.call(calls, codecs.request.decode(asBytes(request))));
   });
   if ('error' in outcome) {
     const { code, details } = statusOfError(outcome.error);
-    return failed(code, details);
+    return failed(id, code, details);
   }
   if (outcome.response.length > MAX_STORE_MESSAGE_BYTES)
-    return failed(status.RESOURCE_EXHAUSTED, `the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes`);
-  return { response: outcome.response, status: status.OK, details: '' };
+    return failed(id, status.RESOURCE_EXHAUSTED, `the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes`);
+  return { id, response: outcome.response, status: status.OK, details: '' };
 }
 
-function failed(code: status, details: string): Omit<Answer, 'id'> {
-  return { response: new Uint8Array(0), status: code, details };
+function failed(id: number, code: status, details: string): Answer {
+  return { id, response: EMPTY_BYTES, status: code, details };
 }
