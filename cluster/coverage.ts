@@ -6,6 +6,9 @@
 export const COVERAGE_POINTS = [
   'writes were batched into one entry',
   'a batch of writes was refused, and its writes were repeated one by one',
+  'a deferred commit went with a later write',
+  'a deferred commit was written at its deadline',
+  'a request ended the deferral of a commit',
   'an append was sent before its entries were durable',
   'a round needed no sync',
   'a heartbeat did not wait for the disk',
@@ -40,6 +43,9 @@ export const COVERAGE_POINTS = [
   'a statement with a prefetched timestamp had a conflict, and was repeated',
   'a statement with a prefetched timestamp read more than it wrote, and was repeated',
   'the coprocessor of a store ran a part of a query',
+  'a query read a short range without the coprocessor',
+  'a statement ran with a kept plan',
+  'the kept plan of a statement was outdated',
 ] as const;
 
 export type CoveragePoint = (typeof COVERAGE_POINTS)[number];

@@ -76,3 +76,15 @@ export function toHex(bytes: Uint8Array): string {
   for (const byte of bytes) hex += HEX[byte]!;
   return hex;
 }
+
+/** A call of a function can have only so many arguments. */
+const ID_PIECE_BYTES = 8_192;
+
+/** A string with one character per byte, as the key of a `Map`. Such strings sort as their bytes do. */
+export function keyId(key: Uint8Array): string {
+  if (key.length > ID_PIECE_BYTES) {
+    const middle = key.length >> 1;
+    return keyId(key.subarray(0, middle)) + keyId(key.subarray(middle));
+  }
+  return String.fromCharCode.apply(undefined, key as unknown as number[]);
+}

@@ -15,6 +15,7 @@ import { handleReadies } from '#labs/lab2b/handle-readies';
 import type { Engine, WriteBatch, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import type { RaftState } from '#kit/raft/state';
+import type { Runtime, Timer } from '#kit/runtime';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
 import { CmdType, type RaftCmdRequest, type RaftRequestHeader } from '#kit/wire/raft-command';
 
@@ -29,9 +30,13 @@ import type { StorePeers } from './store-peers';
  */
 const ROUND_TICKS_MAX = 60;
 
+/** How long a deferred write waits for another write, in milliseconds. */
+const DEFERRAL_MS = 4;
+
 export interface LoopEnvironment {
   readonly engine: Engine;
   readonly peers: StorePeers;
+  readonly runtime: Pick<Runtime, 'setTimer'>;
   /** `undefined` if logs have no limit in bytes. */
   readonly logBudget: LogBudget | undefined;
   /** See `StoreEnvironment`. */
@@ -46,6 +51,8 @@ export interface LoopEnvironment {
 export class StoreLoop {
   private readonly batcher: WriteBatcher;
   private isRunning = false;
+  /** Set while deferred writes wait. */
+  private deferral: Timer | undefined;
   /** The ticks since the current round began. */
   private roundTicks = 0;
   /** Completes when the current loop ends; completed if no loop runs. */
@@ -59,10 +66,27 @@ export class StoreLoop {
   }
 
   /** Executes a command. A small write waits for the next round. @param bytes the size of its keys and values */
-  executeBatched(command: RaftCmdRequest, bytes: number): Promise<CommandAnswer> {
-    const answer = this.batcher.add(command, bytes);
+  executeBatched(command: RaftCmdRequest, bytes: number, isDeferred: boolean): Promise<CommandAnswer> {
+    const answer = this.batcher.add(command, bytes, isDeferred);
+    if (isDeferred && this.batcher.isWaiting)
+      this.deferral ??= this.environment.runtime.setTimer(DEFERRAL_MS, () => {
+        cover('a deferred commit was written at its deadline');
+        this.flushDeferred();
+      });
     this.start();
     return answer;
+  }
+
+  flushDeferred(): void {
+    this.batcher.hurry();
+    if (!this.environment.isStopped()) this.start();
+  }
+
+  private flushBatches(): void {
+    if (!this.batcher.isDue) return;
+    this.deferral?.cancel();
+    this.deferral = undefined;
+    this.batcher.flush();
   }
 
   /** Starts the loop, unless it is running. It ends when no peer has pending work. */
@@ -74,7 +98,7 @@ export class StoreLoop {
   private get isIdle(): boolean {
     const { peers, logBudget } = this.environment;
     if (this.config.profile !== 'production') return false;
-    return this.batcher.isEmpty && !peers.mayHaveWork && logBudget?.isSweepDue !== true;
+    return !this.batcher.isDue && !peers.mayHaveWork && logBudget?.isSweepDue !== true;
   }
 
   /** Completes after the disk writes in flight. */
@@ -101,7 +125,7 @@ export class StoreLoop {
         this.roundTicks = 0;
         if (collectBatch !== undefined) await collectBatch();
         if (peers.hasRemovals) await peers.finishRemovals(engine);
-        this.batcher.flush();
+        this.flushBatches();
         const busy = isStopped() ? [] : peers.takeReady();
         logBudget?.roundBegins();
         if (busy.length > 0) await this.processReadies(busy);
@@ -112,7 +136,7 @@ export class StoreLoop {
         }
         const truncation = isStopped() ? [] : (logBudget?.truncate(busy) ?? []);
         if (truncation.length > 0) await engine.write(truncation, { sync: false });
-        else if (busy.length === 0) break;
+        else if (busy.length === 0 && !this.batcher.isDue) break;
       }
     } catch (error) {
       this.environment.failed(error);
@@ -181,8 +205,12 @@ interface Batch {
 /**
  * Batches small writes to a region that arrive together into one command, and so into one log entry. For a small write,
  * the overhead per entry dominates the cost on every replica.
+ *
+ * A **deferred** write does not start a round. It goes with the next write of any region, and shares its sync.
  */
 export class WriteBatcher {
+  /** Whether a queued write is not deferred, or no longer. */
+  isDue = false;
   private batches: Batch[] = [];
   /** The last batch of each region, by the region's id. */
   private readonly last = new Map<number, Batch>();
@@ -194,8 +222,10 @@ export class WriteBatcher {
    * Queues a small write until `flush`, and executes any other command at once.
    * @param bytes the size of its keys and values
    */
-  add(command: RaftCmdRequest, bytes: number): Promise<CommandAnswer> {
+  add(command: RaftCmdRequest, bytes: number, isDeferred = false): Promise<CommandAnswer> {
     if (bytes > SMALL_BYTES || !isWrite(command)) return this.execute(command);
+    if (!isDeferred && this.isWaiting) cover('a deferred commit went with a later write');
+    this.isDue ||= !isDeferred;
     return new Promise((answer, fail) => {
       const batch = this.batchFor(command.header!, bytes);
       batch.writes.push({ command, answer, fail });
@@ -214,14 +244,19 @@ export class WriteBatcher {
     return batch;
   }
 
-  get isEmpty(): boolean {
-    return this.batches.length === 0;
+  /** Whether there are queued writes, and all are deferred. */
+  get isWaiting(): boolean {
+    return this.batches.length > 0 && !this.isDue;
+  }
+
+  hurry(): void {
+    this.isDue = this.batches.length > 0;
   }
 
   /** Executes the queued batches. */
   flush(): void {
-    if (this.isEmpty) return;
     const { batches } = this;
+    this.isDue = false;
     this.batches = [];
     this.last.clear();
     for (const { writes } of batches) void this.executeAll(writes);

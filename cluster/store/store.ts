@@ -125,6 +125,7 @@ export class Store {
       peers: this.peers,
       logBudget: this.logBudget,
       collectBatch,
+      runtime,
       execute: (command) => this.executeNow(command),
       isStopped: () => this.state === 'stopped',
       failed,
@@ -321,14 +322,20 @@ export class Store {
   /**
    * Executes a command.
    *
+   * @param isDeferred whether a small write may wait briefly for another one: see `WriteBatcher`
    * @throws Unavailable if it is not known whether the command took effect
    * @throws TypeKVError `UnknownColumnFamily`, `KeyTooLarge` if no peer could apply it; `NotStarted`; `Stopped`
    */
-  execute(command: RaftCmdRequest): Promise<CommandAnswer> {
+  execute(command: RaftCmdRequest, isDeferred = false): Promise<CommandAnswer> {
     if (this.config.profile === 'course' || this.state !== 'running') return this.executeNow(command);
     const bytes = sizeOf(command);
     if (bytes >= this.config.largeCommandBytes) return this.largeCommands.run(bytes, () => this.executeNow(command));
-    return this.loop.executeBatched(command, bytes);
+    return this.loop.executeBatched(command, bytes, isDeferred);
+  }
+
+  /** Ends the wait of the deferred writes. */
+  flushDeferred(): void {
+    this.loop.flushDeferred();
   }
 
   private executeNow(command: RaftCmdRequest): Promise<CommandAnswer> {

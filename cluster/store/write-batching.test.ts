@@ -130,3 +130,35 @@ test('an entry has at most 64 KiB of small writes, and larger writes have their 
   await Promise.all(answers);
   expect(sizes).toEqual([1, 16, 256, 48]);
 });
+
+describe('a deferred write', () => {
+  async function deferring() {
+    const cluster = await started();
+    const before = entriesOf(cluster);
+    const { region } = cluster.peer(1, REGION)!;
+    const answer = cluster.store(1).execute(putOf(region, 'b', '2'), true);
+    await cluster.settle();
+    return { cluster, region, answer, added: () => entriesOf(cluster) - before };
+  }
+
+  test('waits for the next write, and shares its entry', async () => {
+    const { cluster, region, answer, added } = await deferring();
+    expect(added()).toBe(0);
+    expect(await outcomes(cluster, putOf(region, 'c', '3'))).toEqual(['ok']);
+    expect([(await answer).response.header!.error, added()]).toEqual([undefined, 1]);
+    expect(await cluster.data(1)).toEqual(['default/a=1', 'default/b=2', 'default/c=3']);
+  });
+
+  test('is written alone when a request needs it', async () => {
+    const { cluster, added } = await deferring();
+    cluster.store(1).flushDeferred();
+    await cluster.settle();
+    expect(added()).toBe(1);
+  });
+
+  test('is written alone at its deadline', async () => {
+    const { cluster, added } = await deferring();
+    await cluster.tick(1);
+    expect(added()).toBe(1);
+  });
+});

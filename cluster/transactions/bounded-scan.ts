@@ -6,7 +6,7 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { StorageReader } from '#kit/storage';
 import type { ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
 
-/** The number of write records after which a scan stops at the next key. A scan reads about two for each key. */
+/** The number of write records after which a scan stops at the next key. A scan reads one or two for each key. */
 const RECORDS_MAX = 4_096;
 
 /**
@@ -14,8 +14,11 @@ const RECORDS_MAX = 4_096;
  * between two of them. A request that crossed them all could time out in every attempt.
  * @returns a response with a `resumeKey` if the scan has stopped before its limit and before the end of its range
  */
-export function boundedScan(store: MvccStore, request: ScanRequest): Promise<ScanResponse> {
-  const budget = new ScanBudget(request.startKey);
+export function boundedScan(
+  store: MvccStore,
+  request: ScanRequest,
+  budget = new ScanBudget(request.startKey),
+): Promise<ScanResponse> {
   const metered: MvccStore = {
     read: (version, run) =>
       store.read(version, (transaction) => run({ ...transaction, reader: budget.meter(transaction.reader) })),
@@ -35,7 +38,7 @@ export function boundedScan(store: MvccStore, request: ScanRequest): Promise<Sca
  * user key. All records before that point stay visible, so the result is right for those keys, in whichever way the
  * handler reads them.
  */
-class ScanBudget {
+export class ScanBudget {
   /** The user key at which the region appears to end; `undefined` while the budget lasts. */
   resumeKey: Uint8Array | undefined;
   /** `resumeKey`, encoded. */
@@ -45,6 +48,11 @@ class ScanBudget {
 
   constructor(startKey: Uint8Array) {
     this.start = lockKey(startKey);
+  }
+
+  /** The number of write records that the scan has read. */
+  get records(): number {
+    return RECORDS_MAX - this.left;
   }
 
   meter(reader: StorageReader): EngineSnapshot {

@@ -53,10 +53,10 @@ class LockMet extends Error {
 }
 
 /**
- * The approximate maximum number of keys that one request reads, which bounds its duration. Deleted keys count too,
- * because there can be long runs of them.
+ * The approximate maximum number of write records that one request reads, which bounds its duration. Those of deleted
+ * keys count too, because there can be long runs of them.
  */
-const KEYS_MAX = 16_384;
+const RECORDS_MAX = 16_384;
 
 /**
  * Passes the entries of the requested ranges, from one snapshot, to the coprocessor. If the scan meets a lock, the
@@ -76,15 +76,15 @@ export function compute(
   });
   const run = data.length === 0 ? listEntries : coprocessor.compute;
   return store.read(startTs, async (transaction) => {
-    /** The key at which the scan stopped, if it reached `KEYS_MAX`. */
+    /** The key at which the scan stopped, if it reached `RECORDS_MAX`. */
     let end: Uint8Array | undefined;
     async function* entries(): AsyncGenerator<readonly KeyValue[]> {
-      let left = KEYS_MAX;
+      let left = RECORDS_MAX;
       for (const range of isDescending ? ranges.toReversed() : ranges)
         for await (const part of entriesOfRegion(transaction, range, isDescending)) {
           for (const { error } of part.entries) if (error?.locked !== undefined) throw new LockMet(error.locked);
           yield part.entries.map((pair) => keys.entry(pair));
-          left -= part.keys;
+          left -= part.records;
           if (left > 0 || part.rest === undefined) continue;
           end = isDescending ? part.rest.end : part.rest.start;
           return;

@@ -42,25 +42,25 @@ async function answerOf<Method extends 'kvScan' | 'kvChanges'>(
 }
 
 test('a scan crosses deleted keys in several requests, and finds the keys on both sides of each stop', async () => {
-  const live = [0, 2_046, 2_047, 2_048, 2_049, 6_499];
-  const cluster = await clusterWith(6_500, (i) => live.includes(i));
+  const live = [0, 4_093, 4_094, 4_095, 4_096, 8_499];
+  const cluster = await clusterWith(8_500, (i) => live.includes(i));
   const scan = async (): Promise<string> => {
     const transaction = await cluster.client().begin();
     transaction.put(keyAt(5_000), bytesOf('own'));
     return textOf(await transaction.scan({ limit: 100 }));
   };
-  expect(await cluster.clock.run(scan())).toBe('k00000=v k02046=v k02047=v k02048=v k02049=v k05000=own k06499=v');
+  expect(await cluster.clock.run(scan())).toBe('k00000=v k04093=v k04094=v k04095=v k04096=v k05000=own k08499=v');
   const starts = cluster.calls.map(({ request }) => decoder.decode((request as ScanRequest).startKey));
-  expect(starts).toEqual(['', 'k02047\0', 'k04095\0', 'k06143\0']);
+  expect(starts).toEqual(['', 'k04094\0', 'k08189\0']);
 });
 
 test('a client that does not ask for a resumable scan never gets a short page', async () => {
-  const cluster = await clusterWith(2_500, (i) => i === 2_499);
+  const cluster = await clusterWith(4_500, (i) => i === 4_499);
   const request = ScanRequest.create({ limit: 1, version: 9n });
   const whole = await answerOf(cluster, 'kvScan', request);
-  expect([textOf(whole.pairs), whole.resumeKey]).toEqual(['k02499=v', undefined]);
+  expect([textOf(whole.pairs), whole.resumeKey]).toEqual(['k04499=v', undefined]);
   const part = await answerOf(cluster, 'kvScan', { ...request, isResumable: true });
-  expect([part.pairs, decoder.decode(part.resumeKey)]).toEqual([[], 'k02047\0']);
+  expect([part.pairs, decoder.decode(part.resumeKey)]).toEqual([[], 'k04094\0']);
 });
 
 test('a change feed delivers many deletes in several pages', async () => {

@@ -1,10 +1,13 @@
 import { kvScan } from '#labs/lab4c/scan';
 import { endingAt } from '#cluster/store/service/region-reader';
 import { AssertionError } from '#kit/assert';
-import type { KeyRange } from '#kit/engine';
+import { compareBytes } from '#kit/bytes';
+import type { EngineIterator, KeyRange, KeyValue } from '#kit/engine';
 import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { KvPair } from '#kit/wire/kvrpc';
+
+import { ScanBudget, boundedScan } from './bounded-scan';
 
 /**
  * The number of keys in the first batch of a scan, and in the largest. Batches start small and grow, because many
@@ -18,8 +21,8 @@ const NO_LIMIT = 2 ** 32 - 1;
 
 export interface ReadPart {
   readonly entries: readonly KvPair[];
-  /** The number of keys that count against the request's limit, including deleted keys. */
-  readonly keys: number;
+  /** The number of write records that were read for them, including those of deleted keys. */
+  readonly records: number;
   /** The range that remains to be read; `undefined` after the last batch. */
   readonly rest: Required<KeyRange> | undefined;
 }
@@ -35,64 +38,53 @@ export async function* entriesOfRegion(
   isDescending: boolean,
 ): AsyncGenerator<ReadPart> {
   let rest: Required<KeyRange> | undefined = range;
-  for (let keys = FIRST_BATCH; rest !== undefined; keys = Math.min(BATCH_MAX, 4 * keys)) {
-    const boundary = await boundaryAfter(transaction, rest, keys, isDescending);
-    const [part, next]: [Required<KeyRange>, Required<KeyRange> | undefined] =
-      boundary === undefined ? [rest, undefined] : divide(rest, boundary, isDescending);
-    const entries = await entriesIn(transaction, part);
-    yield { entries: isDescending ? entries.toReversed() : entries, keys, rest: next };
-    rest = next;
+  for (let size = FIRST_BATCH; rest !== undefined; size = Math.min(BATCH_MAX, 4 * size)) {
+    const part: ReadPart = await (isDescending ? lastPart : firstPart)(transaction, rest, size);
+    yield part;
+    rest = part.rest;
   }
 }
 
-function divide(
+async function firstPart(transaction: MvccTransaction, range: Required<KeyRange>, limit: number): Promise<ReadPart> {
+  const budget = new ScanBudget(range.start);
+  const request = { startKey: range.start, limit, version: transaction.startTimestamp };
+  const { pairs: entries, resumeKey } = await boundedScan(onlyReading(transaction, range.end), request, budget);
+  const start = entries.length === limit ? nextUserKey(entries.at(-1)!.key) : resumeKey;
+  const hasMore = start !== undefined && compareBytes(start, range.end) < 0;
+  return { entries, records: budget.records, rest: hasMore ? { start, end: range.end } : undefined };
+}
+
+/** `kvScan` only reads forward. So this finds the key of a record near the end, and scans from there. */
+async function lastPart(
+  transaction: MvccTransaction,
   { start, end }: Required<KeyRange>,
-  at: Uint8Array,
-  isDescending: boolean,
-): [Required<KeyRange>, Required<KeyRange>] {
-  const [before, after] = [
-    { start, end: at },
-    { start: at, end },
-  ];
-  return isDescending ? [after, before] : [before, after];
+  records: number,
+): Promise<ReadPart> {
+  const versions = transaction.reader.iterator('write', {
+    start: lockKey(start),
+    end: lockKey(end),
+    isDescending: true,
+  });
+  const record = await nthOf(versions, records).finally(() => versions.close());
+  const boundary = record && decodeUserKey(record.key);
+  const request = { startKey: boundary ?? start, limit: NO_LIMIT, version: transaction.startTimestamp };
+  const { pairs } = await kvScan(onlyReading(transaction, end), request);
+  return { entries: pairs.toReversed(), records, rest: boundary && { start, end: boundary } };
+}
+
+/** @param count 1 for the next entry */
+async function nthOf(entries: EngineIterator, count: number): Promise<KeyValue | undefined> {
+  let entry = await entries.next();
+  for (let left = count - 1; left > 0 && entry !== undefined; left--) entry = await entries.next();
+  return entry;
 }
 
 /**
- * Finds the boundary of the next batch: the point after `keys` keys, counting deleted keys too. A limit on live keys
- * alone would not bound the work, because any number of deleted keys can lie between two live ones.
- * @returns `undefined` if the range has fewer keys
+ * A read-only `MvccStore` on the snapshot of a transaction, up to the user key `end`. It lets one request call a
+ * lab4 handler several times with the same snapshot.
  */
-async function boundaryAfter(
-  { reader }: MvccTransaction,
-  { start, end }: Required<KeyRange>,
-  keys: number,
-  isDescending: boolean,
-): Promise<Uint8Array | undefined> {
-  let range = { start: lockKey(start), end: lockKey(end) };
-  for (let count = 1; ; count++) {
-    // Seek with a new iterator for each key, to skip the older versions of the previous key.
-    const versions = reader.iterator('write', { start: range.start, end: range.end, isDescending });
-    const version = await versions.next().finally(() => versions.close());
-    if (version === undefined) return undefined;
-    const userKey = decodeUserKey(version.key);
-    const boundary = isDescending ? userKey : nextUserKey(userKey);
-    if (count === keys) return boundary;
-    range = isDescending
-      ? { start: range.start, end: lockKey(boundary) }
-      : { start: lockKey(boundary), end: range.end };
-  }
-}
-
-async function entriesIn(transaction: MvccTransaction, { start, end }: Required<KeyRange>): Promise<readonly KvPair[]> {
-  const region = onlyReading({ ...transaction, reader: endingAt(lockKey(end), transaction.reader) });
-  return (await kvScan(region, { startKey: start, limit: NO_LIMIT, version: transaction.startTimestamp })).pairs;
-}
-
-/**
- * A read-only `MvccStore` on the snapshot of `transaction`. It lets one request call a lab4 handler several times with
- * the same snapshot.
- */
-function onlyReading(transaction: MvccTransaction): MvccStore {
+function onlyReading(whole: MvccTransaction, end: Uint8Array): MvccStore {
+  const transaction = { ...whole, reader: endingAt(lockKey(end), whole.reader) };
   const refuse = (): never => {
     throw new AssertionError('a read writes');
   };

@@ -1,4 +1,4 @@
-import { printBytes, toHex } from '#kit/bytes';
+import { keyId, printBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { decodeUserKey } from '#kit/mvcc/keys';
@@ -36,8 +36,11 @@ export type OpenFor = (purpose: 'read' | 'update') => Promise<OpenRegion>;
 export class LatchedStore implements MvccStore {
   readonly #latches: Latches;
   readonly #open: OpenFor;
+  readonly #hurry: (() => void) | undefined;
 
-  constructor(latches: Latches, open: OpenFor) {
+  /** @param hurry see `Latches.acquire` */
+  constructor(latches: Latches, open: OpenFor, hurry?: () => void) {
+    this.#hurry = hurry;
     this.#latches = latches;
     this.#open = open;
   }
@@ -58,7 +61,7 @@ export class LatchedStore implements MvccStore {
     keys: readonly Uint8Array[],
     request: (transaction: MvccTransaction) => Promise<Response>,
   ): Promise<Response> {
-    const release = await this.#latches.acquire(keys);
+    const release = await this.#latches.acquire(keys, this.#hurry);
     try {
       const region = await this.#open('update');
       const { response, batch } = await this.#run(region, startTimestamp, keys, request);
@@ -93,10 +96,10 @@ export class LatchedStore implements MvccStore {
  * @throws TypeKVError `InvalidArgument`
  */
 function checkLatched(batch: WriteBatch, keys: readonly Uint8Array[]): void {
-  const latched = new Set(keys.map(toHex));
+  const latched = new Set(keys.map(keyId));
   for (const { cf, key } of batch) {
     const userKey = decodeUserKey(key);
-    if (latched.has(toHex(userKey))) continue;
+    if (latched.has(keyId(userKey))) continue;
     const advice =
       keys.length === 0 ? 'read() is for requests that only read' : 'it must be among the keys given to update()';
     throw new TypeKVError(

@@ -34,6 +34,7 @@ import { kvCheckSecondaryLocks } from './check-secondary-locks';
 import { checkStart, checkedCommit, checkedResolveLock } from './check-timestamps';
 import { kvGC } from './collect-garbage';
 import { type ComputationRuntime, type Coprocessor, compute } from './coprocessor';
+import { DeferredCommit } from './deferred-commit';
 import { kvPrewriteWithTimestamp } from './prewrite-with-timestamp';
 import { LatchedStore, type OpenFor, type OpenRegion } from './latched-store';
 import { Latches } from './latches';
@@ -45,6 +46,7 @@ import { WithoutRawLocks } from './without-raw-locks';
 
 /** The dependencies that all requests on one store share. */
 interface RequestEnvironment {
+  readonly host: RegionHost;
   readonly latches: Latches;
   readonly barrier: ReadBarrier;
   /** Allocates a timestamp; `undefined` if the store has no scheduler. Then all transactions commit in two phases. */
@@ -154,6 +156,7 @@ export function transactionCalls(
   const regions = new RegionAccess(store);
   const timestamp = scheduler && (() => scheduler.timestamp());
   const environment: RequestEnvironment = {
+    host: store,
     latches: new Latches(),
     barrier: storage.barrier ?? new ReadBarrier(),
     timestamp,
@@ -185,9 +188,11 @@ async function answer(
   if ('startVersion' in request) checkStart(request.startVersion);
   if ('lockTs' in request) checkStart(request.lockTs);
   const header = regions.headerOf(request.context, lockKey(startOf?.(request) ?? keys[0] ?? EMPTY_BYTES));
+  const { host, latches, barrier, storage } = environment;
+  const isProduction = storage.profile === 'production';
+  const isBackground = isProduction && 'isBackground' in request && request.isBackground === true;
+  const deferred = isBackground ? new DeferredCommit(host, barrier, keys) : undefined;
   try {
-    const { latches, storage } = environment;
-    const isProduction = storage.profile === 'production';
     const { readsLocally = isProduction } = storage;
     const scanStart = startOf && lockKey(startOf(request));
     const isCollected = (startOf === undefined ? keys : [startOf(request)]).some(
@@ -197,13 +202,15 @@ async function answer(
     const openFor: OpenFor = (purpose) => {
       const isUpdate = purpose === 'update';
       const isLocal = isUpdate ? readsLocally : isProduction;
-      return open(regions, header, storage, { isUpdate, scanStart, version, isLocal });
+      return open(regions, header, storage, { isUpdate, scanStart, version, isLocal, deferred });
     };
-    return await handle(new LatchedStore(latches, openFor), request, environment);
+    return await handle(new LatchedStore(latches, openFor, deferred?.hurry), request, environment);
   } catch (error) {
     if (error instanceof RegionRefusal)
       return STORE_METHODS[method].response.create({ regionError: error.regionError });
     throw error;
+  } finally {
+    deferred?.end();
   }
 }
 
@@ -227,8 +234,9 @@ async function scan(
   request: ScanRequest,
   { barrier, storage }: RequestEnvironment,
 ): Promise<ScanResponse> {
-  await barrier.pass();
-  const store = request.endKey === undefined ? whole : endingBefore(request.endKey, whole);
+  const { startKey: start, endKey: end } = request;
+  await (end === undefined ? barrier.pass() : barrier.passIn([{ start, end }]));
+  const store = end === undefined ? whole : endingBefore(end, whole);
   // A client that does not ask for a resumable scan takes a short page for the end of the region.
   const isBounded = request.isResumable === true && storage.profile === 'production';
   return isBounded ? boundedScan(store, request) : kvScan(store, request);
@@ -287,6 +295,7 @@ interface ReadPlan {
   readonly version: bigint | undefined;
   /** Whether to take the snapshot from the leader's applied state, without a round of Raft. */
   readonly isLocal: boolean;
+  readonly deferred: DeferredCommit | undefined;
 }
 
 /**
@@ -300,7 +309,7 @@ async function open(
   regions: RegionAccess,
   header: RaftRequestHeader,
   { rawEnd, safePoint }: TransactionServiceOptions,
-  { isUpdate, scanStart, version, isLocal }: ReadPlan,
+  { isUpdate, scanStart, version, isLocal, deferred }: ReadPlan,
 ): Promise<OpenRegion> {
   const local = isLocal ? regions.leaderSnapshot(header) : undefined;
   const { reader, term } = local ?? (await regions.snapshot(header));
@@ -318,7 +327,7 @@ async function open(
     reader: seesRawLocks ? new WithoutRawLocks(reader, rawEnd) : reader,
     async write(batch) {
       checkSize(batch);
-      await regions.write({ ...header, term }, batch);
+      await regions.write({ ...header, term }, batch, deferred?.isDeferred);
     },
     confirm: local && (async () => (await regions.snapshot({ ...header, term })).reader.close()),
   };

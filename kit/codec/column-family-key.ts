@@ -9,6 +9,9 @@ import { TypeKVError } from '#kit/errors';
  */
 const PREFIXES: Readonly<Record<ColumnFamily, number>> = { default: 1, lock: 2, write: 3, raft: 4 };
 
+/** Up to this length, copying byte by byte is faster than making a view. */
+const SHORT_KEY_BYTES = 64;
+
 /**
  * Encodes `key` of `cf` as a key of the single key space. The order of keys is preserved, and families do not overlap.
  * @throws TypeKVError `UnknownColumnFamily`
@@ -22,7 +25,10 @@ export function encodeColumnFamilyKey(cf: string, key: Uint8Array): Uint8Array {
 
 /** The inverse of `encodeColumnFamilyKey`: returns a copy of the key without the prefix byte of its column family. */
 export function decodeColumnFamilyKey(encoded: Uint8Array): Uint8Array {
-  return new Uint8Array(encoded.subarray(1));
+  const key = new Uint8Array(encoded.length - 1);
+  if (key.length > SHORT_KEY_BYTES) key.set(encoded.subarray(1));
+  else for (let i = 0; i < key.length; i++) key[i] = encoded[i + 1]!;
+  return key;
 }
 
 /**

@@ -3,6 +3,7 @@ import type { KeyValue } from '#kit/engine';
 
 import { type BackendCursor, ignoreError, type MaybePromise, withValue } from './engine-backend';
 import { levelError } from './level-error';
+import { plainBytes } from './level-database';
 import type { LevelEntries, LevelEntry } from './level-snapshot';
 
 /**
@@ -40,7 +41,7 @@ export class LevelCursor implements BackendCursor {
     const entry = this.#fetched[this.#position];
     if (!entry) return undefined;
     this.#position++;
-    return { key: decodeColumnFamilyKey(entry[0]), value: new Uint8Array(entry[1]) };
+    return { key: decodeColumnFamilyKey(entry[0]), value: plainBytes(entry[1]) };
   }
 
   close(): void {

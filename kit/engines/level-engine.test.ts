@@ -244,6 +244,33 @@ describe('an engine that writes behind', () => {
     await engine.close();
   });
 
+  test('gives LevelDB small unsynced writes together with the next synced one', async () => {
+    const engine = await behind();
+    const write = jest.spyOn(await batchPrototype(), 'write');
+    write.mockClear();
+    await engine.write([put('a', '1')], NO_SYNC);
+    await engine.write([put('b', '2')], NO_SYNC);
+    await engine.write([put('c', '3')], { sync: true });
+    expect(write.mock.calls).toEqual([[{ sync: true }]]);
+    expect(await scan(engine.snapshot())).toEqual(['"a"="1"', '"b"="2"', '"c"="3"']);
+    write.mockRestore();
+    await engine.close();
+  });
+
+  test('writes a held batch by itself after a while, and at its close', async () => {
+    const engine = await behind();
+    const write = jest.spyOn(await batchPrototype(), 'write');
+    write.mockClear();
+    await engine.write([put('a', '1')], NO_SYNC);
+    while (write.mock.calls.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    write.mockRestore();
+    await engine.write([put('b', '2')], NO_SYNC);
+    await engine.close();
+    const again = await behind();
+    expect(await scan(again.snapshot())).toEqual(['"a"="1"', '"b"="2"']);
+    await again.close();
+  });
+
   test('refuses all reads and writes when a write that had completed is lost', async () => {
     const engine = await behind();
     jest.spyOn(await batchPrototype(), 'write').mockImplementationOnce(async () => {

@@ -8,7 +8,8 @@
  */
 import type { Iterator } from 'classic-level';
 
-import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
+import { compareBytes, equalBytes } from '#kit/bytes';
+import { nextUserKey } from '#kit/mvcc/keys';
 
 import { ignoreError, type MaybePromise } from './engine-backend';
 import type { Database, NativeSnapshot } from './level-database';
@@ -48,7 +49,7 @@ export class LevelSnapshot {
    */
   get(key: Uint8Array): MaybePromise<Uint8Array | undefined> {
     if (this.pinned === undefined) return this.database.getSync(key, { snapshot: this.native });
-    return this.fetch({ gte: key, lt: successorOf(key), reverse: false }, 1).then(([entry]) => entry?.[1]);
+    return this.fetch({ gte: key, lt: nextUserKey(key), reverse: false }, 1).then(([entry]) => entry?.[1]);
   }
 
   entries(range: LevelRange): LevelEntries {
@@ -57,7 +58,7 @@ export class LevelSnapshot {
     const nextv = async (size: number): Promise<LevelEntry[]> => {
       const entries = await this.fetch(rest, size);
       const last = entries.at(-1)?.[0];
-      if (last !== undefined) rest = range.reverse ? { ...range, lt: last } : { ...range, gte: successorOf(last) };
+      if (last !== undefined) rest = range.reverse ? { ...range, lt: last } : { ...range, gte: nextUserKey(last) };
       return entries;
     };
     return { nextv, close: () => undefined };
@@ -102,7 +103,3 @@ export class LevelSnapshot {
 }
 
 const NO_REFERENCES = { ref: { value: () => undefined }, unref: { value: () => undefined } };
-
-function successorOf(key: Uint8Array): Uint8Array {
-  return concatBytes(key, Uint8Array.of(0));
-}

@@ -5,6 +5,7 @@ import { TypeKVError } from '#kit/errors';
 
 import { type BackendCursor, type BackendView, ignoreError, type MaybePromise, withValue } from './engine-backend';
 import { LevelCursor } from './level-cursor';
+import { plainBytes } from './level-database';
 import { levelError } from './level-error';
 import type { LevelRange, LevelSnapshot } from './level-snapshot';
 import type { OpenSnapshot } from './open-snapshots';
@@ -56,7 +57,7 @@ function copyOfValue(snapshot: LevelSnapshot, key: Uint8Array): MaybePromise<Uin
     throw levelError('cannot read', error);
   };
   try {
-    const copy = withValue(snapshot.get(key), (value) => value && new Uint8Array(value));
+    const copy = withValue(snapshot.get(key), (value) => value && plainBytes(value));
     return copy instanceof Promise ? copy.catch(fail) : copy;
   } catch (error) {
     return fail(error);

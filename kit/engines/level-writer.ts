@@ -34,6 +34,10 @@ interface Group {
 /** The maximum size of a group. Larger groups would not be any faster. */
 const GROUP_BYTES_MAX = 1024 * 1024;
 
+/** How long `writeBehind` holds batches back, in milliseconds, and up to which size. */
+const HELD_MS = 5;
+const HELD_BYTES_MAX = 64 * 1024;
+
 /**
  * The key that an empty batch deletes, because LevelDB does not sync an empty batch. No column family has this prefix.
  */
@@ -49,6 +53,8 @@ const NOTHING = Uint8Array.of(0);
 export class LevelWriter {
   private readonly groups: Group[] = [];
   private isWriting = false;
+  /** Ends the wait of a group that `writeBehind` holds back. */
+  private timer: NodeJS.Timeout | undefined;
   /** Completes when all queued groups are written. */
   private writing = Promise.resolve();
   private failure: TypeKVError | undefined;
@@ -70,13 +76,16 @@ export class LevelWriter {
 
   /**
    * Queues a batch without a sync, and completes before LevelDB has written it, because the round trip to LevelDB's
-   * threads takes longer than the write. While such a batch is unwritten, further calls complete only when their own
-   * batch is written.
+   * threads takes longer than the write. A small batch shares that trip with the next synced write, if one comes within
+   * `HELD_MS`. Only one group can be behind: a call that cannot join it completes when its own batch is written.
    * @throws TypeKVError `UnknownColumnFamily`, `DiskError`
    */
   async writeBehind(batch: WriteBatch): Promise<void> {
     const group = this.add(batch, false);
-    if (this.behind !== undefined) return group.written;
+    const isHeld = (this.behind ?? group) === group && group.bytes < HELD_BYTES_MAX;
+    if (isHeld) this.timer ??= setTimeout(() => this.flush(), HELD_MS);
+    else this.flush();
+    if (this.behind !== undefined) return isHeld ? undefined : group.written;
     this.behind = group;
     // Avoid an unhandled rejection: later calls report the error.
     ignoreError(group.written);
@@ -92,6 +101,7 @@ export class LevelWriter {
     const { behind, lost: earlier } = this;
     if (earlier !== undefined) throw earlier;
     if (behind === undefined) return this.snapshots.open();
+    this.flush();
     return new Promise((resolve, reject) =>
       behind.followers.push((lost) => (lost === undefined ? resolve(this.snapshots.open()) : reject(lost))),
     );
@@ -108,12 +118,22 @@ export class LevelWriter {
 
   /** Completes when all queued batches are written. */
   async drain(): Promise<void> {
+    this.flush();
     await this.writing;
   }
 
   /** Takes copies of `batch` before it returns. @throws TypeKVError `UnknownColumnFamily`, `DiskError` */
   async write(batch: WriteBatch, sync: boolean): Promise<void> {
-    return this.add(batch, sync).written;
+    const { written } = this.add(batch, sync);
+    this.flush();
+    return written;
+  }
+
+  /** Starts writing the queued groups. */
+  private flush(): void {
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    if (!this.isWriting && this.groups.length > 0) this.writing = this.run();
   }
 
   private add(batch: WriteBatch, sync: boolean): Group {
@@ -128,7 +148,6 @@ export class LevelWriter {
       group.bytes += keys[i]!.length + (operation.type === 'put' ? operation.value.length : 0);
     });
     if (batch.length === 0) group.batch.del(NOTHING);
-    if (!this.isWriting) this.writing = this.run();
     return group;
   }
 

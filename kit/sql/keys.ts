@@ -31,7 +31,8 @@ const ROW_PREFIX_BYTES = rowPrefix({ id: 0 }).length;
 
 /** @param key the key of a row */
 export function handleOf(key: Uint8Array): Uint8Array {
-  return key.subarray(ROW_PREFIX_BYTES);
+  // Not a view: for that, V8 must first move a short array out of its heap.
+  return key.slice(ROW_PREFIX_BYTES);
 }
 
 /** Keys of the catalogue. They come before those of tables. */

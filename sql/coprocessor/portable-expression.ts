@@ -26,9 +26,10 @@ type PortableValue =
 
 /** Whether the expression can be pushed down to a store. An expression with a subquery, for example, cannot. */
 export function isPortable(expression: Expression): boolean {
-  const { slot, origin, isOfOuterRow } = expression;
+  const { slot, origin, isOfOuterRow, isParameter } = expression;
   return (
     isOfOuterRow === true ||
+    isParameter === true ||
     slot !== undefined ||
     valueOf(expression) !== undefined ||
     origin?.operands.every(isPortable) === true

@@ -29,8 +29,8 @@ export interface PlanLine {
   /** The name of the step, such as `filter` or `hash join`. */
   readonly step: string;
   readonly table?: string;
-  /** The index that the step reads, and the range in it. */
-  readonly access?: string;
+  /** Names the index that the step reads, and the range in it. A function, because it evaluates parameters. */
+  readonly access?: () => string;
   /** Whether the step is pushed down to the stores. Default: it runs on the SQL server. */
   readonly isAtStores?: boolean;
 }

@@ -26,21 +26,27 @@ export type KeysToRead =
  * does not know where the range ends and may read past it.
  */
 const FIRST_PAGE = 16;
-const PAGE_MAX = 256;
+export const PAGE_MAX = 256;
 
 /**
  * Reads the rows of some keys or a range, in ascending or descending key order. The last value of each row is its
  * handle, which identifies the stored row.
  */
-export async function* readRange(
+export function readRange(
   execution: Execution,
   access: TableAccess,
   keys: KeysToRead,
   isDescending = false,
 ): AsyncGenerator<Value[][]> {
-  if ('keys' in keys) return yield* readKeys(execution, access, isDescending ? keys.keys.toReversed() : keys.keys);
-  if (isDescending) return yield* readBack(execution, access, keys.range);
-  const { transaction, interruption } = execution;
+  if ('keys' in keys) return readKeys(execution, access, isDescending ? keys.keys.toReversed() : keys.keys);
+  return isDescending ? readBack(execution, access, keys.range) : readForward(execution, access, keys);
+}
+
+async function* readForward(
+  { transaction, interruption }: Execution,
+  access: TableAccess,
+  keys: Extract<KeysToRead, { range: unknown }>,
+): AsyncGenerator<Value[][]> {
   const { start, end } = keys.range;
   let left = keys.maxRows ?? Infinity;
   let [next, limit]: [Uint8Array | undefined, number] = [start, Math.min(PAGE_MAX, keys.maxRows ?? FIRST_PAGE)];
@@ -82,7 +88,7 @@ async function* readKeys(
     if (interruption.isDue) await interruption.pause();
     const some = keys.slice(i, i + PAGE_MAX);
     const values = await transaction.batchGet(some);
-    const entries = some.flatMap((key, j) => (values[j] === undefined ? [] : [{ key, value: values[j] }]));
+    const entries = some.map((key, j) => ({ key, value: values[j]! })).filter(({ value }) => value !== undefined);
     if (entries.length > 0) yield rowsOf(transaction, access, entries);
   }
 }

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { BoundedRange } from '#cluster/client/transactions/snapshot-reads';
 import { isPortable, slotsOf } from '#sql/coprocessor/portable-expression';
 import { decodeResults } from '#sql/coprocessor/results';
@@ -8,7 +9,7 @@ import type { Row } from '#kit/sql/value';
 import type { Grouping } from './group-table';
 import { type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
 import { columnsInEntries } from './read-entry';
-import { type KeysToRead, type TableAccess, readRange, readRows } from './read-table';
+import { type KeysToRead, PAGE_MAX, type TableAccess, readRange, readRows } from './read-table';
 import { type RowFilter, filterRows } from './row-filter';
 import { scanAtStores } from './scan-at-stores';
 
@@ -40,6 +41,9 @@ export interface TableScanOptions {
 
 /** A store rebuilds the conditions for each request, without a pause. So very long ones stay on the SQL server. */
 const TERMS_AT_STORES_MAX = 5_000;
+
+/** The types whose values can be much larger than the rest of their row. */
+const LARGE_TYPES = /(text|blob|json)$/;
 
 /** A batch of rows, or of partial groups. A group is its first row, followed by the states of its aggregates. */
 export type ScannedPart = { readonly rows: readonly Row[] } | { readonly groups: readonly Row[] };
@@ -76,7 +80,7 @@ export class TableScan implements PlanNode {
     if (readsSingleRows) return [line];
     return [
       ...(this.later.length > 0 ? [{ step: 'filter' }] : []),
-      ...(this.isWhole ? [] : [{ step: 'get rows', table: line.table!, access: 'primary key' }]),
+      ...(this.isWhole ? [] : [{ step: 'get rows', table: line.table!, access: () => 'primary key' }]),
       ...(this.atStores.length > 0 ? [{ step: 'filter', isAtStores: true }] : []),
       { ...line, isAtStores: true },
     ];
@@ -113,18 +117,23 @@ export class TableScan implements PlanNode {
     return slotsOf(expression).every((slot) => known.includes(slot));
   }
 
-  async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
-    for await (const part of this.scan(execution)) {
-      const rows = 'rows' in part ? part.rows : [];
-      if (rows.length > 0) yield rows;
-    }
+  rows(execution: Execution): AsyncGenerator<readonly Row[]> {
+    const { readsSingleRows, keys } = this.options;
+    return readsSingleRows ? this.readHere(execution, () => keys([])) : this.rowsOfRanges(execution);
+  }
+
+  private async *rowsOfRanges(execution: Execution): AsyncGenerator<readonly Row[]> {
+    for await (const part of this.scan(execution)) if ('rows' in part && part.rows.length > 0) yield part.rows;
   }
 
   /** @param grouping the aggregation to push down. Ranges that the SQL server reads itself still yield plain rows */
   async *scan(execution: Execution, grouping?: Grouping): AsyncGenerator<ScannedPart> {
-    const { access, keys, offset, limit, readsSingleRows, isDescending = false } = this.options;
+    const { access, keys, offset, limit, isDescending = false } = this.options;
     const toRead = keys([]);
-    if (readsSingleRows) return yield* this.readHere(execution, toRead);
+    if (this.isShort(toRead)) {
+      cover('a query read a short range without the coprocessor');
+      return yield* this.partsHere(execution, toRead);
+    }
     const ranges = toRead.flatMap((some) => ('range' in some ? some.range : []));
     const needed = this.neededSlots();
     const data = encodeScan(
@@ -137,11 +146,22 @@ export class TableScan implements PlanNode {
       (grouping?.aggregates.reduce((sum, { stateLength }) => sum + stateLength!, 0) ?? 0);
     const computation = { data, ranges, isDescending, ...(limit !== undefined && { firstRows: limit }) };
     for await (const part of scanAtStores(execution, computation)) {
-      if ('unread' in part) yield* this.readHere(execution, part.unread.map(rangeToRead));
+      if ('unread' in part) yield* this.partsHere(execution, part.unread.map(rangeToRead));
       else
         for await (const batch of inBatches(decodeResults(part.data, width), execution))
           yield grouping === undefined ? { rows: await this.completed(execution, batch) } : { groups: batch };
     }
+  }
+
+  /**
+   * Whether one request returns all rows, and they are small. The coprocessor would then cost more than it saves: it
+   * decodes each row, and encodes it again.
+   */
+  private isShort(toRead: readonly KeysToRead[]): boolean {
+    const { access, isDescending = false } = this.options;
+    const only = toRead.length === 1 && !isDescending ? toRead[0]! : undefined;
+    if (only === undefined || !('range' in only) || (only.maxRows ?? Infinity) > PAGE_MAX) return false;
+    return access.table.columns.every(({ type }) => !LARGE_TYPES.test(type.name));
   }
 
   private neededSlots(): readonly number[] {
@@ -169,12 +189,22 @@ export class TableScan implements PlanNode {
     );
   }
 
-  private async *readHere(execution: Execution, toRead: readonly KeysToRead[]): AsyncGenerator<ScannedPart> {
+  private async *partsHere(execution: Execution, toRead: readonly KeysToRead[]): AsyncGenerator<ScannedPart> {
+    for await (const rows of this.readHere(execution, () => toRead)) yield { rows };
+  }
+
+  /** @param keysToRead is called at the first read, because the enclosing query may not have its row before */
+  private async *readHere(
+    execution: Execution,
+    keysToRead: () => readonly KeysToRead[],
+  ): AsyncGenerator<readonly Row[]> {
     const { access, offset, width, filter, isDescending = false } = this.options;
+    const toRead = keysToRead();
     for (const some of isDescending ? toRead.toReversed() : toRead)
       for await (const batch of readRange(execution, access, some, isDescending)) {
         const rows = batch.map((values) => placed(values, offset, width));
-        yield { rows: await filterRows(execution, filter, rows) };
+        const found = await filterRows(execution, filter, rows);
+        if (found.length > 0) yield found;
       }
   }
 }

@@ -61,6 +61,8 @@ export interface CompileContext {
   readonly session: SessionFacts;
   readonly parameters: readonly Expression[];
   planQuery(query: QueryNode, around: Scope): PlannedSubquery;
+  /** Is told of an expression that may read the session or the clock while it is compiled, or may keep state. */
+  readonly noteVolatile?: () => void;
   /** Compiles a call of an aggregate function. Missing if the clause does not allow aggregates. */
   readonly aggregate?: (node: AggregateNode) => Expression;
   /** Compiles a call of a window function. Missing if the clause does not allow them. */

@@ -29,6 +29,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'column':
       return (node.table === undefined ? context.alias?.(node.name) : undefined) ?? scope.column(node, context.place);
     case 'variable':
+      context.noteVolatile?.();
       return variable(node, context);
     case 'binary':
       return apply(node, withJsonScalars(node, [of(node.left), of(node.right)], session), session);
@@ -66,6 +67,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
       return apply({ kind: 'case', hasOperand: node.operand !== undefined }, compiled, session);
     }
     case 'call':
+      context.noteVolatile?.();
       return apply(node, node.arguments.map(of), session);
     case 'aggregate':
       if (context.aggregate === undefined) throw new SqlError(1111, 'HY000', 'Invalid use of group function');

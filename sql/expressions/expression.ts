@@ -50,6 +50,8 @@ export interface Expression {
   readonly needsSession?: boolean;
   /** Whether the expression is a column of the enclosing query. Such a column is constant while this subquery runs. */
   readonly isOfOuterRow?: boolean;
+  /** Whether the expression is a `?`. A plan cannot be kept if the planner evaluates one: see `KeptPlans`. */
+  readonly isParameter?: boolean;
 }
 
 export interface Origin {

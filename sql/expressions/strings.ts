@@ -4,6 +4,7 @@
  */
 import { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { UTF8MB4 } from '#sql/values/character-sets';
 import { stringComparisonType, stringTypeOf, illegalMixCode } from '#sql/values/coercibility';
 import { BINARY_COLLATION, type Collation, collationOf } from '#sql/values/collations';
 import { convert, toBinary } from '#sql/values/convert';
@@ -62,6 +63,8 @@ export function checkRepertoire(
   if (type.collation === undefined) return;
   const { characterSet } = collationOf(type);
   for (const operand of operands) {
+    // A parameter with the type of a text is valid Unicode. Evaluating it would prevent keeping the plan.
+    if (operand.isParameter === true && characterSet === UTF8MB4) continue;
     const value = valueIfConstant(operand);
     if (typeof value !== 'string' || characterSet.indexOfMissing(value) < 0) continue;
     const code = illegalMixCode(count);

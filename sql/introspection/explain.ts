@@ -9,10 +9,10 @@ export function explain(node: PlanNode): PlannedQuery {
 }
 
 function rowsOf({ line, stages = [], inputs }: PlanNode, depth: number): readonly (readonly Plain[])[] {
-  const own = [line, ...stages].map(({ step, table = null, access = null, isAtStores = false }, i) => [
+  const own = [line, ...stages].map(({ step, table = null, access, isAtStores = false }, i) => [
     `${'  '.repeat(depth + i)}${step}`,
     table,
-    access,
+    access?.() ?? null,
     isAtStores ? 'stores' : 'server',
   ]);
   return [...own, ...inputs.flatMap((input) => rowsOf(input, depth + own.length))];

@@ -21,25 +21,31 @@ export function isUsable(column: ColumnType, value: Expression): boolean {
   if (value.type.kind === 'null') return true;
   const own = valueTypeOf(column);
   const type = comparisonType(own, value.type);
+  // Decide by the types if possible, so that the plan can be kept. A parameter that is NULL has the type of NULL.
+  if (value.isParameter === true && hasSameOrder(own, type)) return true;
   const known = value.isConstant ? value.evaluate([]) : undefined;
-  if (known === null) return true;
+  if (known === null || hasSameOrder(own, type)) return true;
+  if (own.kind === 'text' && type.kind === 'binary')
+    return collationOf(own).isIdentity && known instanceof Uint8Array && UTF8MB4.decode(known) !== undefined;
+  if (type.kind !== 'double' || type.isForComparison === true) return false;
+  if (own.kind === 'decimal') return column.precision! <= DOUBLE_DIGITS;
+  if (own.kind !== 'integer') return false;
+  return (known === undefined ? Number(integerRange(column)[1]) : Math.abs(toDouble(known, value.type))) < 2 ** 53;
+}
+
+/** Whether a comparison of the type `compared` keeps all values of the type `own` distinct, and in their order. */
+function hasSameOrder(own: SqlType, compared: SqlType): boolean {
   switch (own.kind) {
     case 'integer':
-      if (type.kind !== 'double') return type.kind === 'integer' || type.kind === 'decimal';
-      if (type.isForComparison === true) return false;
-      return (known === undefined ? Number(integerRange(column)[1]) : Math.abs(toDouble(known, value.type))) < 2 ** 53;
-    case 'decimal':
-      if (type.kind !== 'double') return type.kind === 'decimal';
-      return type.isForComparison !== true && column.precision! <= DOUBLE_DIGITS;
+      return compared.kind === 'integer' || compared.kind === 'decimal';
     case 'double':
-      return type.kind === 'double' && type.isForComparison !== true;
+      return compared.kind === 'double' && compared.isForComparison !== true;
     case 'text':
-      if (type.kind !== 'binary') return type.kind === 'text' && collationOf(type) === collationOf(own);
-      return collationOf(own).isIdentity && known instanceof Uint8Array && UTF8MB4.decode(known) !== undefined;
+      return compared.kind === 'text' && collationOf(compared) === collationOf(own);
     case 'date':
-      return type.kind === 'date' || type.kind === 'datetime';
+      return compared.kind === 'date' || compared.kind === 'datetime';
     default:
-      return type.kind === own.kind;
+      return compared.kind === own.kind;
   }
 }
 

@@ -217,7 +217,7 @@ function lateralAcrossOuterJoin(): Error {
 }
 
 function backwards(line: PlanLine): PlanLine {
-  return { ...line, access: `${line.access}, descending` };
+  return { ...line, access: () => `${line.access!()}, descending` };
 }
 
 function withFilter(node: PlanNode, conditions: readonly Expression[]): PlanNode {

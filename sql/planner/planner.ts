@@ -7,6 +7,8 @@ import type { ColumnOrigin, Scope, SourceColumn } from '#sql/expressions/scope';
 import type { ExpressionNode, LimitNode, OutputNode, QueryNode, SourceNode, TableName } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 
+import type { KeptPlans } from './kept-plans';
+
 /** A column of a result. */
 export interface ResultColumn {
   readonly name: string;
@@ -48,6 +50,8 @@ export interface PlannerEnvironment {
    * The values of the `?` placeholders. They are missing, and count as NULL, while a statement is only being prepared.
    */
   readonly parameters: readonly Expression[];
+  /** The plan cache, and the settings that its plans depend on. Missing: no plan is kept. */
+  readonly cache?: { readonly plans: KeptPlans; readonly settings: object };
   /** Returns the context in which subqueries run. */
   readonly execution: () => Execution;
   /** Tables that are computed, such as those of `information_schema`. */
@@ -69,6 +73,8 @@ export interface Planner {
   virtualTable(table: TableName): PlannedQuery | undefined;
   /** @param around the scope of the enclosing query, if this is a subquery in an expression */
   plan(query: QueryNode, around?: Scope): PlannedQuery;
+  /** The plan of a whole statement: from the cache if it can be, otherwise from `make`, which must be eager. */
+  keep<Plan>(statement: object, make: () => Plan): Plan;
   context(scope: Scope, place?: string): CompileContext;
   /** Splits a condition at its top-level `AND`s, and compiles each part. */
   conditions(node: ExpressionNode | undefined, scope: Scope, place: string): readonly Expression[];

@@ -39,6 +39,9 @@ export class QueryPlanner implements Planner {
   /** The views whose queries are being planned. The innermost is the last. */
   private readonly openViews: View[] = [];
   private viewsLeft = VIEWS_MAX;
+  /** The tables and views whose names were looked up. */
+  private readonly named: (readonly [database: string, name: string])[] = [];
+  private readonly forbidKeeping = (): void => this.environment.cache?.plans.forbid();
 
   constructor(
     readonly environment: PlannerEnvironment,
@@ -86,7 +89,27 @@ export class QueryPlanner implements Planner {
   }
 
   virtualTable(table: TableName): PlannedQuery | undefined {
-    return this.environment.virtualTable(this.databaseOf(table), table.name);
+    const name = [this.databaseOf(table), table.name] as const;
+    this.named.push(name);
+    const found = this.environment.virtualTable(...name);
+    if (found !== undefined) this.forbidKeeping();
+    return found;
+  }
+
+  keep<Plan>(statement: object, make: () => Plan): Plan {
+    const { cache, schema, session, virtualTable } = this.environment;
+    if (cache === undefined) return make();
+    const inputs = { schema, database: session.database, settings: cache.settings };
+    let isNew = false;
+    const { plan, named, tables } = cache.plans.planOf(statement, inputs, () => {
+      isNew = true;
+      return { plan: make(), named: [...this.named], tables: [...this.tables] };
+    });
+    if (isNew) return plan;
+    // The session checks its table locks when a name is looked up, so a kept plan repeats the lookups.
+    for (const name of named) virtualTable(...name);
+    for (const table of tables) this.tables.add(table);
+    return plan;
   }
 
   /** @param around the scope of the enclosing query, if this is a subquery in an expression */
@@ -107,6 +130,7 @@ export class QueryPlanner implements Planner {
       session,
       parameters,
       planQuery: (query, around) => this.subquery(query, around),
+      noteVolatile: this.forbidKeeping,
       aggregate: (node) => this.aggregate(node, scope),
       ...(place !== undefined && { place }),
     };
@@ -132,6 +156,7 @@ export class QueryPlanner implements Planner {
 
   private subquery(query: QueryNode, around: Scope): PlannedSubquery {
     this.hasSubqueries = true;
+    this.forbidKeeping();
     const { query: planned, scope } = this.planIn(query, around);
     const { node, columns } = planned;
     const rows = (maxRows: number): ReturnType<PlannedSubquery['rows']> => {

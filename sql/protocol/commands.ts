@@ -52,8 +52,8 @@ export class Commands {
     this.allowsSeveral = (capabilities & CAPABILITY.multipleStatements) !== 0;
   }
 
-  acknowledge(): Promise<void> {
-    return this.responses.done();
+  acknowledge(): void {
+    this.responses.done();
   }
 
   /** @throws SqlError, MalformedPacket */
@@ -122,7 +122,7 @@ export class Commands {
       if (rest === '' || this.packets.isClosed) return;
       rest = recode(rest, characterSet, session.characterSets.client);
       characterSet = session.characterSets.client;
-      await setImmediate();
+      await (this.packets.isFull ? this.packets.flushPart() : setImmediate());
     }
   }
 
@@ -154,7 +154,7 @@ export class Commands {
       throw new SqlError(1390, 'HY000', 'Prepared statement contains too many placeholders');
     const columns = this.session.describe(statement);
     this.prepared.set(++this.lastStatementId, { sql, statement, parameters: new Parameters(statement.parameters) });
-    await this.responses.prepared(this.lastStatementId, statement.parameters, columns);
+    this.responses.prepared(this.lastStatementId, statement.parameters, columns);
   }
 
   private statement(reader: PayloadReader): PreparedStatement {
@@ -165,17 +165,17 @@ export class Commands {
     return found;
   }
 
-  private listFields(table: string, wildcard: string): Promise<void> {
+  private listFields(table: string, wildcard: string): void {
     const pattern = likePattern(wildcard.toLowerCase() || '%', '\\');
     const columns = this.session.describe(parse(`SELECT * FROM ${quotedName(table)}`));
-    return this.responses.fields(columns.filter(({ name }) => pattern.test(name.toLowerCase())));
+    this.responses.fields(columns.filter(({ name }) => pattern.test(name.toLowerCase())));
   }
 
   /** The option 0 allows several statements in one query, and 1 forbids them. */
-  private setOption(option: number): Promise<void> {
+  private setOption(option: number): void {
     if (option > 1) throw unsupported(`the connection option ${option}`);
     this.allowsSeveral = option === 0;
-    return this.responses.end();
+    this.responses.end();
   }
 }
 

@@ -67,7 +67,7 @@ export class Connection {
         else await this.commands!.answer(payload).catch((error: unknown) => this.sendError(error));
       }
     } catch (error) {
-      await this.sendError(error);
+      this.sendError(error);
       await this.packets.flush();
     } finally {
       this.commands?.session.close();
@@ -93,7 +93,7 @@ export class Connection {
     const session = this.options.startSession(login);
     this.commands = new Commands(this.packets, session, login.capabilities, this.options.parse);
     session.setNames(login.characterSet);
-    await this.commands.acknowledge();
+    this.commands.acknowledge();
   }
 
   private async authenticate({ user, plugin, proof: first }: Login): Promise<void> {
@@ -106,7 +106,7 @@ export class Connection {
   }
 
   private async ask(payload: Buffer): Promise<Buffer | undefined> {
-    await this.packets.send(payload);
+    this.packets.send(payload);
     await this.packets.flush();
     return this.packets.next(LOGIN_BYTES_MAX);
   }
@@ -122,8 +122,8 @@ export class Connection {
     return payload?.[0] === COMMAND.quit || this.packets.isClosed ? undefined : payload;
   }
 
-  private sendError(error: unknown): Promise<void> {
-    return this.packets.send(errorPacket(errorOfProtocol(error), this.commands?.session.characterSets.results));
+  private sendError(error: unknown): void {
+    this.packets.send(errorPacket(errorOfProtocol(error), this.commands?.session.characterSets.results));
   }
 }
 

@@ -24,7 +24,7 @@ export function greeting(connectionId: number, salt: Buffer, hasTls: boolean): B
     .integer(10, 1)
     .terminated(SERVER_VERSION)
     .integer(connectionId, 4)
-    .add(salt.subarray(0, 8))
+    .bytes(salt.subarray(0, 8))
     .zeros(1)
     .integer(capabilities & 0xffff, 2)
     .integer(UTF8, 1)
@@ -32,7 +32,7 @@ export function greeting(connectionId: number, salt: Buffer, hasTls: boolean): B
     .integer(capabilities >>> 16, 2)
     .integer(SALT_BYTES + 1, 1)
     .zeros(10)
-    .add(salt.subarray(8))
+    .bytes(salt.subarray(8))
     .zeros(1)
     .terminated(PASSWORD_PLUGIN)
     .toBuffer();
@@ -86,7 +86,7 @@ function readPlugin(reader: PayloadReader, capabilities: number): string {
  * An AuthSwitchRequest packet: asks a client that used another authentication plugin to use `mysql_native_password`.
  */
 export function switchRequest(salt: Buffer): Buffer {
-  return new Payload().integer(0xfe, 1).terminated(PASSWORD_PLUGIN).add(salt).zeros(1).toBuffer();
+  return new Payload().integer(0xfe, 1).terminated(PASSWORD_PLUGIN).bytes(salt).zeros(1).toBuffer();
 }
 
 const sha1 = (...pieces: readonly Uint8Array[]): Buffer => {

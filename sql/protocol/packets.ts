@@ -1,6 +1,8 @@
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 
+import { Payload } from './payload';
+
 /**
  * The maximum payload of one packet. A longer payload is split. Its last packet is shorter than this, and can be empty.
  */
@@ -21,8 +23,8 @@ export class PacketTooLarge extends Error {
  */
 export class Packets {
   private sequence = 0;
-  private waiting: Buffer[] = [];
-  private waitingBytes = 0;
+  /** The packets that were not sent yet. */
+  private output = new Payload();
 
   /** Wakes up a waiting read or write. It is called when the stream has new data, has ended, or is writable again. */
   private wake: () => void = () => undefined;
@@ -90,19 +92,45 @@ export class Packets {
     }
   }
 
-  /** Buffers a payload with the next sequence number. It is sent on `flush`, or when the buffer is full. */
-  async send(payload: Buffer): Promise<void> {
+  /** Buffers a payload with the next sequence number. It is sent on `flush`. */
+  send(payload: Uint8Array): void {
     for (let at = 0; ; at += PACKET_MAX) {
-      const piece = payload.subarray(at, at + PACKET_MAX);
-      const header = Buffer.allocUnsafe(HEADER_BYTES);
-      header.writeUIntLE(piece.length, 0, 3);
-      header[3] = this.sequence;
-      this.sequence = (this.sequence + 1) & 0xff;
-      this.waiting.push(header, piece);
-      this.waitingBytes += HEADER_BYTES + piece.length;
-      if (piece.length < PACKET_MAX) break;
+      const piece = payload.length < PACKET_MAX ? payload : payload.subarray(at, at + PACKET_MAX);
+      this.output.integer(piece.length, 3).integer(this.nextSequence(), 1).bytes(piece);
+      if (piece.length < PACKET_MAX) return;
     }
-    if (this.waitingBytes < FLUSH_BYTES) return;
+  }
+
+  /** Like `send`, but `build` writes the payload directly behind its header. If it throws, nothing is buffered. */
+  compose(build: (payload: Payload) => unknown): void {
+    const { output } = this;
+    const start = output.size;
+    try {
+      build(output.zeros(HEADER_BYTES));
+    } catch (error) {
+      output.size = start;
+      throw error;
+    }
+    const length = output.size - start - HEADER_BYTES;
+    if (length < PACKET_MAX)
+      return void output.setInteger(start, length, 3).setInteger(start + 3, this.nextSequence(), 1);
+    const all = output.toBuffer();
+    this.output = new Payload().bytes(all.subarray(0, start));
+    this.send(all.subarray(start + HEADER_BYTES));
+  }
+
+  private nextSequence(): number {
+    const { sequence } = this;
+    this.sequence = (sequence + 1) & 0xff;
+    return sequence;
+  }
+
+  /** Whether a response that goes on must call `flushPart` first. */
+  get isFull(): boolean {
+    return this.output.size >= FLUSH_BYTES;
+  }
+
+  async flushPart(): Promise<void> {
     await this.flush();
     // A write to a fast client completes at once. Without this turn, a long result would stop all other connections.
     await setImmediate();
@@ -113,9 +141,10 @@ export class Packets {
    * the memory.
    */
   async flush(): Promise<void> {
-    const all = Buffer.concat(this.waiting);
-    [this.waiting, this.waitingBytes] = [[], 0];
-    if (all.length === 0 || this.stream.destroyed || this.stream.write(all)) return;
+    if (this.output.size === 0) return;
+    const all = this.output.toBuffer();
+    this.output = new Payload();
+    if (this.stream.destroyed || this.stream.write(all)) return;
     while (this.stream.writableNeedDrain && !this.stream.destroyed) await this.untilWoken();
   }
 }

@@ -45,7 +45,7 @@ export class Parameters {
   }
 
   reset(): void {
-    this.long.clear();
+    if (this.long.size > 0) this.long.clear();
     this.longBytes = 0;
     this.error = undefined;
   }
@@ -67,13 +67,16 @@ export class Parameters {
         type: reader.integer(1),
         isUnsigned: (reader.integer(1) & UNSIGNED_FLAG) !== 0,
       }));
-    return Array.from({ length: this.count }, (_, i) => {
-      const [sent, pieces] = [this.types[i], this.long.get(i)];
-      if (pieces === undefined && (nulls[i >> 3]! & (1 << (i & 7))) !== 0) return constant(null, NULL_TYPE);
-      if (sent === undefined) throw incorrectArguments('the types of the parameters are missing');
-      if (pieces !== undefined) return stringParameter(Buffer.concat(pieces), sent, settings);
-      return parameter(reader, sent, settings);
-    });
+    const values: Expression[] = [];
+    for (let i = 0; i < this.count; i++) {
+      const sent = this.types[i];
+      const pieces = this.long.get(i);
+      if (pieces === undefined && (nulls[i >> 3]! & (1 << (i & 7))) !== 0) values.push(constant(null, NULL_TYPE));
+      else if (sent === undefined) throw incorrectArguments('the types of the parameters are missing');
+      else if (pieces === undefined) values.push(parameter(reader, sent, settings));
+      else values.push(stringParameter(Buffer.concat(pieces), sent, settings));
+    }
+    return values;
   }
 }
 
@@ -84,7 +87,7 @@ function incorrectArguments(reason: string): SqlError {
 function parameter(reader: PayloadReader, sent: ParameterType, settings: TextSettings): Expression {
   const size = INTEGER_BYTES[sent.type];
   if (size !== undefined) {
-    const found = size === 8 ? reader.take(8).readBigUInt64LE() : BigInt(reader.integer(size));
+    const found = size === 8 ? reader.bigInteger() : BigInt(reader.integer(size));
     return sent.isUnsigned ? constant(found, UNSIGNED) : constant(BigInt.asIntN(size * 8, found), INTEGER);
   }
   switch (sent.type) {

@@ -1,56 +1,90 @@
-/** Builds the payload of a packet. Integers are little-endian. */
+const FIRST_BYTES = 256;
+const NO_BYTES = Buffer.alloc(0);
+
+/** Builds the payload of a packet, or several packets, in one growing buffer. Integers are little-endian. */
 export class Payload {
-  private readonly pieces: Buffer[] = [];
+  /** The number of bytes so far. Lowering it drops the last ones. */
+  size = 0;
+  private buffer = NO_BYTES;
 
   integer(value: number, bytes: 1 | 2 | 3 | 4): this {
-    const piece = Buffer.allocUnsafe(bytes);
-    piece.writeUIntLE(value, 0, bytes);
-    return this.add(piece);
+    const at = this.reserve(bytes);
+    return this.setInteger(at, value, bytes);
+  }
+
+  /** Overwrites bytes that were added before. */
+  setInteger(at: number, value: number, bytes: 1 | 2 | 3 | 4): this {
+    for (let i = 0; i < bytes; i++) this.buffer[at + i] = value >>> (8 * i);
+    return this;
+  }
+
+  /** Sets a bit of the bitmap that begins at `at`. */
+  setBit(at: number, bit: number): void {
+    this.buffer[at + (bit >> 3)]! |= 1 << (bit & 7);
+  }
+
+  /** Appends the lowest bytes of an integer in two's complement. */
+  bigInteger(value: bigint, bytes: 1 | 2 | 4 | 8): this {
+    if (bytes < 8) return this.integer(Number(BigInt.asUintN(32, value)), bytes as 1 | 2 | 4);
+    const at = this.reserve(8);
+    this.buffer.writeBigUInt64LE(BigInt.asUintN(64, value), at);
+    return this;
+  }
+
+  float(value: number, bytes: 4 | 8): this {
+    const at = this.reserve(bytes);
+    if (bytes === 4) this.buffer.writeFloatLE(value, at);
+    else this.buffer.writeDoubleLE(value, at);
+    return this;
   }
 
   bytes(value: Uint8Array): this {
-    return this.add(Buffer.from(value.buffer, value.byteOffset, value.byteLength));
+    const at = this.reserve(value.length);
+    this.buffer.set(value, at);
+    return this;
   }
 
   zeros(count: number): this {
-    return this.add(Buffer.alloc(count));
+    for (let at = this.reserve(count); at < this.size; at++) this.buffer[at] = 0;
+    return this;
   }
 
   /** Appends a text with a terminating zero byte. */
   terminated(text: string): this {
-    return this.add(Buffer.from(`${text}\0`));
+    return this.bytes(Buffer.from(`${text}\0`));
   }
 
   /** Appends a length-encoded integer, which takes 1 to 9 bytes. */
   length(value: number | bigint): this {
-    return this.add(encodeLength(value));
+    if (value < 251) return this.integer(Number(value), 1);
+    if (value < 2 ** 16) return this.integer(0xfc, 1).integer(Number(value), 2);
+    if (value < 2 ** 24) return this.integer(0xfd, 1).integer(Number(value), 3);
+    return this.integer(0xfe, 1).bigInteger(BigInt(value), 8);
   }
 
-  /** Appends text or bytes, prefixed with their length. */
+  /** Appends bytes, or a text in UTF-8, prefixed with their length. */
   text(value: string | Uint8Array): this {
-    const piece =
-      typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-    return this.length(piece.length).add(piece);
-  }
-
-  add(piece: Buffer): this {
-    this.pieces.push(piece);
+    if (typeof value !== 'string') return this.length(value.length).bytes(value);
+    const bytes = Buffer.byteLength(value);
+    const at = this.length(bytes).reserve(bytes);
+    this.buffer.write(value, at, bytes);
     return this;
   }
 
+  /** A view of the bytes so far. */
   toBuffer(): Buffer {
-    return Buffer.concat(this.pieces);
+    return this.buffer.subarray(0, this.size);
   }
-}
 
-export function encodeLength(value: number | bigint): Buffer {
-  if (value < 251) return Buffer.of(Number(value));
-  const [prefix, bytes] = value < 2 ** 16 ? [0xfc, 2] : value < 2 ** 24 ? [0xfd, 3] : [0xfe, 8];
-  const encoded = Buffer.allocUnsafe(1 + bytes);
-  encoded[0] = prefix;
-  if (bytes === 8) encoded.writeBigUInt64LE(BigInt(value), 1);
-  else encoded.writeUIntLE(Number(value), 1, bytes);
-  return encoded;
+  /** Adds `count` bytes with any content, and returns their offset. It may replace `buffer`. */
+  private reserve(count: number): number {
+    const { size: at, buffer } = this;
+    this.size += count;
+    if (this.size <= buffer.length) return at;
+    this.buffer = Buffer.allocUnsafe(Math.max(FIRST_BYTES, 2 * buffer.length, this.size));
+    if (at > 0) buffer.copy(this.buffer, 0, 0, at);
+    return at;
+  }
 }
 
 export class MalformedPacket extends Error {
@@ -70,18 +104,28 @@ export class PayloadReader {
 
   /** @throws MalformedPacket if the payload is too short */
   take(count: number): Buffer {
+    return this.payload.subarray(this.skip(count), this.at);
+  }
+
+  /** @returns the offset of the skipped bytes */
+  private skip(count: number): number {
     if (count > this.payload.length - this.at) throw new MalformedPacket('the packet ends too early');
-    return this.payload.subarray(this.at, (this.at += count));
+    this.at += count;
+    return this.at - count;
   }
 
   integer(bytes: 1 | 2 | 3 | 4): number {
-    return this.take(bytes).readUIntLE(0, bytes);
+    return this.payload.readUIntLE(this.skip(bytes), bytes);
+  }
+
+  bigInteger(): bigint {
+    return this.payload.readBigUInt64LE(this.skip(8));
   }
 
   length(): number {
     const first = this.integer(1);
     if (first < 0xfc) return first;
-    return first === 0xfc ? this.integer(2) : first === 0xfd ? this.integer(3) : Number(this.take(8).readBigUInt64LE());
+    return first === 0xfc ? this.integer(2) : first === 0xfd ? this.integer(3) : Number(this.bigInteger());
   }
 
   text(): Buffer {

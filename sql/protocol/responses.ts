@@ -12,8 +12,17 @@ import { encodeLabel } from './wire-text';
 
 const UNKNOWN_PARAMETER: ResultColumn = { name: '?', type: { kind: 'text' } };
 
+interface DescribedColumns {
+  /** The character set of the results. */
+  readonly results: string | undefined;
+  readonly sent: readonly WireColumn[];
+}
+
 /** Writes the responses of one session. They are buffered: the connection flushes them after each command. */
 export class Responses {
+  /** A kept plan has the same array of columns in each execution. */
+  private readonly described = new WeakMap<readonly ResultColumn[], DescribedColumns>();
+
   constructor(
     private readonly packets: Packets,
     private readonly session: Session,
@@ -23,60 +32,70 @@ export class Responses {
   /** @param hasMore whether the result of another statement follows */
   async result(result: StatementResult, encode: typeof textRow, hasMore = false): Promise<void> {
     if (result.kind === 'done') return this.done(result, hasMore);
+    const { packets } = this;
     const { rows } = result;
     try {
       // The first batch is computed before the header is sent, so that most errors come instead of a partial result.
       let batch = await rows.next();
-      await this.packets.send(new Payload().length(result.columns.length).toBuffer());
-      const columns = await this.columns(result.columns, hasMore);
-      for (; !batch.done && !this.packets.isClosed; batch = await rows.next())
-        for (const row of batch.value) await this.packets.send(encode(columns, row));
+      packets.compose((payload) => payload.length(result.columns.length));
+      const columns = this.columns(result.columns, hasMore);
+      for (; !batch.done && !packets.isClosed; batch = await rows.next())
+        for (const row of batch.value) {
+          packets.compose((payload) => encode(payload, columns, row));
+          if (packets.isFull) await packets.flushPart();
+        }
     } finally {
       await rows.return(undefined);
     }
-    await this.end(hasMore);
+    this.end(hasMore);
   }
 
   /** Sends an OK packet. */
-  done(result: WriteResult = { affectedRows: 0 }, hasMore = false): Promise<void> {
+  done(result: WriteResult = { affectedRows: 0 }, hasMore = false): void {
     const reportsFound = (this.capabilities & CAPABILITY.foundRows) !== 0;
-    const payload = new Payload()
-      .integer(0, 1)
-      .length((reportsFound ? result.matchedRows : undefined) ?? result.affectedRows)
-      .length(BigInt.asUintN(64, result.insertId ?? result.reportedId ?? 0n))
-      .integer(this.status(hasMore), 2)
-      .integer(this.warnings, 2);
-    return this.packets.send((result.info === undefined ? payload : payload.text(result.info)).toBuffer());
+    this.packets.compose((payload) => {
+      payload
+        .integer(0, 1)
+        .length((reportsFound ? result.matchedRows : undefined) ?? result.affectedRows)
+        .length(BigInt.asUintN(64, result.insertId ?? result.reportedId ?? 0n))
+        .integer(this.status(hasMore), 2)
+        .integer(this.warnings, 2);
+      if (result.info !== undefined) payload.text(result.info);
+    });
   }
 
-  async prepared(id: number, parameters: number, columns: readonly ResultColumn[]): Promise<void> {
-    const header = new Payload().integer(0, 1).integer(id, 4).integer(columns.length, 2).integer(parameters, 2);
-    await this.packets.send(header.zeros(3).toBuffer());
-    if (parameters > 0) await this.columns(Array.from({ length: parameters }, () => UNKNOWN_PARAMETER));
-    if (columns.length > 0) await this.columns(columns);
+  prepared(id: number, parameters: number, columns: readonly ResultColumn[]): void {
+    this.packets.compose((payload) =>
+      payload.integer(0, 1).integer(id, 4).integer(columns.length, 2).integer(parameters, 2).zeros(3),
+    );
+    if (parameters > 0) this.columns(Array.from({ length: parameters }, () => UNKNOWN_PARAMETER));
+    if (columns.length > 0) this.columns(columns);
   }
 
   /** Answers `COM_FIELD_LIST`. Each definition ends with a default value, for which NULL is allowed. */
-  async fields(columns: readonly ResultColumn[]): Promise<void> {
+  fields(columns: readonly ResultColumn[]): void {
     for (const column of columns) {
       const { definition } = wireColumn(column, this.session.characterSets.results);
-      await this.packets.send(Buffer.concat([definition, Buffer.of(0xfb)]));
+      this.packets.compose((payload) => payload.bytes(definition).integer(0xfb, 1));
     }
-    await this.end();
+    this.end();
   }
 
   /** Sends an EOF packet, which ends a list of column definitions or rows. */
-  end(hasMore = false): Promise<void> {
-    const payload = new Payload().integer(0xfe, 1).integer(this.warnings, 2).integer(this.status(hasMore), 2);
-    return this.packets.send(payload.toBuffer());
+  end(hasMore = false): void {
+    this.packets.compose((payload) =>
+      payload.integer(0xfe, 1).integer(this.warnings, 2).integer(this.status(hasMore), 2),
+    );
   }
 
-  private async columns(columns: readonly ResultColumn[], hasMore = false): Promise<readonly WireColumn[]> {
+  private columns(columns: readonly ResultColumn[], hasMore = false): readonly WireColumn[] {
     const { results } = this.session.characterSets;
-    const sent = columns.map((column) => wireColumn(column, results));
-    for (const { definition } of sent) await this.packets.send(definition);
-    await this.end(hasMore);
-    return sent;
+    let known = this.described.get(columns);
+    if (known === undefined || known.results !== results)
+      this.described.set(columns, (known = { results, sent: columns.map((column) => wireColumn(column, results)) }));
+    for (const { definition } of known.sent) this.packets.send(definition);
+    this.end(hasMore);
+    return known.sent;
   }
 
   private get warnings(): number {

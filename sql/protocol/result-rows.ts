@@ -3,81 +3,69 @@ import { parseTime } from '#kit/sql/times';
 import type { Row, Value } from '#kit/sql/value';
 import { toText } from '#sql/values/convert';
 
-import { encodeLength } from './payload';
+import type { Payload } from './payload';
 import { INTEGER_BYTES, WIRE_TYPE, type WireColumn } from './result-columns';
-import { encodeText } from './wire-text';
+import { encodeText, isSentAsUtf8 } from './wire-text';
 
-const NULL = Buffer.of(0xfb);
+const NULL = 0xfb;
 
-/** Encodes a row in the text protocol, which plain queries use. */
-export function textRow(columns: readonly WireColumn[], row: Row): Buffer {
-  const pieces: Uint8Array[] = [];
-  for (const [i, column] of columns.entries()) {
+/** Writes a row in the text protocol, which plain queries use. */
+export function textRow(payload: Payload, columns: readonly WireColumn[], row: Row): void {
+  columns.forEach((column, i) => {
     const value = row[i]!;
-    if (value === null) pieces.push(NULL);
-    else pieces.push(...withLength(value, column));
-  }
-  return Buffer.concat(pieces);
+    if (value === null) payload.integer(NULL, 1);
+    else payload.text(shown(value, column));
+  });
 }
 
-/** Encodes a row in the binary protocol, which prepared statements use. */
-export function binaryRow(columns: readonly WireColumn[], row: Row): Buffer {
+/** Writes a row in the binary protocol, which prepared statements use. */
+export function binaryRow(payload: Payload, columns: readonly WireColumn[], row: Row): void {
   // The first two bits of the NULL bitmap are reserved.
-  const nulls = Buffer.alloc((columns.length + 9) >> 3);
-  const pieces: Uint8Array[] = [Buffer.of(0), nulls];
-  for (const [i, column] of columns.entries()) {
+  const nullsAt = payload.integer(0, 1).size;
+  payload.zeros((columns.length + 9) >> 3);
+  columns.forEach((column, i) => {
     const value = row[i]!;
-    if (value === null) nulls[(i + 2) >> 3]! |= 1 << ((i + 2) & 7);
-    else pieces.push(...binaryValue(value, column));
-  }
-  return Buffer.concat(pieces);
+    if (value === null) payload.setBit(nullsAt, i + 2);
+    else addBinary(payload, value, column);
+  });
 }
 
-function withLength(value: Exclude<Value, null>, column: WireColumn): readonly Uint8Array[] {
-  const bytes = bytesOfValue(value, column);
-  return [encodeLength(bytes.length), bytes];
-}
-
-function bytesOfValue(value: Exclude<Value, null>, { code, length, type, characterSet }: WireColumn): Uint8Array {
+/** The bytes of a value in the text protocol, or a text that stands for its UTF-8. */
+function shown(value: Exclude<Value, null>, { code, length, type, characterSet }: WireColumn): Uint8Array | string {
   if (value instanceof Uint8Array) return value;
   if (code === WIRE_TYPE.bit) {
     const bytes = Buffer.allocUnsafe(8);
     bytes.writeBigUInt64BE(value as bigint);
     return bytes.subarray(8 - Math.ceil(length / 8));
   }
-  const text = toText(value, type);
-  return encodeText(code === WIRE_TYPE.year ? text.padStart(length, '0') : text, characterSet);
+  const text = code === WIRE_TYPE.year ? toText(value, type).padStart(length, '0') : toText(value, type);
+  return isSentAsUtf8(characterSet) ? text : encodeText(text, characterSet);
 }
 
-function binaryValue(value: Exclude<Value, null>, column: WireColumn): readonly Uint8Array[] {
+function addBinary(payload: Payload, value: Exclude<Value, null>, column: WireColumn): Payload {
   const size = INTEGER_BYTES[column.code];
-  if (size !== undefined) return [binaryInteger(value as bigint, size, column)];
+  if (size !== undefined) return payload.bigInteger(checkedInteger(value as bigint, size, column), size);
   switch (column.code) {
     case WIRE_TYPE.float:
-    case WIRE_TYPE.double: {
-      const bytes = Buffer.allocUnsafe(8);
-      const end =
-        column.code === WIRE_TYPE.float ? bytes.writeFloatLE(Number(value)) : bytes.writeDoubleLE(Number(value));
-      return [bytes.subarray(0, end)];
-    }
+      return payload.float(Number(value), 4);
+    case WIRE_TYPE.double:
+      return payload.float(Number(value), 8);
     case WIRE_TYPE.date:
     case WIRE_TYPE.datetime:
     case WIRE_TYPE.timestamp:
-      return [binaryDate(value as string)];
+      return payload.bytes(binaryDate(value as string));
     case WIRE_TYPE.time:
-      return [binaryTime(value as string)];
+      return payload.bytes(binaryTime(value as string));
     default:
-      return withLength(value, column);
+      return payload.text(shown(value, column));
   }
 }
 
-function binaryInteger(value: bigint, size: number, { type, code }: WireColumn): Buffer {
+function checkedInteger(value: bigint, size: number, { type, code }: WireColumn): bigint {
   const isUnsigned = type.isUnsigned === true || code === WIRE_TYPE.year;
   const cut = isUnsigned ? BigInt.asUintN(8 * size, value) : BigInt.asIntN(8 * size, value);
   assert(size === 8 || cut === value, 'an integer fits into the type of its result column');
-  const bytes = Buffer.allocUnsafe(8);
-  bytes.writeBigInt64LE(BigInt.asIntN(64, value));
-  return bytes.subarray(0, size);
+  return value;
 }
 
 /** The fields at the end are left out if they are zero. So the zero date has no bytes. */

@@ -92,7 +92,7 @@ export class SqlClient {
       );
     }
     const proof = password === '' ? Buffer.alloc(0) : proofOf(password, salt);
-    const login = start().terminated('root').integer(proof.length, 1).add(proof);
+    const login = start().terminated('root').integer(proof.length, 1).bytes(proof);
     if (database !== '') login.terminated(database);
     await client.send(login.terminated(PASSWORD_PLUGIN).toBuffer());
     await client.read();
@@ -116,7 +116,7 @@ export class SqlClient {
       for (const piece of typeof value === 'string' ? [] : value) {
         this.packets.startCommand();
         await this.send(
-          new Payload().integer(COMMAND.sendLongData, 1).integer(id, 4).integer(i, 2).add(piece).toBuffer(),
+          new Payload().integer(COMMAND.sendLongData, 1).integer(id, 4).integer(i, 2).bytes(piece).toBuffer(),
         );
       }
     this.packets.startCommand();
@@ -181,7 +181,7 @@ export class SqlClient {
   }
 
   private async send(payload: Buffer): Promise<void> {
-    await this.packets.send(payload);
+    this.packets.send(payload);
     await this.packets.flush();
   }
 

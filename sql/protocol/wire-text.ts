@@ -49,9 +49,12 @@ export function characterSetOfResult(type: SqlType, results: string | undefined)
   return results === undefined || results === 'binary' ? collationOf(type).characterSet.name : results;
 }
 
+export function isSentAsUtf8(characterSet: string | undefined): boolean {
+  return characterSet !== 'latin1' && characterSet !== 'ascii';
+}
+
 export function encodeText(text: string, characterSet: string | undefined): Uint8Array {
-  const isUtf8 = characterSet !== 'latin1' && characterSet !== 'ascii';
-  return isUtf8 ? Buffer.from(text) : characterSetNamed(characterSet).encode(text);
+  return isSentAsUtf8(characterSet) ? Buffer.from(text) : characterSetNamed(characterSet!).encode(text);
 }
 
 /** Encodes a name or a message, which can quote the raw bytes of a statement. */

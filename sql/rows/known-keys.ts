@@ -1,4 +1,4 @@
-import { toHex } from '#kit/bytes';
+import { keyId } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import type { SqlTransaction } from '#kit/sql/transaction';
 
@@ -11,25 +11,25 @@ type Reads = SqlTransaction & {
  * read them one by one without round trips.
  */
 export class KnownKeys implements SqlTransaction {
-  /** The cached values, by hexadecimal key. `undefined` means that the key is known not to exist. */
+  /** The cached values, by `keyId`. `undefined` means that the key is known not to exist. */
   private readonly values = new Map<string, Uint8Array | undefined>();
 
   constructor(private readonly transaction: Reads) {}
 
   async load(keys: readonly Uint8Array[]): Promise<void> {
-    const missing = keys.filter((key) => !this.values.has(toHex(key)));
+    const missing = keys.filter((key) => !this.values.has(keyId(key)));
     const values = await this.transaction.batchGet(missing);
-    for (const [i, key] of missing.entries()) this.values.set(toHex(key), values[i]);
+    for (const [i, key] of missing.entries()) this.values.set(keyId(key), values[i]);
   }
 
   /** Caches the result of a scan that covered all of `keys`. A key that is not in `entries` is cached as absent. */
   remember(keys: readonly Uint8Array[], entries: readonly KeyValue[]): void {
-    for (const key of keys) this.values.set(toHex(key), undefined);
-    for (const { key, value } of entries) this.values.set(toHex(key), value);
+    for (const key of keys) this.values.set(keyId(key), undefined);
+    for (const { key, value } of entries) this.values.set(keyId(key), value);
   }
 
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {
-    const id = toHex(key);
+    const id = keyId(key);
     if (this.values.has(id)) return this.values.get(id);
     const value = await this.transaction.get(key);
     // Do not overwrite a value that the statement wrote while this read was in flight. That can happen because the code
@@ -44,12 +44,12 @@ export class KnownKeys implements SqlTransaction {
 
   put(key: Uint8Array, value: Uint8Array): void {
     this.transaction.put(key, value);
-    this.values.set(toHex(key), value);
+    this.values.set(keyId(key), value);
   }
 
   delete(key: Uint8Array): void {
     this.transaction.delete(key);
-    this.values.set(toHex(key), undefined);
+    this.values.set(keyId(key), undefined);
   }
 
   lock(key: Uint8Array): void {

@@ -11,7 +11,7 @@ import { decodeRow } from '#labs/lab6a/row-codec';
  * `ALTER TABLE`.
  */
 export function readStoredRow(table: Table, { key, value }: KeyValue): StoredRow {
-  return { handle: handleOf(key).slice(), row: readRow(table, value) };
+  return { handle: handleOf(key), row: readRow(table, value) };
 }
 
 export function readRow({ columns }: Pick<Table, 'columns'>, value: Uint8Array): Value[] {

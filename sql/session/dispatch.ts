@@ -31,7 +31,7 @@ export function dispatch(
     case 'select':
     case 'union':
       if (node.kind === 'select' && node.locks) state.transaction.checkWritable();
-      return run.query((planner) => planner.plan(withSelectLimit(state, node)));
+      return run.query((planner) => planner.keep(node, () => planQuery(planner, withSelectLimit(state, node))));
     case 'insert':
     case 'update':
     case 'delete':
@@ -119,6 +119,12 @@ async function kill(state: SessionState, run: StatementRun, node: SessionNode & 
   if (session === undefined) throw new SqlError(1094, 'HY000', `Unknown thread id: ${id}`);
   session.kill(node.target);
   run.interruption.throwIfAborted();
+}
+
+/** Reads `node`, which completes the plan. */
+function planQuery(planner: Planner, query: QueryNode): PlannedQuery {
+  const { columns, node } = planner.plan(query);
+  return { columns, node };
 }
 
 /** `sql_select_limit` applies to a query without a `LIMIT` of its own. */

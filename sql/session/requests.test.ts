@@ -49,6 +49,8 @@ test.each([
   ['SELECT a.v, b.v FROM t a JOIN t b ON b.id = a.id + 1 WHERE a.id = 1', '100 200', 'timestamp kvGet kvGet'],
   ['SELECT v FROM t WHERE id = 1 UNION SELECT v FROM t WHERE id = 2', '100, 200', 'timestamp kvGet kvGet'],
   ['SELECT v, (SELECT v FROM t WHERE id = 1) FROM t WHERE id = 2', '200 100', 'timestamp kvGet kvGet'],
+  ['SELECT SUM(v) FROM t WHERE id BETWEEN 1 AND 256', '300', 'timestamp kvScan'],
+  ['SELECT SUM(v) FROM t WHERE id BETWEEN 1 AND 257', '300', 'timestamp coprocessor kvScan'],
   ['SELECT v FROM t WHERE id = 1 FOR UPDATE', '100', 'timestamp kvGet'],
 ])('%s gives %s with the requests: %s', async (sql, rows, requests) => {
   sent.length = 0;

@@ -5,6 +5,7 @@ import { DEFAULT_DATABASE } from '#sql/catalogue/schema';
 import { Interruption } from '#sql/executor/interruption';
 import type { SessionEffects, SessionFacts } from '#sql/expressions/compile-context';
 import type { ServerFacts } from '#sql/introspection/server-facts';
+import { KeptPlans } from '#sql/planner/kept-plans';
 import { DEFAULT_COLLATION, collationNamed } from '#sql/values/collations';
 import { toText } from '#sql/values/convert';
 import { type SqlType, TEXT, decimalType, isTemporal } from '#sql/values/sql-type';
@@ -35,6 +36,7 @@ export class SessionState implements SessionFacts, SessionSettings {
   /** Ends the running statement. */
   interruption: Interruption;
   readonly warnings = new Warnings();
+  readonly plans = new KeptPlans();
   readonly userVariables = new Map<string, TypedValue>();
   readonly variables: Variables;
   readonly transaction: SessionTransaction;
@@ -137,6 +139,8 @@ export class SessionState implements SessionFacts, SessionSettings {
   }
 
   warn(warning: Pick<SqlError, 'code' | 'message'>, level: 'Warning' | 'Note' = 'Warning'): void {
+    // A constant that warns when it is folded must warn in each execution.
+    this.plans.forbid();
     if (level === 'Warning' || this.variables.isOn('sql_notes')) this.warnings.add(warning, level);
   }
 

@@ -37,11 +37,15 @@ export type TableObserver = (database: string, name: string, schema: Schema) => 
 
 /** Runs one statement that reads or writes rows: chooses its transaction, and waits for table locks. */
 export class StatementRun {
+  private readonly parameters: readonly Expression[];
+
   constructor(
     private readonly state: SessionState,
-    private readonly parameters: readonly Expression[],
+    parameters: readonly Expression[],
     readonly interruption: Interruption,
-  ) {}
+  ) {
+    this.parameters = state.plans.bind(parameters);
+  }
 
   /** @param execution is needed only if the plan runs */
   planner(schema: Schema, observe?: TableObserver, execution?: () => Execution): QueryPlanner {
@@ -50,7 +54,8 @@ export class StatementRun {
       return planInformationTable(planner, name, this.state.serverFacts);
     };
     const { state: session, parameters } = this;
-    const planner = new QueryPlanner({ schema, session, parameters, virtualTable, execution: execution! });
+    const cache = { plans: session.plans, settings: session.variables.parsed };
+    const planner = new QueryPlanner({ schema, session, parameters, cache, virtualTable, execution: execution! });
     return planner;
   }
 

@@ -22,10 +22,13 @@ export interface RowsToChange {
   readonly hasLimit: boolean;
 }
 
-export function planRowsToChange(
-  { planner }: Pick<StatementContext, 'planner'>,
-  { source, where, order, limit }: Pick<UpdateNode | DeleteNode, 'source' | 'where' | 'order' | 'limit'>,
-): RowsToChange {
+type RowChoice = Pick<UpdateNode | DeleteNode, 'source' | 'where' | 'order' | 'limit'>;
+
+export function planRowsToChange({ planner }: Pick<StatementContext, 'planner'>, statement: RowChoice): RowsToChange {
+  return planner.keep(statement, () => planRows(planner, statement));
+}
+
+function planRows(planner: StatementContext['planner'], { source, where, order, limit }: RowChoice): RowsToChange {
   const built = new SourceBuilder(planner, planner.environment.schema, undefined).build(source);
   const { scope, width } = built;
   const conditions = planner.conditions(where, scope, 'where clause');

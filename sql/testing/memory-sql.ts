@@ -2,6 +2,7 @@ import { TransactionClient } from '#cluster/client/transactions/transaction-clie
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
+import type { Expression } from '#sql/expressions/expression';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode, type SqlNodeOptions } from '#sql/sql-node';
 import type { Session, StatementResult } from '#sql/session/session';
@@ -40,8 +41,8 @@ export class TestSession {
   ) {}
 
   /** @returns the rows as text: `1 ann, 2 NULL`; for a statement without rows, the number of affected ones */
-  async run(sql: string): Promise<string> {
-    const result = await this.session.execute(this.node.parse(sql));
+  async run(sql: string, parameters: readonly Expression[] = []): Promise<string> {
+    const result = await this.session.execute(this.node.parse(sql), parameters);
     if (result.kind === 'done') return String(result.affectedRows);
     return (await textOf(result)).map((row) => row.map((value) => value ?? 'NULL').join(' ')).join(', ');
   }

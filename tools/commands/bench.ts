@@ -66,7 +66,7 @@ const BENCHMARKS: readonly Benchmark[] = [
 ];
 
 const GROWTH_SECONDS = 30;
-const SYSBENCH_SECONDS = 1;
+const SYSBENCH_SECONDS = 2;
 
 export function define(command: Command): Action {
   command

@@ -48,7 +48,7 @@ export class AsyncCommit {
   private commitAt(commitTimestamp: bigint): CommitOutcome | undefined {
     if (commitTimestamp === 0n) return undefined;
     cover('a transaction used async commit');
-    this.requests.finishLater(this.requests.commit(this.requests.all, commitTimestamp));
+    this.requests.commitLater(this.requests.all, commitTimestamp);
     return { kind: 'committed', commitTimestamp };
   }
 

@@ -174,7 +174,7 @@ export class ClientTransaction {
       const next = rest.at(-1)?.end;
       const range = { ...whole, ...(next && { start: next }) };
       const stored = ScanResponse.decode(data).pairs.map(({ key, value }) => ({ key: this.keys.position(key), value }));
-      const entries = this.writes.overlay(stored, range).map((entry) => this.keys.entry(entry));
+      const entries = this.writes.overlay(stored.reverse(), range).map((entry) => this.keys.entry(entry));
       return { entries: entries.reverse(), next: next && this.keys.userKey(next) };
     } catch (error) {
       if (!(error instanceof NotOffered)) throw error;

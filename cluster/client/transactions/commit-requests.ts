@@ -1,7 +1,14 @@
 import { RequestRefused } from '#cluster/client/request-refused';
 import { printTimestamp } from '#kit/timestamp';
 import { Unavailable } from '#kit/unavailable';
-import { type KeyError, type LockInfo, type Mutation, PrewriteRequest, type PrewriteResponse } from '#kit/wire/kvrpc';
+import {
+  type CommitRequest,
+  type KeyError,
+  type LockInfo,
+  type Mutation,
+  PrewriteRequest,
+  type PrewriteResponse,
+} from '#kit/wire/kvrpc';
 
 import { type CheckedLocks, checkLocks } from './check-locks';
 import { Aborted } from './commit-outcome';
@@ -150,11 +157,22 @@ export class CommitRequests {
     return isTooOld(this.options, this.writes.beganAt);
   }
 
-  commit(mutations: readonly Mutation[], commitVersion: bigint) {
+  /** Commits keys of a transaction whose outcome is decided, without waiting for the stores. */
+  commitLater(mutations: readonly Mutation[], commitVersion: bigint): void {
+    this.finishLater(this.commit(mutations, commitVersion, this.options.defersCommits ? { isBackground: true } : {}));
+  }
+
+  commit(mutations: readonly Mutation[], commitVersion: bigint, fields: Pick<CommitRequest, 'isBackground'> = {}) {
     const { startVersion } = this.writes;
     return sendByRegion(this.options.requests, mutations, {
       method: 'kvCommit',
-      request: (context, inRegion) => ({ context, startVersion, commitVersion, keys: inRegion.map(({ key }) => key) }),
+      request: (context, inRegion) => ({
+        context,
+        startVersion,
+        commitVersion,
+        keys: inRegion.map(({ key }) => key),
+        ...fields,
+      }),
     });
   }
 

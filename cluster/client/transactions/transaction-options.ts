@@ -34,6 +34,8 @@ export interface TransactionOptions {
   readonly usesAsyncCommit?: boolean;
   /** Whether transactions with all keys in one region commit in one phase (`OnePhaseCommit`). Default: false. */
   readonly usesOnePhaseCommit?: boolean;
+  /** Whether stores may defer the commit requests that follow the outcome of a transaction. Default: false. */
+  readonly defersCommits?: boolean;
   /** Whether the client prefetches timestamps for `beginPrefetched`. Default: false. */
   readonly prefetchesTimestamps?: boolean;
   /**
@@ -52,6 +54,7 @@ const DEFAULTS = {
   keyPrefix: EMPTY_BYTES,
   usesAsyncCommit: false,
   usesOnePhaseCommit: false,
+  defersCommits: false,
   prefetchesTimestamps: false,
   origin: 0,
   finishesLater: (): void => undefined,

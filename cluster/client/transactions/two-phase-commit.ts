@@ -61,7 +61,7 @@ export class TwoPhaseCommit {
     const { primary, secondaries } = this.requests;
     const [reply] = await this.requests.commit([primary], commitVersion);
     if (reply?.kind === 'answered' && reply.response.error === undefined) {
-      if (secondaries.length > 0) this.requests.finishLater(this.requests.commit(secondaries, commitVersion));
+      if (secondaries.length > 0) this.requests.commitLater(secondaries, commitVersion);
       return { kind: 'committed', commitTimestamp: commitVersion };
     }
     if (reply?.kind === 'unknown') return { kind: 'unknown' };

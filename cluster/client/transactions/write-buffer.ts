@@ -1,10 +1,10 @@
-import { compareBytes, copyBytes, toHex } from '#kit/bytes';
+import { compareBytes, copyBytes, keyId } from '#kit/bytes';
 import type { KeyRange, KeyValue } from '#kit/engine';
 import { type Mutation, Op } from '#kit/wire/kvrpc';
 
 /** Buffers the writes of a transaction in the client until it commits. It keeps the last write of each key. */
 export class WriteBuffer {
-  /** Keyed by the key in hexadecimal digits. */
+  /** By `keyId`. */
   private readonly mutations = new Map<string, Mutation>();
   /**
    * The undo log: for each write since the first savepoint, the mutation that it replaced. `undefined` if there is no
@@ -16,7 +16,7 @@ export class WriteBuffer {
 
   /** Copies the bytes: the caller may use its arrays again before the commit. */
   set({ op, key, value }: Mutation): void {
-    const id = toHex(key);
+    const id = keyId(key);
     const mutation = this.mutations.get(id);
     this.replaced?.push({ id, mutation });
     if (op !== Op.Lock && (mutation?.op ?? Op.Lock) === Op.Lock) this.written.add(id);
@@ -46,7 +46,7 @@ export class WriteBuffer {
    * modify the bytes.
    */
   get(key: Uint8Array): Mutation | undefined {
-    const mutation = this.mutations.get(toHex(key));
+    const mutation = this.mutations.get(keyId(key));
     return mutation?.op === Op.Lock ? undefined : mutation;
   }
 
@@ -55,7 +55,7 @@ export class WriteBuffer {
   }
 
   has(key: Uint8Array): boolean {
-    return this.mutations.has(toHex(key));
+    return this.mutations.has(keyId(key));
   }
 
   /** Whether the transaction has written a key of the range. */
@@ -65,7 +65,7 @@ export class WriteBuffer {
 
   /** The puts and deletes in the range, in no particular order. One that was undone and repeated can occur twice. */
   private *writtenIn({ start, end }: KeyRange): Generator<Mutation> {
-    for (const id of this.written.between(start ? toHex(start) : '', end && toHex(end))) {
+    for (const id of this.written.between(start ? keyId(start) : '', end && keyId(end))) {
       const mutation = this.mutations.get(id);
       if (mutation !== undefined && mutation.op !== Op.Lock) yield mutation;
     }
@@ -78,10 +78,11 @@ export class WriteBuffer {
 
   /**
    * The entries of a range as the transaction sees them.
-   * @param stored the entries of the range on the stores
+   * @param stored the entries of the range on the stores, in ascending order
    */
   overlay(stored: readonly KeyValue[], range: KeyRange): KeyValue[] {
     const own = [...new Set(this.writtenIn(range))];
+    if (own.length === 0) return [...stored];
     const others = stored.filter(({ key }) => this.get(key) === undefined);
     const written = own
       .filter(({ op }) => op === Op.Put)

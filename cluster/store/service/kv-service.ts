@@ -202,7 +202,8 @@ export class RegionStorage implements Storage {
 }
 
 /** The methods of a store that its services use. `Store` implements them with Raft, and `MemoryStore` without. */
-export interface RegionHost extends Pick<Store, 'execute' | 'leaderSnapshot' | 'regionOf'> {
+export interface RegionHost
+  extends Pick<Store, 'execute' | 'leaderSnapshot' | 'regionOf'>, Partial<Pick<Store, 'flushDeferred'>> {
   /** The store's peer of a region; `undefined` if it has none. */
   peer(regionId: number): Pick<Peer, 'region' | 'followWrites'> | undefined;
 }
@@ -263,8 +264,8 @@ export class RegionAccess {
    * Completes when the batch is applied.
    * @throws RegionRefusal if it is not, and never will be; Unavailable if that is not known
    */
-  async write(header: RaftRequestHeader, batch: WriteBatch): Promise<void> {
-    const { response } = await this.store.execute(writeCommand(header, batch));
+  async write(header: RaftRequestHeader, batch: WriteBatch, isDeferred?: boolean): Promise<void> {
+    const { response } = await this.store.execute(writeCommand(header, batch), isDeferred);
     checkAccepted(response);
   }
 }

@@ -60,7 +60,7 @@ export class SqlClient {
   }
 
   /**
-   * Runs one transaction in a new session.
+   * Runs one transaction.
    * @returns the result of each statement. An unexpected error is a violation
    */
   run(

@@ -162,10 +162,11 @@ export class Accounts implements SqlTable {
     if (kind === 'refused') this.possible--;
   }
 
-  /** Checks the totals with an aggregate query, which the SQL server pushes down to the stores. */
+  /** Checks the totals with an aggregate query, which the SQL server pushes down unless its range is short. */
   private async sum(client: SqlClient, draws: Draws): Promise<void> {
     const before = this.acknowledged;
-    const result = await client.run(draws, ['SELECT COUNT(*), SUM(balance), SUM(transfers) FROM accounts']);
+    const where = draws.oneOf(['', ` WHERE id BETWEEN ${ACCOUNT_IDS[0]} AND ${ACCOUNT_IDS.at(-1)}`]);
+    const result = await client.run(draws, [`SELECT COUNT(*), SUM(balance), SUM(transfers) FROM accounts${where}`]);
     if (result.kind === 'answered') this.checkSums(result.response[0]![0]!.map(Number), before);
   }
 

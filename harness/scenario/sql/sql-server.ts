@@ -8,7 +8,9 @@ import { connectionOf } from '#harness/scenario/store/simulated-connection';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
 import { SqlError } from '#kit/sql/errors';
 import type { SchemaTimes } from '#sql/catalogue/schema-times';
-import type { StatementResult } from '#sql/session/session';
+import { constant } from '#sql/expressions/expression';
+import type { Session, StatementResult } from '#sql/session/session';
+import { INTEGER } from '#sql/values/sql-type';
 import type * as SqlNodeFile from '#sql/sql-node';
 
 import { untilAnswered } from './until-answered';
@@ -19,7 +21,7 @@ export interface SqlServerOptions extends Pick<TransactionOptions, 'lockTtlMs' |
   readonly times?: SchemaTimes;
 }
 
-/** The statements of one session. */
+/** Statements that run one after the other in one session. They must not change its settings. */
 export interface SqlScript {
   readonly statements: readonly string[];
   /** The pause between two statements, in milliseconds. */
@@ -35,7 +37,7 @@ export type TextRows = readonly (readonly string[])[];
 export interface ScriptResult {
   /** The results of the statements that succeeded. */
   readonly results: readonly TextRows[];
-  /** The error of the statement that failed, if any. It ends the session. */
+  /** The error of the statement that failed, if any. It ends the script. */
   readonly error?: { readonly code: number; readonly message: string };
 }
 
@@ -64,14 +66,18 @@ export async function bootSqlServer(
   const client = new TransactionClient({ requests, timestamp, runtime, ...lifetimes, ...SQL_CLIENT_OPTIONS });
   const node = new SqlNode({ client, runtime, times, now: () => runtime.now(), log: (line) => runtime.log(line) });
   await untilAnswered(runtime, () => node.start());
+  // As a program with a pool of connections does, scripts share sessions, and so the plans that these keep.
+  const idle: Session[] = [];
   return {
     async runScript({ statements, pauseMs }) {
-      const session = node.session();
+      const session = idle.pop() ?? node.session();
       const results: TextRows[] = [];
       try {
         for (const statement of statements) {
           if (results.length > 0) await runtime.sleep(pauseMs);
-          results.push(await textOf(await session.execute(node.parse(statement))));
+          const { sql, numbers } = withParameters(statement);
+          const parameters = numbers.map((value) => constant(value, INTEGER));
+          results.push(await textOf(await session.execute(node.parse(sql), parameters)));
         }
         return { results };
       } catch (error) {
@@ -79,9 +85,22 @@ export async function bootSqlServer(
         return { results, error: { code: error.code, message: error.message } };
       } finally {
         session.rollback();
+        idle.push(session);
       }
     },
   };
+}
+
+/** Makes a prepared statement of a query or a change: each number that a column is compared with becomes a `?`. */
+function withParameters(statement: string): { readonly sql: string; readonly numbers: readonly bigint[] } {
+  const numbers: bigint[] = [];
+  const at = /^(SELECT|UPDATE|DELETE) /.test(statement) ? statement.indexOf(' WHERE ') : -1;
+  if (at < 0) return { sql: statement, numbers };
+  const where = statement.slice(at).replace(/(?<=(?:[=<>]|BETWEEN|AND) )-?\d+/g, (digits) => {
+    numbers.push(BigInt(digits));
+    return '?';
+  });
+  return { sql: statement.slice(0, at) + where, numbers };
 }
 
 async function textOf(result: StatementResult): Promise<TextRows> {

@@ -3,13 +3,10 @@ import { inTurns } from '#tools/bench/comparison';
 import { closedLoop, emptyTally, type Tally } from './closed-loop';
 import { ETCD, type MeasuredCase } from './measured-cases';
 
-const WINDOW_MS_MAX = 450;
+const WINDOW_MS_MAX = 1_000;
 const WINDOW_MS_MIN = 250;
-/**
- * How long each case runs in the warm-up round, in milliseconds. This round is not measured; it warms up the JIT
- * compiler and the caches.
- */
-const WARM_UP_MS = 130;
+/** The part of the time in which each case runs once without being measured, until the JIT compiler has settled. */
+const WARM_UP_SHARE = 0.25;
 
 export interface AlternateOptions {
   /** When the whole measurement must be over, as a value of `performance.now()`. */
@@ -18,6 +15,8 @@ export interface AlternateOptions {
   readonly signal: AbortSignal;
   /** The maximum number of rounds. In each round, every case is measured for one short time window. */
   readonly rounds: number;
+  /** Whether all windows are as short as possible, for a test of the benchmark itself. */
+  readonly isBrief: boolean;
 }
 
 export interface ClusterFigure extends Pick<MeasuredCase, 'operation' | 'clients' | 'database'> {
@@ -33,20 +32,21 @@ export interface ClusterFigure extends Pick<MeasuredCase, 'operation' | 'clients
 
 /** Measures all cases in short windows that alternate, so a change of the machine's speed affects all of them. */
 export async function alternate(cases: readonly MeasuredCase[], options: AlternateOptions): Promise<ClusterFigure[]> {
-  const { deadline, signal } = options;
+  const { deadline, signal, isBrief } = options;
   const tallies = cases.map((measured) => ({ ...measured, tally: emptyTally() }));
   const begun = performance.now();
+  const warmUpMs = isBrief ? WINDOW_MS_MIN / 2 : (WARM_UP_SHARE * (deadline - begun)) / cases.length;
   for (const { clients, operate } of cases) {
     signal.throwIfAborted();
-    await closedLoop(clients, WARM_UP_MS, operate, emptyTally());
+    await closedLoop(clients, warmUpMs, operate, emptyTally());
   }
   // Estimate from the warm-up how much longer than planned a measurement window takes: it ends only when its last
   // operation has ended.
-  const overtimeMs = (performance.now() - begun) / cases.length - WARM_UP_MS;
+  const overtimeMs = (performance.now() - begun) / cases.length - warmUpMs;
   const leftMs = (deadline - performance.now()) / cases.length;
   // Run fewer rounds on a busy machine, where many operations take longer than a short window.
   const rounds = Math.max(1, Math.min(options.rounds, Math.floor(leftMs / (WINDOW_MS_MIN + overtimeMs))));
-  const windowMs = Math.max(WINDOW_MS_MIN, Math.min(WINDOW_MS_MAX, leftMs / rounds - overtimeMs));
+  const windowMs = Math.max(WINDOW_MS_MIN, Math.min(isBrief ? 0 : WINDOW_MS_MAX, leftMs / rounds - overtimeMs));
   for (const { clients, operate, tally } of inTurns(tallies, rounds)) {
     signal.throwIfAborted();
     await closedLoop(clients, windowMs, operate, tally);

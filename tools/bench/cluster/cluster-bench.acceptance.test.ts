@@ -17,7 +17,7 @@ function expectNothingLeft({ directory }: ClusterBench): void {
 }
 
 test('puts, gets, scans and transactions are measured with one region and many, and all are acknowledged', async () => {
-  const bench = new ClusterBench({ withEtcd: false, rounds: 1 });
+  const bench = new ClusterBench({ withEtcd: false, rounds: 1, isBrief: true });
   try {
     const { figures } = await bench.run();
     expect(runningStores()).toHaveLength(3);

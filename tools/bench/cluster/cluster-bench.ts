@@ -27,13 +27,15 @@ const STORES = 3;
 const WRITERS = 64;
 
 /** The time budget for the setup and all measurements, except those with h2load. */
-const TOTAL_MS = 75_000;
+const TOTAL_MS = 160_000;
 
 export interface ClusterBenchOptions {
   /** Whether to measure etcd, too. Default: whether it is installed. */
   readonly withEtcd?: boolean;
   /** The maximum number of rounds. In each round, every case is measured for one short time window. Default: 3. */
   readonly rounds?: number;
+  /** See `AlternateOptions`. Default: false. */
+  readonly isBrief?: boolean;
   /** More Node options for each store, for example those of a profiler. */
   readonly execArgv?: readonly string[];
 }
@@ -68,8 +70,7 @@ export class ClusterBench {
   run(): Promise<ClusterFigures> {
     const figures = this.track(this.measure());
     const tooSlow = new Promise<never>((_, reject) => {
-      const fail = (): void =>
-        reject(new Error(`the measurement took more than ${TOTAL_MS / 1_000} s: the machine is too busy`));
+      const fail = (): void => reject(new Error('the measurement did not end in time: the machine is too busy'));
       const timer = setTimeout(fail, this.deadline + 5_000 - performance.now());
       this.ending.signal.addEventListener('abort', () => clearTimeout(timer));
     });
@@ -105,7 +106,7 @@ export class ClusterBench {
   private async measure(): Promise<ClusterFigures> {
     const { deadline, ending, options } = this;
     const { signal } = ending;
-    const { rounds = 3 } = options;
+    const { rounds = 3, isBrief = false } = options;
     const syncsPerSecond = await syncedWrites(join(this.directory, 'disk'));
     const basePort = await freePorts(STORES * (1 + PORTS_PER_MEMBER));
     signal.throwIfAborted();
@@ -114,7 +115,10 @@ export class ClusterBench {
       this.hasEtcd ? this.track(this.startEtcd(basePort + STORES)) : undefined,
     ]);
     const candidates = [...(etcd ? [{ name: ETCD, database: etcd }] : []), ...typekv];
-    return { syncsPerSecond, figures: await alternate(measuredCases(candidates), { deadline, signal, rounds }) };
+    return {
+      syncsPerSecond,
+      figures: await alternate(measuredCases(candidates), { deadline, signal, rounds, isBrief }),
+    };
   }
 
   private async startCluster(basePort: number): Promise<Candidate[]> {

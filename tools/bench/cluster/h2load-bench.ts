@@ -28,6 +28,7 @@ const KEY = RAW_KEYS[0]![0]!;
 const IN_FLIGHT = [1, 64];
 const CONNECTIONS_MAX = 4;
 const WINDOW_SECONDS = 1;
+const WARM_UP_WINDOWS = 3;
 const TIMEOUT_MS = 10_000;
 
 type Load = 'puts' | 'gets';
@@ -88,7 +89,8 @@ export class H2loadBench {
     for (const load of loads)
       for (const target of targets) {
         signal.throwIfAborted();
-        await this.window(target, load, Math.max(...IN_FLIGHT)).catch(() => undefined);
+        for (let i = 0; i < WARM_UP_WINDOWS; i++)
+          await this.window(target, load, Math.max(...IN_FLIGHT)).catch(() => undefined);
       }
     const contenders = loads.flatMap((load) =>
       IN_FLIGHT.flatMap((inFlight) =>

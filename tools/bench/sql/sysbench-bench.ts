@@ -15,7 +15,7 @@ const TESTS = ['oltp_point_select', 'oltp_update_index', 'oltp_insert', 'oltp_re
 const CONNECTIONS = [1, 32];
 
 /** How long each test runs before the measurement. It warms up the JIT compiler and the caches. */
-const WARM_UP_SECONDS = 2;
+const WARM_UP_SECONDS = 5;
 
 interface SysbenchTarget {
   readonly database: string;
