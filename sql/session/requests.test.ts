@@ -50,7 +50,7 @@ test.each([
   ['SELECT v FROM t WHERE id = 1 UNION SELECT v FROM t WHERE id = 2', '100, 200', 'timestamp kvGet kvGet'],
   ['SELECT v, (SELECT v FROM t WHERE id = 1) FROM t WHERE id = 2', '200 100', 'timestamp kvGet kvGet'],
   ['SELECT SUM(v) FROM t WHERE id BETWEEN 1 AND 256', '300', 'timestamp kvScan'],
-  ['SELECT SUM(v) FROM t WHERE id BETWEEN 1 AND 257', '300', 'timestamp coprocessor kvScan'],
+  ['SELECT SUM(v) FROM t WHERE id BETWEEN 1 AND 257', '300', 'timestamp coprocessor'],
   ['SELECT v FROM t WHERE id = 1 FOR UPDATE', '100', 'timestamp kvGet'],
 ])('%s gives %s with the requests: %s', async (sql, rows, requests) => {
   sent.length = 0;
