@@ -51,12 +51,10 @@ export async function kvPrewriteWithTimestamp(
     read: (startTimestamp, run) => store.read(startTimestamp, run),
     update: (startTimestamp, keys, run) =>
       store.update(startTimestamp, keys, async (transaction) => {
+        const committedAt = await commitOf(transaction, keys);
+        if (committedAt !== undefined) return responseAt(request, committedAt) as Awaited<ReturnType<typeof run>>;
         const response = await run(transaction);
-        if ((response as PrewriteResponse).errors.length > 0) {
-          const committedAt = await commitOf(transaction, keys);
-          if (committedAt === undefined) return response;
-          return responseAt(request, committedAt) as Awaited<ReturnType<typeof run>>;
-        }
+        if ((response as PrewriteResponse).errors.length > 0) return response;
         const decided = request.tryOnePc ? commitNow : setMinimum;
         return responseAt(request, await decided(transaction, request, allocate)) as Awaited<ReturnType<typeof run>>;
       }),
@@ -84,7 +82,7 @@ async function timestampAfter(startVersion: bigint, timestamp: () => Promise<big
 
 /**
  * The commit timestamp of the transaction if it has already committed one of the keys. In that case the prewrite is a
- * retry, and its errors come from its own commit records.
+ * retry.
  */
 async function commitOf(transaction: MvccTransaction, keys: readonly Uint8Array[]): Promise<bigint | undefined> {
   for (const key of keys) {
