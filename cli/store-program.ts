@@ -15,6 +15,9 @@ import { findFile } from '#harness/workers/loader/find-file';
 /** The parts that a cluster with more than one region needs, in addition to the earlier parts. */
 const REGION_PARTS = ['lab3a', 'lab3b', 'lab3c'];
 
+/** The default of Node 20. That of Node 24 takes about 100 MB more, and makes a store no faster. */
+const YOUNG_HEAP = '--max-semi-space-size=16';
+
 export interface StoreProgramOptions {
   /** The value of `--assume`. Default: no part. */
   readonly assume?: string | undefined;
@@ -49,7 +52,7 @@ export function storeProgram(
     jointConsensus: has('lab5c'),
     script: join(PROJECT_ROOT, 'cli', 'store-process.ts'),
     words: [folders, sqlFolders(solution), engine].map((value) => JSON.stringify(value)),
-    execArgv: ['-r', TYPESCRIPT_HOOK, ...execArgv],
+    execArgv: [YOUNG_HEAP, '-r', TYPESCRIPT_HOOK, ...execArgv],
     env: process.env,
   };
 }

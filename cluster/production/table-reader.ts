@@ -4,9 +4,10 @@ import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { EngineSnapshot, KeyValue } from '#kit/engine';
 import type { MaybePromise } from '#kit/engines/engine-backend';
 import { nextUserKey } from '#kit/mvcc/keys';
+import { intersection } from '#kit/store/key-range';
 
 import type { MemoryTable, PageList } from './memory-table';
-import { type Span, TablePage, isBefore } from './table-page';
+import { type Span, TablePage } from './table-page';
 
 /** The entries of a snapshot's first load: for the versions of one key, for raw values, and for a scan of versions. */
 const KEY_ENTRIES = 4;
@@ -20,6 +21,7 @@ const LOAD_BYTES_MAX = 256 * 1024;
 /** A get costs the disk much less than a load. So only one in this many gets that miss the table loads a page. */
 const MISSES_PER_LOAD = 32;
 const MISSES_PER_LOAD_WHEN_FULL = 1_024;
+const MISSES_OF_A_SCAN = 8;
 
 const ALL_KEYS: Span = { start: EMPTY_BYTES, end: undefined };
 
@@ -35,6 +37,8 @@ export class TableReader {
   /** The page that this reader has loaded last. It serves as read-ahead, also if the table has not taken it. */
   private loaded: TablePage | undefined;
   private loadEntries = 0;
+  private lastMissed = EMPTY_BYTES;
+  private ascendingMisses = 0;
 
   constructor(
     private readonly state: TableState,
@@ -52,11 +56,18 @@ export class TableReader {
     if (page !== undefined) return page.get(key);
     const period = this.state.table.isFull ? MISSES_PER_LOAD_WHEN_FULL : MISSES_PER_LOAD;
     const isSampled = ++this.family.missedGets % period === 0;
-    if (!isSampled && !this.hasUsedLoaded) return this.state.disk().get(this.cf, key);
+    if (!isSampled && !this.hasUsedLoaded && !this.isScanning(key)) return this.state.disk().get(this.cf, key);
     const start = copyBytes(key);
     return this.load({ start, end: nextUserKey(start) }, false, isSampled).then((loaded) =>
       this.isUnchanged(loaded) ? loaded.get(start) : this.state.disk().get(this.cf, start),
     );
+  }
+
+  /** Counts a missed get. Returns true once for a run of them in ascending order, as a scan of transactions has. */
+  private isScanning(key: Uint8Array): boolean {
+    this.ascendingMisses = compareBytes(this.lastMissed, key) < 0 ? this.ascendingMisses + 1 : 0;
+    this.lastMissed = copyBytes(key);
+    return this.ascendingMisses === MISSES_OF_A_SCAN;
   }
 
   /** The page in which a scan of `span` begins. A loaded page can change before the caller gets it. */
@@ -126,7 +137,8 @@ export class TableReader {
  * before it. So a page should begin before all versions of its first key.
  */
 function withNewerVersions({ start, end }: Span, gap: Span): Span {
-  return intersectionOf({ start: start.slice(0, -UINT64_BYTES), end }, gap);
+  const widened = intersection({ start: start.slice(0, -UINT64_BYTES), end }, gap);
+  return { start: widened.start!, end: widened.end };
 }
 
 /** Whether a span looks like a `versionRange`. A wrong guess only changes how much is loaded. */
@@ -134,11 +146,4 @@ function isOfOneKey({ start, end }: Span): boolean {
   return (
     end?.length === start.length + 1 && equalBytes(start.subarray(0, -UINT64_BYTES), end.subarray(0, -UINT64_BYTES - 1))
   );
-}
-
-function intersectionOf(left: Span, right: Span): Span {
-  return {
-    start: compareBytes(left.start, right.start) > 0 ? left.start : right.start,
-    end: left.end !== undefined && isBefore(left.end, right.end) ? left.end : right.end,
-  };
 }

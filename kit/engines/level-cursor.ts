@@ -4,6 +4,7 @@ import type { KeyValue } from '#kit/engine';
 import { type BackendCursor, ignoreError, type MaybePromise, withValue } from './engine-backend';
 import { levelError } from './level-error';
 import { plainBytes } from './level-database';
+import { addNativeGarbage } from './level-files/native-garbage';
 import type { LevelEntries, LevelEntry } from './level-snapshot';
 
 /**
@@ -13,12 +14,17 @@ import type { LevelEntries, LevelEntry } from './level-snapshot';
 const FIRST_FETCH = 8;
 const LARGEST_FETCH = 1_000;
 
+/** The overhead of a fetched entry in LevelDB's binding: two C++ strings. */
+const NATIVE_ENTRY_BYTES = 96;
+
 /** Prefetches from an iterator of LevelDB and removes the column family from its keys. */
 export class LevelCursor implements BackendCursor {
   readonly #iterator: MaybePromise<LevelEntries>;
   #fetched: LevelEntry[] = [];
   #position = 0;
   #fetchSize: number;
+  /** The size of the last fetch. LevelDB's binding reserves room for that many entries. */
+  #requested = 0;
   #isClosed = false;
 
   /**
@@ -46,6 +52,8 @@ export class LevelCursor implements BackendCursor {
 
   close(): void {
     this.#isClosed = true;
+    const bytes = this.#fetched.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
+    addNativeGarbage(bytes + NATIVE_ENTRY_BYTES * this.#requested);
     // The iterator closes after the fetch in flight. Closing the database waits for that.
     ignoreError(withValue(this.#iterator, (iterator) => iterator.close()));
   }
@@ -55,7 +63,7 @@ export class LevelCursor implements BackendCursor {
     try {
       // If the cursor was closed meanwhile, the result does not matter: the caller gets an error anyway.
       const fetch = (iterator: LevelEntries): MaybePromise<LevelEntry[]> =>
-        this.#isClosed ? [] : iterator.nextv(this.#fetchSize);
+        this.#isClosed ? [] : iterator.nextv((this.#requested = this.#fetchSize));
       this.#fetched = await withValue(this.#iterator, fetch);
       this.#fetchSize = Math.min(LARGEST_FETCH, this.#fetchSize * 4);
       this.#position = 0;

@@ -5,6 +5,7 @@ import { TypeKVError } from '#kit/errors';
 import { ignoreError, type MaybePromise } from './engine-backend';
 import type { Database } from './level-database';
 import { levelError } from './level-error';
+import { addNativeGarbage } from './level-files/native-garbage';
 import type { SyncedFile } from './level-files/synced-file';
 import { type OpenSnapshot, OpenSnapshots } from './open-snapshots';
 
@@ -175,6 +176,7 @@ export class LevelWriter {
     for (let group = this.groups.shift(); group !== undefined; group = this.groups.shift()) {
       const error = await this.writeGroup(group);
       this.snapshots.written(group.bytes);
+      addNativeGarbage(group.bytes);
       group.end(error);
       if (group !== this.behind) continue;
       this.behind = undefined;

@@ -19,6 +19,8 @@ export type PartOfScan = { readonly data: Uint8Array } | { readonly unread: read
 
 /** How many regions are scanned concurrently if all rows are needed. */
 const REGIONS_AT_ONCE = 4;
+/** How much of its result a region that is not the first one fetches in advance. */
+const AHEAD_BYTES_MAX = 256 * 1024;
 const PART_GROWTH = 4;
 const PART_ROWS_MAX = 1_000_000;
 
@@ -34,20 +36,50 @@ export async function* scanAtStores(
   const regions = (isDescending ? parts.toReversed() : parts).map((some) =>
     scanRegions(execution, { ...computation, ranges: some }),
   );
-  const started: {
-    readonly region: AsyncGenerator<PartOfScan>;
-    readonly first: Promise<IteratorResult<PartOfScan>>;
-  }[] = [];
+  const started: RegionScan[] = [];
   try {
     while (regions.length > 0 || started.length > 0) {
-      for (const region of regions.splice(0, REGIONS_AT_ONCE - started.length))
-        started.push({ region, first: reportedLater(region.next()) });
-      const { region, first } = started[0]!;
-      for (let part = await first; part.done !== true; part = await region.next()) yield part.value;
+      for (const region of regions.splice(0, REGIONS_AT_ONCE - started.length)) started.push(new RegionScan(region));
+      yield* started[0]!.parts();
       started.shift();
     }
   } finally {
-    for (const { region } of started) void region.return(undefined).catch(() => undefined);
+    for (const scan of started) scan.stop();
+  }
+}
+
+/**
+ * The scan of a region that may have to wait for its turn. Meanwhile it reads ahead, as long as the results are small.
+ * Those of an aggregate or of a selective filter are, so all stores work at the same time.
+ */
+class RegionScan {
+  private readonly ahead: PartOfScan[] = [];
+  private readonly reading: Promise<void>;
+  private isWaiting = true;
+
+  constructor(private readonly region: AsyncGenerator<PartOfScan>) {
+    this.reading = reportedLater(this.readAhead());
+  }
+
+  private async readAhead(): Promise<void> {
+    for (let bytes = 0; this.isWaiting && bytes < AHEAD_BYTES_MAX;) {
+      const part = await this.region.next();
+      if (part.done === true) return;
+      this.ahead.push(part.value);
+      bytes += 'data' in part.value ? part.value.data.length : 0;
+    }
+  }
+
+  async *parts(): AsyncGenerator<PartOfScan> {
+    this.isWaiting = false;
+    await this.reading;
+    yield* this.ahead.splice(0);
+    yield* this.region;
+  }
+
+  stop(): void {
+    this.isWaiting = false;
+    void this.region.return(undefined).catch(() => undefined);
   }
 }
 
