@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import { formatListenAddress, tryToListen } from '#server/grpc/listen-address';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { THIS_SYSTEM } from '#server/system/system';
+import { tuneForServing } from '#server/system/tune-v8';
 import { GaveUp, waitFor } from '#server/system/waiting';
 import { UsageError } from '#grader/usage-error';
 import { SqlError } from '#kit/sql/errors';
@@ -50,6 +51,7 @@ const STOP_MS = 10_000;
  * @param isNamed whether the user has named a cluster; if so, that cluster must be running
  */
 async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
+  tuneForServing();
   const code = loadSqlCode(flags.solution, printError);
   const listen = { host: flags.listen, port: flags.port };
   const address = formatListenAddress(listen);
