@@ -45,6 +45,7 @@ export const COVERAGE_POINTS = [
   'the coprocessor of a store ran a part of a query',
   'a query read a short range without the coprocessor',
   'a statement ran with a kept plan',
+  'a statement that adds an index read a batch ahead',
   'the kept plan of a statement was outdated',
 ] as const;
 

@@ -1,4 +1,5 @@
 import { Backoff } from '#cluster/client/backoff';
+import type { TransactionScan } from '#cluster/client/transactions/client-transaction';
 import type { KeyValue } from '#kit/engine';
 import { SqlError } from '#kit/sql/errors';
 import { indexPrefix } from '#kit/sql/keys';
@@ -13,6 +14,7 @@ import { RowWriter } from '#sql/rows/row-writer';
 import { changeSchema } from './change-schema';
 import { deleteRange } from './delete-range';
 import { readLiveLeases } from './leases';
+import { NextBatch } from './next-batch';
 import type { SchemaNode } from './schema-node';
 import type { TransactionUse } from './transaction-use';
 
@@ -23,6 +25,8 @@ const CONFLICTS_MAX = 100;
 export class NodeHost implements SchemaHost {
   private conflicts = 0;
   private backoff: Backoff;
+  /** Only in the production profile. */
+  private next: Promise<NextBatch | undefined> | undefined;
 
   /** @param interruption ends a backfill. Then the index is dropped again */
   constructor(
@@ -51,19 +55,21 @@ export class NodeHost implements SchemaHost {
    */
   async beginBatch({ id, name }: Table): Promise<BackfillBatch> {
     this.interruption?.throwIfAborted();
-    if (this.node.profile === 'production') await this.node.runtime.sleep(0);
-    await this.node.refresh();
-    const use = await this.node.begin();
+    const reading = this.next;
+    this.next = undefined;
+    const [next] = this.node.profile === 'production' ? await Promise.all([reading, this.node.runtime.sleep(0)]) : [];
+    if (next === undefined) await this.node.refresh();
+    const use = await this.node.begin(next);
     const table = use.schema.tables.find((other) => other.id === id);
     if (table === undefined || use.schema !== this.node.current) {
       this.node.end(use);
       throw new Unavailable(`the definition of ${name} has changed`);
     }
     use.willWrite(table, use.schema);
-    return this.batch(use, table);
+    return this.batch(use, table, next?.transaction === use.transaction ? next : undefined);
   }
 
-  private batch(use: TransactionUse, table: Table): BackfillBatch {
+  private batch(use: TransactionUse, table: Table, ahead: NextBatch | undefined): BackfillBatch {
     // The student's code of lab6b may call the batch concurrently. Serialize the calls, so that each `addEntries` sees
     // the unique index entries that earlier calls wrote.
     let previous: Promise<unknown> = Promise.resolve();
@@ -76,15 +82,24 @@ export class NodeHost implements SchemaHost {
         throw error;
       });
     };
+    let readNext: (() => Promise<NextBatch | undefined>) | undefined;
+    const scan = (range: TransactionScan): Promise<KeyValue[]> => {
+      if (this.node.profile === 'course') return use.transaction.scan(range);
+      return Promise.resolve(ahead?.rowsOf(range) ?? use.transaction.scan(range)).then((rows) => {
+        readNext = () => NextBatch.after(this.node, range, rows);
+        return rows;
+      });
+    };
     return {
-      scan: (range) => inTurn(() => use.transaction.scan(range)),
+      scan: (range) => inTurn(() => scan(range)),
       addEntries: (index, rows) => inTurn(() => addEntries(use, { ...table, indexes: [index] }, rows)),
-      commit: () => inTurn(() => this.commit(use, table.name)),
+      commit: () => inTurn(() => this.commit(use, table.name, readNext?.())),
     };
   }
 
-  private async commit(use: TransactionUse, table: string): Promise<boolean> {
+  private async commit(use: TransactionUse, table: string, next: NodeHost['next']): Promise<boolean> {
     if (await this.isCommitted(use)) {
+      this.next = next;
       this.conflicts = 0;
       this.backoff = new Backoff(this.node.runtime);
       return true;

@@ -53,9 +53,15 @@ export class SchemaNode {
     return this.schema;
   }
 
-  /** Begins a transaction. The transaction uses the current schema until it ends. */
-  async begin(): Promise<TransactionUse> {
-    const use = await this.withSchema(async (schema) => new TransactionUse(await this.client.begin(), schema));
+  /**
+   * Begins a transaction. The transaction uses the current schema until it ends.
+   * @param begun is used instead of a new one, if the schema has not changed since it began
+   */
+  async begin(begun?: Pick<TransactionUse, 'transaction' | 'schema'>): Promise<TransactionUse> {
+    const use = await this.withSchema(
+      async (schema) =>
+        new TransactionUse(begun?.schema === schema ? begun.transaction : await this.client.begin(), schema),
+    );
     this.uses.add(use);
     return use;
   }

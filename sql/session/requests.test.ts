@@ -71,3 +71,12 @@ test('rows with known keys are requested at the same time', async () => {
   expect(await session.run('SELECT id FROM t WHERE id IN (3, 2, 1)')).toBe('1, 2');
   expect(maxWaiting).toBe(3);
 });
+
+test('a duplicate in a batch that was read ahead makes CREATE UNIQUE INDEX fail', async () => {
+  await session.run('CREATE TABLE wide (id INT PRIMARY KEY, v INT)');
+  const rows = Array.from({ length: 600 }, (_, id) => `(${id}, ${id === 300 ? 255 : id})`);
+  await session.run(`INSERT INTO wide VALUES ${rows.join()}`);
+  await expect(session.run('CREATE UNIQUE INDEX by_v ON wide (v)')).rejects.toMatchObject({ code: 1062 });
+  await session.run('CREATE INDEX by_v ON wide (v)');
+  expect(await session.run('SELECT COUNT(*), SUM(v) FROM wide WHERE v >= 0')).toBe(`600 ${(599 * 600) / 2 - 45}`);
+});

@@ -31,6 +31,7 @@ export const FAILOVER_COVERAGE: readonly CoveragePoint[] = [
   'a heartbeat did not wait for the disk',
   'a heartbeat response did not wait for the disk',
   'a closed connection started an election',
+  'a statement that adds an index read a batch ahead',
 ];
 
 const TABLE_BYTES = 8_000;
@@ -102,6 +103,7 @@ async function runSqlSteps(context: ScenarioContext, sql: SqlSteps): Promise<voi
   await context.within(STEP_MS_MAX, 'New rows are updated', sql.updateNewRows());
   await context.within(STEP_MS_MAX, 'A table of several regions is aggregated', sql.aggregateRegions());
   await context.within(STEP_MS_MAX, 'Rows are counted during commits', sql.countDuringCommits());
+  await context.within(STEP_MS_MAX, 'An index is added during updates', sql.indexDuringUpdates());
 }
 
 /** The Raft group whose leader is deposed. */

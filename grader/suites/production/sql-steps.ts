@@ -20,6 +20,9 @@ const COUNT_PAUSE_MS = 30;
 /** With this factor, a commit takes longer than a few statements. */
 const SLOW_DISK_FACTOR = 100;
 
+/** A backfill of so many rows has two batches. */
+const INDEXED_ROWS = 270;
+
 export class SqlSteps {
   private readonly first: SqlServerNode;
   private readonly second: SqlServerNode;
@@ -99,6 +102,31 @@ export class SqlSteps {
         () => `A transaction counted the rows of a table several times, and found ${counts.join(', ')}.`,
       );
     }
+  }
+
+  /** An index is added while another server changes the rows of its second batch, which is read ahead. */
+  async indexDuringUpdates(): Promise<void> {
+    const { first, second } = this;
+    await this.run(first, 'CREATE TABLE marks (id INT PRIMARY KEY, v INT NOT NULL)');
+    const rows = Array.from({ length: INDEXED_ROWS }, (_, id) => `(${id}, 1)`);
+    await this.run(first, `INSERT INTO marks VALUES ${rows.join(', ')}`);
+    let isIndexed = false;
+    const indexing = this.run(first, 'CREATE INDEX by_v ON marks (v)').finally(() => (isIndexed = true));
+    const update = async (): Promise<void> => {
+      const statements = [`UPDATE marks SET v = v + 1 WHERE id = ${INDEXED_ROWS - 1}`];
+      // The second server may not know the table yet. The comparison below holds whatever becomes of an update.
+      await second.service!.runScript({ statements, pauseMs: 0 });
+      await this.context.simulation.sleep(COUNT_PAUSE_MS);
+      return isIndexed ? undefined : update();
+    };
+    await Promise.all([indexing, update()]);
+    const totals = 'SELECT COUNT(*), SUM(v) FROM marks WHERE';
+    const [ofTable, ofIndex] = [await this.run(first, `${totals} id >= 0`), await this.run(first, `${totals} v >= 0`)];
+    check(
+      ofTable === ofIndex,
+      'answers',
+      () => `A new index has other rows than its table. Expected the count and the sum ${ofTable}, found ${ofIndex}.`,
+    );
   }
 
   /** @returns the values of the result, or the number of affected rows, separated by commas */

@@ -58,7 +58,7 @@ export const tests: readonly GradedTest[] = [
     references: LINEARIZABILITY,
     docsAnchor: 'the-production-suite',
     coveragePoints: FAILOVER_COVERAGE,
-    coverageOfParts: { lab5a: ['a closed connection started an election'] },
+    coverageOfParts: { lab5a: ['a closed connection started an election'], lab6a: NEEDS_SQL, lab6b: NEEDS_SQL },
     run: runFailover,
   }),
   gradedTest('production', 'exchange', {
