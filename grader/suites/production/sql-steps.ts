@@ -38,6 +38,7 @@ export class SqlSteps {
   async open(): Promise<void> {
     await this.first.start();
     await this.run(this.first, 'CREATE TABLE parts (id INT PRIMARY KEY, body TEXT)');
+    await this.run(this.first, 'CREATE TABLE counts (id INT PRIMARY KEY, body CHAR(4))');
     await this.second.start();
   }
 
@@ -80,15 +81,21 @@ export class SqlSteps {
 
   /** Transactions count the rows while slow disks delay an insert. Each must always find the same number. */
   async countDuringCommits(): Promise<void> {
+    await this.countDuringInserts('parts');
+    // These rows are small, so the server reads the range itself, without the coprocessor.
+    await this.countDuringInserts('counts');
+  }
+
+  private async countDuringInserts(table: string): Promise<void> {
     const { context, cluster, first, second } = this;
     // Only the new rows are counted, so that the slow disks do not delay the request to their region.
-    const count = `SELECT COUNT(*) FROM parts WHERE id > ${ROWS}`;
+    const count = `SELECT COUNT(*) FROM ${table} WHERE id BETWEEN ${ROWS + 1} AND ${2 * ROWS}`;
     const statements = ['BEGIN', ...Array<string>(COUNTS).fill(count), 'COMMIT'];
     for (const [i, delayMs] of COUNT_DELAYS_MS.entries()) {
       const ends = cluster.group.stores.map(({ id }) =>
         context.startFault({ kind: 'slow disk', store: id, factor: SLOW_DISK_FACTOR }),
       );
-      const insert = { statements: [`INSERT INTO parts VALUES (${ROWS + i + 1}, 'late')`], pauseMs: 0 };
+      const insert = { statements: [`INSERT INTO ${table} VALUES (${ROWS + i + 1}, 'late')`], pauseMs: 0 };
       const [{ results }] = await Promise.all([
         context.simulation
           .sleep(delayMs)
