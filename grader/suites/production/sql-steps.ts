@@ -87,20 +87,18 @@ export class SqlSteps {
   }
 
   private async countDuringInserts(table: string): Promise<void> {
-    const { context, cluster, first, second } = this;
+    const { context, first, second } = this;
     // Only the new rows are counted, so that the slow disks do not delay the request to their region.
     const count = `SELECT COUNT(*) FROM ${table} WHERE id BETWEEN ${ROWS + 1} AND ${2 * ROWS}`;
     const statements = ['BEGIN', ...Array<string>(COUNTS).fill(count), 'COMMIT'];
     for (const [i, delayMs] of COUNT_DELAYS_MS.entries()) {
-      const ends = cluster.group.stores.map(({ id }) =>
-        context.startFault({ kind: 'slow disk', store: id, factor: SLOW_DISK_FACTOR }),
-      );
+      const endSlowDisks = this.slowDisks(SLOW_DISK_FACTOR);
       const insert = { statements: [`INSERT INTO ${table} VALUES (${ROWS + i + 1}, 'late')`], pauseMs: 0 };
       const [{ results }] = await Promise.all([
         context.simulation
           .sleep(delayMs)
           .then(() => second.service!.runScript({ statements, pauseMs: COUNT_PAUSE_MS })),
-        first.service!.runScript(insert).then(() => ends.forEach((end) => end())),
+        first.service!.runScript(insert).then(endSlowDisks),
       ]);
       const counts = results.slice(1, 1 + COUNTS).map(String);
       check(
@@ -117,6 +115,8 @@ export class SqlSteps {
     await this.run(first, 'CREATE TABLE marks (id INT PRIMARY KEY, v INT NOT NULL)');
     const rows = Array.from({ length: INDEXED_ROWS }, (_, id) => `(${id}, 1)`);
     await this.run(first, `INSERT INTO marks VALUES ${rows.join(', ')}`);
+    // Slow disks leave time for an update between the read of the second batch and its begin.
+    const endSlowDisks = this.slowDisks(SLOW_DISK_FACTOR / 4);
     let isIndexed = false;
     const indexing = this.run(first, 'CREATE INDEX by_v ON marks (v)').finally(() => (isIndexed = true));
     const update = async (): Promise<void> => {
@@ -127,6 +127,7 @@ export class SqlSteps {
       return isIndexed ? undefined : update();
     };
     await Promise.all([indexing, update()]);
+    endSlowDisks();
     const totals = 'SELECT COUNT(*), SUM(v) FROM marks WHERE';
     const [ofTable, ofIndex] = [await this.run(first, `${totals} id >= 0`), await this.run(first, `${totals} v >= 0`)];
     check(
@@ -134,6 +135,13 @@ export class SqlSteps {
       'answers',
       () => `A new index has other rows than its table. Expected the count and the sum ${ofTable}, found ${ofIndex}.`,
     );
+  }
+
+  /** @returns a function that ends the fault */
+  private slowDisks(factor: number): () => void {
+    const { context, cluster } = this;
+    const ends = cluster.group.stores.map(({ id }) => context.startFault({ kind: 'slow disk', store: id, factor }));
+    return () => ends.forEach((end) => end());
   }
 
   /** @returns the values of the result, or the number of affected rows, separated by commas */
