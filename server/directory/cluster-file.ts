@@ -30,7 +30,7 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
 
 /** @throws Error if the text does not have the format of `writeClusterFile` */
 function clusterIn(text: string): ClusterFile {
-  const { schema, identity, stores, initialized, scheduler, network } =
+  const { schema, identity, stores, initialized, scheduler, network, avoidsLeases } =
     (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
@@ -44,6 +44,7 @@ function clusterIn(text: string): ClusterFile {
     ...found,
     ...(identity !== undefined && { identity }),
     initialized: new Set(ids),
+    ...(avoidsLeases === true && { avoidsLeases }),
     ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }),
   };
 }
@@ -85,6 +86,7 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     identity: cluster.identity,
     ...(network === undefined ? { stores: storeList(cluster) } : { stores: [], network: networkJson(cluster) }),
     initialized: sorted(initialized),
+    avoidsLeases: cluster.avoidsLeases,
     ...(scheduler && { scheduler: { ...scheduler, initialized: sorted(scheduler.initialized) } }),
   };
   try {

@@ -14,6 +14,8 @@ export interface ClusterFile {
   readonly initialized: ReadonlySet<number>;
   /** The ids of the stores that were removed. No other store ever gets one of them. Missing if there are none. */
   readonly removed?: ReadonlySet<number>;
+  /** Set by `--raft read-index`, until another kind is named. So a plain restart does not turn leases on. */
+  readonly avoidsLeases?: true;
   /** The scheduler's configuration. Missing if the cluster has no scheduler, and so only one fixed region. */
   readonly scheduler?: SchedulerRecord;
   /**

@@ -3,7 +3,7 @@ import { ClusterError } from '#server/system/cluster-error';
 import { concernsOneStore, explainStart, type StartFailed, StoreUnusable } from './start-failures';
 import type { ClusterFile, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
 import { clusterStatus, type ClusterStatus, type KnownStore } from './cluster-status';
-import { type RaftFeatures, raftFeatures, type RaftKind } from '#cluster/profiles';
+import { raftFeatures, type RaftKind } from '#cluster/profiles';
 import type { LogOptions } from '#server/store-process/log/store-log';
 import { DirectoryRecord } from './directory-record';
 import { checkPorts } from './listening-places';
@@ -56,15 +56,17 @@ export class LocalCluster {
   /** The ids of the stores that should run. */
   private readonly shouldRun = new Set<number>();
 
-  private readonly raft: RaftFeatures;
-
   /**
    * @throws ClusterError if the directory has another number of stores, if other machines could reach the stores
    *   without TLS, or if the solution lacks the features of `raft`
    */
   constructor(private readonly options: LocalClusterOptions) {
-    this.raft = raftOf(options);
+    checkRaft(options);
     this.recorded = new DirectoryRecord(options);
+  }
+
+  private raftKind(recorded: ClusterFile | undefined): RaftKind {
+    return this.options.raft ?? (recorded?.avoidsLeases === true ? 'read-index' : 'production');
   }
 
   /** The stores of this machine. */
@@ -99,6 +101,7 @@ export class LocalCluster {
     this.recorded.begin(
       known,
       schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }),
+      this.raftKind(known),
     );
     const ends = await Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId)));
     const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
@@ -133,7 +136,7 @@ export class LocalCluster {
       ...(log && { log: { ...log, file: join(directory, `store-${storeId}.log`) } }),
       wasInitialized: initialized.has(storeId),
       ...(scheduler?.regionMaxBytes !== undefined && { regionMaxBytes: scheduler.regionMaxBytes }),
-      raft: this.raft,
+      raft: raftFeatures(this.raftKind(this.record), this.options.program),
       ...(scheduler && { scheduler: this.schedulerOptions(storeId, scheduler) }),
     };
     const store = new StoreProcess(options, program, {
@@ -263,10 +266,9 @@ function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterEr
   );
 }
 
-function raftOf({ program, raft }: LocalClusterOptions): RaftFeatures {
+function checkRaft({ program, raft }: LocalClusterOptions): void {
   if (raft !== undefined && raft !== 'basic' && !program.preVote && !program.readsWithoutLog && !program.jointConsensus)
     throw new ClusterError(
       `--raft ${raft} has no effect: lab5a, lab5b and lab5c of this solution are missing or have stubs.`,
     );
-  return raftFeatures(raft ?? 'production', program);
 }
