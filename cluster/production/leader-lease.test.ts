@@ -1,4 +1,6 @@
 import { productionConfig } from '#cluster/profiles';
+import { Outbox } from '#cluster/store/outbox';
+import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { headerOf } from '#cluster/store/testing/driven-cluster';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 import { makeMessage } from '#kit/raft/message';
@@ -49,4 +51,22 @@ test('a promise holds back the votes of its region, whichever peer of the store 
   nowMs = 150;
   timers.pop()!();
   expect(votes).toEqual([8, 7]);
+});
+
+test('a peer that is removed while its vote waits for a promise never sends it', () => {
+  const timers: (() => void)[] = [];
+  let nowMs = 0;
+  const promises = new VotePromises({ promiseMs: 50, now: () => nowMs, later: (_, callback) => timers.push(callback) });
+  const send = jest.fn();
+  const [, removed] = [2, 3].map((id) => {
+    const region = sampleRegion();
+    const peer = { region, self: { id, storeId: id }, raft: { takeMessages: () => [] } };
+    const outbox = new Outbox(peer as never, { transport: { send }, promises } as never);
+    outbox.sendMarked(makeMessage(MessageType.MsgRequestVoteResponse, region.peers[0]!.id), {});
+    return outbox;
+  });
+  removed!.sendLastHeartbeats();
+  nowMs = 50;
+  for (const timer of timers) timer();
+  expect(send.mock.calls.map(([{ fromPeer }]) => fromPeer.id)).toEqual([2]);
 });
