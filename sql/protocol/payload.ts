@@ -73,7 +73,8 @@ export class Payload {
 
   /** A view of the bytes so far. */
   toBuffer(): Buffer {
-    return this.buffer.subarray(0, this.size);
+    const { buffer, size } = this;
+    return buffer.subarray(0, size);
   }
 
   /** Adds `count` bytes with any content, and returns their offset. It may replace `buffer`. */
