@@ -40,7 +40,7 @@ function isInstalled(name: string, importer: string): boolean {
   if (isBuiltin(name)) return true;
   if (!/^[.#]/.test(name)) return existsSync(join(project.path, 'node_modules', /^(?:@[^/]+\/)?[^/]+/.exec(name)![0]));
   const path = name.startsWith('#') ? join(home, name.slice(1)) : join(dirname(importer), name);
-  return existsSync(`${path}.ts`) || existsSync(path);
+  return ['.ts', '.js', ''].some((ending) => existsSync(path + ending));
 }
 
 describe('a new project', () => {
