@@ -22,6 +22,8 @@ const SLOW_DISK_FACTOR = 100;
 
 /** A backfill of so many rows has two batches. */
 const INDEXED_ROWS = 270;
+/** The updates end after this time, because a row that is always locked can hold a backfill up for a minute. */
+const UPDATES_MS = 10_000;
 
 export class SqlSteps {
   private readonly first: SqlServerNode;
@@ -117,17 +119,18 @@ export class SqlSteps {
     await this.run(first, `INSERT INTO marks VALUES ${rows.join(', ')}`);
     // Slow disks leave time for an update between the read of the second batch and its begin.
     const endSlowDisks = this.slowDisks(SLOW_DISK_FACTOR / 4);
-    let isIndexed = false;
-    const indexing = this.run(first, 'CREATE INDEX by_v ON marks (v)').finally(() => (isIndexed = true));
+    let isOver = false;
+    const stop = (): void => void (isOver = true);
+    void this.context.simulation.sleep(UPDATES_MS).then(stop);
+    const indexing = this.run(first, 'CREATE INDEX by_v ON marks (v)').finally(stop);
     const update = async (): Promise<void> => {
       const statements = [`UPDATE marks SET v = v + 1 WHERE id = ${INDEXED_ROWS - 1}`];
       // The second server may not know the table yet. The comparison below holds whatever becomes of an update.
       await second.service!.runScript({ statements, pauseMs: 0 });
       await this.context.simulation.sleep(COUNT_PAUSE_MS);
-      return isIndexed ? undefined : update();
+      return isOver ? endSlowDisks() : update();
     };
     await Promise.all([indexing, update()]);
-    endSlowDisks();
     const totals = 'SELECT COUNT(*), SUM(v) FROM marks WHERE';
     const [ofTable, ofIndex] = [await this.run(first, `${totals} id >= 0`), await this.run(first, `${totals} v >= 0`)];
     check(
