@@ -102,7 +102,8 @@ async function runSqlSteps(context: ScenarioContext, sql: SqlSteps): Promise<voi
   await context.within(STEP_MS_MAX, 'A table is created', sql.open());
   await context.within(STEP_MS_MAX, 'New rows are updated', sql.updateNewRows());
   await context.within(STEP_MS_MAX, 'A table of several regions is aggregated', sql.aggregateRegions());
-  await context.within(STEP_MS_MAX, 'Rows are counted during commits', sql.countDuringCommits());
+  for (const table of ['parts', 'counts'] as const)
+    await context.within(STEP_MS_MAX, 'Rows are counted during commits', sql.countDuringCommits(table));
   await context.within(STEP_MS_MAX, 'An index is added during updates', sql.indexDuringUpdates());
 }
 

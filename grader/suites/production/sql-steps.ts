@@ -81,14 +81,11 @@ export class SqlSteps {
     );
   }
 
-  /** Transactions count the rows while slow disks delay an insert. Each must always find the same number. */
-  async countDuringCommits(): Promise<void> {
-    await this.countDuringInserts('parts');
-    // These rows are small, so the server reads the range itself, without the coprocessor.
-    await this.countDuringInserts('counts');
-  }
-
-  private async countDuringInserts(table: string): Promise<void> {
+  /**
+   * Transactions count the rows while slow disks delay an insert. Each must always find the same number.
+   * @param table `counts` has small rows, so the server reads its range itself, without the coprocessor
+   */
+  async countDuringCommits(table: 'parts' | 'counts'): Promise<void> {
     const { context, first, second } = this;
     // Only the new rows are counted, so that the slow disks do not delay the request to their region.
     const count = `SELECT COUNT(*) FROM ${table} WHERE id BETWEEN ${ROWS + 1} AND ${2 * ROWS}`;
