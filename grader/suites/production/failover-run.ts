@@ -17,7 +17,10 @@ import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf, concatBytes, equalBytes, printBytes } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
+import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
+import { isLearner } from '#kit/store/roles';
 import { Unavailable } from '#kit/unavailable';
+import type { Region } from '#kit/wire/meta';
 
 import { LARGE_VALUE_BYTES, clientOptions } from './key-workloads';
 import { SuspendedClient, retried } from './old-timestamps';
@@ -151,7 +154,12 @@ class Steps {
     await Promise.all([reader.raw.get(RAW_KEY), retried(() => reader.transactions.getNewest(FIRST_KEY))]);
     (await retried(() => reader.transactions.begin())).rollback();
     await context.simulation.sleep(HIBERNATED_AFTER_MS);
-    const { stores, replicated } = this.cluster.group;
+    const { group } = this.cluster;
+    const { stores, replicated } = group;
+    // A store that was cut off before may be in the middle of its replacement. Two voters survive no further loss.
+    const isWhole = ({ peers }: Region): boolean => peers.filter((peer) => !isLearner(peer)).length >= 3;
+    const areWhole = (): boolean => [replicated!.region, ...group.newestRegions()].every(isWhole);
+    if (!areWhole()) await waitUntil(context, 'All groups have three voters again', areWhole);
     const scheduler = stores.find(({ id }) => id === replicated!.leader);
     const leader = (role === 'scheduler' ? scheduler : undefined) ?? (await this.leader());
     const reconnect = context.startFault({ kind: 'partition', side: [leader.id, clientAddress(reader.raw.id)] });
