@@ -17,7 +17,6 @@ import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf, concatBytes, equalBytes, printBytes } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
-import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { isLearner } from '#kit/store/roles';
 import { Unavailable } from '#kit/unavailable';
 import type { Region } from '#kit/wire/meta';
@@ -153,13 +152,8 @@ class Steps {
     // The reader learns the leader.
     await Promise.all([reader.raw.get(RAW_KEY), retried(() => reader.transactions.getNewest(FIRST_KEY))]);
     (await retried(() => reader.transactions.begin())).rollback();
-    await context.simulation.sleep(HIBERNATED_AFTER_MS);
-    const { group } = this.cluster;
-    const { stores, replicated } = group;
-    // A store that was cut off before may be in the middle of its replacement. Two voters survive no further loss.
-    const isWhole = ({ peers }: Region): boolean => peers.filter((peer) => !isLearner(peer)).length >= 3;
-    const areWhole = (): boolean => [replicated!.region, ...group.newestRegions()].every(isWhole);
-    if (!areWhole()) await waitUntil(context, 'All groups have three voters again', areWhole);
+    await this.untilAtRest();
+    const { stores, replicated } = this.cluster.group;
     const scheduler = stores.find(({ id }) => id === replicated!.leader);
     const leader = (role === 'scheduler' ? scheduler : undefined) ?? (await this.leader());
     const reconnect = context.startFault({ kind: 'partition', side: [leader.id, clientAddress(reader.raw.id)] });
@@ -174,6 +168,24 @@ class Steps {
       this.checkScan([FIRST_KEY], value),
     ];
     await Promise.all([...reads, context.simulation.sleep(DEPOSED_MS).then(reconnect)]);
+  }
+
+  /**
+   * Waits until the regions hibernate, and all members know that their group has three voters. A store that was cut off
+   * before may be in the middle of its replacement, and two voters survive no further loss.
+   */
+  private async untilAtRest(): Promise<void> {
+    const { group } = this.cluster;
+    const groups = (): Region[] => [group.replicated!.region, ...group.newestRegions()];
+    const versions = (): string =>
+      groups()
+        .map(({ regionEpoch }) => regionEpoch!.confVer)
+        .join();
+    const isWhole = ({ peers }: Region): boolean => peers.filter((peer) => !isLearner(peer)).length >= 3;
+    for (let before = ''; before !== versions() || !groups().every(isWhole);) {
+      before = versions();
+      await this.context.simulation.sleep(HIBERNATED_AFTER_MS);
+    }
   }
 
   /**
