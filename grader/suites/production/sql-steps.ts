@@ -19,6 +19,8 @@ const COUNTS = 10;
 const COUNT_PAUSE_MS = 30;
 /** With this factor, a commit takes longer than a few statements. */
 const SLOW_DISK_FACTOR = 100;
+/** The disks recover after this time. An insert that meets a split or a move on such disks can take 15 s. */
+const SLOW_COMMIT_MS = 2_500;
 
 /** A backfill of so many rows has two batches. */
 const INDEXED_ROWS = 270;
@@ -92,6 +94,7 @@ export class SqlSteps {
     const statements = ['BEGIN', ...Array<string>(COUNTS).fill(count), 'COMMIT'];
     for (const [i, delayMs] of COUNT_DELAYS_MS.entries()) {
       const endSlowDisks = this.slowDisks(SLOW_DISK_FACTOR);
+      void context.simulation.sleep(SLOW_COMMIT_MS).then(endSlowDisks);
       const insert = { statements: [`INSERT INTO ${table} VALUES (${ROWS + i + 1}, 'late')`], pauseMs: 0 };
       const [{ results }] = await Promise.all([
         context.simulation
@@ -141,7 +144,7 @@ export class SqlSteps {
   private slowDisks(factor: number): () => void {
     const { context, cluster } = this;
     const ends = cluster.group.stores.map(({ id }) => context.startFault({ kind: 'slow disk', store: id, factor }));
-    return () => ends.forEach((end) => end());
+    return () => ends.splice(0).forEach((end) => end());
   }
 
   /** @returns the values of the result, or the number of affected rows, separated by commas */
