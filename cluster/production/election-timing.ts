@@ -13,7 +13,7 @@ const RETRANSMIT_TICKS_MAX = 2;
  *
  * 1. If the leader's store is known to be silent, the round starts at once.
  * 2. The requests of a round are retransmitted at short intervals. A member ignores them for as long as it
- *    still trusts the old leader.
+ *    still trusts the old leader. So are requests for votes: a split that replaces an empty peer drops its answer.
  * 3. A peer that is asked by a member with an older log starts its own round at once: that member cannot win.
  * 4. The election timer runs twice as fast while there is no leader and no election in progress.
  * 5. Two peers that ask at the same time would both campaign, and split the vote. So a peer abandons its round when a
@@ -26,6 +26,8 @@ export class ElectionTiming {
   private ticks = 0;
   /** The latest `MsgPreVote` to each member, by the member's id. */
   private readonly requests = new Map<number, Message>();
+  /** The latest `MsgRequestVote` to each member. */
+  private readonly voteRequests = new Map<number, Message>();
   /**
    * The term in which this peer gave up its round of pre-votes for a better candidate (rule 5 of the class comment). It
    * is reset to `undefined` when the peer has a leader.
@@ -41,7 +43,7 @@ export class ElectionTiming {
   ) {}
 
   /**
-   * Advances the time of the Raft node by one tick. Retransmits unanswered pre-vote requests, and speeds up the
+   * Advances the time of the Raft node by one tick. Retransmits unanswered requests, and speeds up the
    * election timer while there is no leader (rules 2 and 4 of the class comment).
    */
   tick(): void {
@@ -55,7 +57,8 @@ export class ElectionTiming {
     const requests = this.openRequests();
     if (requests.length === 0 && !this.isWaitingForVotes()) this.raft.tick();
     const interval = Math.min(config.heartbeatTicks, RETRANSMIT_TICKS_MAX);
-    if (this.ticks % interval === 0) for (const request of requests) this.send(request);
+    if (this.ticks % interval === 0)
+      for (const request of [...requests, ...this.openVoteRequests()]) this.send(request);
   }
 
   /**
@@ -93,6 +96,14 @@ export class ElectionTiming {
   /** Called for each message that the Raft node sends. */
   sent(message: Message): void {
     if (message.msgType === MessageType.MsgPreVote) this.requests.set(message.to, message);
+    if (message.msgType === MessageType.MsgRequestVote) this.voteRequests.set(message.to, message);
+  }
+
+  /** Returns the requests of this candidate's election that have no answer yet. */
+  private openVoteRequests(): Message[] {
+    const { role, term, votes } = this.raft.inspect();
+    if (role !== 'candidate') return [];
+    return [...this.voteRequests.values()].filter((request) => request.term === term && !votes.has(request.to));
   }
 
   /** Returns the requests of the current round of pre-votes whose receivers have not agreed yet. */
