@@ -231,3 +231,13 @@ test('the only member of a region elects itself', async () => {
   });
   await cluster.until(() => leads(cluster, 1), 25);
 });
+
+test('a candidate whose requests for votes were lost wins that same election', async () => {
+  const cluster = await started();
+  cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgRequestVote;
+  while (cluster.peer(1, REGION)!.status().role !== 'candidate') await cluster.tick(1);
+  const term = termOf(cluster, 1);
+  cluster.passes = ALL;
+  await ticks(cluster, 3, 1);
+  expect([leads(cluster, 1), termOf(cluster, 1)]).toEqual([true, term]);
+});
