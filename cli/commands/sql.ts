@@ -7,6 +7,7 @@ import { tuneForServing } from '#server/system/tune-v8';
 import { GaveUp, waitFor } from '#server/system/waiting';
 import { UsageError } from '#grader/usage-error';
 import { SqlError } from '#kit/sql/errors';
+import { Unavailable } from '#kit/unavailable';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { port, workingSolutionOption } from '#cli/options';
@@ -73,6 +74,7 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   const starting = { what: 'the cluster to send the schema' };
   await waitFor(server.start(listen), () => starting, { say: printError, advice: SEE_STATUS }).catch((error: Error) => {
     if (error instanceof GaveUp) throw new UsageError(error.message);
+    if (error instanceof Unavailable) throw new UsageError(`The server cannot start: ${error.message}. ${SEE_STATUS}`);
     throw error instanceof SqlError ? new UsageError(`${error.message}.`) : error;
   });
   print(`TypeKV serves SQL on ${address}: ${data.description}.`);

@@ -11,6 +11,7 @@ import { regionSize } from './region-size';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { WatchedEngine } from '#cluster/store/testing/watched-engine';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
+import { SplitChecker } from './split-checker';
 
 const TEN_BYTES = '123456789';
 
@@ -127,4 +128,26 @@ test('the reported size of a region shrinks after overwrites and after deletes',
   );
   await reports(10);
   expect(cluster.leader(7)!.approximateSize).toBe(10);
+});
+
+test('a real store measures one region at a time, and none that it has stopped leading meanwhile', async () => {
+  const ends: (() => void)[] = [];
+  const iterator = () => ({ next: () => Promise.resolve(undefined), close: () => undefined });
+  const slow = () => ({ ...iterator(), next: () => new Promise<undefined>((end) => ends.push(() => end(undefined))) });
+  const snapshot = jest.fn(() => ({ iterator: (cf: string) => (cf === 'lock' ? slow() : iterator()), close() {} }));
+  const checker = new SplitChecker({ regionMaxBytes: 100, profile: 'production' }, { engine: { snapshot } } as never);
+  const roles = ['leader', 'leader', 'leader'];
+  const settle = () => new Promise((resolve) => setImmediate(resolve));
+  for (const regionId of roles.keys()) {
+    const sizes = { bytesWritten: Infinity, approximateSize: 0, applyState: {} };
+    checker.check({ ...sizes, regionId, region: sampleRegion(), inspect: () => ({ role: roles[regionId] }) } as never);
+  }
+  await settle();
+  expect(snapshot).toHaveBeenCalledTimes(1);
+  roles[1] = 'follower';
+  for (const end of ends) {
+    end();
+    await settle();
+  }
+  expect(snapshot).toHaveBeenCalledTimes(2);
 });

@@ -46,6 +46,8 @@ const NEGLIGIBLE_BYTES = 64 * 1024;
 export class SplitChecker {
   /** The ids of the regions whose check is in progress. */
   private readonly checking = new Set<number>();
+  /** Completes when the measurements that have asked for their turn are over. */
+  private lastTurn = Promise.resolve();
   private readonly measurements = new WeakMap<Peer, Measurement>();
 
   constructor(
@@ -94,9 +96,23 @@ export class SplitChecker {
     return (isQuiet && keysDeleted >= last.keys / 8) || last.age * SCANNED_PER_CHECK >= keys;
   }
 
+  /**
+   * Regions are measured one at a time. A store that starts measures all that it leads, and at once they would take its
+   * memory, and the time of its requests.
+   * @returns a function that ends the turn
+   */
+  private takeTurn(): Promise<() => void> {
+    const before = this.lastTurn;
+    let end = (): void => undefined;
+    this.lastTurn = new Promise((resolve) => (end = resolve));
+    return before.then(() => end);
+  }
+
   private async checkNow(peer: Peer): Promise<void> {
     const { engine, scheduler, execute } = this.environment;
     const { regionMaxBytes: maxBytes, profile } = this.config;
+    const endTurn = profile === 'production' ? await this.takeTurn() : undefined;
+    if (endTurn !== undefined && peer.inspect().role !== 'leader') return endTurn();
     const { region } = peer;
     peer.bytesWritten = peer.keysDeleted = 0;
     const measurement = { keys: 0, age: 0, appliedIndex: peer.applyState.appliedIndex };
@@ -106,7 +122,10 @@ export class SplitChecker {
       profile === 'production'
         ? measureRegion(reader, region, maxBytes, () => measurement.keys++)
         : regionSize(reader, region);
-    const { bytes, middle } = await measured.finally(() => reader.close());
+    const { bytes, middle } = await measured.finally(() => {
+      endTurn?.();
+      reader.close();
+    });
     if (bytes < peer.approximateSize && profile === 'production') cover('a region was measured again and had shrunk');
     peer.approximateSize = bytes;
     if (bytes <= maxBytes || middle === undefined) return;
