@@ -54,7 +54,8 @@ export function define(command: Command): Action {
     .addOption(
       new Option(
         '--raft <kind>',
-        'production: with pre-votes, leases, learners and joint changes; read-index: the same without leases, also after a restart; ' +
+        'production: with pre-votes, leases, learners and joint changes; ' +
+          'read-index: the same without leases, also after a restart; ' +
           'basic: the Raft of the paper (default: production, as far as the solution has it)',
       ).choices(RAFT_KINDS),
     )
