@@ -10,9 +10,9 @@ import type { SchemaNode } from './schema-node';
 /**
  * The next batch of a backfill, read while the one before it commits.
  *
- * Its snapshot is a little older than it would otherwise be. That is safe with any snapshot of the same schema: whoever
- * has changed a row since then has written the key of its entry, so the batch conflicts. If the batch is never used,
- * it needs no end, because it has only read.
+ * Its snapshot is a little older than it would otherwise be. That is safe with any snapshot of the same schema: a
+ * transaction that has changed a row since then has written the key of its entry, so the batch conflicts. If the batch
+ * is never used, it needs no end, because it has only read.
  */
 export class NextBatch {
   private constructor(

@@ -125,7 +125,7 @@ export class Packets {
     return sequence;
   }
 
-  /** Whether a response that goes on must call `flushPart` first. */
+  /** Whether a response that continues must call `flushPart` first. */
   get isFull(): boolean {
     return this.output.size >= FLUSH_BYTES;
   }
