@@ -1,3 +1,4 @@
+import type { Caller } from '#cluster/services/caller';
 import type { StoreCalls } from '#cluster/services/store-methods';
 import { ReadBarrier } from '#cluster/transactions/read-barrier';
 import type { SafePointGuard } from '#cluster/transactions/safe-point-guard';
@@ -36,7 +37,8 @@ export function callsWithChanges(
   const regions = new RegionAccess(store);
   return {
     ...transactionCalls(store, scheduler, { ...storage, barrier }),
-    kvChanges: (request) => changes({ feeds, regions, rawEnd: storage.rawEnd, safePoint: storage.safePoint }, request),
+    kvChanges: (request, caller) =>
+      changes({ feeds, regions, rawEnd: storage.rawEnd, safePoint: storage.safePoint }, request, caller),
   };
 }
 
@@ -56,6 +58,7 @@ interface Environment {
 async function changes(
   { feeds, regions, rawEnd, safePoint }: Environment,
   request: ChangesRequest,
+  caller: Caller | undefined,
 ): Promise<ChangesResponse> {
   const { context, feedId, fromVersion, fromKey, skipCopies: skipsCopies } = request;
   const header = regions.headerOf(context, lockKey(request.startKey));
@@ -63,7 +66,7 @@ async function changes(
   const from = { timestamp: fromVersion, key: fromKey };
   try {
     const range = intersection(rangeOf(request), { start: rawEnd ?? EMPTY_BYTES });
-    const page = await feeds.session(name, { header, range, from, skipsCopies }).next(from);
+    const page = await feeds.session(name, { header, range, from, skipsCopies }).next(from, caller);
     if (safePoint !== undefined) {
       const local = regions.leaderSnapshot(header);
       local?.reader.close();

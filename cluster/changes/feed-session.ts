@@ -1,4 +1,5 @@
 import type { RegionFeed } from '#labs/lab6c/region-feed';
+import { type Caller, callerLeft } from '#cluster/services/caller';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import { Unavailable } from '#kit/unavailable';
@@ -48,8 +49,8 @@ export class FeedSession {
     return timestamp === confirmed.timestamp ? compareBytes(key, confirmed.key) >= 0 : timestamp > confirmed.timestamp;
   }
 
-  next(from: ChangePosition): Promise<ChangesPage> {
-    const page = this.turn.then(() => this.page(from));
+  next(from: ChangePosition, caller?: Caller): Promise<ChangesPage> {
+    const page = this.turn.then(() => (caller?.hasLeft === true ? Promise.reject(callerLeft()) : this.page(from)));
     this.turn = page.catch(() => undefined);
     return page;
   }

@@ -1,4 +1,5 @@
 import { cover } from '#cluster/coverage';
+import { type Caller, waitInQueue } from '#cluster/services/caller';
 import type { Runtime } from '#kit/runtime';
 
 /**
@@ -7,6 +8,11 @@ import type { Runtime } from '#kit/runtime';
  */
 const PROGRESS_MS_MAX = 2_000;
 
+interface WaitingCommand {
+  readonly bytes: number;
+  readonly start: () => void;
+}
+
 /**
  * Limits the bytes of large commands in flight. A store encodes, copies and sends all commands that arrive together in
  * one turn of its event loop. With many megabytes, that turn takes longer than an election timeout. No heartbeat leaves
@@ -14,7 +20,7 @@ const PROGRESS_MS_MAX = 2_000;
  */
 export class LargeCommands {
   private bytes = 0;
-  private readonly waiting: { readonly bytes: number; readonly start: () => void }[] = [];
+  private readonly waiting: WaitingCommand[] = [];
 
   /** @param maxBytes the limit for all commands in flight together. A command that exceeds it runs alone */
   constructor(
@@ -22,10 +28,13 @@ export class LargeCommands {
     private readonly runtime: Pick<Runtime, 'setTimer'>,
   ) {}
 
-  /** Runs `execute` as soon as the limit allows it. Commands start in the order of their arrival. */
-  async run<Result>(bytes: number, execute: () => Promise<Result>): Promise<Result> {
+  /**
+   * Runs `execute` as soon as the limit allows it. Commands start in the order of their arrival.
+   * @throws Unavailable if the caller leaves before that
+   */
+  async run<Result>(bytes: number, execute: () => Promise<Result>, caller?: Caller): Promise<Result> {
     if (this.waiting.length > 0 || !this.hasRoomFor(bytes))
-      await new Promise<void>((start) => this.waiting.push({ bytes, start }));
+      await waitInQueue(caller, (start) => this.enqueue({ bytes, start }));
     else this.bytes += bytes;
     let isOver = false;
     const end = (): void => {
@@ -39,12 +48,25 @@ export class LargeCommands {
     });
   }
 
+  /** @returns a function that removes the command from the queue. A smaller one behind it may then have room */
+  private enqueue(command: WaitingCommand): () => void {
+    this.waiting.push(command);
+    return () => {
+      this.waiting.splice(this.waiting.indexOf(command), 1);
+      this.startWaiting();
+    };
+  }
+
   private hasRoomFor(bytes: number): boolean {
     return this.bytes === 0 || this.bytes + bytes <= this.maxBytes;
   }
 
   private end(ended: number): void {
     this.bytes -= ended;
+    this.startWaiting();
+  }
+
+  private startWaiting(): void {
     for (let next = this.waiting[0]; next !== undefined && this.hasRoomFor(next.bytes); next = this.waiting[0]) {
       this.waiting.shift();
       this.bytes += next.bytes;

@@ -26,9 +26,15 @@ export type MessagesOf<Table extends Record<keyof Table, MethodMessages>> = {
   };
 };
 
-/** The service as an object with one function per method. */
-export type CallsOf<Methods extends Record<keyof Methods, { request: unknown; response: unknown }>> = {
-  [Method in keyof Methods]: (request: Methods[Method]['request']) => Promise<Methods[Method]['response']>;
+/** The service as an object with one function per method. `Rest` are its parameters after the request. */
+export type CallsOf<
+  Methods extends Record<keyof Methods, { request: unknown; response: unknown }>,
+  Rest extends unknown[] = [],
+> = {
+  [Method in keyof Methods]: (
+    request: Methods[Method]['request'],
+    ...rest: Rest
+  ) => Promise<Methods[Method]['response']>;
 };
 
 /** The names of the methods, in the order of the table. */

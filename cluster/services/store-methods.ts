@@ -1,6 +1,7 @@
 import { ComputeRequest, ComputeResponse } from '#kit/wire/coprocessor';
 import * as wire from '#kit/wire/kvrpc';
 
+import type { Caller } from './caller';
 import type { CallsOf, MessagesOf, MethodMessages } from './method-table';
 
 /** A method of a store: its messages, and the properties on which clients and servers must agree. */
@@ -68,8 +69,9 @@ export type RawMethods = Pick<StoreMethods, Extract<keyof StoreMethods, `raw${st
 
 /**
  * The store's methods as plain functions. The store implements them, and the gRPC server or the simulation calls them.
+ * A request that waits in a queue is dropped when its `caller` leaves.
  */
-export interface StoreCalls extends CallsOf<StoreMethods> {}
+export interface StoreCalls extends CallsOf<StoreMethods, [caller?: Caller]> {}
 
 export interface RawCalls extends CallsOf<RawMethods> {}
 

@@ -1,5 +1,5 @@
 import { bytesOf } from '#kit/bytes';
-import { writeCommand } from '#kit/store/command';
+import { readCommand, writeCommand } from '#kit/store/command';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { AppliedWrites, SubscriptionBudget } from './applied-writes';
@@ -62,4 +62,22 @@ test('the subscriptions of all regions share one limit, and the one that buffers
     return follower;
   });
   expect(followers.map((follower) => keysIn(follower.take()))).toEqual([undefined, ['a'], ['a']]);
+});
+
+test('a follower gets a batch that was on its way to the disk when it subscribed', () => {
+  const writes = new AppliedWrites();
+  writes.accept(put('a'));
+  const follower = writes.follow();
+  writes.written();
+  expect(keysIn(follower.take())).toEqual(['a']);
+});
+
+test('a read publishes the batches that Raft counts as applied, and no others', () => {
+  const writes = new AppliedWrites();
+  const follower = writes.follow();
+  writes.accept(put('a'), 5);
+  writes.accept(readCommand(HEADER), 5);
+  expect(keysIn(follower.take())).toEqual([]);
+  writes.accept(readCommand(HEADER), 6);
+  expect(keysIn(follower.take())).toEqual(['a']);
 });

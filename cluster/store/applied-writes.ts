@@ -74,14 +74,16 @@ export class WriteFollower {
   }
 }
 
-/** Publishes the writes that a peer applies to its subscribers, the change feeds. Costs nothing without subscribers. */
+/** Publishes the writes that a peer applies to its subscribers, the change feeds. */
 export class AppliedWrites {
   private followers: WriteFollower[] = [];
   /**
-   * The write batches of commands that are being applied. They may not be in the engine yet, so they are not published
-   * yet.
+   * The commands that are being applied. They may not be in the engine yet, so they are not published yet. They are
+   * recorded also without subscribers: one that subscribes now can take a snapshot that lacks them.
    */
-  private accepted: WriteBatch[] = [];
+  private accepted: RaftCmdRequest[] = [];
+  /** Raft's applied index when these commands were accepted. */
+  private acceptedAt = 0;
 
   follow(budget?: SubscriptionBudget): WriteFollower {
     const follower = new WriteFollower(budget);
@@ -89,19 +91,22 @@ export class AppliedWrites {
     return follower;
   }
 
-  /** Records the writes of a committed command that is being applied. */
-  accept({ requests }: RaftCmdRequest): void {
-    if (this.followers.length === 0) return;
-    const batch = requests.flatMap(({ put, delete: remove }): WriteOperation[] =>
-      put !== undefined ? [{ type: 'put', ...put }] : remove !== undefined ? [{ type: 'delete', ...remove }] : [],
-    );
-    if (batch.length > 0) this.accepted.push(batch);
+  /**
+   * Records a command that takes effect: a committed one that is being applied, or a read without the log.
+   * @param appliedIndex Raft's applied index. If it has advanced, the earlier commands are written. They are published
+   *   at once, because a read that sees them can be answered before the store's round ends
+   */
+  accept(command: RaftCmdRequest, appliedIndex = 0): void {
+    if (appliedIndex !== this.acceptedAt) this.written();
+    this.acceptedAt = appliedIndex;
+    if (command.requests.some(({ put, delete: remove }) => (put ?? remove) !== undefined)) this.accepted.push(command);
   }
 
   /** Publishes the accepted batches. Called when they are written, so that every new reader sees them. */
   written(): void {
     if (this.accepted.length === 0) return;
-    for (const follower of this.followers) for (const batch of this.accepted) follower.add(batch);
+    const batches = this.followers.length === 0 ? [] : this.accepted.map(toBatch);
+    for (const follower of this.followers) for (const batch of batches) follower.add(batch);
     this.accepted = [];
   }
 
@@ -119,6 +124,12 @@ export class AppliedWrites {
     this.followers = [];
     this.accepted = [];
   }
+}
+
+function toBatch({ requests }: RaftCmdRequest): WriteBatch {
+  return requests.flatMap(({ put, delete: remove }): WriteOperation[] =>
+    put !== undefined ? [{ type: 'put', ...put }] : remove !== undefined ? [{ type: 'delete', ...remove }] : [],
+  );
 }
 
 /** The number of keys that a command deletes. Locks do not count: every transaction deletes the locks that it wrote. */

@@ -258,7 +258,7 @@ export class Peer implements RegionPeer, ChangingPeer {
     if (refused !== undefined) return refused;
     if (changesRegions) this.bytesWritten += sizeOf(command);
     this.keysDeleted += deletesOf(command);
-    this.#writes.accept(command);
+    this.#writes.accept(command, this.raft.inspect().log.applied);
     return undefined;
   }
 

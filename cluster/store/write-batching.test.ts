@@ -136,7 +136,7 @@ describe('a deferred write', () => {
     const cluster = await started();
     const before = entriesOf(cluster);
     const { region } = cluster.peer(1, REGION)!;
-    const answer = cluster.store(1).execute(putOf(region, 'b', '2'), true);
+    const answer = cluster.store(1).execute(putOf(region, 'b', '2'), { isDeferred: true });
     await cluster.settle();
     return { cluster, region, answer, added: () => entriesOf(cluster) - before };
   }

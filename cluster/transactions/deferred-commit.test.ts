@@ -12,7 +12,7 @@ async function withHeldCommit() {
   const held: (() => void)[] = [];
   const execute = store.execute.bind(store);
   Object.assign(store, {
-    async execute(command: Parameters<typeof execute>[0], isDeferred = false) {
+    async execute(command: Parameters<typeof execute>[0], { isDeferred = false } = {}) {
       if (isDeferred) await new Promise<void>((resolve) => held.push(resolve));
       return execute(command);
     },

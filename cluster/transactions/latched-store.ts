@@ -5,7 +5,7 @@ import { decodeUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { StorageReader } from '#kit/storage';
 
-import type { Latches } from './latches';
+import type { LatchOptions, Latches } from './latches';
 
 /** A snapshot of one region, and the means to write to that region. */
 export interface OpenRegion {
@@ -36,11 +36,10 @@ export type OpenFor = (purpose: 'read' | 'update') => Promise<OpenRegion>;
 export class LatchedStore implements MvccStore {
   readonly #latches: Latches;
   readonly #open: OpenFor;
-  readonly #hurry: (() => void) | undefined;
+  readonly #options: LatchOptions | undefined;
 
-  /** @param hurry see `Latches.acquire` */
-  constructor(latches: Latches, open: OpenFor, hurry?: () => void) {
-    this.#hurry = hurry;
+  constructor(latches: Latches, open: OpenFor, options?: LatchOptions) {
+    this.#options = options;
     this.#latches = latches;
     this.#open = open;
   }
@@ -61,7 +60,7 @@ export class LatchedStore implements MvccStore {
     keys: readonly Uint8Array[],
     request: (transaction: MvccTransaction) => Promise<Response>,
   ): Promise<Response> {
-    const release = await this.#latches.acquire(keys, this.#hurry);
+    const release = await this.#latches.acquire(keys, this.#options);
     try {
       const region = await this.#open('update');
       const { response, batch } = await this.#run(region, startTimestamp, keys, request);

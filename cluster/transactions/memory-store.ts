@@ -88,6 +88,10 @@ export class MemoryStore implements RegionHost {
     return region && { reader: this.engine.snapshot(), region, term: this.term };
   }
 
+  leaderTerm(): number {
+    return this.term;
+  }
+
   regionOf(key: Uint8Array): number {
     return this.regionWith(key).id;
   }

@@ -10,7 +10,9 @@ export interface MessageStream {
  * message hardly depends on its size.
  */
 export class BatchWriter {
-  private readonly queue: Uint8Array[] = [];
+  /** The bytes of the messages that the stream has not taken yet. */
+  queuedBytes = 0;
+  private queue: Uint8Array[] = [];
   private isScheduled = false;
   private isBlocked = false;
 
@@ -28,10 +30,17 @@ export class BatchWriter {
    */
   add(batch: Uint8Array, isAlone: boolean): void {
     this.queue.push(batch);
+    this.queuedBytes += batch.length;
     if (this.isScheduled || this.isBlocked) return;
     this.isScheduled = true;
     if (isAlone) process.nextTick(this.flushScheduled);
     else setImmediate(this.flushScheduled);
+  }
+
+  /** Removes these messages from the queue, unless they are sent already. */
+  withdraw(batches: ReadonlySet<Uint8Array>): void {
+    this.queue = this.queue.filter((batch) => !batches.has(batch));
+    this.queuedBytes = this.queue.reduce((bytes, { length }) => bytes + length, 0);
   }
 
   private readonly flushScheduled = (): void => {
@@ -40,7 +49,11 @@ export class BatchWriter {
   };
 
   private flush(): void {
-    while (this.queue.length > 0 && !this.isBlocked) this.isBlocked = !this.stream.write(takeBatch(this.queue));
+    while (this.queue.length > 0 && !this.isBlocked) {
+      const batch = takeBatch(this.queue);
+      this.queuedBytes -= batch.length;
+      this.isBlocked = !this.stream.write(batch);
+    }
   }
 }
 

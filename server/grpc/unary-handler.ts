@@ -1,8 +1,10 @@
 import { type handleUnaryCall, type sendUnaryData, status, type UntypedServiceImplementation } from '@grpc/grpc-js';
+import type { Caller } from '#cluster/services/caller';
 import { type ErrorCode, NotImplemented, TypeKVError, errorText } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 
 import type { Outcome } from './grpc-adapters';
+import { Hangup, RemoteCaller } from './remote-caller';
 
 /**
  * Makes a grpc-js handler from an async function. If the function throws, rejects, or completes without a response, the
@@ -10,19 +12,27 @@ import type { Outcome } from './grpc-adapters';
  */
 export function unaryHandler<Request, Response>(
   method: string,
-  handle: (request: Request) => Promise<Response>,
+  handle: (request: Request, caller: Caller) => Promise<Response>,
 ): handleUnaryCall<Request, Response> {
-  return (call, callback) => void answer(method, () => handle(call.request), callback);
+  return (call, callback) => {
+    // grpc-js also cancels a call when its deadline passes.
+    const hangup = new Hangup();
+    call.on('cancelled', () => hangup.happen());
+    void answer(method, () => handle(call.request, new RemoteCaller(hangup)), callback);
+  };
 }
 
 /** Creates unary handlers for the methods in `names` that `calls` implements. */
 export function unaryHandlers<Name extends string>(
   names: readonly Name[],
-  calls: { readonly [Method in Name]?: (request: never) => Promise<unknown> },
+  calls: { readonly [Method in Name]?: (request: never, caller: Caller) => Promise<unknown> },
 ): UntypedServiceImplementation {
   const present = names.filter((name) => calls[name] !== undefined);
   return Object.fromEntries(
-    present.map((name) => [name, unaryHandler(name, (request: unknown) => calls[name]!(request as never))]),
+    present.map((name) => [
+      name,
+      unaryHandler(name, (request: unknown, caller) => calls[name]!(request as never, caller)),
+    ]),
   );
 }
 

@@ -1,3 +1,4 @@
+import type { Caller } from '#cluster/services/caller';
 import { methodNames } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
 import type { Peer } from '#cluster/store/peer';
@@ -43,7 +44,10 @@ export class MetricsCollector {
   /** Wraps the methods so that their calls are counted and timed. */
   counted<Calls extends Partial<StoreCalls>>(calls: Calls): Calls {
     const present = methodNames(STORE_METHODS).filter((name) => calls[name] !== undefined);
-    const counting = present.map((name) => [name, (request: never) => this.measure(name, () => calls[name]!(request))]);
+    const counting = present.map((name) => [
+      name,
+      (request: never, caller?: Caller) => this.measure(name, () => calls[name]!(request, caller)),
+    ]);
     return Object.fromEntries(counting) as Calls;
   }
 

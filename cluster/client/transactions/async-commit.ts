@@ -5,12 +5,8 @@ import { Unavailable } from '#kit/unavailable';
 import { commitTimestampOf } from './check-locks';
 import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
-
-/**
- * The maximum number of keys for async commit. The limit exists because the primary lock lists all other keys. TiDB has
- * the same limit.
- */
-export const ASYNC_COMMIT_KEYS_MAX = 256;
+import { KEYS_PER_REQUEST_MAX, REQUEST_BYTES_MAX } from './requests-by-region';
+import type { TransactionOptions } from './transaction-options';
 
 /**
  * Async commit: the transaction is committed as soon as all of its keys are locked, so the client waits only for the
@@ -18,7 +14,18 @@ export const ASYNC_COMMIT_KEYS_MAX = 256;
  * If the client crashes, a `LockResolver` checks their locks to determine the outcome.
  */
 export class AsyncCommit {
-  constructor(private readonly requests: CommitRequests) {}
+  constructor(
+    private readonly options: Pick<Required<TransactionOptions>, 'extendsAsyncLocks'>,
+    private readonly requests: CommitRequests,
+  ) {}
+
+  /**
+   * Whether a transaction fits into one request per region. The primary lock lists all keys, and in a larger
+   * transaction the second phase is only a small part of the time.
+   */
+  static fits({ all, bytes }: CommitRequests): boolean {
+    return all.length <= KEYS_PER_REQUEST_MAX && bytes <= REQUEST_BYTES_MAX;
+  }
 
   /**
    * Runs the protocol.
@@ -27,6 +34,9 @@ export class AsyncCommit {
    */
   async run(): Promise<CommitOutcome | undefined> {
     const { all, secondaries } = this.requests;
+    // A slow region must not let the primary lock expire: a reader would then roll back the keys that are not locked.
+    const heartbeat = this.requests.heartbeat();
+    if (this.options.extendsAsyncLocks) heartbeat.start({ awaitsLock: true });
     try {
       const responses = await this.requests.prewrite(all, {
         useAsyncCommit: true,
@@ -37,6 +47,8 @@ export class AsyncCommit {
       if (error instanceof Aborted || error instanceof Unavailable || error instanceof RequestRefused)
         return this.settle(error);
       throw error;
+    } finally {
+      heartbeat.stop();
     }
   }
 

@@ -2,7 +2,9 @@
  * Goal: async commit and one-phase commit have the same outcomes as two-phase commit. Method: production stores in the
  * simulation, whose clients' messages can be lost or late.
  */
+import { FAST_COMMITS } from '#cluster/profiles';
 import { bytesOf } from '#kit/bytes';
+import type { PrewriteRequest } from '#kit/wire/kvrpc';
 import { type ClientCall, SteppedTransactions } from '#harness/scenario/testing/stepped-transactions';
 
 import type { ClientTransaction } from './client-transaction';
@@ -145,4 +147,37 @@ describe('with async commit, others decide about the transaction of a crashed cl
     await run(() => cluster.clock.sleep(60_000));
     expect([await valueOf('z'), await valueOf('a')]).toEqual([undefined, undefined]);
   });
+});
+
+test('a transaction with few keys and many bytes commits in two phases', async () => {
+  const { cluster, begin, run } = await begun({ usesAsyncCommit: true });
+  const transaction = await begin();
+  for (const key of 'ab') transaction.put(bytesOf(key), new Uint8Array(600_000));
+  expect(await run(() => transaction.commit())).toMatchObject({ kind: 'committed' });
+  expect(cluster.calls.filter(isPrewrite).map(({ request }) => (request as PrewriteRequest).useAsyncCommit)).toEqual([
+    false,
+    false,
+  ]);
+});
+
+test('a reader does not roll back an async commit that waits for a slow region', async () => {
+  const { cluster, begin, run, valueOf } = await begun(FAST_COMMITS, ['m']);
+  const transaction = await begin();
+  for (const key of 'az') transaction.put(bytesOf(key), bytesOf('1'));
+  const slowUntil = cluster.clock.now() + 6_000;
+  const isOfZ = ({ request }: ClientCall) => (request as PrewriteRequest).context!.regionId === 2;
+  cluster.fault = (call) =>
+    isPrewrite(call) && isOfZ(call) && cluster.clock.now() < slowUntil ? 'request lost' : undefined;
+  const outcome = transaction.commit();
+  await run(() => cluster.clock.sleep(100));
+  await valueOf('a');
+  expect(await run(() => outcome)).toMatchObject({ kind: 'committed' });
+});
+
+test('the lock of a large primary value has time to be written', async () => {
+  const { cluster, begin, run } = await begun({});
+  const transaction = await begin();
+  transaction.put(bytesOf('a'), new Uint8Array(2 * 1024 * 1024));
+  await run(() => transaction.commit());
+  expect((cluster.calls.find(isPrewrite)!.request as PrewriteRequest).lockTtl).toBeGreaterThanOrEqual(4_000);
 });

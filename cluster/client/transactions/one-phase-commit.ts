@@ -36,8 +36,7 @@ export class OnePhaseCommit {
    *   are in several regions, or the store could not choose a commit timestamp
    */
   async run(): Promise<CommitOutcome | undefined> {
-    const { all } = this.requests;
-    const bytes = all.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    const { all, bytes } = this.requests;
     if (all.length > ONE_PHASE_KEYS_MAX || bytes > ONE_PHASE_BYTES_MAX) return undefined;
     let last: RegionReply<PrewriteResponse> | undefined;
     try {

@@ -2,6 +2,7 @@ import type { KeyValue } from '#kit/engine';
 
 import { ClientTransaction, type TransactionPage, type TransactionScan } from './client-transaction';
 import type { CommitOutcome } from './commit-outcome';
+import type { CommitFence } from './commit-requests';
 import type { ComputedPart } from './snapshot-reads';
 
 /** The operation is not safe with a prefetched timestamp. Nothing was written: retry in a normal transaction. */
@@ -42,8 +43,8 @@ export class PrefetchedTransaction extends ClientTransaction {
   }
 
   /** @throws FreshTimestampNeeded if the transaction has read a key that it does not write */
-  override commit(): Promise<CommitOutcome> {
-    return this.read.every((key) => this.writes.has(this.keys.position(key))) ? super.commit() : refuse();
+  override commit(fence?: CommitFence): Promise<CommitOutcome> {
+    return this.read.every((key) => this.writes.has(this.keys.position(key))) ? super.commit(fence) : refuse();
   }
 }
 

@@ -10,7 +10,7 @@ import type { Region } from '#kit/wire/meta';
 export const KEYS_PER_REQUEST_MAX = 256;
 
 /** The maximum size of the keys and values in one request, in bytes. A larger item gets a request of its own. */
-const REQUEST_BYTES_MAX = 1024 * 1024;
+export const REQUEST_BYTES_MAX = 1024 * 1024;
 
 interface WithKey {
   readonly key: Uint8Array;

@@ -22,14 +22,23 @@ export interface HeartbeatSubject {
 export class TtlHeartbeat {
   private timer: Timer | undefined;
   private isStopped = false;
+  private awaitsLock = false;
 
   constructor(
     private readonly options: Required<TransactionOptions>,
     private readonly subject: HeartbeatSubject,
   ) {}
 
-  /** Sends a heartbeat three times per TTL, until `stop`, or until the lock is gone. The primary key must be locked. */
-  start(): void {
+  /**
+   * Sends a heartbeat three times per TTL, until `stop`, or until the lock is gone.
+   * @param awaitsLock whether the prewrite of the primary key is still in flight. Then a missing lock is no reason to stop
+   */
+  start({ awaitsLock = false } = {}): void {
+    this.awaitsLock = awaitsLock;
+    this.schedule();
+  }
+
+  private schedule(): void {
     this.timer = this.options.runtime.setTimer(this.intervalMs, () => inBackground(this.beat()));
   }
 
@@ -52,7 +61,7 @@ export class TtlHeartbeat {
       });
       const reply = await this.options.requests.send('kvTxnHeartBeat', lockKey(primaryLock), request, this.intervalMs);
       if (reply.kind !== 'answered') continue;
-      if (reply.response.error === undefined && !this.isStopped) this.start();
+      if ((reply.response.error === undefined || this.awaitsLock) && !this.isStopped) this.schedule();
       return;
     }
   }

@@ -28,8 +28,9 @@ import type { Region } from '#kit/wire/meta';
 import type { RaftCmdResponse, RaftRequestHeader } from '#kit/wire/raft-command';
 
 import { RegionReader, endingAt } from './region-reader';
+import type { Caller } from '#cluster/services/caller';
 import type { Peer } from '#cluster/store/peer';
-import type { Store } from '#cluster/store/store';
+import type { ExecuteOptions, Store } from '#cluster/store/store';
 
 /**
  * The raw requests on a store: lab1's handlers on replicated data. If a region rejects a request, the response has a
@@ -81,8 +82,8 @@ export class KvService {
     );
   }
 
-  rawPut(request: RawPutRequest): Promise<RawPutResponse> {
-    return this.writing(request, (storage) => rawPut(storage, request));
+  rawPut(request: RawPutRequest, caller?: Caller): Promise<RawPutResponse> {
+    return this.writing(request, (storage) => rawPut(storage, request), caller);
   }
 
   rawDelete(request: RawDeleteRequest): Promise<RawDeleteResponse> {
@@ -92,11 +93,12 @@ export class KvService {
   private writing<Response extends { error: string }>(
     { context, key }: RawDeleteRequest,
     write: (storage: Storage) => Promise<Response>,
+    caller?: Caller,
   ): Promise<Response> {
     if (this.end !== undefined && compareBytes(key, this.end) >= 0)
       return Promise.resolve({ error: errorText(notRaw(this.end)) } as Response);
     const header = this.regions.headerOf(context, key);
-    const storage = new RegionStorage((batch) => this.regions.write(header, batch), undefined);
+    const storage = new RegionStorage((batch) => this.regions.write(header, batch, { caller }), undefined);
     return orRefused(
       () => write(storage),
       (regionError) => ({ regionError: this.withRegionOfKey(regionError, key), error: '' }) as unknown as Response,
@@ -203,7 +205,7 @@ export class RegionStorage implements Storage {
 
 /** The methods of a store that its services use. `Store` implements them with Raft, and `MemoryStore` without. */
 export interface RegionHost
-  extends Pick<Store, 'execute' | 'leaderSnapshot' | 'regionOf'>, Partial<Pick<Store, 'flushDeferred'>> {
+  extends Pick<Store, 'execute' | 'leaderSnapshot' | 'leaderTerm' | 'regionOf'>, Partial<Pick<Store, 'flushDeferred'>> {
   /** The store's peer of a region; `undefined` if it has none. */
   peer(regionId: number): Pick<Peer, 'region' | 'followWrites'> | undefined;
 }
@@ -264,8 +266,8 @@ export class RegionAccess {
    * Completes when the batch is applied.
    * @throws RegionRefusal if it is not, and never will be; Unavailable if that is not known
    */
-  async write(header: RaftRequestHeader, batch: WriteBatch, isDeferred?: boolean): Promise<void> {
-    const { response } = await this.store.execute(writeCommand(header, batch), isDeferred);
+  async write(header: RaftRequestHeader, batch: WriteBatch, options?: ExecuteOptions): Promise<void> {
+    const { response } = await this.store.execute(writeCommand(header, batch), options);
     checkAccepted(response);
   }
 }

@@ -12,6 +12,7 @@ import { FOREIGN_KEY_COVERAGE, runForeignKeys } from './foreign-key-run';
 import { LEASE_COVERAGE, runLeases } from './lease-run';
 import { runOvertakenLoad } from './overtaken-load-run';
 import { runProduction } from './production-run';
+import { runReelection } from './reelection-run';
 import { runSilentStore } from './silent-store-run';
 import { SQL_COVERAGE } from './sql-workload';
 
@@ -111,5 +112,14 @@ export const tests: readonly GradedTest[] = [
     references: LINEARIZABILITY,
     docsAnchor: 'the-production-suite',
     run: runOvertakenLoad,
+  }),
+  gradedTest('production', 'reelection', {
+    ...STORE_DEFAULTS,
+    title: 'A prewrite that waits while its store loses and regains the region commits after the reads in between',
+    points: 0,
+    seeds: 1,
+    references: 'Peng and Dabek, Large-scale Incremental Processing (Percolator, 2010), section 2.2',
+    docsAnchor: 'the-production-suite',
+    run: runReelection,
   }),
 ];

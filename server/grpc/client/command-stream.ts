@@ -16,10 +16,15 @@ export interface CallError {
 const ENDED = { code: status.UNAVAILABLE, details: 'the store has ended the connection' };
 const LATE = { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' };
 
+const UINT32_MAX = 2 ** 32 - 1;
+
 interface Waiting {
   readonly resolve: (outcome: Outcome<Uint8Array, CallError>) => void;
   /** A value of `performance.now()`. */
   readonly deadline: number;
+  /** The encoded command, and the writer in whose queue it may still be. */
+  readonly batch: Uint8Array;
+  readonly writer: BatchWriter;
 }
 
 /**
@@ -82,9 +87,11 @@ export class CommandStream {
     const id = ++this.lastId;
     return new Promise((resolve) => {
       const deadline = performance.now() + timeoutMs;
-      this.waiting.set(id, { resolve, deadline });
+      const command = { id, method, request, timeoutMs: Math.min(Math.ceil(timeoutMs), UINT32_MAX) };
+      const batch = encodeMessage(CommandBatch, { commands: [command] });
+      this.waiting.set(id, { resolve, deadline, batch, writer: this.writer });
       this.expireAt(deadline);
-      this.writer.add(encodeMessage(CommandBatch, { commands: [{ id, method, request }] }), this.waiting.size === 1);
+      this.writer.add(batch, this.waiting.size === 1);
     });
   }
 
@@ -98,10 +105,12 @@ export class CommandStream {
     const now = performance.now();
     let next = Infinity;
     this.timeout = undefined;
-    for (const [id, { deadline }] of this.waiting) {
-      if (deadline <= now) this.end(id, { error: LATE });
-      else next = Math.min(next, deadline);
-    }
+    const late = [...this.waiting].filter(([, { deadline }]) => deadline <= now);
+    // A store that does not read would otherwise fill the queue with requests that nobody waits for.
+    const batches = new Set(late.map(([, { batch }]) => batch));
+    for (const writer of new Set(late.map(([, request]) => request.writer))) writer.withdraw(batches);
+    for (const [id] of late) this.end(id, { error: LATE });
+    for (const { deadline } of this.waiting.values()) next = Math.min(next, deadline);
     if (next < Infinity) this.expireAt(next);
   }
 

@@ -1,4 +1,5 @@
 import { status } from '@grpc/grpc-js';
+import type { Caller } from '#cluster/services/caller';
 import type { MethodMessages } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -7,10 +8,18 @@ import { BatchWriter, type MessageStream } from '#server/grpc/batch-writer';
 import { encodeMessage } from '#server/grpc/encode-message';
 import { asBytes } from '#server/grpc/grpc-adapters';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
+import { Hangup, RemoteCaller } from '#server/grpc/remote-caller';
 import { outcomeOf, statusOfError } from '#server/grpc/unary-handler';
 
 /** Backpressure: the stream is not read while this many of its requests are unanswered. */
 const MAX_UNANSWERED = 4_096;
+
+/**
+ * The limit of the answers that wait for a client which does not read them, in bytes. Above it, the stream is not read,
+ * and large responses to earlier requests are dropped. Only reads have large responses, so the client repeats them.
+ */
+const MAX_UNSENT_BYTES = 64 * 1024 * 1024;
+const SMALL_RESPONSE_BYTES = 1024;
 
 type Answer = AnswerBatch['answers'][number];
 
@@ -24,6 +33,7 @@ export interface CommandLane extends MessageStream {
 /** Answers the requests of one lane, each as soon as it is done. */
 export class CommandServer {
   private readonly writer: BatchWriter;
+  private readonly hangup = new Hangup();
   private unanswered = 0;
   private isPaused = false;
   private isEnding = false;
@@ -34,15 +44,18 @@ export class CommandServer {
     private readonly calls: Partial<StoreCalls>,
   ) {
     this.writer = new BatchWriter(lane);
+    lane.on('drain', () => this.applyBackpressure());
   }
 
   receive({ commands }: CommandBatch): void {
     this.unanswered += commands.length;
-    if (this.unanswered >= MAX_UNANSWERED) {
-      this.isPaused = true;
-      this.lane.pause();
-    }
+    this.applyBackpressure();
     for (const command of commands) void this.answer(command);
+  }
+
+  /** Called when the client is gone. Drops its requests that still wait in a queue. */
+  hangUp(): void {
+    this.hangup.happen();
   }
 
   /** Ends the lane after the requests in progress, but at the latest after `graceMs`. */
@@ -54,13 +67,25 @@ export class CommandServer {
   }
 
   private async answer(command: Command): Promise<void> {
-    const answer = await answerOf(this.calls, command);
+    let answer = await answerOf(this.calls, command, new RemoteCaller(this.hangup, command.timeoutMs));
+    if (this.isBacklogged && answer.response.length > SMALL_RESPONSE_BYTES)
+      answer = failed(command.id, status.UNAVAILABLE, 'too many answers wait for this client');
     this.writer.add(encodeMessage(AnswerBatch, { answers: [answer] }), this.unanswered === 1);
-    if (--this.unanswered < MAX_UNANSWERED && this.isPaused) {
-      this.isPaused = false;
-      this.lane.resume();
-    }
+    this.unanswered--;
+    this.applyBackpressure();
     this.endIfDone();
+  }
+
+  private get isBacklogged(): boolean {
+    return this.writer.queuedBytes >= MAX_UNSENT_BYTES;
+  }
+
+  private applyBackpressure(): void {
+    const isFull = this.unanswered >= MAX_UNANSWERED || this.isBacklogged;
+    if (isFull === this.isPaused) return;
+    this.isPaused = isFull;
+    if (isFull) this.lane.pause();
+    else this.lane.resume();
   }
 
   private endIfDone(): void {
@@ -70,13 +95,17 @@ export class CommandServer {
 }
 
 /** Executes one command. Never rejects: an error becomes a status in the answer. */
-async function answerOf(calls: Partial<StoreCalls>, { id, method, request }: Command): Promise<Answer> {
+async function answerOf(calls: Partial<StoreCalls>, { id, method, request }: Command, caller: Caller): Promise<Answer> {
   if (!Object.hasOwn(STORE_METHODS, method) || calls[method as keyof StoreCalls] === undefined)
     return failed(id, status.UNIMPLEMENTED, `there is no method ${method}`);
   const codecs: MethodMessages = STORE_METHODS[method as keyof StoreCalls];
   const outcome = await outcomeOf(method, async () => {
-    const handle = calls[method as keyof StoreCalls] as (this: unknown, request: unknown) => Promise<object>;
-    return encodeMessage(codecs.response, await handle.call(calls, codecs.request.decode(asBytes(request))));
+    const handle = calls[method as keyof StoreCalls] as (
+      this: unknown,
+      request: unknown,
+      caller: Caller,
+    ) => Promise<object>;
+    return encodeMessage(codecs.response, await handle.call(calls, codecs.request.decode(asBytes(request)), caller));
   });
   if ('error' in outcome) {
     const { code, details } = statusOfError(outcome.error);

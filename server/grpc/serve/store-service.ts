@@ -7,6 +7,7 @@ import {
   type ServiceDefinition,
 } from '@grpc/grpc-js';
 import type { MemberCalls, SchedulerCalls } from '#cluster/services/scheduler-methods';
+import type { Caller } from '#cluster/services/caller';
 import { methodNames } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
 import { concatBytes } from '#kit/bytes';
@@ -58,8 +59,10 @@ export class StoreService {
     const { calls } = handlers;
     const names = methodNames(STORE_METHODS).filter((name) => calls[name] !== undefined);
     this.calls = {
-      ...Object.fromEntries(names.map((name) => [name, (request: never) => calls[name]!(request)])),
-      rawPut: async (request) => refusalOfSize(request) ?? calls.rawPut(request),
+      ...Object.fromEntries(
+        names.map((name) => [name, (request: never, caller?: Caller) => calls[name]!(request, caller)]),
+      ),
+      rawPut: async (request, caller) => refusalOfSize(request) ?? calls.rawPut(request, caller),
     };
   }
 
@@ -93,14 +96,14 @@ export class StoreService {
     const end = (graceMs: number): void => commands.end(graceMs);
     this.open.add(end);
     call.on('data', (batch: CommandBatch) => commands.receive(batch)).on('end', () => commands.end());
-    // An error means that the client is gone. Its requests still run to completion, as unary calls do.
-    call.on('error', () => undefined);
+    call.on('error', () => commands.hangUp()).on('cancelled', () => commands.hangUp());
     call.on('finish', () => this.open.delete(end)).on('cancelled', () => this.open.delete(end));
     this.offers.offer(call, (frames) => {
       const framed = new CommandServer(frames, this.calls);
       const endFramed = (graceMs: number): void => framed.end(graceMs);
       this.open.add(endFramed);
       frames.on('close', () => this.open.delete(endFramed));
+      frames.on('close', () => framed.hangUp());
       return (payload) => framed.receive(CommandBatch.decode(payload));
     });
   }

@@ -1,0 +1,91 @@
+/**
+ * Goal: a store learns that a client has left, and neither side queues without a bound for the other. Method: a server
+ * on a real socket whose handler waits for its caller, and fake connections that never drain.
+ */
+import { EventEmitter } from 'node:events';
+import type { Caller } from '#cluster/services/caller';
+import { AnswerBatch, RawGetRequest, RawGetResponse, RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
+
+import { CommandStream } from './client/command-stream';
+import { GrpcConnection } from './client/grpc-connection';
+import { startStoreServer } from './serve/serve';
+import { CommandServer } from './serve/serve-commands';
+
+const HOUR = 3_600_000;
+const MIB = 1024 * 1024;
+const settle = () => new Promise((resolve) => setImmediate(resolve));
+
+/** A connection that takes one message, and then is full until `drain`. */
+class FullLane extends EventEmitter {
+  readonly written: Uint8Array[] = [];
+  isPaused = false;
+  hasRoom = false;
+  write = (message: Uint8Array) => (this.written.push(message), this.hasRoom);
+  pause = () => (this.isPaused = true);
+  resume = () => (this.isPaused = false);
+  end = () => undefined;
+
+  drain() {
+    this.hasRoom = true;
+    this.emit('drain');
+  }
+}
+
+test.each([
+  ['on the stream', 1],
+  ['as a call of its own', 2 * MIB],
+])('the caller of a request %s leaves at its deadline', async (_, bytes) => {
+  let left = (): void => undefined;
+  const leaving = new Promise<void>((resolve) => (left = resolve));
+  const rawPut = (_request: RawPutRequest, caller?: Caller) => {
+    caller!.onLeave(left);
+    return leaving.then(() => RawPutResponse.create());
+  };
+  const server = await startStoreServer({ listen: '127.0.0.1:0', handlers: { calls: { rawPut }, receive: () => 0 } });
+  const connection = new GrpcConnection(new Map([[1, server.address]]));
+  await connection.reachesAny(HOUR);
+  let hasLeft = false;
+  void leaving.then(() => (hasLeft = true));
+  // On a busy machine, a request can expire before it reaches the handler.
+  for (let attempts = 0; attempts < 20 && !hasLeft; attempts++)
+    await connection.call(1, 'rawPut', RawPutRequest.create({ value: new Uint8Array(bytes) }), 300);
+  expect(hasLeft).toBe(true);
+  connection.close();
+  await server.stop();
+});
+
+test('the callers of a connection leave when it closes', async () => {
+  const left = jest.fn();
+  const rawGet = (_: RawGetRequest, caller?: Caller) => (caller!.onLeave(left), new Promise<never>(() => undefined));
+  const commands = new CommandServer(new FullLane(), { rawGet });
+  commands.receive({ commands: [1, 2].map((id) => ({ id, method: 'rawGet', request: new Uint8Array(0) })) });
+  expect(left).not.toHaveBeenCalled();
+  commands.hangUp();
+  expect(left).toHaveBeenCalledTimes(2);
+});
+
+test('a store keeps at most 64 MiB of answers for a client that does not read, and stops reading from it', async () => {
+  const lane = new FullLane();
+  const response = { ...RawGetResponse.create(), value: new Uint8Array(MIB) };
+  const commands = new CommandServer(lane, { rawGet: async () => response });
+  const requests = Array.from({ length: 100 }, (_, id) => ({ id, method: 'rawGet', request: new Uint8Array(0) }));
+  commands.receive({ commands: requests });
+  await settle();
+  await settle();
+  expect(lane.isPaused).toBe(true);
+  lane.drain();
+  const answers = lane.written.flatMap((batch) => AnswerBatch.decode(batch).answers);
+  expect([answers.length, answers.filter(({ status }) => status === 0).length, lane.isPaused]).toEqual([
+    100,
+    64,
+    false,
+  ]);
+});
+
+test('a client does not send the requests that have expired while the store did not read', async () => {
+  const lane = new FullLane();
+  const stream = new CommandStream({ makeBidiStreamRequest: () => lane } as never, {} as never, () => undefined);
+  for (let i = 0; i < 3; i++) await stream.send('rawPut', new Uint8Array(100), 5);
+  lane.drain();
+  expect(lane.written).toHaveLength(1);
+});
