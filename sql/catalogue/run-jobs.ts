@@ -120,6 +120,6 @@ async function deleteTable(node: SchemaNode, job: TableJob): Promise<void> {
 }
 
 async function isInUse(node: SchemaNode, tableId: number, version: number): Promise<boolean> {
-  const leases = await readLiveLeases(node);
+  const leases = await readLiveLeases(node, node.times.commitMs);
   return leases.some((lease) => lease.version < version || lease.older[tableId] !== undefined);
 }

@@ -10,8 +10,8 @@ export interface SchemaTimes {
   /** The duration of a schema lease: how long a node may use its schema without refreshing it. */
   readonly leaseMs: number;
   /**
-   * The maximum duration of a commit. A node starts no commit after its lease has expired, but a commit in flight can
-   * still take effect within this time.
+   * How long a commit in flight can still take effect after the lease has expired. A later one fails, unless the
+   * definitions of its tables have not changed.
    */
   readonly commitMs: number;
   /**
