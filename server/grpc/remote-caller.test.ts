@@ -4,7 +4,7 @@
  */
 import { EventEmitter } from 'node:events';
 import type { Caller } from '#cluster/services/caller';
-import { AnswerBatch, RawGetRequest, RawGetResponse, RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
+import { AnswerBatch, type RawGetRequest, RawGetResponse, RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 
 import { CommandStream } from './client/command-stream';
 import { GrpcConnection } from './client/grpc-connection';
