@@ -1,4 +1,4 @@
-import type { Caller } from '#cluster/services/caller';
+import { type Caller, CallerLeft } from '#cluster/services/caller';
 import type { StoreCalls } from '#cluster/services/store-methods';
 import { ReadBarrier } from '#cluster/transactions/read-barrier';
 import type { SafePointGuard } from '#cluster/transactions/safe-point-guard';
@@ -80,7 +80,8 @@ async function changes(
       resolvedVersion: page.resolved,
     });
   } catch (error) {
-    feeds.forget(name);
+    // A retry of a dropped request may already wait in the same session.
+    if (!(error instanceof CallerLeft)) feeds.forget(name);
     if (error instanceof RegionRefusal) return ChangesResponse.create({ regionError: error.regionError });
     throw error;
   }

@@ -1,5 +1,5 @@
 import type { RegionFeed } from '#labs/lab6c/region-feed';
-import { type Caller, callerLeft } from '#cluster/services/caller';
+import { type Caller, CallerLeft } from '#cluster/services/caller';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import { Unavailable } from '#kit/unavailable';
@@ -50,7 +50,7 @@ export class FeedSession {
   }
 
   next(from: ChangePosition, caller?: Caller): Promise<ChangesPage> {
-    const page = this.turn.then(() => (caller?.hasLeft === true ? Promise.reject(callerLeft()) : this.page(from)));
+    const page = this.turn.then(() => (caller?.hasLeft === true ? Promise.reject(new CallerLeft()) : this.page(from)));
     this.turn = page.catch(() => undefined);
     return page;
   }

@@ -93,7 +93,9 @@ export class RegionChanges {
       for (const change of response.changes) changes.push(decodeChange(change));
       if (response.hasMore) from = afterChange(changes.at(-1)!);
       else {
-        this.merger.add(range!, { changes, resolved: response.resolvedVersion });
+        // A new session between two pages can have an earlier resolved timestamp. The next poll repeats what is later.
+        const resolved = response.resolvedVersion;
+        this.merger.add(range!, { changes: changes.filter((change) => change.commitTimestamp <= resolved), resolved });
         return range!.end;
       }
     }

@@ -48,7 +48,6 @@ export class RegionFeeds {
    * @param name identifies the reader, the region and the region's version
    */
   session(name: string, request: FeedRequest): FeedSession {
-    for (const [other, { follower }] of this.open) if (follower()?.isLost === true) this.open.delete(other);
     const known = this.open.get(name);
     if (known?.session.canContinue(request.from) === true) {
       // The first scan of a region can outlast many requests. If its subscription expired, it would begin again.
@@ -56,7 +55,7 @@ export class RegionFeeds {
       return known.session;
     }
     this.forget(name);
-    const opened = this.start(request);
+    const opened: OpenFeed = this.start(request, () => this.open.get(name) === opened && this.open.delete(name));
     this.open.set(name, opened);
     return opened.session;
   }
@@ -66,7 +65,8 @@ export class RegionFeeds {
     this.open.delete(name);
   }
 
-  private start({ header, range, from, skipsCopies }: FeedRequest): OpenFeed {
+  /** @param onLost is called when the session can no longer follow the region, so that its buffers can be freed */
+  private start({ header, range, from, skipsCopies }: FeedRequest, onLost: () => void): OpenFeed {
     const { barrier, timestamp, store } = this.environment;
     let follower: WriteFollower | undefined;
     const read = async (): Promise<RegionRead> => {
@@ -74,8 +74,11 @@ export class RegionFeeds {
       const isFirst = follower === undefined;
       // Subscribe to the writes before taking the snapshot, so that no write falls between the two.
       follower ??= store.peer(header.regionId)?.followWrites();
-      const { reader } = await this.regions.snapshot(header);
+      if (follower !== undefined) follower.onLost = onLost;
+      const confirmed = await this.regions.snapshot(header);
       const applied = follower?.take();
+      const reader =
+        applied !== undefined && applied.length > 0 ? this.renewed(confirmed.reader, header) : confirmed.reader;
       if (applied !== undefined)
         return { reader: within(range, reader), applied: isFirst ? [] : applied.map((batch) => inRange(batch, range)) };
       reader.close();
@@ -85,6 +88,14 @@ export class RegionFeeds {
     // The reader may have received only some of the changes at `from.timestamp`, so start just before it.
     const session = new FeedSession(new RegionFeed(host, { from: from.timestamp - 1n, skipsCopies }), from);
     return { session, follower: () => follower };
+  }
+
+  /** The feed looks up the values of the applied batches, and some of these may be newer than the confirmed snapshot. */
+  private renewed(confirmed: StorageReader, header: RaftRequestHeader): StorageReader {
+    const latest = this.regions.leaderSnapshot(header);
+    if (latest === undefined) return confirmed;
+    confirmed.close();
+    return latest.reader;
   }
 }
 

@@ -3,13 +3,17 @@ import { CommitRequest, CommitResponse, Op, PrewriteRequest, RawPutRequest } fro
 
 import { withAdmission } from './admission';
 
+const LOST_REGION = 99;
 const MIB = new Uint8Array(1024 * 1024);
 
 /** A store whose writes wait until the test ends them. */
 function stuckStore() {
   const waiting: { resolve: (response: never) => void; reject: (error: Error) => void }[] = [];
   const wait = () => new Promise<never>((resolve, reject) => waiting.push({ resolve, reject }));
-  const calls = withAdmission({ rawPut: wait, kvPrewrite: wait, kvCommit: async () => CommitResponse.create() });
+  const calls = withAdmission(
+    { rawPut: wait, kvPrewrite: wait, kvCommit: async () => CommitResponse.create() },
+    { leaderTerm: (regionId) => (regionId === LOST_REGION ? undefined : 5) },
+  );
   const put = (regionId: number, value = MIB) =>
     calls.rawPut!({ ...RawPutRequest.create({ context: { regionId } }), value });
   /** Sends many requests. @returns how many of them were admitted */
@@ -46,4 +50,16 @@ test('a request frees its bytes whether it is answered or fails', async () => {
   waiting.forEach(({ resolve, reject }, i) => (i % 2 === 0 ? resolve({} as never) : reject(new Error('lost'))));
   await new Promise((resolve) => setImmediate(resolve));
   expect(flood(200, () => put(1))).toBe(48);
+});
+
+test('each region gets one request beyond the limit, up to twice the limit', () => {
+  const { put, flood } = stuckStore();
+  let regionId = 100;
+  expect(flood(300, () => put(regionId++))).toBe(192);
+});
+
+test('a full store sends the clients of a region that it does not lead to the other stores', async () => {
+  const { put, flood } = stuckStore();
+  flood(200, () => put(LOST_REGION));
+  expect(await put(LOST_REGION)).toMatchObject({ regionError: { notLeader: { regionId: LOST_REGION } } });
 });

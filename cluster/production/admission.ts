@@ -5,7 +5,9 @@
 import type { Caller } from '#cluster/services/caller';
 import { methodNames } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
-import { staleCommand } from '#kit/store/region-errors';
+import type { Store } from '#cluster/store/store';
+import { notLeader, staleCommand } from '#kit/store/region-errors';
+import type { RegionError } from '#kit/wire/error';
 
 /** The limits for large and for small requests. They are separate, so that large values cannot keep commits out. */
 const LARGE_BYTES_MAX = 96 * 1024 * 1024;
@@ -17,7 +19,10 @@ const REQUEST_BYTES = 2 * 1024;
 const KEY_BYTES = 128;
 
 /** The clients of all releases retry after this region error, because it says that the request had no effect. */
-const BUSY = { ...staleCommand(), message: 'too many requests wait in this store: the request did not take effect' };
+export const BUSY: RegionError = {
+  ...staleCommand(),
+  message: 'the store is overloaded: the request did not take effect',
+};
 
 type Request = StoreMethods[keyof StoreMethods]['request'];
 type Handle = (request: Request, caller?: Caller) => Promise<unknown>;
@@ -25,17 +30,21 @@ type Handle = (request: Request, caller?: Caller) => Promise<unknown>;
 /**
  * The bytes of the requests in progress. A region gets another request only while it uses less than is still free
  * (dynamic thresholds: Choudhury and Hahne, 1998). So a region that is stuck takes about half of the limit, the next
- * one a quarter, and the other regions continue.
+ * one a quarter, and so on. A region without a request in progress gets one even then, up to twice the limit.
  */
 class RequestBudget {
   private readonly usedByRegion = new Map<number, number>();
 
-  constructor(private freeBytes: number) {}
+  private freeBytes: number;
+
+  constructor(private readonly limitBytes: number) {
+    this.freeBytes = limitBytes;
+  }
 
   /** The size of a request does not decide whether it is admitted. Otherwise small ones could starve a large one. */
   tryAcquire(regionId: number, bytes: number): boolean {
     const used = this.usedByRegion.get(regionId) ?? 0;
-    if (used >= this.freeBytes) return false;
+    if (this.freeBytes <= (used === 0 ? -this.limitBytes : used)) return false;
     this.usedByRegion.set(regionId, used + bytes);
     this.freeBytes -= bytes;
     return true;
@@ -50,15 +59,19 @@ class RequestBudget {
 }
 
 /** Wraps the handlers of a store, so that they answer with a region error while too many bytes are in progress. */
-export function withAdmission(calls: Partial<StoreCalls>): Partial<StoreCalls> {
+export function withAdmission(calls: Partial<StoreCalls>, store: Pick<Store, 'leaderTerm'>): Partial<StoreCalls> {
   const [small, large] = [new RequestBudget(SMALL_BYTES_MAX), new RequestBudget(LARGE_BYTES_MAX)];
+  // A store that has lost its regions can still be full of their writes. Its clients must try the other stores.
+  const refusalFor = (regionId: number): RegionError =>
+    store.leaderTerm(regionId) === undefined ? notLeader(regionId, undefined) : BUSY;
   const admitted =
     (method: keyof StoreMethods): Handle =>
     async (request, caller) => {
       const bytes = requestBytes(request);
       const regionId = request.context?.regionId ?? 0;
       const budget = bytes <= SMALL_REQUEST_BYTES_MAX ? small : large;
-      if (!budget.tryAcquire(regionId, bytes)) return STORE_METHODS[method].response.create({ regionError: BUSY });
+      if (!budget.tryAcquire(regionId, bytes))
+        return STORE_METHODS[method].response.create({ regionError: refusalFor(regionId) });
       try {
         return await (calls[method] as Handle)(request, caller);
       } finally {
@@ -74,6 +87,8 @@ interface Payload {
   readonly key?: Uint8Array;
   readonly value?: Uint8Array;
   readonly data?: Uint8Array;
+  readonly startKey?: Uint8Array;
+  readonly endKey?: Uint8Array;
   readonly keys?: readonly Uint8Array[];
   readonly secondaries?: readonly Uint8Array[];
   readonly mutations?: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[];
@@ -81,8 +96,9 @@ interface Payload {
 }
 
 function requestBytes(request: Request): number {
-  const { key, value, data, keys, secondaries, mutations, ranges } = request as Payload;
+  const { key, value, data, startKey, endKey, keys, secondaries, mutations, ranges } = request as Payload;
   let bytes = REQUEST_BYTES + (key?.length ?? 0) + (value?.length ?? 0) + (data?.length ?? 0);
+  bytes += (startKey?.length ?? 0) + (endKey?.length ?? 0);
   for (const { length } of keys ?? secondaries ?? []) bytes += KEY_BYTES + length;
   for (const mutation of mutations ?? []) bytes += KEY_BYTES + mutation.key.length + mutation.value.length;
   for (const { start, end } of ranges ?? []) bytes += KEY_BYTES + start.length + end.length;

@@ -2,8 +2,7 @@
  * Goal: no queue of a store keeps a request whose caller has left, and the requests behind it continue. Method: the
  * first request blocks a queue, and the test decides when the callers of the others leave.
  */
-import { afterTimestamp } from '#cluster/changes/change-position';
-import { FeedSession } from '#cluster/changes/feed-session';
+import { callsWithChanges } from '#cluster/changes/change-calls';
 import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
 import { LargeCommands } from '#cluster/production/large-commands';
 import { Latches } from '#cluster/transactions/latches';
@@ -11,7 +10,7 @@ import { MemoryStore } from '#cluster/transactions/memory-store';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
-import { GetRequest, Op, PrewriteRequest, ScanRequest } from '#kit/wire/kvrpc';
+import { ChangesRequest, GetRequest, Op, PrewriteRequest, ScanRequest } from '#kit/wire/kvrpc';
 
 class FakeCaller {
   hasLeft = false;
@@ -98,15 +97,15 @@ test('a large command whose caller has left never starts, and a smaller one take
   expect(started).toEqual([6, 4]);
 });
 
-test('a change feed does not read its region for a caller that has left', async () => {
+test('a change feed skips a request whose caller has left, and answers its retry from the same session', async () => {
   const { opened, open } = gate();
-  const next = jest.fn(() => opened.then(() => ({ changes: [], resolved: 1n })));
-  const session = new FeedSession({ next }, afterTimestamp(0n));
+  const timestamp = jest.fn(() => opened.then(() => 9n));
+  const calls = callsWithChanges(await MemoryStore.started(), { timestamp });
+  const request = ChangesRequest.create({ feedId: 1, fromVersion: 1n });
   const caller = new FakeCaller();
-  void session.next(afterTimestamp(0n));
-  const dropped = session.next(afterTimestamp(0n), caller);
+  const answers = Promise.allSettled([undefined, caller, undefined].map((own) => calls.kvChanges(request, own)));
   caller.leave();
   open();
-  await expect(dropped).rejects.toThrow(Unavailable);
-  expect(next).toHaveBeenCalledTimes(1);
+  expect((await answers).map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+  expect(timestamp).toHaveBeenCalledTimes(2);
 });

@@ -11,21 +11,23 @@ export interface Caller {
 }
 
 /** The error of a request that was dropped before it had any effect. */
-export function callerLeft(): Unavailable {
-  return new Unavailable('the request was dropped, because it had waited for longer than its client');
+export class CallerLeft extends Unavailable {
+  constructor() {
+    super('the request was dropped, because it had waited for longer than its client');
+  }
 }
 
 /**
  * Waits in a queue, for as long as the caller does.
  * @param caller `undefined` never leaves
  * @param enqueue adds `wake` to the queue, and returns a function that removes it again
- * @throws Unavailable if the caller has left
+ * @throws CallerLeft if the caller has left
  */
 export function waitInQueue(caller: Caller | undefined, enqueue: (wake: () => void) => () => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const stopWatching = caller?.onLeave(() => {
       dequeue();
-      reject(callerLeft());
+      reject(new CallerLeft());
     });
     const dequeue = enqueue(() => {
       stopWatching?.();

@@ -28,6 +28,8 @@ export class SubscriptionBudget {
  * A subscription to the write batches that a peer applies, in their order. It is not a follower in the sense of Raft.
  */
 export class WriteFollower {
+  /** Is called when the subscription is dropped. */
+  onLost: (() => void) | undefined;
   private batches: WriteBatch[] | undefined = [];
   private ticks = 0;
 
@@ -71,6 +73,7 @@ export class WriteFollower {
   lose(): void {
     this.batches = undefined;
     this.budget.release(this);
+    this.onLost?.();
   }
 }
 

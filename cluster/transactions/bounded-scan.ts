@@ -9,6 +9,9 @@ import type { ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
 /** The number of write records after which a scan stops at the next key. A scan reads one or two for each key. */
 const RECORDS_MAX = 4_096;
 
+/** A value counts as one record for each of this many bytes, so a scan also stops after about 4 MiB. */
+const BYTES_PER_RECORD = 1_024;
+
 /**
  * Runs `kvScan` with bounded work. `request.limit` counts only live keys, and any number of deleted keys can lie
  * between two of them. A request that crossed them all could time out in every attempt.
@@ -57,7 +60,7 @@ export class ScanBudget {
 
   meter(reader: StorageReader): EngineSnapshot {
     return {
-      get: (cf, key) => reader.get(cf, key),
+      get: (cf, key) => reader.get(cf, key).then(this.countValue),
       iterator: (cf, range) => this.iterator(reader, cf, range),
       close: () => reader.close(),
     };
@@ -72,11 +75,17 @@ export class ScanBudget {
         if (entry === undefined) return undefined;
         if (this.end !== undefined) return compareBytes(entry.key, this.end) < 0 ? entry : undefined;
         if (cf === 'write') this.count(entry.key);
+        else this.countValue(entry.value);
         return entry;
       },
       close: () => entries.close(),
     };
   }
+
+  private readonly countValue = (value: Uint8Array | undefined): Uint8Array | undefined => {
+    this.left -= Math.floor((value?.length ?? 0) / BYTES_PER_RECORD);
+    return value;
+  };
 
   private count(recordKey: Uint8Array): void {
     // The scan must pass at least its first key, or the next request would be the same.

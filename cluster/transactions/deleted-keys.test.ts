@@ -19,13 +19,17 @@ import { ReadBarrier } from './read-barrier';
 const keyAt = (i: number): Uint8Array => bytesOf(`k${String(i).padStart(5, '0')}`);
 
 /** Keys 0 to `count - 1`. Those that are not live were deleted at timestamp 2. */
-async function clusterWith(count: number, isLive: (i: number) => boolean): Promise<MemoryCluster> {
+async function clusterWith(
+  count: number,
+  isLive: (i: number) => boolean,
+  liveValue = bytesOf('v'),
+): Promise<MemoryCluster> {
   const cluster = await MemoryCluster.started([], true, { profile: 'production' });
   const batch: WriteOperation[] = [];
   for (let i = 0; i < count; i++) {
     const value = encodeWrite({ kind: isLive(i) ? WriteKind.Put : WriteKind.Delete, startTimestamp: 1n });
     batch.push({ type: 'put', cf: 'write', key: versionKey(keyAt(i), 2n), value });
-    if (isLive(i)) batch.push({ type: 'put', cf: 'default', key: versionKey(keyAt(i), 1n), value: bytesOf('v') });
+    if (isLive(i)) batch.push({ type: 'put', cf: 'default', key: versionKey(keyAt(i), 1n), value: liveValue });
   }
   await cluster.store.engine.write(batch, { sync: true });
   return cluster;
@@ -83,4 +87,11 @@ test('the first scan of a change feed is not begun again while its reader keeps 
     for (let tick = 0; tick < 100; tick++) follower.tick();
     expect(feeds.session('feed', request)).toBe(session);
   }
+});
+
+test('a scan of large values stops after about 4 MiB', async () => {
+  const cluster = await clusterWith(20, () => true, new Uint8Array(1024 * 1024));
+  const request = ScanRequest.create({ limit: 256, version: 5n, isResumable: true });
+  const { pairs, resumeKey } = await answerOf(cluster, 'kvScan', request);
+  expect([pairs.length, resumeKey]).toEqual([5, new Uint8Array([...keyAt(4), 0])]);
 });

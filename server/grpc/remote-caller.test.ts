@@ -75,11 +75,11 @@ test('a store keeps at most 64 MiB of answers for a client that does not read, a
   expect(lane.isPaused).toBe(true);
   lane.drain();
   const answers = lane.written.flatMap((batch) => AnswerBatch.decode(batch).answers);
-  expect([answers.length, answers.filter(({ status }) => status === 0).length, lane.isPaused]).toEqual([
-    100,
-    64,
-    false,
-  ]);
+  expect([
+    answers.length,
+    answers.filter(({ response }) => !RawGetResponse.decode(response).regionError).length,
+    lane.isPaused,
+  ]).toEqual([100, 64, false]);
 });
 
 test('a client does not send the requests that have expired while the store did not read', async () => {

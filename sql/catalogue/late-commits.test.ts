@@ -6,10 +6,15 @@ import type { RegionRequests } from '#cluster/client/region-requests';
 import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
+import { indexPrefix } from '#kit/sql/keys';
+import { rangeOfPrefix } from '#kit/store/key-range';
+import { backfillIndex } from '#labs/lab6b/backfill-index';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession } from '#sql/testing/memory-sql';
 
+import { NodeHost } from './node-host';
+import { SchemaNode } from './schema-node';
 import { SCHEMA_TIMES } from './schema-times';
 
 const PROTOCOLS = [
@@ -60,7 +65,7 @@ async function setUp(protocol: object) {
     await run(second, 'SELECT COUNT(*) FROM t WHERE id > 0'),
     await run(second, 'SELECT COUNT(*) FROM t WHERE a = 1'),
   ];
-  return { clock, time, link, send, first, second, run, commitAfter, rowsAndEntries };
+  return { options, clock, time, link, send, first, second, run, commitAfter, rowsAndEntries };
 }
 
 test.each(PROTOCOLS)('%j: a commit that arrives after a new index fails', async (protocol) => {
@@ -100,19 +105,60 @@ test('a transaction that begins after such a leap has the new schema', async () 
   expect(await run(second, 'SELECT COUNT(*) FROM t WHERE a = 1')).toBe('2');
 });
 
-test('a commit without an answer cannot take effect after a new index, although its node renews the lease', async () => {
-  const { clock, link, send, first, run, rowsAndEntries } = await setUp(PROTOCOLS[0]!);
-  const delayed: Parameters<Send>[] = [];
-  link.send = async (...call) => {
-    if (call[0] === 'kvPrewrite') delayed.push(call);
-    return { kind: 'unknown' };
-  };
-  await expect(run(first, 'COMMIT')).rejects.toThrow();
-  link.send = send;
-  // The first node's own statements load each new version, and publish it in its lease.
-  await run(first, 'CREATE INDEX by_a ON t (a)');
-  await clock.run(send(...delayed[0]!));
+describe('a commit without an answer, whose node renews its lease,', () => {
+  /** The prewrite arrives after the statement, which runs on the same node. */
+  async function arriveAfter(sql: string) {
+    const cluster = await setUp(PROTOCOLS[0]!);
+    const { clock, link, send, first, run } = cluster;
+    const delayed: Parameters<Send>[] = [];
+    link.send = async (...call) => {
+      if (call[0] === 'kvPrewrite') delayed.push(call);
+      return { kind: 'unknown' };
+    };
+    await expect(run(first, 'COMMIT')).rejects.toThrow();
+    link.send = send;
+    await run(first, sql);
+    await clock.run(send(...delayed[0]!));
+    return cluster;
+  }
+
+  test('cannot take effect after a new index', async () => {
+    const { rowsAndEntries } = await arriveAfter('CREATE INDEX by_a ON t (a)');
+    expect(await rowsAndEntries()).toEqual(['0', '0']);
+  });
+
+  test('cannot take effect under a table lock', async () => {
+    const { first, run } = await arriveAfter('LOCK TABLES t READ');
+    expect(await run(first, 'SELECT COUNT(*) FROM t')).toBe('0');
+  });
+});
+
+test('a query after a leap does not read an index that was dropped meanwhile', async () => {
+  const { time, first, second, run } = await setUp(PROTOCOLS[0]!);
+  await run(first, 'COMMIT', 'CREATE INDEX by_a ON t (a)');
+  time.leapMs = GIVEN_UP_MS;
+  await run(second, 'DROP INDEX by_a ON t');
+  expect(await run(first, 'SELECT COUNT(*) FROM t WHERE a = 1')).toBe('1');
+});
+
+test('a commit that was waiting when its node gave up the lease does not start', async () => {
+  const { options, clock } = await setUp(PROTOCOLS[0]!);
+  const node = new SchemaNode(new TransactionClient(options), clock, SCHEMA_TIMES, 'production');
+  const use = await clock.run(node.begin());
+  use.willWrite(use.schema.tables[0]!, node.current);
   await clock.run(clock.sleep(GIVEN_UP_MS));
-  const [rows, entries] = await rowsAndEntries();
-  expect(entries).toBe(rows);
+  const [commit] = await clock.run(Promise.allSettled([node.commit(use), node.leave()]));
+  expect(commit).toMatchObject({ reason: { code: 1412 } });
+});
+
+test('a backfill that resumes after its index was dropped writes no entries', async () => {
+  const { options, clock, first, run } = await setUp(PROTOCOLS[0]!);
+  await run(first, 'COMMIT', 'CREATE INDEX by_a ON t (a)');
+  const client = new TransactionClient(options);
+  const host = new NodeHost(new SchemaNode(client, clock, SCHEMA_TIMES, 'production'));
+  const table = (await clock.run(host.readSchema())).tables[0]!;
+  await run(first, 'DROP INDEX by_a ON t');
+  await clock.run(backfillIndex(host, table, { ...table.indexes[0]!, state: 'backfill' }));
+  const entries = { ...rangeOfPrefix(indexPrefix(table, table.indexes[0]!)), limit: 9 };
+  expect(await clock.run(client.run((transaction) => transaction.scan(entries)))).toEqual([]);
 });

@@ -92,7 +92,7 @@ export class NodeHost implements SchemaHost {
     };
     return {
       scan: (range) => inTurn(() => scan(range)),
-      addEntries: (index, rows) => inTurn(() => addEntries(use, { ...table, indexes: [index] }, rows)),
+      addEntries: (index, rows) => inTurn(() => addEntries(use, table, index, rows)),
       commit: () => inTurn(() => this.commit(use, table.name, readNext?.())),
     };
   }
@@ -137,6 +137,19 @@ export class NodeHost implements SchemaHost {
   }
 }
 
-async function addEntries({ transaction }: TransactionUse, table: Table, rows: readonly KeyValue[]): Promise<void> {
-  await new RowWriter(transaction, table).addEntries(rows.map((entry) => readStoredRow(table, entry)));
+/**
+ * While this node was paused, another one may have finished the job, and dropped the index. Then nobody would delete new
+ * entries, so none are written.
+ */
+async function addEntries(
+  { transaction }: TransactionUse,
+  table: Table,
+  index: Index,
+  rows: readonly KeyValue[],
+): Promise<void> {
+  const isWritable = table.indexes.some(({ id, state }) => id === index.id && state !== 'delete-only');
+  if (!isWritable && index.id < table.nextIndexId) return;
+  await new RowWriter(transaction, { ...table, indexes: [index] }).addEntries(
+    rows.map((entry) => readStoredRow(table, entry)),
+  );
 }

@@ -72,7 +72,7 @@ export class SessionTransaction {
     if (!open.characteristics.renewsSnapshot) return open.use;
     const { transaction } = open.use;
     if (!transaction.hasMutations) return this.restart();
-    await this.node.withSchema(() => transaction.renewSnapshot());
+    await this.node.withSchema(async () => this.node.readsAt(await transaction.renewSnapshot()));
     return open.use;
   }
 

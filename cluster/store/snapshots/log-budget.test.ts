@@ -5,7 +5,9 @@ import { ALL, without } from '#cluster/store/testing/driven-cluster';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 import { parseRecordKey } from '#kit/store/layout';
 import { MessageType } from '#kit/wire/raft';
-import type { RaftMessage } from '#kit/wire/raft-server';
+import { RaftMessage } from '#kit/wire/raft-server';
+
+import { LogBudget } from './log-budget';
 
 const VALUE = 'x'.repeat(1_000);
 const NO_LIMITS = { logBytesLimit: 1e9, storeLogBytesLimit: 1e9 };
@@ -191,4 +193,13 @@ test('a store drops appends while too many entries wait for its disk, and gets t
   cluster.store(3).receive(appends);
   expect(cluster.peer(3, 7)!.status().lastIndex).toBe(lastIndex + 3);
   await caughtUp(cluster);
+});
+
+test('snapshots that wait for a busy disk have a limit of their own, until the next round takes them', () => {
+  const budget = new LogBudget({ logBytesLimit: 100 } as never, {} as never, () => true);
+  const snapshot = RaftMessage.create({ message: { snapshot: { data: new Uint8Array(300) } } });
+  expect([1, 2, 3].map(() => budget.admits(snapshot))).toEqual([true, true, false]);
+  expect(budget.admits(RaftMessage.create({ message: { entries: [{}] } }))).toBe(true);
+  budget.roundBegins();
+  expect(budget.admits(snapshot)).toBe(true);
 });

@@ -41,6 +41,7 @@ export class LogBudget {
   private bytes = 0;
   /** The size of the entries that have arrived since the current round began. */
   private arrivedBytes = 0;
+  private arrivedSnapshotBytes = 0;
   private ticks = 0;
   /** Whether the next call of `truncate` looks for the logs of idle regions. */
   isSweepDue = false;
@@ -62,19 +63,27 @@ export class LogBudget {
   }
 
   /**
-   * Whether to accept a message. Entries wait in memory while the disk is busy. If too many wait, further appends are
-   * dropped, and their leaders send them again.
+   * Whether to accept a message. Entries and snapshots wait in memory while the disk is busy. If too many wait, further
+   * ones are dropped, and their leaders send them again.
    */
   admits({ message }: RaftMessage): boolean {
+    if (message?.snapshot !== undefined) return this.admitsSnapshot(message.snapshot.data.length);
     if (message === undefined || message.entries.length === 0) return true;
     if (this.arrivedBytes > this.config.logBytesLimit) return false;
     for (const entry of message.entries) this.arrivedBytes += entryBytes(entry);
     return true;
   }
 
+  /** A snapshot costs much more to repeat than an append, so snapshots have four times the limit. */
+  private admitsSnapshot(bytes: number): boolean {
+    if (this.arrivedSnapshotBytes > 4 * this.config.logBytesLimit) return false;
+    this.arrivedSnapshotBytes += bytes;
+    return true;
+  }
+
   /** Called when a round takes the entries that have arrived. */
   roundBegins(): void {
-    this.arrivedBytes = 0;
+    this.arrivedBytes = this.arrivedSnapshotBytes = 0;
   }
 
   /**

@@ -1,4 +1,5 @@
 import { status } from '@grpc/grpc-js';
+import { BUSY } from '#cluster/production/admission';
 import type { Caller } from '#cluster/services/caller';
 import type { MethodMessages } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
@@ -16,7 +17,7 @@ const MAX_UNANSWERED = 4_096;
 
 /**
  * The limit of the answers that wait for a client which does not read them, in bytes. Above it, the stream is not read,
- * and large responses to earlier requests are dropped. Only reads have large responses, so the client repeats them.
+ * and large responses to earlier requests become region errors. Such a request has written nothing, so the client repeats it.
  */
 const MAX_UNSENT_BYTES = 64 * 1024 * 1024;
 const SMALL_RESPONSE_BYTES = 1024;
@@ -68,8 +69,7 @@ export class CommandServer {
 
   private async answer(command: Command): Promise<void> {
     let answer = await answerOf(this.calls, command, new RemoteCaller(this.hangup, command.timeoutMs));
-    if (this.isBacklogged && answer.response.length > SMALL_RESPONSE_BYTES)
-      answer = failed(command.id, status.UNAVAILABLE, 'too many answers wait for this client');
+    if (this.isBacklogged && answer.response.length > SMALL_RESPONSE_BYTES) answer = busy(command);
     this.writer.add(encodeMessage(AnswerBatch, { answers: [answer] }), this.unanswered === 1);
     this.unanswered--;
     this.applyBackpressure();
@@ -114,6 +114,12 @@ async function answerOf(calls: Partial<StoreCalls>, { id, method, request }: Com
   if (outcome.response.length > MAX_STORE_MESSAGE_BYTES)
     return failed(id, status.RESOURCE_EXHAUSTED, `the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes`);
   return { id, response: outcome.response, status: status.OK, details: '' };
+}
+
+function busy({ id, method }: Command): Answer {
+  const { response } = STORE_METHODS[method as keyof StoreCalls];
+  const encoded = encodeMessage(response as MethodMessages['response'], response.create({ regionError: BUSY }));
+  return { id, response: encoded, status: status.OK, details: '' };
 }
 
 function failed(id: number, code: status, details: string): Answer {
