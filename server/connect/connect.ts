@@ -43,7 +43,8 @@ const CONNECT_MS = 2_000;
 
 /**
  * Connects to a running cluster.
- * @throws Unavailable if there is none, or if another cluster answers at its addresses
+ * @throws Unavailable if there is none, if another cluster answers at its addresses, or if the addresses belong to
+ *   different clusters
  */
 export async function connect(options: ConnectOptions = {}): Promise<Database> {
   const environment = placeInEnvironment();

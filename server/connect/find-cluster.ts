@@ -1,9 +1,4 @@
-import { storesIn } from '#cluster/members/discovery';
-import { askStore } from '#server/grpc/client/ask-store';
-import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
-import type { Security } from '#server/grpc/security';
-import { Unavailable } from '#kit/unavailable';
-import { GetMembersRequest, type GetMembersResponse } from '#kit/wire/scheduler';
+import { askAddresses } from './ask-addresses';
 import type { ReachableCluster } from './cluster-client';
 import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile } from '#server/directory/cluster-file';
@@ -11,33 +6,6 @@ import type { StoreAddresses } from '#server/directory/cluster-record';
 import { allAddresses } from '#server/directory/network-record';
 import { readSecurity } from '#server/directory/security-files';
 import { canBeSameCluster, ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
-
-/**
- * Asks the given stores, one after the other, for the addresses of the stores that they know.
- * @param places `host:port`, or several of them separated by commas
- * @param cluster learns the identity of the store that answers
- * @throws Unavailable if no store answers; the message names each store and the cause
- */
-export async function findCluster(
-  places: string,
-  security: Security | undefined,
-  cluster: ClusterIdentity,
-): Promise<StoreAddresses> {
-  const problems: string[] = [];
-  for (const address of places.split(',')) {
-    try {
-      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create(), {
-        cluster,
-      });
-      const stores = storesIn(found as GetMembersResponse).filter((store) => store.address !== '');
-      if (stores.length > 0) return new Map(stores.map((store) => [store.id, store.address]));
-      problems.push(`the store at ${address} does not know the scheduler yet`);
-    } catch (error) {
-      problems.push((error as Error).message);
-    }
-  }
-  throw new Unavailable(problems.join('\n'));
-}
 
 /** Where a client finds a cluster. */
 export interface ClusterPlace {
@@ -57,7 +25,7 @@ export interface ClusterPlace {
  * Finds a cluster by its address or its directory.
  * @returns `undefined` if there is no cluster in the directory
  * @throws ClusterError if a file is missing or invalid
- * @throws Unavailable if no store answers at the address
+ * @throws Unavailable if no store answers at the addresses, or if they belong to different clusters
  */
 export async function reachCluster({
   directory,
@@ -71,7 +39,7 @@ export async function reachCluster({
   if (address !== undefined) {
     const cluster = new ClusterIdentity();
     const seeds = async (): Promise<StoreAddresses> =>
-      findCluster(address, security && readSecurity(security), cluster);
+      askAddresses(address, security && readSecurity(security), cluster);
     const addresses = await seeds();
     return {
       identity: cluster.current,

@@ -5,7 +5,7 @@ import type { Security } from '#server/grpc/security';
 import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { StoreAddresses } from '#server/directory/cluster-record';
-import { findCluster } from '#server/connect/find-cluster';
+import { askAddresses } from '#server/connect/ask-addresses';
 import { securityOf } from '#server/directory/network-record';
 import { type PlaceOptions, placeStores } from './place-stores';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
@@ -65,7 +65,7 @@ async function register(
 ): Promise<{ storeId: number; others: StoreAddresses; replicas: number }> {
   let access: SchedulerAccess | undefined;
   try {
-    access = new SchedulerAccess(await findCluster(at, security, cluster), { cluster, ...(security && { security }) });
+    access = new SchedulerAccess(await askAddresses(at, security, cluster), { cluster, ...(security && { security }) });
     const stores = await access.client.allStores();
     const replicas = await access.replicas();
     return {

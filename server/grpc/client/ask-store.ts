@@ -8,6 +8,7 @@ import { isWrongStore, type StoreOfCluster } from '#server/grpc/check-identity';
 /**
  * Sends one request to one store, on a new connection.
  * @param wanted the store that must answer. Default: any
+ * @param signal ends the attempt early
  * @throws Unavailable if there is no response; the message names the store and the cause
  */
 export async function askStore<Request, Response>(
@@ -17,10 +18,14 @@ export async function askStore<Request, Response>(
   request: Request,
   wanted?: StoreOfCluster,
   timeoutMs = 2_000,
+  signal?: AbortSignal,
 ): Promise<Response> {
   const client = openChannel(address, security, wanted);
+  const close = (): void => client.close();
+  signal?.addEventListener('abort', close);
   try {
     if (!(await becomesReady(client, timeoutMs))) {
+      signal?.throwIfAborted();
       const problem =
         (await connectionProblem(address, security, timeoutMs)) ??
         'its connections may be encrypted: see --ca and --token-file';
@@ -48,6 +53,7 @@ export async function askStore<Request, Response>(
       );
     });
   } finally {
-    client.close();
+    signal?.removeEventListener('abort', close);
+    close();
   }
 }

@@ -25,12 +25,15 @@ export interface CallFailure {
   readonly reason: string;
 }
 
+const CLOSED = { code: status.CANCELLED, details: 'the connection was closed' };
+
 /** The connection to one store. */
 class KnownStore {
   readonly client: TinyKvClient;
   private commands: CommandStream | undefined;
   /** Whether the store supports the `Commands` stream. A store of an earlier release accepts only unary calls. */
   private takesCommands = true;
+  private isClosed = false;
 
   constructor(
     readonly address: string,
@@ -40,20 +43,29 @@ class KnownStore {
     this.client = openChannel(address, security, wanted);
   }
 
-  /** Makes a call without an effect, to find out who answers. Returns the problem if it is a wrong store. */
-  async identityProblem(timeoutMs: number): Promise<string | undefined> {
+  /** Makes a call without an effect, to find out who answers. Returns the error if it is a wrong store, or is unknown. */
+  async identityProblem(timeoutMs: number): Promise<CallError | undefined> {
     if (this.wanted === undefined) return undefined;
     const { path, requestSerialize, responseDeserialize } = HealthService.check;
     const options = { deadline: Date.now() + timeoutMs };
     return new Promise((resolve) => {
       this.client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { service: '' }, options, (error) =>
-        resolve(error !== null && isWrongStore(error) ? error.details : undefined),
+        resolve(error === null || error.code === status.UNIMPLEMENTED ? undefined : error),
       );
     });
   }
 
   /** Sends an encoded request: on the shared stream if possible, otherwise as a unary call. */
   async send(method: keyof StoreMethods, request: Buffer, timeoutMs: number): Promise<Outcome<object, CallError>> {
+    // Without an open stream, the connection may be new. A store of an earlier release would execute a request that is
+    // for another cluster, so the request waits until the store has named its cluster.
+    if (this.wanted !== undefined && (this.commands === undefined || this.commands.isOver)) {
+      const deadline = Date.now() + timeoutMs;
+      const error = await this.identityProblem(timeoutMs);
+      if (error !== undefined) return { error };
+      if (this.isClosed) return { error: CLOSED };
+      timeoutMs = Math.max(1, deadline - Date.now());
+    }
     if (!this.takesCommands || request.length > MAX_BATCH_BYTES) return this.sendUnary(method, request, timeoutMs);
     if (this.commands === undefined || this.commands.isOver)
       this.commands = new CommandStream(this.client, this, () => (this.takesCommands = false));
@@ -64,6 +76,7 @@ class KnownStore {
   }
 
   close(): void {
+    this.isClosed = true;
     this.commands?.close();
     this.client.close();
   }
@@ -186,7 +199,7 @@ export class GrpcConnection implements StoreConnection {
       const store = await this.connect(storeId);
       if (store === undefined || !(await becomesReady(store.client, timeoutMs))) throw new Error('not this one');
       const problem = await store.identityProblem(timeoutMs);
-      if (problem !== undefined) throw new RequestRefused(problem);
+      if (problem !== undefined && isWrongStore(problem)) throw new RequestRefused(problem.details);
     });
     // Does not wait for slow stores after one was reached.
     return Promise.any(attempts).then(
