@@ -4,6 +4,7 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
 import { mapStacks } from '#harness/workers/loader/javascript';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import type { TaskEnd } from '#harness/workers/pool/pool-worker';
+import { TIME_ZONE } from '#harness/workers/pool/worker-environment';
 
 /**
  * Runs tasks sequentially in this process, so that a debugger sees the solution's code. There is no watchdog, because
@@ -13,6 +14,7 @@ export function inProcessPool(): GradePool {
   // Use the same stack depth as a worker, so that a failure names the same lines.
   lengthenStacks();
   mapStacks();
+  process.env['TZ'] = TIME_ZONE;
   process.on('unhandledRejection', unhandledRejection).on('uncaughtException', uncaughtException);
   let previous: Promise<unknown> = Promise.resolve();
   const run = (task: GradeTask): Promise<TaskEnd<TaskResult>> => {

@@ -54,6 +54,7 @@ const SOLUTION_ERRORS = new Set(['NotImplemented', 'SolutionError', 'ForbiddenCa
 
 function report(error: unknown): ExitCode {
   if (error instanceof UsageError) return complain(error.message, EXIT.usage);
+  if (error instanceof Error && error.name === 'NoCompilerFolder') return complain(error.message, EXIT.internalError);
   if (isFileError(error)) return complain(`Cannot use ${error.path ?? 'a file'}: ${reasonOf(error)}.`, EXIT.usage);
   if (error instanceof Error && SOLUTION_ERRORS.has(error.name)) return complain(error.message, EXIT.failed);
   return complain(

@@ -48,7 +48,7 @@ export function isFileError(error: unknown): error is FileError {
     isWriteError(error) &&
     syscall !== undefined &&
     SYSCALLS.includes(syscall) &&
-    (code !== MISSING || syscall === 'mkdir')
+    (code !== MISSING || syscall === 'mkdir' || syscall === 'mkdtemp')
   );
 }
 

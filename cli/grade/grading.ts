@@ -7,6 +7,7 @@ import { watchSolution } from '#cli/watch-solution';
 import { SUITES } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
 import { hasReferenceOf } from '#grader/edition';
+import { isFileError, reasonOf } from '#grader/file-error';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
 import { printResults } from '#grader/output/print-results';
@@ -148,8 +149,14 @@ class Grading {
       suite.loads === undefined ? [suite] : PARTS.filter(({ folder }) => folder in this.folders),
     );
     const graded = parts.filter((part) => !selection.assumed.has(part.name));
-    if (flags.inProcess !== true && flags.typeCheck && !this.known.hasNoTypeErrors)
+    if (flags.inProcess === true || !flags.typeCheck || this.known.hasNoTypeErrors) return;
+    try {
       this.types = startTypeCheck(this.folders, graded);
+    } catch (error) {
+      // Type errors cost no points, so the grade does not depend on the files of the type check.
+      if (!isFileError(error)) throw error;
+      printError(`The types are not checked, because ${error.path ?? 'a file'} cannot be written: ${reasonOf(error)}.`);
+    }
   }
 
   private testFinished(run: TestRun): void {

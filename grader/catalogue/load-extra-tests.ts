@@ -2,10 +2,9 @@ import { join, posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { compileFunction } from 'node:vm';
 
-import { transformSync } from '@swc/core';
-
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
+import { loadCompiler } from '#harness/typescript/load-compiler';
 
 import type { GradedTest } from './graded-test';
 
@@ -89,7 +88,7 @@ export class ExtraTestLoader {
 }
 
 function compile(path: string, source: string): string {
-  return transformSync(source, {
+  return loadCompiler().transformSync(source, {
     jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
     module: { type: 'commonjs' },
     filename: path,

@@ -29,9 +29,9 @@ export function readLastState(): FilesState | undefined {
 
 export function writeLastState(state: FilesState): void {
   if (Date.now() - state.changedMs < SETTLED_MS) return;
-  const folder = cacheFolder('results');
-  const made = join(folder, unfinishedName(NAME));
   try {
+    const folder = cacheFolder('results');
+    const made = join(folder, unfinishedName(NAME));
     writeFileSync(made, JSON.stringify(state));
     renameSync(made, join(folder, NAME));
   } catch (error) {

@@ -13,21 +13,19 @@ const MAX_FILES = 500;
 
 /** Data about one solution folder, in the file `.cache/NAME/….json`. */
 export class SolutionCache<Entry> {
-  private readonly folder: string;
   private readonly file: string;
 
   constructor(
     private readonly name: string,
     solution: Solution,
   ) {
-    this.folder = cacheFolder(name);
     this.file = `${createHash('sha256').update(realpathSync(solution.folder)).digest('hex').slice(0, 16)}.json`;
   }
 
   /** Reads the entries. Empty if the file is missing or is not a valid cache file. */
   read(): Record<string, Entry> {
     try {
-      const content = JSON.parse(decodeText(readFileSync(join(this.folder, this.file)))) as unknown;
+      const content = JSON.parse(decodeText(readFileSync(join(cacheFolder(this.name), this.file)))) as unknown;
       return isRecord(content) && content['schema'] === 1 ? { ...(content[this.name] as Record<string, Entry>) } : {};
     } catch {
       return {};
@@ -37,10 +35,11 @@ export class SolutionCache<Entry> {
   /** Writes the entries. Write errors are ignored, because the grade must not fail for lack of a cache. */
   write(entries: Readonly<Record<string, Entry>>): void {
     try {
-      const made = join(this.folder, unfinishedName(this.file));
+      const folder = cacheFolder(this.name);
+      const made = join(folder, unfinishedName(this.file));
       writeFileSync(made, `${JSON.stringify({ schema: 1, [this.name]: entries })}\n`);
-      renameSync(made, join(this.folder, this.file));
-      removeOldest(this.folder, MAX_FILES);
+      renameSync(made, join(folder, this.file));
+      removeOldest(folder, MAX_FILES);
     } catch (error) {
       if (!isFileError(error)) throw error;
     }

@@ -8,6 +8,7 @@ import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
 import { showPath } from '#harness/workers/loader/show-path';
+import { workerEnvironment } from '#harness/workers/pool/worker-environment';
 import type { Part } from '#kit/parts';
 import { isOfFirstRelease } from '#releases/first-release';
 
@@ -30,6 +31,7 @@ export function startTypeCheck(folders: PartFolders, graded: readonly Part[]): T
   const [program, ...first] = compilerCommand();
   const child = spawn(program, [...first, '-p', project.file, '--pretty', 'false'], {
     cwd: PROJECT_ROOT,
+    env: workerEnvironment(),
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   beNice(child);

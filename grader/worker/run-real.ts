@@ -1,11 +1,16 @@
+import { once } from 'node:events';
 import { url as debuggerUrl } from 'node:inspector';
+import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 
 import type { CodeSource } from '#harness/scenario/code-source';
-import { type Failure, RunFailed, crash, stuck } from '#harness/scenario/verdict';
+import { type Failure, RunFailed, crash, machineProblem, stuck } from '#harness/scenario/verdict';
 import { failureFrom } from '#harness/simulation/failure-from';
 import type { RealTest } from '#grader/catalogue/graded-test';
 
 const HEARTBEAT_MS = 1000;
+
+/** How long the trial connection may take, in milliseconds. A firewall may drop its packets. */
+const TRIAL_MS = 10_000;
 
 /**
  * Runs a test on real sockets. The run stops when the test ends, when its time limit expires, or when the solution
@@ -17,6 +22,10 @@ export async function runReal(
   onStart: (fail: (error: unknown) => void) => void,
   beats: Int32Array,
 ): Promise<Failure | undefined> {
+  const problem = await loopbackProblem();
+  if (problem !== undefined)
+    return machineProblem(`This test needs a connection to 127.0.0.1, and this machine allows none: ${problem}.`)
+      .failure;
   let timer: NodeJS.Timeout | undefined;
   let forbidden: (message: string) => void = () => undefined;
   // A real test has no simulation events, so a timer's heartbeat tells the watchdog that the worker is alive.
@@ -37,5 +46,25 @@ export async function runReal(
   } finally {
     clearTimeout(timer);
     clearInterval(heartbeat);
+  }
+}
+
+/** Tries a connection on loopback without any code of the solution. Returns the reason if it fails. */
+async function loopbackProblem(): Promise<string | undefined> {
+  const server = createServer((accepted) => accepted.on('error', () => undefined).end());
+  let socket: Socket | undefined;
+  try {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    socket = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => undefined);
+    await once(
+      socket.setTimeout(TRIAL_MS, () => socket!.destroy(new Error('no answer in time'))),
+      'connect',
+    );
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  } finally {
+    socket?.destroy();
+    server.close();
   }
 }

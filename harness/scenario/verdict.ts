@@ -110,9 +110,14 @@ export function unknown(message: string): RunFailed {
 
 /** @param what the file or package of TypeKV that cannot be loaded, and why */
 export function brokenInstallation(what: string): RunFailed {
-  const message =
+  return machineProblem(
     `The installation of TypeKV is incomplete: ${what}\nYour code is not the cause. ` +
-    'Delete node_modules/ and install again.';
+      'Delete node_modules/ and install again.',
+  );
+}
+
+/** The machine prevents a run, so the run has no verdict. @param message names the cause */
+export function machineProblem(message: string): RunFailed {
   return new RunFailed({ verdict: 'unknown', property: 'internal error', message });
 }
 

@@ -11,6 +11,7 @@ const path = require('node:path');
 const { install } = require('@cspotcode/source-map-support');
 
 const { readCacheFile, writeCacheFile } = require('./cache-file.js');
+const { loadCompiler } = require('./load-compiler.js');
 const { plainExports } = require('./plain-exports.js');
 
 const ROOT = path.join(__dirname, '..', '..');
@@ -56,7 +57,7 @@ function compile(file, source) {
   const known = readCacheFile(entry).toString();
   // The key is written at both ends of the entry, so that a partially written entry is detected and ignored.
   if (known.startsWith(key) && known.endsWith(key)) return known.slice(key.length, -key.length);
-  const output = require('@swc/core').transformSync(source, { ...OPTIONS, filename: file }).code;
+  const output = loadCompiler().transformSync(source, { ...OPTIONS, filename: file }).code;
   writeCacheFile(entry, `${key}${output}${key}`);
   return output;
 }

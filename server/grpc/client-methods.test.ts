@@ -4,6 +4,7 @@ import type { RawCalls } from '#cluster/services/store-methods';
 import { bytesOf, compareBytes, equalBytes } from '#kit/bytes';
 import { NotImplemented } from '#kit/errors';
 import { RawDeleteResponse, RawGetResponse, RawPutResponse, RawScanResponse } from '#kit/wire/kvrpc';
+import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 import { GrpcRawClient } from './client/grpc-raw-client';
 import { MAX_MESSAGE_BYTES } from './limits';
 import type { RunningServer } from './serve/run-server';
@@ -142,7 +143,7 @@ describe('a client that knows nothing of ours', () => {
 
   test('speaks the protocol byte for byte', async () => {
     await serve();
-    const plain = opened(new PlainClient(server.address, credentials.createInsecure()));
+    const plain = opened(new PlainClient(server.address, credentials.createInsecure(), DIRECT_CONNECTION));
     // Protobuf fields of the put: 2 (key) is "a", 3 (value) is "v", 4 (cf) is "lock". Of the gets: 2 is the key, 3 the
     // cf.
     expect(await call(plain, 'RawPut', '120161' + '1a0176' + '22046c6f636b')).toBe('');
@@ -152,7 +153,7 @@ describe('a client that knows nothing of ours', () => {
 
   test('gets an error if its bytes are not a request, and the server continues', async () => {
     const client = await serve();
-    const plain = opened(new PlainClient(server.address, credentials.createInsecure()));
+    const plain = opened(new PlainClient(server.address, credentials.createInsecure(), DIRECT_CONNECTION));
     await expect(call(plain, 'RawGet', '12ff')).rejects.toMatchObject({ code: status.INTERNAL });
     expect(await client.get({ key: a })).toBeUndefined();
   });
@@ -248,7 +249,7 @@ describe('a method of a later lab', () => {
     ['coprocessor', 'has no coprocessor'],
   ])('%s is UNIMPLEMENTED, and names %s', async (name, named) => {
     await serve();
-    const client = opened(new TinyKvClient(server.address, credentials.createInsecure()));
+    const client = opened(new TinyKvClient(server.address, credentials.createInsecure(), DIRECT_CONNECTION));
     type Send = (request: object, done: (error: ServiceError | null, response: unknown) => void) => void;
     const send = (client as unknown as Record<string, Send>)[name]!.bind(client);
     const error = await outcome((done) => send(anyRequest, done));
@@ -257,7 +258,7 @@ describe('a method of a later lab', () => {
 
   test.each(['raft', 'snapshot'] as const)('%s is UNIMPLEMENTED, though it is a stream', async (name) => {
     await serve();
-    const client = opened(new TinyKvClient(server.address, credentials.createInsecure()));
+    const client = opened(new TinyKvClient(server.address, credentials.createInsecure(), DIRECT_CONNECTION));
     const error = await outcome((done) => void client[name](done));
     expect(error).toMatchObject({ code: status.UNIMPLEMENTED, details: expect.stringContaining('adds') });
   });
@@ -275,7 +276,10 @@ describe('the size of messages', () => {
   test('a request beyond the limit fails, and the server continues', async () => {
     await serve();
     const unlimited = opened(
-      new TinyKvClient(server.address, credentials.createInsecure(), { 'grpc.max_send_message_length': -1 }),
+      new TinyKvClient(server.address, credentials.createInsecure(), {
+        ...DIRECT_CONNECTION,
+        'grpc.max_send_message_length': -1,
+      }),
     );
     const request = { key: a, value: new Uint8Array(MAX_MESSAGE_BYTES), cf: '' };
     expect(await outcome((done) => unlimited.rawPut(request, done))).toMatchObject({ code: status.RESOURCE_EXHAUSTED });

@@ -5,11 +5,19 @@ import { STORE_MESSAGE_LIMITS } from './limits';
 import { channelSecurity, type Security } from './security';
 
 /**
+ * The options of every channel. Without the first, grpc-js sends even connections to 127.0.0.1 to the proxy that
+ * `http_proxy`, `https_proxy` or `grpc_proxy` names. The second avoids the process's shared subchannel pool, so that
+ * closing a client closes its connection.
+ */
+export const DIRECT_CONNECTION = { 'grpc.enable_http_proxy': 0, 'grpc.use_local_subchannel_pool': 1 };
+
+/**
  * The reconnect backoff and keepalive times of a connection to a store. The backoff is short: a store that restarts is
  * usually back within an election timeout, and there are few stores. Keepalive pings detect a machine that has
  * disappeared.
  */
 const CHANNEL_OPTIONS = {
+  ...DIRECT_CONNECTION,
   ...STORE_MESSAGE_LIMITS,
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1_000,
@@ -24,11 +32,9 @@ const CHANNEL_OPTIONS = {
  */
 export function openChannel(address: string, security?: Security, wanted?: StoreOfCluster): TinyKvClient {
   const [credentials, options] = channelSecurity(address, security);
-  // Do not use the process's shared subchannel pool, so that closing this client closes its connection.
   return new TinyKvClient(address, credentials, {
     ...CHANNEL_OPTIONS,
     ...options,
-    'grpc.use_local_subchannel_pool': 1,
     ...(wanted && { interceptors: [expectIdentity(address, wanted)] }),
   });
 }

@@ -12,6 +12,7 @@ import { Scheduler } from '#cluster/scheduler/scheduler';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { Unavailable } from '#kit/unavailable';
 import type { TsoRequest, TsoResponse } from '#kit/wire/scheduler';
+import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 import { runServer, type RunningServer } from './serve/run-server';
 import { addSchedulerService, SCHEDULER_SERVICE } from './scheduler-service';
 
@@ -24,7 +25,7 @@ async function serve(calls: SchedulerCalls): Promise<void> {
   const grpc = new Server();
   addSchedulerService(grpc, calls);
   server = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
-  client = new SchedulerClient(server.address, credentials.createInsecure());
+  client = new SchedulerClient(server.address, credentials.createInsecure(), DIRECT_CONNECTION);
 }
 
 async function startedScheduler(): Promise<Scheduler> {

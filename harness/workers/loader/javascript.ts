@@ -3,10 +3,10 @@ import { stripVTControlCharacters } from 'node:util';
 import { Script } from 'node:vm';
 
 import { install } from '@cspotcode/source-map-support';
-import type * as Swc from '@swc/core';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { CompiledFiles } from '#harness/workers/loader/compiled-files';
+import { loadCompiler } from '#harness/typescript/load-compiler';
 import { loadTool } from '#harness/workers/loader/load-tool';
 import { showPath } from '#harness/workers/loader/show-path';
 import { SolutionError } from '#harness/workers/loader/solution-error';
@@ -71,14 +71,9 @@ export function toJavaScript(file: string, source: string): string {
   return `${compiled.code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
-/** Loads the compiler lazily, only if a file has changed, because loading takes a tenth of a worker's startup time. */
-function loadCompiler(): typeof Swc {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return loadTool(() => require('@swc/core') as typeof Swc);
-}
-
 function transform(file: string, source: string): CompiledSource {
-  const compiler = loadCompiler();
+  // The compiler is loaded only if a file has changed, because loading takes a tenth of a worker's startup time.
+  const compiler = loadTool(loadCompiler);
   try {
     // Turn a shebang line into a comment instead of removing it, so that the line numbers stay correct.
     const text = source.replace(/^#!/, '//');

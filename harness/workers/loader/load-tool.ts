@@ -1,14 +1,20 @@
-import { brokenInstallation } from '#harness/scenario/verdict';
+import { brokenInstallation, machineProblem } from '#harness/scenario/verdict';
 
 /**
  * Loads a tool that the loader needs only when a file has changed, such as the compiler.
  *
- * @throws RunFailed with the verdict `unknown` if the tool is not installed: the file that needed it is not the cause
+ * @throws RunFailed with the verdict `unknown` if the tool cannot be loaded: the file that needed it is not the cause
  */
 export function loadTool<Tool>(load: () => Tool): Tool {
   try {
     return load();
   } catch (error) {
+    checkCompilerFolder(error);
     throw brokenInstallation((error as Error).message.split('\n', 1)[0]!);
   }
+}
+
+/** @throws RunFailed with the verdict `unknown` if `error` says that the machine has no folder for the compiler */
+export function checkCompilerFolder(error: unknown): void {
+  if (error instanceof Error && error.name === 'NoCompilerFolder') throw machineProblem(error.message);
 }

@@ -16,6 +16,7 @@ import {
   type WatchdogReport,
   isRecord,
 } from '#harness/workers/pool/protocol';
+import { workerEnvironment } from '#harness/workers/pool/worker-environment';
 
 /**
  * The size of V8's young generation. A run creates many short-lived objects, so a larger one means fewer garbage
@@ -82,6 +83,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
         `--max-old-space-size=${options.maxMemoryMegabytes}`,
         `--max-semi-space-size=${SEMI_SPACE_MEGABYTES}`,
       ],
+      env: workerEnvironment(),
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
       // Traces contain byte arrays, which JSON serialization would not preserve.
       serialization: 'advanced',

@@ -5,6 +5,7 @@ import type { RegionError } from '#kit/wire/error';
 import { RawDeleteRequest, RawGetRequest, RawPutRequest, RawScanRequest } from '#kit/wire/kvrpc';
 import type { RawGetResponse, RawScanResponse } from '#kit/wire/kvrpc';
 import { MESSAGE_LIMITS } from '#server/grpc/limits';
+import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 
 export interface RawKey {
   /** The column family. Default: `default`. */
@@ -38,7 +39,7 @@ export class GrpcRawClient {
     address: string,
     private readonly timeoutMs = DEFAULT_TIMEOUT_MS,
   ) {
-    this.client = new TinyKvClient(address, credentials.createInsecure(), MESSAGE_LIMITS);
+    this.client = new TinyKvClient(address, credentials.createInsecure(), { ...DIRECT_CONNECTION, ...MESSAGE_LIMITS });
   }
 
   /** The value of the key; `undefined` if the key does not exist. */

@@ -7,6 +7,7 @@ import {
   type ServerReflectionResponse,
 } from '#cluster/services/gen/reflection';
 import type { RawCalls } from '#cluster/services/store-methods';
+import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 import type { RunningServer } from './run-server';
 import { startServer } from './serve';
 
@@ -15,7 +16,7 @@ beforeEach(async () => void (server = await startServer({ listen: '127.0.0.1:0',
 afterEach(() => server.stop());
 
 test('a server is healthy until it stops, and says so to clients that watch', async () => {
-  const client = new HealthClient(server.address, credentials.createInsecure());
+  const client = new HealthClient(server.address, credentials.createInsecure(), DIRECT_CONNECTION);
   try {
     const check = (service: string) =>
       new Promise((resolve) =>
@@ -40,7 +41,7 @@ test('a server is healthy until it stops, and says so to clients that watch', as
 });
 
 test('reflection lists the services, and sends the files that declare a name', async () => {
-  const client = new ServerReflectionClient(server.address, credentials.createInsecure());
+  const client = new ServerReflectionClient(server.address, credentials.createInsecure(), DIRECT_CONNECTION);
   try {
     const stream = client.serverReflectionInfo();
     const ask = (request: Partial<ServerReflectionRequest>) =>

@@ -1,4 +1,5 @@
 import { Client, credentials } from '@grpc/grpc-js';
+import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 
 import { isFromLeader, putRequest, rangeRequest, txnRequest, valuesIn } from './etcd-messages';
 import { checkFound, type MeasuredDatabase, SCANNED_ENTRIES, VALUE } from './measured-database';
@@ -16,7 +17,7 @@ export class EtcdDatabase implements MeasuredDatabase {
   /** @param address `host:port` */
   constructor(readonly address: string) {
     // Use a private connection pool, so that closing this client closes its connection.
-    this.client = new Client(address, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
+    this.client = new Client(address, credentials.createInsecure(), DIRECT_CONNECTION);
   }
 
   /** Whether this member is the leader. False also if it does not answer yet. */

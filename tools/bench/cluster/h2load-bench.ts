@@ -14,6 +14,7 @@ import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { compare, type ComparedFigure, TYPEKV } from '#tools/bench/comparison';
 import type { BenchPrograms } from '#tools/bench/programs';
+import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 
 import { RAW_KEYS } from './benched-regions';
 import type { EtcdMembers } from './etcd-members';
@@ -107,7 +108,7 @@ export class H2loadBench {
   /** @returns calls per second @throws Error unless the calls have succeeded */
   private async window(target: GrpcTarget, load: Load, inFlight: number): Promise<number> {
     const address = await target.leader();
-    const client = new Client(address, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
+    const client = new Client(address, credentials.createInsecure(), DIRECT_CONNECTION);
     const call = async ({ path, message, read }: GrpcRequest): Promise<{ size: number; value?: Uint8Array }> => {
       const answer = await unaryCall(client, { path, decode: (bytes) => bytes }, message, TIMEOUT_MS);
       return { size: answer.length, value: read(answer) };

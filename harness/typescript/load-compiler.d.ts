@@ -1,0 +1,3 @@
+import type * as Swc from '@swc/core';
+
+export function loadCompiler(): typeof Swc;

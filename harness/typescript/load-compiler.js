@@ -1,0 +1,43 @@
+'use strict';
+/**
+ * Loads the compiler, swc. Its native module is compressed, and unpacks itself into the user's cache folder, or else
+ * into the temporary folder. On a shared machine, both can be full or read-only.
+ */
+const path = require('node:path');
+
+const OWN_FOLDER = path.join(__dirname, '..', '..', '.cache', 'compiler');
+
+/** The machine has no folder for the compiler. Callers compare the name, because some of them also run in a browser. */
+class NoCompilerFolder extends Error {
+  name = 'NoCompilerFolder';
+}
+
+/**
+ * Returns `@swc/core`. If the usual folders fail, it is unpacked into the cache of TypeKV.
+ * @throws NoCompilerFolder
+ */
+function loadCompiler() {
+  try {
+    return require('@swc/core');
+  } catch (error) {
+    if (folderProblem(error) === undefined) throw error;
+  }
+  process.env.SWC_NATIVE_BINDING_CACHE = OWN_FOLDER;
+  try {
+    return require('@swc/core');
+  } catch (error) {
+    const problem = folderProblem(error);
+    if (problem === undefined) throw error;
+    throw new NoCompilerFolder(
+      'The compiler needs a folder that it can write, and has found none. Your code is not the cause. ' +
+        `Free some space in your home folder, or set XDG_CACHE_HOME to another folder.\n${problem.message}`,
+    );
+  }
+}
+
+/** swc tries several native modules, and lists their errors as the cause. */
+function folderProblem(error) {
+  return [error.cause].flat().find((cause) => cause?.code === 'ERR_SWC_NATIVE_CACHE');
+}
+
+module.exports = { loadCompiler };
