@@ -4,6 +4,7 @@ import { pagePaths } from '#grader/output/page-path';
 import { IS_INSTALLED } from '#grader/root';
 
 import type { ExitCode } from './exit-codes';
+import type { OptionRule } from './option-rules';
 
 /**
  * All commands, in the order of the help: name and description. The command NAME is in the file `commands/NAME.ts` of
@@ -69,9 +70,11 @@ export function whyNotInProject(name: string): string | undefined {
 /** Runs a command. The parameters are commander's: the arguments, then the options. */
 export type Action = (...parameters: never[]) => ExitCode | Promise<ExitCode>;
 
-interface CommandFile {
+export interface CommandFile {
   /** Declares the arguments and options of the command, and returns the function that runs it. */
   readonly define: (command: Command) => Action;
+  /** One rule for each option. A command without options needs none. */
+  readonly optionRules?: Readonly<Record<string, OptionRule<never>>>;
 }
 
 /** The import name of the file of a command. */

@@ -11,7 +11,11 @@ function parse(line: string): { readonly flags: object; readonly warnings: reado
     .argument('[parts...]')
     .addOption(testOption())
     .addOption(listOption('--assume <parts>', 'parts'));
-  command.option('--seed <n>', 'a seed', integer).option('--fresh', 'all tests');
+  command
+    .option('--seed <n>', 'a seed', integer)
+    .option('--fresh', 'all tests')
+    .option('--guided')
+    .option('--no-guided');
   const warnings: string[] = [];
   reportReplacedValues(command, (warning) => warnings.push(warning));
   return { flags: command.parse(line.split(' '), { from: 'user' }).opts(), warnings };
@@ -33,5 +37,6 @@ test('of any other option, the last value counts, and a warning names the one be
     flags: { seed: 12 },
     warnings: ['--seed is repeated: only 12 counts, not 1.'],
   });
+  expect(parse('--guided --no-guided').warnings).toEqual([expect.stringContaining('not --guided')]);
   expect(parse('--seed 1 --seed 1 --fresh --fresh').warnings).toEqual([]);
 });

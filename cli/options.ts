@@ -61,13 +61,15 @@ export function checkoutOption(flags: string, description: string): Option {
 
 /** If a non-repeatable option is given several times, the last value wins. Calls `warn` for each ignored value. */
 export function reportReplacedValues(command: Command, warn: (line: string) => void): void {
+  // An option and its negation, such as `--guided` and `--no-guided`, share an attribute.
+  const values = new Map<string, string>();
   for (const option of command.options) {
-    if (REPEATABLE.has(option) || option.isBoolean()) continue;
-    let before: string | undefined;
-    command.on(`option:${option.name()}`, (value: string) => {
+    if (REPEATABLE.has(option)) continue;
+    command.on(`option:${option.name()}`, (value: string = option.long!) => {
+      const before = values.get(option.attributeName());
       if (before !== undefined && before !== value)
         warn(`${option.long} is repeated: only ${value} counts, not ${before}.`);
-      before = value;
+      values.set(option.attributeName(), value);
     });
   }
 }

@@ -2,8 +2,9 @@ import { Command } from 'commander';
 
 import { VERSION } from '#grader/version';
 
-import { type Action, COMMANDS, loadCommand } from './commands';
+import { COMMANDS, type CommandFile, loadCommand } from './commands';
 import type { ExitCode } from './exit-codes';
+import { refuseIgnoredOptions } from './option-rules';
 
 /**
  * Builds the commander program.
@@ -28,11 +29,15 @@ export function makeProgram(
   program.exitOverride().configureOutput({ outputError: () => undefined, writeErr: () => undefined });
   for (const [name, description] of Object.entries(COMMANDS)) {
     const command = program.command(name).description(description);
-    if (loaded.includes(name)) addAction(command, load(name).define(command), end);
+    if (loaded.includes(name)) addAction(command, load(name), end);
   }
   return program;
 }
 
-function addAction(command: Command, action: Action, end: (code: ExitCode) => void): void {
-  command.action(async (...parameters: unknown[]) => end(await action(...(parameters as never[]))));
+function addAction(command: Command, { define, optionRules }: CommandFile, end: (code: ExitCode) => void): void {
+  const action = define(command);
+  command.action(async (...parameters: unknown[]) => {
+    refuseIgnoredOptions(command, optionRules);
+    end(await action(...(parameters as never[])));
+  });
 }

@@ -11,7 +11,6 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { PROJECT_ROOT } from '#grader/root';
 
-import type { ClusterFlags } from './cluster-session';
 import { pendingStart } from './cluster-waits';
 
 /** The file in the cluster's directory that gets the output of a cluster in the background. */
@@ -25,13 +24,13 @@ const POLL_MS = 100;
  * Starts a cluster in the background. Completes when the cluster answers requests. If it exits instead, its output is
  * printed here. If it makes no progress, it is left running: other machines may need its stores for a majority.
  *
- * @param action the words before the options, for example `join ADDRESS`
+ * @param rest the command line after `cluster`
  */
-export async function startDetached(flags: ClusterFlags, action: readonly string[] = []): Promise<ExitCode> {
-  const file = join(flags.directory, OUTPUT);
-  const output = openOutput(flags.directory, file);
+export async function startDetached(directory: string, rest: readonly string[]): Promise<ExitCode> {
+  const file = join(directory, OUTPUT);
+  const output = openOutput(directory, file);
   const begin = statSync(file).size;
-  const words = [join(PROJECT_ROOT, 'typekv'), 'cluster', ...action, ...wordsOf(flags)];
+  const words = [join(PROJECT_ROOT, 'typekv'), 'cluster', ...rest];
   const cluster = spawn(process.execPath, [...process.execArgv, ...words], {
     detached: true,
     stdio: ['ignore', output, output],
@@ -39,7 +38,7 @@ export async function startDetached(flags: ClusterFlags, action: readonly string
   });
   closeSync(output);
   const ended = new Promise<number>((resolve) => cluster.on('close', (code) => resolve(code ?? EXIT.internalError)));
-  const status = await Promise.race([ended, untilUp(flags.directory, cluster)]).catch((error: unknown) => {
+  const status = await Promise.race([ended, untilUp(directory, cluster)]).catch((error: unknown) => {
     if (!(error instanceof GaveUp)) throw error;
     printError(error.message);
   });
@@ -52,10 +51,10 @@ export async function startDetached(flags: ClusterFlags, action: readonly string
   for (const { id, address, process: pid } of status.stores)
     if (pid !== null) print(`store ${id}  ${address}  process ${pid}`);
   print(`Up, in the background. Its output goes to ${file}.\n`);
-  const directory = flags.directory === '.cluster' ? '' : ` --directory ${flags.directory}`;
+  const option = directory === '.cluster' ? '' : ` --directory ${directory}`;
   print(
-    `  npx typekv cluster open${directory}\n  npx typekv cluster status${directory}\n` +
-      `  npx typekv cluster stop${directory}\n`,
+    `  npx typekv cluster open${option}\n  npx typekv cluster status${option}\n` +
+      `  npx typekv cluster stop${option}\n`,
   );
   return EXIT.pass;
 }
@@ -69,46 +68,6 @@ function openOutput(directory: string, file: string): number {
   // An earlier version of TypeKV may have created the file with wider permissions.
   fchmodSync(output, 0o600);
   return output;
-}
-
-/** Converts the flags back to command-line options for the background process. */
-function wordsOf({
-  directory,
-  solution,
-  stores,
-  basePort,
-  replicas,
-  regionSize,
-  statusPort,
-  tokenFile,
-  ...flags
-}: ClusterFlags): string[] {
-  const { assume, listen, advertise, ca, cert, key, logLevel, logFormat, raft, engine } = flags;
-  const options = {
-    ...{
-      directory,
-      solution,
-      stores,
-      'base-port': basePort,
-      replicas,
-      'region-size': regionSize,
-      'status-port': statusPort,
-    },
-    ...{
-      assume,
-      listen,
-      advertise,
-      ca,
-      cert,
-      key,
-      'token-file': tokenFile,
-      'log-level': logLevel,
-      'log-format': logFormat,
-      raft,
-      engine,
-    },
-  };
-  return Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
 }
 
 /** Completes when every key is served. @throws GaveUp */

@@ -4,7 +4,14 @@ import { type Command, Option } from 'commander';
 import type { Action } from '#cli/commands';
 import { benchedSolutionOption, benchEngines } from '#cli/engine/bench-engines';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { Interrupted } from '#cli/interrupted';
+
+interface BenchFlags {
+  /** A project has only one benchmark. */
+  readonly only?: 'engines';
+  readonly solution?: string;
+}
 
 export function define(command: Command): Action {
   command
@@ -13,7 +20,9 @@ export function define(command: Command): Action {
   return bench;
 }
 
-async function bench({ solution }: { readonly solution?: string }): Promise<ExitCode> {
+export const optionRules: OptionRules<BenchFlags> = always('only', 'solution');
+
+async function bench({ solution }: BenchFlags): Promise<ExitCode> {
   try {
     await benchEngines(solution);
     return EXIT.pass;

@@ -1,15 +1,13 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import type { Action } from '#cli/commands';
+import { type OptionRules, always, sameRule } from '#cli/option-rules';
+import { PLACE_RULES, addPlaceOptions } from '#cli/cluster-place';
 import { type ChangefeedFlags, changefeed } from '#cli/changefeed/changefeed';
 import { workingSolutionOption } from '#cli/options';
 
 export function define(command: Command): Action {
-  command
-    .option('--directory <dir>', 'where the data of the cluster are stored', '.cluster')
-    .addOption(
-      new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'),
-    )
+  addPlaceOptions(command)
     .addOption(
       new Option('--ca <file>', 'the certificate of the authority, if connections are encrypted').env('TYPEKV_CA'),
     )
@@ -37,6 +35,19 @@ export function define(command: Command): Action {
     .addOption(workingSolutionOption('lab6c'));
   return (flags: ChangefeedFlags) => changefeed(flags);
 }
+
+export const optionRules: OptionRules<ChangefeedFlags> = {
+  ...PLACE_RULES,
+  ...always('from', 'position', 'prefix', 'table', 'skipCopies', 'once', 'copyTo', 'solution'),
+  // The other cluster may need the files.
+  ...sameRule(
+    ['ca', 'tokenFile'],
+    (flags: ChangefeedFlags, words) => flags.copyTo === undefined && PLACE_RULES.ca(flags, words),
+  ),
+  resolved: ({ copyTo }) => copyTo !== undefined && 'with --copy-to, which prints nothing',
+  hex: ({ copyTo, prefix }) =>
+    copyTo !== undefined && prefix === undefined && 'with --copy-to, unless you give --prefix',
+};
 
 function timestamp(text: string): bigint {
   if (!/^\d{1,20}$/.test(text) || BigInt(text) >= 2n ** 64n)

@@ -10,6 +10,7 @@ import { joinCluster } from '#server/supervisor/join-cluster';
 import { RAFT_KINDS } from '#cluster/profiles';
 import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always, givenOptions, sameRule } from '#cli/option-rules';
 import { assumeOption, byteSize, port, positiveInteger, solutionOption } from '#cli/options';
 import { UsageError } from '#grader/usage-error';
 
@@ -83,16 +84,46 @@ export function define(command: Command): Action {
   return (action: string | undefined, store: string | undefined, flags: Flags) => run(command, action, store, flags);
 }
 
+export const optionRules: OptionRules<Flags> = {
+  ...always('directory'),
+  ...sameRule(['engine', 'regionSize', 'raft', 'statusPort', 'logLevel', 'logFormat', 'detach'], onlyAtStart),
+  ...sameRule(['listen', 'advertise', 'ca', 'cert', 'key', 'tokenFile'], onlyAtStart),
+  ...sameRule(['solution', 'assume'], onlyWithCode),
+  ...sameRule(['stores', 'replicas'], onlyWithoutJoin),
+  basePort: basePortRule,
+  json: (_, [name]) => name !== 'status' && 'without the action status',
+};
+
 const ACTION_NAMES = ['join', ...Object.keys(ACTIONS)].join(', ');
 
-/** The options that actions such as `cluster status` also accept. */
-const OPTIONS_OF_ACTIONS = ['directory', 'json'];
+function findAction(name = ''): (typeof ACTIONS)[string] | undefined {
+  return Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined;
+}
 
-/** The options that select the code. */
-const OPTIONS_OF_CODE = ['solution', 'assume'];
+/** The rule for the options with which stores start. */
+function onlyAtStart(_: Flags, [name]: readonly string[]): string | false {
+  return findAction(name) !== undefined && `on cluster ${name}. It is an option for the start of a cluster`;
+}
 
-/** The cluster-wide options. A joining store gets their values from the cluster. */
-const OPTIONS_OF_CLUSTER = ['stores', 'replicas'];
+/** The rule for the options that select the code. */
+function onlyWithCode(flags: Flags, words: readonly string[]): string | false {
+  const needsCode =
+    findAction(words[0])?.opensDisks === true && engineOfCluster(flags.directory, flags).name !== 'level';
+  return !needsCode && onlyAtStart(flags, words);
+}
+
+/** The rule for the cluster-wide options. */
+function onlyWithoutJoin(flags: Flags, words: readonly string[]): string | false {
+  return words[0] === 'join'
+    ? 'on cluster join. A joining store gets the value from the cluster'
+    : onlyAtStart(flags, words);
+}
+
+function basePortRule(flags: Flags, words: readonly string[]): string | false {
+  const [, listenPort] = /:(\d+)$/.exec(flags.listen ?? '') ?? [];
+  const isReplaced = listenPort !== undefined && Number(listenPort) !== flags.basePort;
+  return onlyAtStart(flags, words) || (isReplaced && `with --listen ${flags.listen}, which has a port`);
+}
 
 async function run(
   command: Command,
@@ -100,17 +131,11 @@ async function run(
   store: string | undefined,
   flags: Flags,
 ): Promise<ExitCode> {
-  if (name === undefined) return flags.detach ? startDetached(flags) : new ClusterSession(flags).run();
+  if (name === undefined)
+    return flags.detach ? startDetached(flags.directory, detachedWords(command)) : new ClusterSession(flags).run();
   if (name === 'join') return join(command, store, flags);
-  const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name]! : undefined;
+  const action = findAction(name);
   if (action === undefined) throw new UsageError(`Unknown action '${name}'. Available actions: ${ACTION_NAMES}.`);
-  const needsCode = action.opensDisks === true && engineOfCluster(flags.directory, flags).name !== 'level';
-  const accepted = [...OPTIONS_OF_ACTIONS, ...(needsCode ? OPTIONS_OF_CODE : [])];
-  const other = command.options.find(
-    (option) => !accepted.includes(option.attributeName()) && isGiven(command, option),
-  );
-  if (other !== undefined)
-    throw new UsageError(`${other.long} is an option for the start of a cluster, not for ${name}.`);
   const isId = store !== undefined && /^[1-9]\d{0,8}$/.test(store);
   if (action.takesStore ? !isId : store !== undefined)
     throw new UsageError(`Usage: npx typekv cluster ${name}${action.takesStore ? ' <store>, for example 2' : ''}`);
@@ -119,15 +144,11 @@ async function run(
 
 /** Starts a store that joins a cluster on other machines. */
 async function join(command: Command, at: string | undefined, flags: Flags): Promise<ExitCode> {
-  const other = command.options.find(
-    (option) => OPTIONS_OF_CLUSTER.includes(option.attributeName()) && isGiven(command, option),
-  );
-  if (other !== undefined) throw new UsageError(`${other.long} is an option for the start of a cluster, not for join.`);
   if (at === undefined)
     throw new UsageError('Usage: npx typekv cluster join <address of a store>, for example 10.0.0.1:20160');
   // Refuse an unusable engine before the cluster hears of the new store.
   engineOfCluster(flags.directory, flags);
-  if (flags.detach) return startDetached(flags, ['join', at]);
+  if (flags.detach) return startDetached(flags.directory, detachedWords(command));
   try {
     await joinCluster(at, {
       ...flags,
@@ -140,6 +161,11 @@ async function join(command: Command, at: string | undefined, flags: Flags): Pro
   return new ClusterSession(flags).run();
 }
 
-function isGiven(command: Command, option: Option): boolean {
-  return command.getOptionValueSource(option.attributeName()) === 'cli';
+/** The command line of the process in the background: the user's, without `--detach`. */
+function detachedWords(command: Command): string[] {
+  const options = givenOptions(command).filter(({ long }) => long !== '--detach');
+  const words = options.map((option) =>
+    option.required ? `${option.long}=${command.getOptionValue(option.attributeName())}` : option.long!,
+  );
+  return [...command.args, ...words];
 }

@@ -16,6 +16,8 @@ import { withFailingRun } from '#cli/debug/failing-run';
 import { withFreeRun } from '#cli/debug/with-free-run';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always, sameRule } from '#cli/option-rules';
+import { seedRule } from '#cli/grade/seed-rule';
 import { assumeOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 
@@ -46,6 +48,16 @@ export function define(command: Command): Action {
   return debug;
 }
 
+export const optionRules: OptionRules<DebugFlags> = {
+  ...always('solution', 'assume', 'stores', 'output', 'open'),
+  ...sameRule(
+    ['test', 'replay'],
+    ({ stores }: DebugFlags) => stores !== undefined && 'with --stores, which runs no test',
+  ),
+  seed: (flags) => seedRule(flags.seed, flags),
+  clients: ({ stores }) => stores === undefined && 'without --stores',
+};
+
 /** Writes the debugger page, in which the user chooses the next event of a run. */
 async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitCode> {
   const { solution, output, open } = flags;
@@ -60,7 +72,7 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
 function selectRun(part: string | undefined, flags: DebugFlags): Selection | Promise<Selection> {
   const { stores, clients, seed, replay, solution } = flags;
   const selection = select({ ...flags, parts: part === undefined ? [] : [part] }, SUITES);
-  if (stores !== undefined) return withFreeRun(selection, stores, clients);
+  if (stores !== undefined) return withFreeRun(selection, stores, clients, seed);
   return seed === undefined && replay === undefined ? withFailingRun(selection, solution) : selection;
 }
 

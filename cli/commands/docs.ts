@@ -13,6 +13,7 @@ import type { Action } from '#cli/commands';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { findPage } from '#cli/docs/find-page';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption } from '#cli/options';
 import { print } from '#cli/print';
 
@@ -29,6 +30,11 @@ export function define(command: Command): Action {
     .addOption(checkoutOption('--check', 'only check links, anchors and blocks; write nothing'));
   return IS_INSTALLED ? docsOfProject : docsOfCheckout;
 }
+
+export const optionRules: OptionRules<DocsFlags> = {
+  ...always('open', 'withoutSolutions', 'check'),
+  output: ({ check }) => check === true && 'with --check, which writes nothing',
+};
 
 /** Shows the documentation in a student's project. The npm package contains the pages already rendered. */
 function docsOfProject(page: string | undefined, flags: DocsFlags): ExitCode {

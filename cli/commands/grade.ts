@@ -5,6 +5,8 @@ import { type GradePool, makePool } from '#grader/run/make-pool';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
+import { seedRule } from '#cli/grade/seed-rule';
 import type * as GradingFile from '#cli/grade/grading';
 import { assumeOption, integer, positiveInteger, solutionOption, testOption, workersOption } from '#cli/options';
 
@@ -30,6 +32,16 @@ export function define(command: Command): Action {
     .addOption(workersOption());
   return grade;
 }
+
+export const optionRules: OptionRules<GradingFile.GradeFlags> = {
+  ...always('solution', 'assume', 'test', 'course', 'replay', 'json', 'junit', 'gradescope', 'report'),
+  ...always('fresh', 'typeCheck', 'watch', 'inProcess'),
+  seed: (flags) => seedRule(flags.seed, flags),
+  seedBase: (flags) => seedRule(flags.seedBase, flags),
+  seeds: ({ seeds, seed, replay }) =>
+    seeds !== 1 && (seed ?? replay) !== undefined && 'with --seed or --replay, which run one seed',
+  workers: ({ workers, inProcess }) => workers !== 1 && inProcess === true && 'with --in-process',
+};
 
 async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): Promise<ExitCode> {
   if (flags.inProcess === true && flags.seed === undefined && flags.replay === undefined)

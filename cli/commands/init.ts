@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, packageManagerOf } from '#cli/package-manager';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
@@ -34,6 +35,8 @@ export function define(command: Command): Action {
     .option('--no-install', 'do not install the packages');
   return init;
 }
+
+export const optionRules: OptionRules<InitFlags> = always('from', 'guided', 'install');
 
 /** Makes a small project: the stubs, settings, and TypeKV as a package. */
 async function init(name: string, { from, guided: flag, install }: InitFlags): Promise<ExitCode> {

@@ -6,41 +6,56 @@ import { connectionProblem } from '#server/grpc/connection-problem';
 import type { CallFailure } from '#server/grpc/client/grpc-connection';
 import { ClusterError } from '#server/system/cluster-error';
 import { type CallTimes, ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
-import { reachCluster } from '#server/connect/find-cluster';
+import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
 import { allAddresses, securityOf } from '#server/directory/network-record';
 import { Unavailable } from '#kit/unavailable';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
+import { PLACE_RULES, addPlaceOptions } from '#cli/cluster-place';
 import type { KvFlags } from '#cli/kv/flags';
-import { complain, get, put, remove, scan } from '#cli/kv/raw-operations';
+import { type RequestKind, complain, get, put, remove, scan } from '#cli/kv/raw-operations';
 import { exportEntries, importEntries, shell, transaction } from '#cli/kv/other-operations';
 import { integer, positiveInteger } from '#cli/options';
 
+const TIMEOUT_SECONDS = 5;
+
 export function define(command: Command): Action {
-  command
+  addPlaceOptions(command)
     .argument('[words...]', 'an operation and its arguments: npx typekv kv lists them')
-    .option('--directory <dir>', 'where the data of the cluster are stored', '.cluster')
-    .addOption(
-      new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'),
-    )
     .addOption(
       new Option('--ca <file>', 'the certificate of the authority, if connections are encrypted').env('TYPEKV_CA'),
     )
     .addOption(new Option('--token-file <file>', 'a file with the token of the cluster').env('TYPEKV_TOKEN_FILE'))
     .option('--cf <name>', 'the column family: default, lock or write', 'default')
     .option('--limit <n>', 'maximum number of entries that a scan prints', positiveInteger, 100)
-    .option('--prefix <key>', 'scan: only keys that begin with this text')
+    .option('--prefix <key>', 'scan, export: only keys that begin with this text')
     .option('--skip <n>', 'import: the number of lines that are written already', integer, 0)
-    .option('--timeout <n>', 'maximum time of the request in seconds', positiveInteger, 5)
+    .option(
+      '--timeout <n>',
+      `maximum time of a request in seconds (default: ${TIMEOUT_SECONDS}; export, import: 60)`,
+      positiveInteger,
+    )
     .option('--hex', 'keys and values are hexadecimal, in the input and in the output');
-  return (words: readonly string[], { address, ...flags }: KvFlags) => {
-    const source = (option: string): string | undefined => command.getOptionValueSource(option);
-    // A directory on the command line takes precedence over an address in the environment.
-    const isMeant = address !== undefined && !(source('address') === 'env' && source('directory') === 'cli');
-    return kv(words, { ...flags, ...(isMeant && { address }) });
-  };
+  return kv;
 }
+
+export const optionRules: OptionRules<KvFlags> = {
+  ...PLACE_RULES,
+  ...always('timeout'),
+  // The shell keeps its history in the directory.
+  directory: (flags, words) => words[0] !== 'shell' && PLACE_RULES.directory(flags, words),
+  // Transactions keep their values in the default column family.
+  cf: ({ cf }, words) => !(cf === 'default' && ['txn', 'shell'].includes(words[0] ?? '')) && listedRule('cf', words),
+  skip: ({ skip }, words) => skip !== 0 && listedRule('skip', words),
+  hex: (_, words) => listedRule('hex', words),
+  limit: (_, words) => listedRule('limit', words),
+  prefix: (_, words) => listedRule('prefix', words),
+};
+
+/** The options that only some operations use. */
+type OperationOption = Exclude<keyof KvFlags, keyof ClusterPlace | 'timeout'>;
 
 /** One kind of request. */
 interface Operation {
@@ -50,25 +65,42 @@ interface Operation {
   readonly wordsMax: number;
   readonly help: string;
   readonly isWrite?: boolean;
-  run(cluster: ClusterClient, words: readonly string[], flags: KvFlags, times: Required<CallTimes>): Promise<ExitCode>;
+  /** The options that it uses. It refuses the others. */
+  readonly options: readonly OperationOption[];
+  run(
+    cluster: ClusterClient,
+    words: readonly string[],
+    flags: KvFlags,
+    times: Required<CallTimes>,
+    kind: RequestKind,
+  ): Promise<ExitCode>;
 }
 
-const OPERATIONS: Readonly<Record<string, Operation>> = {
+export const OPERATIONS: Readonly<Record<string, Operation>> = {
   put: {
     words: '<key> [value]',
     wordsMin: 1,
     wordsMax: 2,
     help: 'write a value; without a value, read it from standard input',
     isWrite: true,
+    options: ['cf', 'hex'],
     run: raw(put),
   },
-  get: { words: '<key>', wordsMin: 1, wordsMax: 1, help: 'print the value of a key', run: raw(get) },
+  get: {
+    words: '<key>',
+    wordsMin: 1,
+    wordsMax: 1,
+    help: 'print the value of a key',
+    options: ['cf', 'hex'],
+    run: raw(get),
+  },
   delete: {
     words: '<key>',
     wordsMin: 1,
     wordsMax: 1,
     help: 'delete a key; deleting a missing key succeeds',
     isWrite: true,
+    options: ['cf', 'hex'],
     run: raw(remove),
   },
   scan: {
@@ -76,6 +108,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     wordsMin: 0,
     wordsMax: 2,
     help: 'print entries in the order of their keys',
+    options: ['cf', 'hex', 'limit', 'prefix'],
     run: raw(scan),
   },
   txn: {
@@ -83,14 +116,23 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     wordsMin: 0,
     wordsMax: Infinity,
     help: 'one transaction: "get a" "put b 1"; without operations, read them from standard input',
+    options: ['hex', 'limit'],
     run: transaction,
   },
-  shell: { words: '', wordsMin: 0, wordsMax: 0, help: 'type operations and transactions', run: shell },
+  shell: {
+    words: '',
+    wordsMin: 0,
+    wordsMax: 0,
+    help: 'type operations and transactions',
+    options: ['hex', 'limit'],
+    run: shell,
+  },
   export: {
     words: '[file]',
     wordsMin: 0,
     wordsMax: 1,
     help: 'write all data to a file, or continue such a file',
+    options: ['hex', 'prefix'],
     run: exportEntries,
   },
   import: {
@@ -99,27 +141,44 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     wordsMax: 1,
     help: 'write the entries of an export into the cluster',
     isWrite: true,
+    options: ['skip'],
     run: importEntries,
   },
 };
 
-type RawOperation = (client: KvClient, words: readonly string[], flags: KvFlags) => Promise<ExitCode>;
+function findOperation(name = ''): Operation | undefined {
+  return Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name] : undefined;
+}
+
+/** Refuses an option that the operation does not list. An unknown operation gets its own message later. */
+function listedRule(option: OperationOption, [name]: readonly string[]): string | false {
+  if (findOperation(name)?.options.includes(option) !== false) return false;
+  const users = Object.keys(OPERATIONS).filter((user) => OPERATIONS[user]!.options.includes(option));
+  return `on kv ${name}. It is an option of ${users.join(', ')}`;
+}
+
+type RawOperation = (
+  client: KvClient,
+  words: readonly string[],
+  flags: KvFlags,
+  kind: RequestKind,
+) => Promise<ExitCode>;
 
 /** Wraps an operation on raw (non-transactional) data. */
 function raw(operation: RawOperation): Operation['run'] {
-  return (cluster, words, flags, times) => operation(cluster.keys(times), words, flags);
+  return (cluster, words, flags, times, kind) => operation(cluster.keys(times), words, flags, kind);
 }
 
 /** Sends requests to the cluster. Returns `failed` if an operation failed or its outcome is unknown. */
 async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
   const [name = '', ...rest] = words;
-  const operation = Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name]! : undefined;
+  const operation = findOperation(name);
   if (operation === undefined)
     throw new UsageError(`${name === '' ? '' : `Unknown operation '${name}'.\n\n`}${usage()}`);
   if (rest.length < operation.wordsMin || rest.length > operation.wordsMax)
     throw new UsageError(`Usage: npx typekv kv ${name} ${operation.words}`);
   return withClient(await clusterOf(flags), (cluster) =>
-    operation.run(cluster, rest, flags, timesOf(operation, flags)),
+    operation.run(cluster, rest, flags, timesOf(operation, flags), { name, isWrite: operation.isWrite === true }),
   );
 }
 
@@ -127,7 +186,7 @@ async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
  * The timeouts of an operation. A write is never retried, so its one attempt gets the whole timeout. A read gives up
  * each attempt sooner, and retries at another store.
  */
-function timesOf({ isWrite = false }: Operation, { timeout }: KvFlags): Required<CallTimes> {
+function timesOf({ isWrite = false }: Operation, { timeout = TIMEOUT_SECONDS }: KvFlags): Required<CallTimes> {
   const timeoutMs = timeout * 1_000;
   return { timeoutMs, tryTimeoutMs: isWrite ? timeoutMs : Math.max(READ_TRY_MS_MIN, timeoutMs / READ_TRIES) };
 }

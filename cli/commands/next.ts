@@ -10,6 +10,7 @@ import { UsageError } from '#grader/usage-error';
 import { PARTS } from '#kit/parts';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { findNext } from '#cli/next/find-next';
 import { hintsOfPart } from '#cli/next/hints-of-part';
 import { printHint } from '#cli/next/print-hint';
@@ -36,6 +37,8 @@ export function define(command: Command): Action {
     .addOption(workersOption());
   return next;
 }
+
+export const optionRules: OptionRules<NextFlags> = always('test', 'more', 'solution', 'assume', 'workers');
 
 /** Shows the one test to work on now. */
 async function next(

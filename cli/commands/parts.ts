@@ -5,6 +5,7 @@ import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
 import { fromCheckout, requireCheckout } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption } from '#cli/options';
 import { loadSuite } from '#cli/parts/load-suite';
 import { printError } from '#cli/print';
@@ -21,6 +22,11 @@ export function define(command: Command): Action {
     .addOption(checkoutOption('--check', 'report everything that a part lacks: files, tests, points, page, mutants'));
   return ({ json, check }: PartsFlags) => (check === true ? reportFindings() : list(json === true));
 }
+
+export const optionRules: OptionRules<PartsFlags> = {
+  ...always('check'),
+  json: ({ check }) => check === true && 'with --check',
+};
 
 function list(asJson: boolean): ExitCode {
   process.stdout.write(`${asJson ? JSON.stringify(PART_FOLDERS) : printTable()}\n`);

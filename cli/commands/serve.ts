@@ -14,6 +14,7 @@ import { MemEngine } from '#kit/engines/mem-engine';
 import type { Action } from '#cli/commands';
 import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 
@@ -36,6 +37,11 @@ export function define(command: Command): Action {
     .addOption(solutionOption('labs'));
   return serve;
 }
+
+export const optionRules: OptionRules<ServeFlags> = {
+  ...always('engine', 'listen', 'solution'),
+  dir: ({ engine }) => engine === 'mem' && 'on data in memory. To store them on disk, add --engine level',
+};
 
 /** Serves lab1 over gRPC until the process is told to stop. */
 async function serve(flags: ServeFlags): Promise<ExitCode> {

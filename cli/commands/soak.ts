@@ -13,6 +13,7 @@ import { styleFor } from '#grader/output/terminal';
 import { checkWritable, writeResults } from '#grader/output/write-results';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { assumeOption, checkoutOption, integer, solutionOption, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { roundOf } from '#cli/soak/round-of';
@@ -48,6 +49,11 @@ export function define(command: Command): Action {
   return soak;
 }
 
+export const optionRules: OptionRules<SoakFlags> = {
+  ...always('part', 'minutes', 'solution', 'assume', 'laterStubs', 'seedBase', 'queue', 'json'),
+  workers: ({ queue }) => queue !== undefined && 'with --queue. Give it to npx typekv worker',
+};
+
 const REPORT_FOLDER = 'reports';
 
 /** The maximum delay of a timer. Node fires a timer with a longer delay immediately. */
@@ -66,16 +72,16 @@ async function soak(flags: SoakFlags): Promise<ExitCode> {
   if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to soak.`);
   const solution = findSolution(flags.solution);
   const { folders, discard } = await foldersOf(solution, selection, flags);
-  print(
-    `Soaking ${flags.part} with the code of ${solution.name}, ${quantity(flags.minutes, 'minute')}, seeds from ` +
-      `${flags.seedBase} on …`,
-  );
   const session = new SoakSession(selection, await roundsFor(solution, folders, selection, flags), flags);
   const stopped = new Promise<ExitCode>((resolve) => {
     setTimeout(() => resolve(EXIT.pass), Math.min(flags.minutes * 60_000, TIMER_MS_MAX));
     const interrupt = (): void => resolve(EXIT.interrupted);
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   });
+  print(
+    `Soaking ${flags.part} with the code of ${solution.name}, ${quantity(flags.minutes, 'minute')}, seeds from ` +
+      `${flags.seedBase} on …`,
+  );
   const end = await Promise.race([session.runRounds(), stopped]);
   const code = await session.finish(end);
   discard();
@@ -128,7 +134,7 @@ class SoakSession {
     // Collect the results first: closing the pool aborts the running tests.
     this.addRound();
     await this.rounds.close();
-    const results = this.results();
+    const results = this.results(end === EXIT.interrupted);
     for (const test of this.totals.values()) process.stdout.write(printCoverage(test));
     process.stdout.write(printResults(results, { typeErrors: [], ...styleFor(process.stdout) }));
     const idle = this.selection.tests.filter(({ test }) => !this.totals.has(test.id)).map(({ test }) => test.id);
@@ -160,7 +166,7 @@ class SoakSession {
     return [...this.totals.values()].reduce((total, test) => total + value(test), 0);
   }
 
-  private results(): GradeResults {
+  private results(interrupted: boolean): GradeResults {
     const parts = this.selection.parts.map((part) => {
       const tests = applyGates(
         this.selection.tests.flatMap(({ test }) => (test.part === part.name ? (this.totals.get(test.id) ?? []) : [])),
@@ -184,7 +190,7 @@ class SoakSession {
       wallSeconds: Math.round(this.seconds * 100) / 100,
       cpuSeconds: Math.round(this.sum((test) => test.cpuSeconds)),
       cpuBudgetSeconds: null,
-      interrupted: false,
+      interrupted,
       parts,
     };
   }

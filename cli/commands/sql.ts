@@ -10,6 +10,8 @@ import { SqlError } from '#kit/sql/errors';
 import { Unavailable } from '#kit/unavailable';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
+import { PLACE_RULES, addPlaceOptions } from '#cli/cluster-place';
 import { port, workingSolutionOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { type SqlFlags, openData } from '#cli/sql/open-data';
@@ -17,11 +19,7 @@ import { protectionOf } from '#cli/sql/protection';
 import { loadSqlCode } from '#cli/sql/sql-code';
 
 export function define(command: Command): Action {
-  command
-    .option('--directory <dir>', 'where the data of the cluster are stored', '.cluster')
-    .addOption(
-      new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'),
-    )
+  addPlaceOptions(command)
     .addOption(new Option('--port <n>', 'the port for clients').argParser(port).default(4000))
     .option(
       '--listen <host>',
@@ -42,6 +40,14 @@ export function define(command: Command): Action {
   const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
   return (flags: SqlFlags) => serve(flags, isGiven('directory') || isGiven('address'));
 }
+
+export const optionRules: OptionRules<SqlFlags> = {
+  ...PLACE_RULES,
+  // The token is the password, even if the cluster has no TLS.
+  ...always('ca', 'tokenFile', 'port', 'listen', 'solution'),
+  cert: ({ key }) => key === undefined && 'without --key',
+  key: ({ cert }) => cert === undefined && 'without --cert',
+};
 
 const SEE_STATUS = 'Check whether a majority of the stores runs: npx typekv cluster status';
 /** How long a stop waits for the cluster, in milliseconds. */
@@ -81,7 +87,7 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   const fromReference = [...(data.fromReference ?? []), ...code.fromReference];
   if (fromReference.length > 0)
     print(`Your solution has no ${fromReference.join(', ')} yet: this code is the reference's.`);
-  const login = password === undefined ? '' : identity === undefined ? ' -p' : ' -p --ssl';
+  const login = `${password === undefined ? '' : ' -p'}${identity === undefined ? '' : ' --ssl'}`;
   print(`Connect with: mariadb -h ${flags.listen} -P ${flags.port} -u root${login}. Press Ctrl-C to stop.`);
   await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   const stopping = { what: "the cluster to take back this server's lease of the schema" };

@@ -4,6 +4,7 @@ import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import type { Action } from '#cli/commands';
 import { ENGINE_KINDS, type EngineKind, findEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { assumeOption, integer, positiveInteger, workingSolutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { findParts } from '#cli/solution-code';
@@ -50,6 +51,18 @@ export function define(command: Command): Action {
     );
   return torture;
 }
+
+export const optionRules: OptionRules<TortureFlags> = always(
+  'seconds',
+  'seed',
+  'stores',
+  'replicas',
+  'faults',
+  'keep',
+  'solution',
+  'assume',
+  'engine',
+);
 
 function faultKinds(text: string): FaultKind[] {
   const names = text.split(',');

@@ -9,6 +9,7 @@ import { structuredPatch } from 'diff';
 
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, runNpm } from '#cli/package-manager';
 import { print, printError } from '#cli/print';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
@@ -35,6 +36,8 @@ export function define(command: Command): Action {
     .option('--no-install', 'do not install the packages');
   return (file: string | undefined, flags: UpdateFlags) => (file === undefined ? update(flags) : updateTo(file, flags));
 }
+
+export const optionRules: OptionRules<UpdateFlags> = always('guided', 'install');
 
 /**
  * Runs the `update` command of a newer TypeKV, because only that version knows its own files. The newer version is

@@ -15,7 +15,7 @@ const FIRST = PARTS.findIndex(({ name }) => name === 'lab2ac');
  * script.
  * @throws UsageError if the part has no stores
  */
-export function withFreeRun(selection: Selection, stores: number, clients = 2): Selection {
+export function withFreeRun(selection: Selection, stores: number, clients = 2, seed = 1): Selection {
   const part = selection.parts.at(-1)!;
   if (part.loads !== undefined)
     throw new UsageError(`--stores: the suite ${part.name} chooses its stores itself. Use --seed, or name a part.`);
@@ -24,6 +24,5 @@ export function withFreeRun(selection: Selection, stores: number, clients = 2): 
   if (Math.max(stores, clients) > SIZE_MAX)
     throw new UsageError(`--stores and --clients: the largest number is ${SIZE_MAX}.`);
   const test = testById(freeRunId(part.name, { stores, clients })) as SimulatedTest;
-  const seed = selection.tests[0]?.firstSeed ?? 1;
   return { ...selection, tests: [{ test, firstSeed: seed, seeds: 1 }] };
 }

@@ -11,7 +11,8 @@
  * The first line has the format's version, and the timestamp at which the transactional data was read. The timestamp is
  * missing if the cluster has no transactions. Entries with a column family are raw (non-transactional) data. Bytes are
  * text, or an object with hexadecimal digits if they are not UTF-8. `n` counts the entries, and `crc` is `checksumOf`.
- * A file without the last line is incomplete.
+ * A file without the last line is incomplete. The first line of an export with `--prefix` has the field `prefix`, in
+ * hexadecimal digits.
  *
  * Version 1 has neither `n` nor `crc`, and no entries with a `space`.
  */
@@ -38,6 +39,7 @@ const SPACES = ['schema', 'sql', 'reserved'] as const;
 export interface DumpHeader {
   readonly typekv: number;
   readonly timestamp?: string;
+  readonly prefix?: string;
 }
 
 export interface DumpEntry {
@@ -71,11 +73,15 @@ export function shown(bytes: Uint8Array): string | { hex: string } {
   }
 }
 
-/** @param number counts the entries of the export from 1 */
-export function entryLine(header: DumpHeader, number: number, entry: DumpEntry): string {
-  const { cf, space, key, value } = entry;
+/**
+ * @param number counts the entries of the export from 1
+ * @param hex whether to write even text as hexadecimal digits
+ */
+export function entryLine(header: DumpHeader, number: number, entry: DumpEntry, hex = false): string {
+  const { cf, space } = entry;
+  const [key, value] = [entry.key, entry.value].map((bytes) => (hex ? { hex: toHex(bytes) } : shown(bytes)));
   const crc = checksumOf(header, number, entry);
-  return `${JSON.stringify({ cf, space, key: shown(key), value: shown(value), n: number, crc })}\n`;
+  return `${JSON.stringify({ cf, space, key, value, n: number, crc })}\n`;
 }
 
 /**
@@ -100,7 +106,7 @@ export function parseDumpLine(text: string): DumpLine {
   return { kind: 'end', entries };
 }
 
-function headerIn({ typekv, timestamp, ...others }: Partial<Record<string, unknown>>): DumpLine {
+function headerIn({ typekv, timestamp, prefix, ...others }: Partial<Record<string, unknown>>): DumpLine {
   if (typekv !== 1 && typekv !== DUMP_VERSION)
     throw new UsageError(
       `it has version ${JSON.stringify(typekv)} of the format, and this version of TypeKV reads 1 and ${DUMP_VERSION}`,
@@ -108,7 +114,8 @@ function headerIn({ typekv, timestamp, ...others }: Partial<Record<string, unkno
   checkNone(others);
   if (timestamp !== undefined && !isTimestamp(timestamp))
     throw new UsageError('its timestamp is not a text of digits for a time before the year 3000');
-  return { kind: 'header', typekv, timestamp };
+  if (prefix !== undefined && typeof prefix !== 'string') throw new UsageError('its prefix is not a text');
+  return { kind: 'header', typekv, timestamp, prefix };
 }
 
 function entryIn({ cf, space, key, value, n, crc, ...others }: Partial<Record<string, unknown>>): EntryLine {

@@ -12,7 +12,7 @@ import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
 import { SCHEMA_KEY } from '#sql/catalogue/schema';
 import { belongsToTable } from '#sql/catalogue/table-import';
-import { EMPTY_BYTES, bytesOf, concatBytes } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, concatBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { KeyValue } from '#kit/engine';
 import { nextUserKey } from '#kit/mvcc/keys';
@@ -30,28 +30,42 @@ interface Progress {
   readonly bytes: number;
 }
 
+export interface ExportOptions {
+  /** The output file. An unfinished export in it is resumed. Default: standard output. */
+  readonly file?: string | undefined;
+  /** Only the keys of transactions and the raw keys that begin with these bytes, and no tables. Default: all data. */
+  readonly prefix?: Uint8Array | undefined;
+  /** Whether to write all keys and values as hexadecimal digits. */
+  readonly hex?: boolean;
+}
+
 /** Output is buffered until it has about this many characters. */
 const WRITE_CHARACTERS = 64 * 1024;
 
 /**
  * Exports all data of a cluster: first those of SQL and of transactions as of one timestamp, then the raw data.
  *
- * @param file the output file, or `undefined` for standard output. An unfinished export in the file is resumed
  * @returns the number of entries
  * @throws UsageError if the file is already complete or is not an export; Unavailable
  */
-export async function exportData(cluster: ClusterClient, times: CallTimes, file: string | undefined): Promise<number> {
-  const progress = file !== undefined && existsSync(file) ? await progressOf(file) : undefined;
+export async function exportData(
+  cluster: ClusterClient,
+  times: CallTimes,
+  { file, prefix, hex }: ExportOptions,
+): Promise<number> {
+  const prefixDigits = prefix && toHex(prefix);
+  const progress = file !== undefined && existsSync(file) ? await progressOf(file, prefixDigits) : undefined;
   const transaction = cluster.scheduler && (await begin(cluster, times, progress));
   const output = new Output(file === undefined ? undefined : await open(file, 'a'));
   try {
     await output.begin(progress?.bytes);
     const timestamp = progress === undefined ? transaction?.startTimestamp.toString() : progress.timestamp;
-    const header = { typekv: DUMP_VERSION, timestamp };
+    const header = { typekv: DUMP_VERSION, timestamp, prefix: prefixDigits };
     if (progress === undefined) output.add(`${JSON.stringify(header)}\n`);
     let entries = progress?.entries ?? 0;
-    for await (const entry of entriesAfter(progress?.last, sourcesOf(cluster, times, transaction))) {
-      output.add(entryLine(header, ++entries, entry));
+    const sources = sourcesOf(cluster, times, transaction, prefix);
+    for await (const entry of entriesAfter(progress?.last, sources)) {
+      output.add(entryLine(header, ++entries, entry, hex));
       if (output.isFull) await output.write();
       if (!output.isUseful) return entries;
     }
@@ -74,27 +88,37 @@ interface Source extends Pick<DumpEntry, 'cf' | 'space'> {
   scan(start: Uint8Array): AsyncIterable<KeyValue>;
 }
 
-function sourcesOf(cluster: ClusterClient, times: CallTimes, transaction: ClientTransaction | undefined): Source[] {
+function sourcesOf(
+  cluster: ClusterClient,
+  times: CallTimes,
+  transaction: ClientTransaction | undefined,
+  prefix: Uint8Array | undefined,
+): Source[] {
   const raw = DATA_COLUMN_FAMILIES.map((cf): Source => {
     const data = new RawData(cluster.keys(times), cf);
-    return { cf, scan: (start) => data.scan({ start }) };
+    return { cf, scan: (start) => data.scan({ start, ...(prefix && { prefix }) }) };
   });
   // Export the transactional data first, because garbage collection deletes old versions after some time.
-  return [...(transaction === undefined ? [] : snapshotSources(new Transaction(transaction))), ...raw];
+  return [...(transaction === undefined ? [] : snapshotSources(new Transaction(transaction), prefix)), ...raw];
 }
 
 /** @param snapshot has no key prefix, so that it reads all key spaces at one timestamp */
-function snapshotSources(snapshot: Transaction): Source[] {
+function snapshotSources(snapshot: Transaction, userPrefix: Uint8Array | undefined): Source[] {
   async function* scan(prefix: Uint8Array, start: Uint8Array, keeps = (_: Uint8Array): boolean => true) {
     const keys = new KeySpace(prefix);
-    for await (const entry of snapshot.scan({ prefix, start: keys.position(start) }))
+    for await (const entry of snapshot.scan({
+      prefix: concatBytes(prefix, userPrefix ?? EMPTY_BYTES),
+      start: keys.position(start),
+    }))
       if (keeps(keys.userKey(entry.key))) yield keys.entry(entry);
   }
+  const transactions: Source = { scan: (start) => scan(TRANSACTION_PREFIX, start) };
+  if (userPrefix !== undefined) return [transactions];
   return [
     // The schema is the first entry, so that an import can refuse the tables before it writes anything.
     { space: 'schema', scan: (start) => scan(concatBytes(SQL_PREFIX, SCHEMA_KEY), start) },
     { space: 'sql', scan: (start) => scan(SQL_PREFIX, start, belongsToTable) },
-    { scan: (start) => scan(TRANSACTION_PREFIX, start) },
+    transactions,
     { space: 'reserved', scan: (start) => snapshot.scan({ start: start.length > 0 ? start : RESERVED_KEYS_START }) },
   ];
 }
@@ -110,9 +134,10 @@ async function* entriesAfter(last: DumpEntry | undefined, sources: readonly Sour
 
 /**
  * Reads how far an earlier export got.
+ * @param prefix that of this export, in hexadecimal digits
  * @throws UsageError if the file cannot be resumed
  */
-async function progressOf(file: string): Promise<Progress | undefined> {
+async function progressOf(file: string, prefix: string | undefined): Promise<Progress | undefined> {
   const reader = new DumpReader();
   let last: DumpEntry | undefined;
   let bytes = 0;
@@ -128,6 +153,8 @@ async function progressOf(file: string): Promise<Progress | undefined> {
     if (reader.isComplete) throw new UsageError('it is a complete export');
     if (reader.header !== undefined && reader.header.typekv !== DUMP_VERSION)
       throw new UsageError('an earlier release began it, so it would lack the tables of SQL');
+    if (reader.header !== undefined && reader.header.prefix !== prefix)
+      throw new UsageError('it was begun with another --prefix');
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(`${file} cannot be continued: ${error.message}. Use another name, or delete the file.`);

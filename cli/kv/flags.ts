@@ -8,8 +8,8 @@ export interface KvFlags {
   readonly prefix?: string;
   /** The number of lines that an import skips. */
   readonly skip: number;
-  /** The timeout, in seconds. */
-  readonly timeout: number;
+  /** The timeout, in seconds. The default depends on the operation. */
+  readonly timeout?: number;
   /** Keys and values are hexadecimal, in the input and in the output. */
   readonly hex?: boolean;
 }

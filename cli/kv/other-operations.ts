@@ -1,6 +1,7 @@
 import { type Stats, createReadStream, fstatSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 
+import { ByteNotation } from '#cli/byte-notation';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { NoTransactions, NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
@@ -16,19 +17,15 @@ import { Shell } from './shell';
 import { runLines } from './txn';
 
 /**
- * The minimum timeout of an export or import. It is long enough to outlast a leader election and the requests that wait
- * for it.
+ * The default timeouts of the requests of an export or import. They are long enough to outlast a leader election and
+ * the requests that wait for it.
  */
-const LONG_MS = 60_000;
-
-function patient(times: Required<CallTimes>): Required<CallTimes> {
-  return { tryTimeoutMs: Math.max(times.tryTimeoutMs, LONG_MS / 6), timeoutMs: Math.max(times.timeoutMs, LONG_MS) };
-}
+const PATIENT = { tryTimeoutMs: 10_000, timeoutMs: 60_000 };
 
 export async function transaction(
   cluster: ClusterClient,
   words: readonly string[],
-  { limit }: KvFlags,
+  { limit, hex }: KvFlags,
   times: CallTimes,
 ): Promise<ExitCode> {
   const { timeoutMs = 0 } = times;
@@ -36,7 +33,7 @@ export async function transaction(
     const client = cluster.transactions({ ...times, lockWaitMs: timeoutMs, usesOnePhaseCommit: true });
     if (words.length === 0 && process.stdin.isTTY) printError('Type one operation per line. Press Ctrl-D to end.');
     const lines = words.length > 0 ? words : (await text(process.stdin)).split(/\r?\n/);
-    process.stdout.write(await announced(runLines(client, lines, { limit, timeoutMs }), 'the transaction to end'));
+    process.stdout.write(await announced(runLines(client, lines, { limit, hex, timeoutMs }), 'the transaction to end'));
     return EXIT.pass;
   });
 }
@@ -44,20 +41,21 @@ export async function transaction(
 export function shell(
   cluster: ClusterClient,
   _: readonly string[],
-  { directory, limit }: KvFlags,
+  { directory, limit, hex }: KvFlags,
   { timeoutMs = 0 }: CallTimes,
 ): Promise<ExitCode> {
-  return new Shell(cluster, { directory, limit, timeoutMs }).run();
+  return new Shell(cluster, { directory, limit, hex, timeoutMs }).run();
 }
 
 export function exportEntries(
   cluster: ClusterClient,
   [file]: readonly string[],
-  _: KvFlags,
+  { prefix, hex = false, timeout }: KvFlags,
   times: Required<CallTimes>,
 ): Promise<ExitCode> {
   return explained(async () => {
-    const entries = await exportData(cluster, patient(times), file);
+    const options = { file, hex, prefix: prefix ? new ByteNotation(hex).parse(prefix) : undefined };
+    const entries = await exportData(cluster, timeout === undefined ? PATIENT : times, options);
     if (file !== undefined) print(`Exported ${quantity(entries, 'entry', 'entries')} to ${file}.`);
     return EXIT.pass;
   });
@@ -66,10 +64,11 @@ export function exportEntries(
 export async function importEntries(
   cluster: ClusterClient,
   [file]: readonly string[],
-  { skip }: KvFlags,
+  { skip, timeout }: KvFlags,
   times: Required<CallTimes>,
 ): Promise<ExitCode> {
-  const { lines, entries, hasWritten, error } = await importData(cluster, patient(times), inputOf(file), skip);
+  const limits = timeout === undefined ? PATIENT : times;
+  const { lines, entries, hasWritten, error } = await importData(cluster, limits, inputOf(file), skip);
   if (error === undefined) {
     print(`Imported ${quantity(entries, 'entry', 'entries')}.`);
     return EXIT.pass;

@@ -13,10 +13,17 @@ import { intersection, rangeOfPrefix } from '#kit/store/key-range';
 
 import type { KvFlags } from './flags';
 
+/** The operation as the table of `kv` describes it. A write without an answer may have been applied. */
+export interface RequestKind {
+  readonly name: string;
+  readonly isWrite: boolean;
+}
+
 export async function put(
   client: KvClient,
   [word, text]: readonly string[],
   { cf, hex = false }: KvFlags,
+  kind: RequestKind,
 ): Promise<ExitCode> {
   const notation = new ByteNotation(hex);
   const key = notation.parse(word!);
@@ -25,7 +32,7 @@ export async function put(
     return complain(
       `put failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. It was not applied.`,
     );
-  return show(await announced(client.put({ cf, key, value })), 'put', () => 'OK\n');
+  return show(await announced(client.put({ cf, key, value })), kind, () => 'OK\n');
 }
 
 /** Reads all bytes of standard input, unchanged. If the value is too large, it stops as soon as this is certain. */
@@ -41,21 +48,27 @@ async function fromInput(): Promise<Uint8Array> {
   return concatBytes(...pieces);
 }
 
-export async function get(client: KvClient, [key]: readonly string[], { cf, hex = false }: KvFlags): Promise<ExitCode> {
+export async function get(
+  client: KvClient,
+  [key]: readonly string[],
+  { cf, hex = false }: KvFlags,
+  kind: RequestKind,
+): Promise<ExitCode> {
   const notation = new ByteNotation(hex);
   const result = await announced(client.get({ cf, key: notation.parse(key!) }));
   if (result.kind === 'answered' && result.response === undefined)
     return complain(`Key ${JSON.stringify(key)} does not exist.`);
-  return show(result, 'get', (value) => `${notation.show(value!)}\n`);
+  return show(result, kind, (value) => `${notation.show(value!)}\n`);
 }
 
 export async function remove(
   client: KvClient,
   [key]: readonly string[],
   { cf, hex = false }: KvFlags,
+  kind: RequestKind,
 ): Promise<ExitCode> {
   const result = await announced(client.delete({ cf, key: new ByteNotation(hex).parse(key!) }));
-  return show(result, 'delete', () => 'OK\n');
+  return show(result, kind, () => 'OK\n');
 }
 
 /** Says that the command waits, if `--timeout` is long. The request gives up by itself. */
@@ -70,6 +83,7 @@ export async function scan(
   client: KvClient,
   [start = '', end]: readonly string[],
   { cf, limit, prefix = '', hex = false }: KvFlags,
+  kind: RequestKind,
 ): Promise<ExitCode> {
   const notation = new ByteNotation(hex);
   const row = ({ key, value }: KeyValue): string => `${notation.showInRow(key)}\t${notation.showInRow(value)}\n`;
@@ -84,7 +98,7 @@ export async function scan(
       entriesMax = Math.ceil(asked / 2);
       continue;
     }
-    const code = show(result, 'scan', (entries) => entries.map(row).join(''));
+    const code = show(result, kind, (entries) => entries.map(row).join(''));
     if (result.kind !== 'answered' || result.response.length < asked) return code;
     await outputWritten();
     left -= asked;
@@ -103,7 +117,11 @@ async function unlessTooLarge<Result>(scanned: Promise<Result>, entries: number)
   }
 }
 
-function show<Response>(result: CallResult<Response>, what: string, print: (response: Response) => string): ExitCode {
+function show<Response>(
+  result: CallResult<Response>,
+  { name: what, isWrite }: RequestKind,
+  print: (response: Response) => string,
+): ExitCode {
   if (result.kind === 'answered') {
     process.stdout.write(print(result.response));
     return EXIT.pass;
@@ -112,7 +130,6 @@ function show<Response>(result: CallResult<Response>, what: string, print: (resp
     return complain(
       `${what} failed: no store accepted it in time. It was not applied. Check whether a majority of the stores runs.`,
     );
-  const isWrite = what === 'put' || what === 'delete';
   return complain(
     isWrite
       ? `${what} ended without an answer: a store received it, and it is not known whether it was applied. ` +

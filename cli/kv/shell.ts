@@ -14,13 +14,11 @@ import type { ClusterClient } from '#server/connect/cluster-client';
 import { decodeText } from '#kit/decode-text';
 
 import { LineReader } from './line-reader';
-import { STATEMENTS, parseStatement } from './statement';
+import { STATEMENTS, type StatementOptions, parseStatement } from './statement';
 
-export interface ShellOptions {
+export interface ShellOptions extends StatementOptions {
   /** The directory of the history file. */
   readonly directory: string;
-  /** The default limit of a scan. */
-  readonly limit: number;
   readonly timeoutMs: number;
 }
 
@@ -89,7 +87,7 @@ export class Shell {
     if (line === 'begin') return this.begin();
     if (line === 'commit' || line === 'rollback') return this.end(line);
     const isRaw = /^raw\s/.test(line);
-    const statement = parseStatement(isRaw ? line.slice(4) : line, this.options.limit);
+    const statement = parseStatement(isRaw ? line.slice(4) : line, this.options);
     const output = await statement.run(isRaw ? this.database.raw : this.data);
     return statement.isWrite && (isRaw || this.open === undefined) ? 'OK\n' : output;
   }
@@ -128,12 +126,13 @@ export class Shell {
     if (word === line.replace(/^raw\s+/, ''))
       return [names.filter((name) => name.startsWith(word)).map((name) => `${name} `), word];
     const keys: string[] = [];
-    const notation = new ByteNotation(false);
+    const notation = new ByteNotation(this.options.hex === true);
     const data = isRaw ? this.database.raw : this.data;
     try {
-      for await (const { key } of data.scan({ prefix: word, limit: 20 })) keys.push(notation.showInRow(key));
+      for await (const { key } of data.scan({ prefix: notation.parse(word), limit: 20 }))
+        keys.push(notation.showInRow(key));
     } catch {
-      // If the cluster does not answer, offer no completions.
+      // If the cluster does not answer, or the word is not hexadecimal as `--hex` requires, offer no completions.
     }
     return [keys.filter((key) => key.startsWith(word) && !/\s/.test(key)), word];
   }

@@ -38,7 +38,7 @@ test.each([
   ['scan --prefix user/', ['scan', { prefix: bytesOf('user/'), limit: 7 }], 'a\t0xff\n'],
 ])('%s', async (line, call, output) => {
   const data = new Recorded();
-  expect(await parseStatement(line, 7).run(data)).toBe(output);
+  expect(await parseStatement(line, { limit: 7 }).run(data)).toBe(output);
   expect(data.calls).toEqual([call]);
 });
 
@@ -50,7 +50,22 @@ test.each([
   ['get "a\\q"', 'is not a text in double quotes'],
   ['get 0x0', 'is not hexadecimal'],
   ['scan --limit 0', 'whole number above 0'],
+  ['scan --hex', '--hex has no effect here'],
+  ['scan --limit 1 --limit 2', '--limit has no effect here'],
   ['scan --prefix', '--prefix needs a value'],
 ])('%s is refused: %s', (line, message) => {
-  expect(() => parseStatement(line, 7)).toThrow(message);
+  expect(() => parseStatement(line, { limit: 7 })).toThrow(message);
 });
+
+test.each([
+  ['put 00ff 0x0102', ['put', Uint8Array.of(0, 0xff), Uint8Array.of(1, 2)], ''],
+  ['get 61', ['get', bytesOf('a')], '0x61\t0x31\n'],
+  ['scan --prefix 61', ['scan', { prefix: bytesOf('a'), limit: 7 }], '0x61\t0xff\n'],
+])('with --hex, all keys and values of %s are hexadecimal', async (line, call, output) => {
+  const data = new Recorded();
+  expect(await parseStatement(line, { limit: 7, hex: true }).run(data)).toBe(output);
+  expect(data.calls).toEqual([call]);
+});
+
+test('with --hex, a text is refused', () =>
+  expect(() => parseStatement('put 00 "hello"', { limit: 7, hex: true })).toThrow('is not hexadecimal'));

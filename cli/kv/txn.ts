@@ -2,7 +2,7 @@ import type { TransactionClient } from '#cluster/client/transactions/transaction
 import { Transaction } from '#server/connect/data';
 import { UsageError } from '#grader/usage-error';
 
-import { type Statement, parseStatement } from './statement';
+import { type Statement, type StatementOptions, parseStatement } from './statement';
 
 /** The last line may say how the transaction ends. Default: `commit`. */
 const ENDS = ['commit', 'rollback'];
@@ -17,7 +17,7 @@ const ENDS = ['commit', 'rollback'];
 export async function runLines(
   client: TransactionClient,
   lines: readonly string[],
-  { limit, timeoutMs }: { limit: number; timeoutMs: number },
+  { timeoutMs, ...options }: StatementOptions & { readonly timeoutMs: number },
 ): Promise<string> {
   const useful = lines.map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'));
   const end = ENDS.includes(useful.at(-1) ?? '') ? useful.pop() : 'commit';
@@ -25,7 +25,7 @@ export async function runLines(
     throw new UsageError('commit or rollback must be the last operation.');
   if (useful.length === 0)
     throw new UsageError('The transaction has no operations. Example: npx typekv kv txn "put a 1" "put b 2"');
-  const statements = useful.map((line) => parseStatement(line, limit));
+  const statements = useful.map((line) => parseStatement(line, options));
   return client.run(async (inner) => {
     const transaction = new Transaction(inner);
     const outputs: string[] = [];

@@ -1,6 +1,6 @@
 import type { Security } from '#server/grpc/security';
 import { ClusterError } from '#server/system/cluster-error';
-import { isLoopback, readSecurity } from '#server/directory/security-files';
+import { isLoopback, readIdentity, readSecurity } from '#server/directory/security-files';
 import { UsageError } from '#grader/usage-error';
 
 /** See `SecurityFiles`. */
@@ -22,19 +22,18 @@ export interface Protection {
 /**
  * Determines the password and the TLS certificate of a SQL server. On a loopback address, the server needs no
  * certificate, and a password only if the cluster has a token. If other machines can reach it, it needs both.
+ * A server with a certificate accepts only encrypted connections.
  * @param cluster the security settings of the cluster
  */
 export function protectionOf(
   { listen, ca, cert, key, tokenFile }: ProtectionFlags,
   cluster: Security | undefined,
 ): Protection {
-  const own =
-    ca !== undefined && tokenFile !== undefined
-      ? read({ ca, tokenFile, ...(cert && { cert }), ...(key && { key }) })
-      : undefined;
-  const password = own?.token ?? cluster?.token;
-  if (isLoopback(listen)) return password === undefined ? {} : { password };
-  const identity = own?.identity ?? cluster?.identity;
+  const password =
+    ca !== undefined && tokenFile !== undefined ? read(() => readSecurity({ ca, tokenFile })).token : cluster?.token;
+  const own = cert !== undefined && key !== undefined ? read(() => readIdentity({ cert, key, ca })) : undefined;
+  if (isLoopback(listen)) return { ...(password !== undefined && { password }), ...(own && { identity: own }) };
+  const identity = own ?? cluster?.identity;
   if (password !== undefined && identity !== undefined) return { password, identity };
   throw new UsageError(
     `A server that listens on ${listen} can be reached from other machines, so it needs TLS and a password: ` +
@@ -42,9 +41,9 @@ export function protectionOf(
   );
 }
 
-function read(files: Parameters<typeof readSecurity>[0]): Security {
+function read<Content>(readFiles: () => Content): Content {
   try {
-    return readSecurity(files);
+    return readFiles();
   } catch (error) {
     throw error instanceof ClusterError ? new UsageError(`${error.message}.`) : error;
   }

@@ -19,7 +19,7 @@ import { connect } from './connect';
 import { reachCluster } from './find-cluster';
 
 const [A, B] = ['a'.repeat(16), 'b'.repeat(16)];
-/** It is too large for the stream, so it is a unary call. A store names its cluster only in the response to such a call. */
+/** It is too large for the stream, so it is a unary call, and the store names its cluster only in the response. */
 const PUT = RawPutRequest.create({ key: Uint8Array.of(1), value: new Uint8Array(MAX_BATCH_BYTES) });
 
 let written: (string | undefined)[];

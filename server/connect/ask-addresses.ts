@@ -26,7 +26,7 @@ interface AddressAnswer {
 
 /**
  * Asks the given stores, all at once, for the addresses of the stores that they know. An address that answers too late
- * is not compared with the others. It gets no requests either, because each later call names the cluster that was found.
+ * is not compared with the others. It gets no requests either, because later calls name the cluster that was found.
  *
  * @param places `host:port`, or several of them separated by commas
  * @param cluster learns the identity of the stores. If it knows one already, stores of other clusters are left out

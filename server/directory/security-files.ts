@@ -36,16 +36,19 @@ export function readSecurity({ ca, cert, key, tokenFile }: SecurityFiles): Secur
       `--token-file ${tokenFile}: a token is one line of at least ${TOKEN_CHARACTERS_MIN} letters and digits`,
     );
   if (cert === undefined || key === undefined) return { ca: authority, token };
-  const identity = { certificate: readPem('--cert', cert), key: readPem('--key', key) };
-  checkIdentity(identity, authority, { cert, key, ca });
-  return { ca: authority, token, identity };
+  return { ca: authority, token, identity: readIdentity({ cert, key, ca }) };
 }
 
-function checkIdentity(
-  { certificate, key }: NonNullable<Security['identity']>,
-  authority: Buffer,
-  files: { readonly cert: string; readonly key: string; readonly ca: string },
-): void {
+/**
+ * Reads and validates a certificate and its key. If `ca` is given, that authority must have signed the certificate.
+ * @throws ClusterError
+ */
+export function readIdentity(files: {
+  readonly cert: string;
+  readonly key: string;
+  readonly ca: string | undefined;
+}): NonNullable<Security['identity']> {
+  const [certificate, key] = [readPem('--cert', files.cert), readPem('--key', files.key)];
   const own = certificateIn('--cert', files.cert, certificate);
   let isPair: boolean;
   try {
@@ -57,10 +60,13 @@ function checkIdentity(
   const isOld = Date.parse(own.validTo) < Date.now();
   if (isOld || Date.parse(own.validFrom) > Date.now())
     throw new ClusterError(`--cert ${files.cert}: the certificate ${periodProblem(isOld, own.validFrom, own.validTo)}`);
+  if (files.ca === undefined) return { certificate, key };
+  const authority = readPem('--ca', files.ca);
   // Verify the CA's signature only if both files hold a single certificate. With several, the chain may include
   // intermediate certificates, which this check cannot follow.
   if (countOf(certificate) === 1 && countOf(authority) === 1 && !own.verify(new X509Certificate(authority).publicKey))
     throw new ClusterError(`--cert ${files.cert} is not signed by the authority in ${files.ca}`);
+  return { certificate, key };
 }
 
 /** @throws ClusterError if other machines would refuse the certificate at this address */

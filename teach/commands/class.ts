@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { assumeOption, integer, listOption, positiveInteger, testOption, workersOption } from '#cli/options';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
@@ -25,6 +26,7 @@ import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
 import { withScores } from '#teach/course/class-scores';
 import {
+  COURSE_RULES,
   type CourseFlags,
   assignmentOption,
   courseOption,
@@ -74,6 +76,17 @@ export function define(command: Command): Action {
     .option('--queue <url>', 'grade on the workers of this Redis or Valkey server: redis://host:6379');
   return gradeAll;
 }
+
+export const optionRules: OptionRules<ClassFlags> = {
+  ...COURSE_RULES,
+  // With --dry-run, these options describe the run that it previews.
+  ...always('out', 'dryRun', 'parts', 'roster', 'column', 'since', 'assume', 'test', 'seeds', 'seedBase'),
+  ...always('requireSandbox', 'queue'),
+  ...sameRule(
+    ['minutes', 'workers'],
+    ({ queue }: ClassFlags) => queue !== undefined && 'with --queue. Give it to npx typekv worker',
+  ),
+};
 
 /** The steps of `class`. Options and their files are checked first, so that a mistake in them costs no time. */
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {

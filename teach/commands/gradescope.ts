@@ -4,7 +4,9 @@ import type { Command } from 'commander';
 
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import {
+  COURSE_RULES,
   type CourseFlags,
   assignmentOption,
   courseOption,
@@ -49,6 +51,11 @@ export function define(command: Command): Action {
     .option('--timeout <minutes>', 'the timeout in the settings of the assignment', positiveInteger, 10);
   return gradescope;
 }
+
+export const optionRules: OptionRules<GradescopeFlags> = {
+  ...COURSE_RULES,
+  ...always('out', 'assume', 'test', 'seeds', 'seedBase', 'workers', 'timeout'),
+};
 
 /**
  * Grading stops this many seconds before Gradescope's own timeout, because that timeout would give the student 0

@@ -3,12 +3,13 @@ import { basename } from 'node:path';
 import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { listOption } from '#cli/options';
 import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
 import { UsageError } from '#grader/usage-error';
 import { PARTS, partsNamed } from '#kit/parts';
-import type { CourseFlags } from '#teach/course/course-options';
+import { COURSE_RULES, type CourseFlags } from '#teach/course/course-options';
 import { publicTests } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
@@ -29,11 +30,16 @@ export function define(command: Command): Action {
   return pack;
 }
 
+export const optionRules: OptionRules<PackFlags> = {
+  ...COURSE_RULES,
+  ...always('out', 'withoutSolutions', 'guided'),
+  reveal: ({ withoutSolutions }) => withoutSolutions !== true && 'without --without-solutions',
+};
+
 /** Writes TypeKV as an npm package into a file that a class can install. */
 async function pack(flags: PackFlags): Promise<ExitCode> {
   const { out, withoutSolutions = false, reveal, course, guided } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
-  if (reveal !== undefined && !withoutSolutions) throw new UsageError('--reveal needs --without-solutions.');
   const revealed = revealedFolders(reveal ?? '');
   const tests = publicTests(flags);
   await packEdition(out, { reference: withoutSolutions ? revealed : undefined, extraTests: tests, guided });

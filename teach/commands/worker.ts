@@ -9,6 +9,7 @@ import { chooseSandbox } from '#teach/class/jobs/sandbox';
 import { quantity } from '#kit/quantity';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 import { positiveInteger, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 
@@ -27,6 +28,8 @@ export function define(command: Command): Action {
     .option('--require-sandbox', 'do not start if this machine has no sandbox');
   return work;
 }
+
+export const optionRules: OptionRules<WorkerFlags> = always('queue', 'minutes', 'workers', 'requireSandbox');
 
 /** Takes jobs of `class` and `soak` from a queue, until it is interrupted or the server fails for too long. */
 async function work(flags: WorkerFlags): Promise<ExitCode> {

@@ -1,6 +1,7 @@
 /** The options `--course` and `--assignment`, and how they combine with the options that select tests. */
 import { Option } from 'commander';
 
+import { type OptionRules, always } from '#cli/option-rules';
 import { type TestTexts, assumedParts } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { partsNamed } from '#kit/parts';
@@ -14,6 +15,11 @@ export interface CourseFlags {
   readonly assignment?: string;
 }
 
+export const COURSE_RULES: OptionRules<CourseFlags> = {
+  ...always('course'),
+  assignment: ({ course }) => course === undefined && 'without --course',
+};
+
 export function courseOption(): Option {
   return new Option('--course <file>', 'the course file: parts, weights, deadlines and your own tests');
 }
@@ -24,7 +30,6 @@ export function assignmentOption(): Option {
 
 /** The assignment that `--assignment` names, or else all of the course file. None without `--course`. */
 export function readAssignments({ course, assignment: name }: CourseFlags): readonly Assignment[] {
-  if (course === undefined && name !== undefined) throw new UsageError('--assignment needs --course.');
   const all = course === undefined ? [] : readCourse(course);
   if (name === undefined) return all;
   const names = all.map((each) => each.name);

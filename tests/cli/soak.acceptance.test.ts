@@ -1,6 +1,11 @@
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
 import { EXIT } from '#cli/exit-codes';
 
-import { runTypekv } from './testing/run-typekv';
+import { ended, runTypekv, startTypekv } from './testing/run-typekv';
 
 test('a soak runs the code of labs unless another solution is named, and says so first', async () => {
   const { status, stdout } = await runTypekv('soak', '--part', 'lab1', '--minutes', '5');
@@ -33,4 +38,16 @@ test('a soak takes assumed parts from the reference, and so does the command tha
   expect(stdout).toContain('not implemented yet: lab4b: ');
   expect(stdout).not.toContain('not implemented yet: lab4a: ');
   expect(stdout).toContain('--assume lab4a,lab4c');
+});
+
+test('the results of a soak that is told to stop say that it was interrupted', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'typekv-soak-'));
+  const file = join(folder, 'results.json');
+  const soak = startTypekv('soak', '--part', 'lab2b', '--solution', 'reference', '--workers', '1', '--json', file);
+  const end = ended(soak);
+  await once(soak.stdout!, 'data');
+  soak.kill('SIGTERM');
+  expect((await end).status).toBe(EXIT.interrupted);
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ interrupted: true });
+  rmSync(folder, { recursive: true });
 });

@@ -38,7 +38,7 @@ test.concurrent.each([
   ],
   ['a folder for results', ['grade', '--junit', tmpdir()], ['--junit ']],
   ['an unknown mutant', ['zoo', '--bug', 'nonesuch'], ["No mutant matches 'nonesuch'", 'lab1/delete-does-nothing']],
-  ['--base without --rebase', ['zoo', '--base', 'HEAD'], ['--base, --rename and --resolved need --rebase.']],
+  ['--base without --rebase', ['zoo', '--base', 'HEAD'], ['--base has no effect without --rebase.']],
   [
     'histories that are missing',
     ['bench', '--only', 'linearizability', '--histories', '/no/such/folder'],

@@ -23,6 +23,7 @@ import { storeSimulation } from '#tools/bench/store-simulation';
 import { commitLatencies, transactionsPerSecond } from '#tools/bench/transactions';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRule, type OptionRules, always } from '#cli/option-rules';
 import { currentBenchmark } from '#releases/renamed';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
@@ -85,6 +86,20 @@ export function define(command: Command): Action {
   return bench;
 }
 
+export const optionRules: OptionRules<BenchFlags> = {
+  ...always('only'),
+  histories: usedBy('linearizability'),
+  seconds: usedBy('growth', 'sysbench'),
+  rows: usedBy('count', 'index'),
+  solution: usedBy('engines'),
+};
+
+/** The rule for an option that only these benchmarks use. */
+function usedBy(...benchmarks: string[]): OptionRule<BenchFlags> {
+  const uses = benchmarks.map((name) => `--only ${name}`).join(' or ');
+  return ({ only }) => only !== undefined && !benchmarks.includes(only) && `on --only ${only}. Use it with ${uses}`;
+}
+
 /** The option `--only`. It offers the current names, and also accepts those of earlier releases. */
 function onlyOption(): Option {
   const only = new Option('--only <name>', 'only these figures').choices(BENCHMARKS.map(({ name }) => name));
@@ -94,10 +109,8 @@ function onlyOption(): Option {
 
 /** Prints one line per figure. Asserts nothing: figures depend on the machine, and tests must not. */
 async function bench(flags: BenchFlags): Promise<ExitCode> {
-  checkNumber(flags, 'seconds', ['growth', 'sysbench']);
-  checkNumber(flags, 'rows', ['count', 'index']);
-  if (flags.solution !== undefined && (flags.only ?? 'engines') !== 'engines')
-    throw new UsageError(`--solution has no effect on --only ${flags.only}. Use it with --only engines.`);
+  checkNumber(flags, 'seconds');
+  checkNumber(flags, 'rows');
   try {
     for (const { run } of BENCHMARKS.filter(({ name }) => flags.only === undefined || flags.only === name))
       await run(flags);
@@ -108,14 +121,10 @@ async function bench(flags: BenchFlags): Promise<ExitCode> {
   }
 }
 
-/** @param benchmarks those that use the option */
-function checkNumber(flags: BenchFlags, option: 'seconds' | 'rows', benchmarks: readonly string[]): void {
-  const { [option]: value, only } = flags;
-  if (value === undefined) return;
-  if (!/^[1-9]\d*$/.test(value)) throw new UsageError(`--${option} must be a whole number from 1 on, not '${value}'.`);
-  if (only === undefined || benchmarks.includes(only)) return;
-  const uses = benchmarks.map((name) => `--only ${name}`).join(' or ');
-  throw new UsageError(`--${option} has no effect on --only ${only}. Use it with ${uses}.`);
+function checkNumber(flags: BenchFlags, option: 'seconds' | 'rows'): void {
+  const value = flags[option];
+  if (value !== undefined && !/^[1-9]\d*$/.test(value))
+    throw new UsageError(`--${option} must be a whole number from 1 on, not '${value}'.`);
 }
 
 /** @throws UsageError if a published history cannot be read */

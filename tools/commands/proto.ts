@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { generateProto } from '#tools/proto';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 
 interface ProtoFlags {
   readonly check?: boolean;
@@ -12,6 +13,8 @@ export function define(command: Command): Action {
   command.option('--check', 'only compare with the committed code; write nothing');
   return proto;
 }
+
+export const optionRules: OptionRules<ProtoFlags> = always('check');
 
 /**
  * Generates the code of the wire messages, or with `check` reports the differences. Without protoc, a check is skipped.

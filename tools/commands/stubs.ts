@@ -7,6 +7,7 @@ import { UnsavedWork, UnstubbableReference } from '#tools/stubs/errors';
 import { generateStubs, type StubOptions } from '#tools/stubs/generate-stubs';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
 
 interface StubsFlags {
   readonly check?: boolean;
@@ -19,6 +20,11 @@ export function define(command: Command): Action {
     .option('--force', 'overwrite work in labs/ that git does not have');
   return ({ check = false, force = false }: StubsFlags) => stubs({ check, force, root: PROJECT_ROOT });
 }
+
+export const optionRules: OptionRules<StubsFlags> = {
+  ...always('check'),
+  force: ({ check }) => check === true && 'with --check, which writes nothing',
+};
 
 /**
  * Generates labs/ from reference/, or with `check` reports the differences.

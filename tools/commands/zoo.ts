@@ -5,6 +5,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { repeatable, workersOption } from '#cli/options';
 import { printError } from '#cli/print';
 import { SUITES, type Suite } from '#grader/catalogue/suite-list';
@@ -69,6 +70,16 @@ export function define(command: Command): Action {
     flags.rebase === true ? rebase(parts, flags) : zoo(parts, flags);
 }
 
+export const optionRules: OptionRules<ZooFlags> = {
+  ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'rebase'),
+  ...sameRule(
+    ['base', 'rename', 'resolved'],
+    ({ rebase: isRebase }: ZooFlags) => isRebase !== true && 'without --rebase',
+  ),
+  workers: ({ workers, rebase: isRebase }) =>
+    workers !== 1 && isRebase === true && 'with --rebase, which runs in one process',
+};
+
 /** Reads one `--rename old=new`, and adds it to those before. */
 function addRename(text: string, before: readonly Rename[] = []): readonly Rename[] {
   const [, from, to] = /^([A-Za-z_$][\w$]*)=([A-Za-z_$][\w$]*)$/.exec(text) ?? [];
@@ -87,8 +98,6 @@ function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFl
  *   it
  */
 async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
-  if (flags.base !== undefined || flags.rename !== undefined || flags.resolved === true)
-    throw new UsageError('--base, --rename and --resolved need --rebase.');
   checkWritable(flags);
   const results = await grade(selectMutants(parts, flags.bug), flags);
   process.stdout.write(printZoo(results));

@@ -70,7 +70,7 @@ export function select(options: SelectOptions, available: readonly Suite[] = PAR
     throw new UsageError(`The suite ${alone.name} has no points, so it cannot run together with parts. Run it alone.`);
   const assumed = assumedParts(options.assume);
   const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap(testsOf);
-  if (replayed !== undefined) return { parts, assumed, tests: [planReplay(inParts, replayed)] };
+  if (replayed !== undefined) return { parts, assumed, tests: [planReplay(inParts, replayed, options.test)] };
   return { parts, assumed, tests: matching(inParts, options.test).map((test) => plan(test, options)) };
 }
 
@@ -150,10 +150,16 @@ export function isSeedless(test: GradedTest): boolean {
   return test.kind === 'real' || test.seeds === 1;
 }
 
-function planReplay(tests: readonly GradedTest[], { test: id, seed, variation }: ReplayFile): PlannedTest {
+function planReplay(
+  tests: readonly GradedTest[],
+  { test: id, seed, variation }: ReplayFile,
+  texts?: TestTexts,
+): PlannedTest {
   const test = tests.find((candidate) => candidate.id === id) ?? (id.includes('/free-run-') ? testById(id) : undefined);
   if (test === undefined)
     throw new UsageError(`--replay: the file replays the test ${id}, which is not in the selected parts.`);
+  if (texts !== undefined && !matching(tests, texts).includes(test))
+    throw new UsageError(`--test does not select ${id}, the test that --replay runs. Leave out --test.`);
   return { test, firstSeed: seed, seeds: 1, variation };
 }
 

@@ -43,7 +43,7 @@ class KnownStore {
     this.client = openChannel(address, security, wanted);
   }
 
-  /** Makes a call without an effect, to find out who answers. Returns the error if it is a wrong store, or is unknown. */
+  /** Makes a call without an effect, to find out who answers. Returns an error for a wrong store or no answer. */
   async identityProblem(timeoutMs: number): Promise<CallError | undefined> {
     if (this.wanted === undefined) return undefined;
     const { path, requestSerialize, responseDeserialize } = HealthService.check;

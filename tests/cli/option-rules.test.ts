@@ -1,0 +1,136 @@
+/**
+ * Goal: no command accepts an option and ignores it. Method: parse command lines with the real options and rules, and
+ * with an action that only records its flags. `kv-options.acceptance.test.ts` shows the effects of the options of `kv`.
+ */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { COMMANDS, type CommandFile, fileOf, loadCommand } from '#cli/commands';
+import { DOCUMENTS } from '#cli/docs/navigation';
+import { EXIT } from '#cli/exit-codes';
+import { makeProgram } from '#cli/program';
+import { PROJECT_ROOT } from '#grader/root';
+import { select } from '#grader/run/plan/plan';
+import { writeClusterFile } from '#server/directory/cluster-file';
+
+const folder = mkdtempSync(join(tmpdir(), 'typekv-options-'));
+const replay = join(folder, 'run.replay.json');
+beforeAll(() => {
+  writeFileSync(replay, JSON.stringify({ schema: 1, test: 'lab1/delete', seed: 3, variation: {} }));
+  writeClusterFile(folder, { addresses: new Map([[1, '127.0.0.1:1']]), initialized: new Set() });
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** @returns the flags that the action gets. In `line`, DIR is the directory of a cluster, and FILE is a replay file */
+async function parse(line: string, load = loadCommand): Promise<object | undefined> {
+  const words = line.match(/"[^"]*"|\S+/g)!.map((word) => ({ DIR: folder, FILE: replay })[word] ?? word);
+  let flags: object | undefined;
+  const recording = (name: string): CommandFile => ({
+    ...load(name),
+    define(command) {
+      load(name).define(command);
+      return () => ((flags = command.opts()), EXIT.pass);
+    },
+  });
+  await makeProgram(() => undefined, [words[0]!], recording).parseAsync(words, { from: 'user' });
+  return flags;
+}
+
+test.each([...Object.keys(COMMANDS).map((name) => fileOf(name)), fileOf('bench', 'project')])(
+  '%s has exactly one rule for each of its options',
+  (file) => {
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    const loaded = require(file) as CommandFile;
+    const { options } = makeProgram(
+      () => undefined,
+      ['grade'],
+      () => loaded,
+    ).commands.find((each) => each.name() === 'grade')!;
+    const names = new Set(options.map((option) => option.attributeName()));
+    expect(Object.keys(loaded.optionRules ?? {}).sort()).toEqual([...names].sort());
+  },
+);
+
+test('a new option without a rule is refused', async () => {
+  const parts = loadCommand('parts');
+  const load = (): CommandFile => ({ ...parts, define: (command) => parts.define(command.option('--new')) });
+  await expect(parse('parts --new', load)).rejects.toThrow('--new has no effect on parts.');
+});
+
+// In each line, the last option is the one without an effect.
+test.each([
+  'kv txn --cf lock',
+  'kv shell --prefix a',
+  'kv export --cf default',
+  'kv export --limit 1',
+  'kv import --prefix a',
+  'kv put a 1 --skip 1',
+  'kv get a --address 127.0.0.1:2 --directory DIR',
+  'kv get a --directory DIR --ca ca.pem',
+  'sql --cert a.pem',
+  'sql --address 127.0.0.1:2 --directory DIR',
+  'changefeed --copy-to other --resolved',
+  'cluster --json',
+  'cluster stop --json',
+  'cluster status --stores 3',
+  'cluster join 127.0.0.1:1 --replicas 3',
+  'cluster --listen 127.0.0.1:1 --base-port 2',
+  'serve --dir data',
+  'grade --seed 1 --seeds 2',
+  'grade --seed 1 --seed-base 2',
+  'grade --replay FILE --seed 4',
+  'grade --seed 1 --in-process --workers 2',
+  'debug lab2b --clients 1',
+  'debug lab2b --stores 3 --test crash',
+  'debug --replay FILE --seed 4',
+  'docs --check --output site',
+  'parts --check --json',
+  'soak --part lab1 --queue redis://127.0.0.1 --workers 2',
+  'class a --queue redis://127.0.0.1 --minutes 2',
+  'gradescope --out a.zip --assignment a',
+  'pack --out a.tgz --reveal lab1',
+  'bench --only cluster --histories a',
+  'stubs --check --force',
+  'zoo --rebase --workers 2',
+])('%s is refused by name', async (line) => {
+  await expect(parse(line)).rejects.toThrow(`${line.match(/--\S+/g)!.at(-1)} has no effect `);
+});
+
+test.each([
+  'kv txn --cf default --timeout 1',
+  'kv shell --address 127.0.0.1:2 --directory DIR',
+  'changefeed --copy-to other --skip-copies',
+  'cluster --listen 127.0.0.1:1 --base-port 1',
+  'grade --seed 1 --seeds 1 --seed-base 1 --in-process --workers 1 --fresh --no-type-check',
+  'grade --replay FILE --seed 3',
+  'class a --dry-run --out results --seeds 2',
+])('%s is accepted, because its options are redundant but true', async (line) => {
+  expect(await parse(line)).toBeDefined();
+});
+
+test('--test with --replay must select the test of the file', () => {
+  expect(select({ parts: [], replay, test: 'delete' }).tests).toHaveLength(1);
+  expect(() => select({ parts: [], replay, test: 'put-then-get' })).toThrow('--test does not select lab1/delete');
+});
+
+test.each(['kv', 'sql', 'changefeed'])('%s uses a given directory instead of an address', async (name) => {
+  jest.replaceProperty(process, 'env', { TYPEKV_ADDRESS: '127.0.0.1:2' });
+  expect(await parse(name)).toMatchObject({ address: '127.0.0.1:2' });
+  expect(await parse(`${name} --directory DIR`)).toMatchObject({ address: undefined });
+  expect(await parse(`${name} --directory DIR --address localhost:1`)).toMatchObject({ address: undefined });
+});
+
+test('the commands in the pages have only options with an effect', async () => {
+  const pages = DOCUMENTS.map((file) => readFileSync(join(PROJECT_ROOT, file), 'utf8').replaceAll('\\\n', ' '));
+  const lines = pages.flatMap((page) =>
+    [...page.matchAll(/^\$ npx typekv (\w[^<>|&#\n]*)/gm)].map(([, line]) => line!),
+  );
+  const errors: string[] = [];
+  for (const line of lines) await parse(line).catch((error: Error) => errors.push(`${line}: ${error.message}`));
+  expect(lines.length).toBeGreaterThan(100);
+  // The page about usage errors shows one refusal.
+  expect(errors.filter((error) => error.includes('has no effect'))).toEqual([
+    expect.stringContaining('--seed 7 --seeds 20'),
+  ]);
+});
