@@ -4,7 +4,7 @@ import { describeBatches } from './conformance/batches';
 import { describeBuffers } from './conformance/buffers';
 import { describeColumnFamilies } from './conformance/column-families';
 import { describeDurability } from './conformance/durability';
-import type { EngineSubject, SuiteSubject } from './conformance/engine-subject';
+import type { EngineSubject } from './conformance/engine-subject';
 import { describeIterators } from './conformance/iterators';
 import { describeLifecycle } from './conformance/lifecycle';
 import { describeModel } from './conformance/model';
@@ -17,8 +17,7 @@ import { describeSnapshots } from './conformance/snapshots';
  * The suite uses only promises, so it also works for an engine whose promises complete only inside a simulated world.
  * `subject.run` then runs the body of each test in that world.
  */
-export function describeEngine<E extends Engine>(name: string, given: EngineSubject<E>): void {
-  const subject: SuiteSubject<E> = { ...given, define: (title, body) => test(title, body) };
+export function describeEngine<E extends Engine>(name: string, subject: EngineSubject<E>): void {
   describe(`${name} keeps the contract of Engine`, () => {
     describe('column families', () => describeColumnFamilies(subject));
     describe('batches', () => describeBatches(subject));

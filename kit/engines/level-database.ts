@@ -2,6 +2,14 @@ import type { ClassicLevel } from 'classic-level';
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 export type NativeSnapshot = ReturnType<Database['snapshot']>;
+/** @deprecated Use `NativeSnapshot`. */
+export type LevelSnapshot = NativeSnapshot;
+
+/** Options for `getSync`. LevelDB's block cache stays empty, so that `LevelLog` can measure the memtable. */
+export const UNCACHED = { fillCache: false } as const;
+
+/** A fetch from an iterator stops when it has read more than this many bytes. */
+export const FETCH_BYTES = 256 * 1024;
 
 /** A value from LevelDB as a plain `Uint8Array`. It needs no copy, because each value has a buffer of its own. */
 export function plainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {

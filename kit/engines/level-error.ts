@@ -30,3 +30,33 @@ export function isLocked(error: unknown): boolean {
   const { cause, code } = error as LevelError;
   return (cause?.code ?? code) === 'LEVEL_LOCKED';
 }
+
+/** Node names the code of an error. LevelDB has only the text of the C library, or that of Windows. */
+const REMEDIES: readonly (readonly [cause: RegExp, remedy: string])[] = [
+  [/\bENOSPC: |No space left on device|not enough space on the disk/, 'free some space on the disk'],
+  // Older versions of libuv have no name for EDQUOT: it is 122 on Linux, and 69 on macOS.
+  [/\bEDQUOT: |system error -(?:122|69)\b|quota exceeded/i, 'free some space, or ask for a larger disk quota'],
+  [/\bEFBIG: |File too large/, 'raise the limit of the file size (ulimit -f)'],
+  [/\bEROFS: |Read-only file system|media is write protected/, 'make the file system writable'],
+  [
+    /\b(?:EACCES|EPERM): |Permission denied|Operation not permitted|Access is denied/,
+    'give this user permission to read and write the files',
+  ],
+  [/\bE[MN]FILE: |Too many open files/, 'raise the limit of open files (ulimit -n)'],
+  [/\bENOMEM: |Cannot allocate memory/, 'free some memory'],
+];
+
+/**
+ * What to do about an error whose cause is the machine, and not damaged data: `free some space on the disk`.
+ * `undefined` for all other errors. It takes a message, because the error may come from another process.
+ */
+export function diskRemedy(message: string): string | undefined {
+  return REMEDIES.find(([cause]) => cause.test(message))?.[1];
+}
+
+/** Appends the remedy to a message, as a sentence. @param otherwise the advice if there is no remedy */
+export function withRemedy(message: string, otherwise?: string): string {
+  const remedy = diskRemedy(message);
+  const advice = remedy === undefined ? otherwise : `This is not damage to the data: ${remedy}, then try again.`;
+  return advice === undefined ? message : `${message}. ${advice}`;
+}

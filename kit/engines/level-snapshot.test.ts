@@ -45,11 +45,12 @@ test('compactions keep no versions for an open snapshot, which LevelDB could ret
   const database = opened.mock.contexts[0] as ClassicLevel<Uint8Array, Uint8Array>;
   const all = [Uint8Array.of(0), Uint8Array.of(255)] as const;
   await put('k', 0, 10);
-  await database.compactRange(...all);
   const reader = engine.snapshot();
-  for (let version = 1; version <= 3; version++) await put('k', version, 1_000_000);
+  for (let version = 1; version <= 6; version++) await put('k', version, 1_000_000);
   await database.compactRange(...all);
-  expect(await database.approximateSize(...all)).toBeLessThan(1_500_000);
+  await put('k', 7, 10);
+  await database.compactRange(...all);
+  expect(await database.approximateSize(...all)).toBeLessThan(500_000);
   expect((await reader.get('lock', bytesOf('k')))![0]).toBe(0);
 });
 
@@ -69,7 +70,7 @@ test.each([10, 300_000])('a snapshot with values of %d bytes reads the same afte
   const before = await readAll(reader);
   const begun = reader.iterator('lock');
   await begun.next();
-  for (const key of 'aclz') await put(key, 2, 100_000);
+  for (const key of 'aclz') await put(key, 2, 1_500_000);
   expect(await readAll(reader)).toEqual(before);
   expect(await rest(begun)).toBe('c1 d1 e1 f1 g1 h1 i1 j1 k1 l1 m1 ');
 });

@@ -7,23 +7,18 @@ export interface OpenSnapshot {
   readonly close: () => void;
 }
 
-/** A snapshot is pinned when this many bytes were written since it was opened. Most readers end sooner. */
-const PINNED_AFTER_BYTES = 64 * 1024;
-
-/** The open snapshots of a LevelDB. It pins those that stay open during writes: see `LevelSnapshot`. */
+/** The open snapshots of a LevelDB. */
 export class OpenSnapshots {
-  /** For each snapshot, the value of `writtenBytes` when it was opened. */
-  private readonly openedAt = new Map<LevelSnapshot, number>();
-  private writtenBytes = 0;
+  private readonly snapshots = new Set<LevelSnapshot>();
 
   constructor(private readonly database: Database) {}
 
   /** Opens a snapshot that contains all writes so far. */
   open(): OpenSnapshot {
     const snapshot = new LevelSnapshot(this.database);
-    this.openedAt.set(snapshot, this.writtenBytes);
+    this.snapshots.add(snapshot);
     const close = (): void => {
-      this.openedAt.delete(snapshot);
+      this.snapshots.delete(snapshot);
       snapshot.close();
     };
     return { snapshot, close };
@@ -31,13 +26,20 @@ export class OpenSnapshots {
 
   /** @returns a function that tells whether one of the snapshots that are open now is still open */
   watch(): () => boolean {
-    const open = [...this.openedAt.keys()];
-    return () => open.some((snapshot) => this.openedAt.has(snapshot));
+    const open = [...this.snapshots];
+    return () => open.some((snapshot) => this.snapshots.has(snapshot));
   }
 
-  /** Call it after each write. @param bytes the size of the write */
+  /** Pins all open snapshots, so that LevelDB has none when this returns: see `LevelSnapshot`. */
+  pin(): void {
+    for (const snapshot of this.snapshots) snapshot.pin();
+  }
+
+  /**
+   * Without a `LevelLog`, call this after each write. It pins the snapshots, which lack that write.
+   * @param bytes the size of the write
+   */
   written(bytes: number): void {
-    this.writtenBytes += bytes;
-    for (const [snapshot, at] of this.openedAt) if (this.writtenBytes - at >= PINNED_AFTER_BYTES) snapshot.pin();
+    if (bytes > 0) this.pin();
   }
 }

@@ -3,7 +3,7 @@ import type { Engine } from '#kit/engine';
 
 import { contents, NO_SYNC, put, rejected, remove, SYNC } from './engine-helpers';
 import type { SuiteSubject } from './engine-subject';
-import { engineTest } from './engine-test';
+import { defineTest, engineTest } from './engine-test';
 import { expectEqual, expectOneOf } from './expect';
 
 export function describeDurability<E extends Engine>(subject: SuiteSubject<E>): void {
@@ -45,18 +45,15 @@ function describeReopening<E extends Engine>(subject: SuiteSubject<E>): void {
 function describeCrashes<E extends Engine>(subject: SuiteSubject<E>): void {
   /** Defines a test that runs `before`, crashes the engine, and checks the data that survives. */
   const crashTest = (title: string, before: (engine: E) => Promise<void>, after: (left: string[]) => void) => {
-    const run = subject.run ?? ((whole: () => Promise<void>) => whole());
-    subject.define(title, () =>
-      run(async () => {
-        const engine = await subject.make();
-        await engine.open();
-        await before(engine);
-        const recovered = await subject.crash!(engine);
-        await recovered.open();
-        after(await contents(recovered));
-        await recovered.close();
-      }),
-    );
+    defineTest(subject, title, async () => {
+      const engine = await subject.make();
+      await engine.open();
+      await before(engine);
+      const recovered = await subject.crash!(engine);
+      await recovered.open();
+      after(await contents(recovered));
+      await recovered.close();
+    });
   };
 
   crashTest(

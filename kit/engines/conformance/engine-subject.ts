@@ -20,7 +20,8 @@ export interface EngineSubject<E extends Engine = Engine> {
   run?(body: () => Promise<void>): Promise<void>;
 }
 
-/** A subject, and the runner of its tests: jest, or the grader. */
+/** A subject, and the runner of its tests. */
 export interface SuiteSubject<E extends Engine = Engine> extends EngineSubject<E> {
-  define(title: string, body: () => Promise<void>): void;
+  /** Defines a test, for example in the grader. Default: jest's `test`. */
+  define?(title: string, body: () => Promise<void>): void;
 }

@@ -20,12 +20,15 @@ export function newEngineTest<E extends Engine>(
   title: string,
   body: (engine: E) => Promise<void>,
 ): void {
-  const run = subject.run ?? ((whole: () => Promise<void>) => whole());
-  subject.define(title, () =>
-    run(async () => {
-      const engine = await subject.make();
-      await body(engine);
-      await engine.close();
-    }),
-  );
+  defineTest(subject, title, async () => {
+    const engine = await subject.make();
+    await body(engine);
+    await engine.close();
+  });
+}
+
+/** A test that creates its engines itself. */
+export function defineTest<E extends Engine>(subject: SuiteSubject<E>, title: string, body: () => Promise<void>): void {
+  const define = subject.define?.bind(subject) ?? test;
+  define(title, () => (subject.run ? subject.run(body) : body()));
 }

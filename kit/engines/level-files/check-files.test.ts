@@ -1,12 +1,14 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import promises from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { NO_SYNC, put, SYNC } from '#kit/engines/conformance/engine-helpers';
+import type { WriteOptions } from '#kit/engine';
+import { contents, NO_SYNC, put, SYNC } from '#kit/engines/conformance/engine-helpers';
 import { LevelEngine } from '#kit/engines/level-engine';
 
 import { checkFiles } from './check-files';
+import { crc32c } from './crc32c';
 import { readSynced } from './synced-file';
 
 let directory: string;
@@ -142,4 +144,90 @@ test('tables that passed at the last start are not read again, unless somebody h
   bytes[100]! ^= 1;
   writeFileSync(path, bytes);
   await expect(check()).rejects.toThrow(`${table} is damaged`);
+});
+
+describe('after a power failure', () => {
+  const reopened = async (): Promise<string[]> => {
+    const engine = new LevelEngine({ directory });
+    await engine.open();
+    const keys = (await contents(engine)).map((entry) => entry.split('=')[0]!);
+    await engine.close();
+    return keys;
+  };
+
+  /** Writes the keys 0 to 7, so that the log has several blocks. Returns the log, and its length after each write. */
+  async function writeLog(options: (i: number) => WriteOptions): Promise<{ log: string; ends: number[] }> {
+    const engine = new LevelEngine({ directory });
+    await engine.open();
+    const log = join(directory, files(/\.log$/)[0]!);
+    const ends: number[] = [];
+    for (let i = 0; i < 8; i++) {
+      await engine.write([put(`${i}`, 'x'.repeat(10_000))], options(i));
+      ends.push(readFileSync(log).length);
+    }
+    await engine.close();
+    return { log, ends };
+  }
+
+  const zero = (file: string, start: number, end: number): void =>
+    writeFileSync(file, readFileSync(file).fill(0, start, end));
+
+  test.each([
+    ['a whole page', () => [24_576, 28_672] as const],
+    ['the rest of a sector', (ends: number[]) => [ends[1]!, 20_480] as const],
+  ])('the unsynced writes after a hole are dropped, although the disk has them: %s', async (_, hole) => {
+    const { log, ends } = await writeLog((i) => (i < 2 ? SYNC : NO_SYNC));
+    const [start, end] = hole(ends);
+    zero(log, start, end);
+    expect(await reopened()).toEqual(['"0"', '"1"']);
+  });
+
+  test('a hole in the first unsynced writes of a new database is no damage', async () => {
+    const { log } = await writeLog(() => NO_SYNC);
+    zero(log, 12_288, 16_384);
+    expect(await reopened()).toEqual(['"0"']);
+  });
+
+  test.each([0, 24_576])('a hole at byte %d of synced writes is damage, and the log is not changed', async (start) => {
+    const { log, ends } = await writeLog(() => SYNC);
+    zero(log, start, start + 4_096);
+    await expect(reopened()).rejects.toThrow('.log is damaged');
+    expect(readFileSync(log)).toHaveLength(ends[7]!);
+  });
+
+  test('a hole in synced writes is damage even if the manifest has counted them, as after a compaction', async () => {
+    const { log } = await writeLog(() => SYNC);
+    // A complete record of two bytes, which sets the last sequence number to 8.
+    const record = Buffer.from([0, 0, 0, 0, 2, 0, 1, 4, 8]);
+    const checksum = crc32c(record, 6);
+    record.writeUInt32LE((((checksum >>> 15) | (checksum << 17)) + 0xa282ead8) >>> 0);
+    appendFileSync(join(directory, files(/^MANIFEST/)[0]!), record);
+    await expect(check()).resolves.toBe(8);
+    zero(log, 24_576, 28_672);
+    await expect(check()).rejects.toThrow('.log is damaged');
+  });
+
+  test('a record of the manifest that was only partly written is dropped', async () => {
+    await write(1, 1);
+    const manifest = join(directory, files(/^MANIFEST/)[0]!);
+    const { length } = readFileSync(manifest);
+    const record = Buffer.alloc(2_000, 1).fill(0, 1_024 - length, 1_536 - length);
+    record.writeUInt16LE(record.length - 7, 4);
+    appendFileSync(manifest, record);
+    expect(await reopened()).toEqual(['"0"', '"key-0"']);
+  });
+
+  test.each([0, 41])('a database opens whose first manifest has only %d zeros', async (length) => {
+    writeFileSync(join(directory, 'CURRENT'), 'MANIFEST-000001\n');
+    writeFileSync(join(directory, 'MANIFEST-000001'), Buffer.alloc(length));
+    writeFileSync(join(directory, '000003.log'), '');
+    expect(await reopened()).toEqual([]);
+  });
+
+  test('an empty first manifest is damage if there are data', async () => {
+    await write(1, 1);
+    writeFileSync(join(directory, 'CURRENT'), 'MANIFEST-000001\n');
+    writeFileSync(join(directory, 'MANIFEST-000001'), '');
+    await expect(reopened()).rejects.toMatchObject({ code: 'DiskError' });
+  });
 });

@@ -1,4 +1,5 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { CheckedTables } from './checked-tables';
 import { checkTableFile, currentManifest, fileName, MissingFile, readDatabaseFile, tableName } from './database-files';
@@ -10,6 +11,9 @@ import type { Manifest } from './manifest';
  * Verifies every byte that LevelDB would use, before LevelDB opens the database. For tables that passed at the last
  * start, it only checks that the files are unchanged. This is needed because LevelDB, as classic-level opens it,
  * silently skips damaged log records, and returns the bytes of damaged tables.
+ *
+ * If all files pass, it truncates those in which a power failure has left zeros. LevelDB would apply the records after
+ * such a hole in a log, and would refuse such a manifest.
  *
  * @param synced the sequence number of the last write that must exist, if it is known
  * @returns the sequence number of the last write that exists; 0 if there is no database
@@ -25,6 +29,8 @@ class FilesCheck {
    * as the cause.
    */
   private suspicion: string | undefined;
+  /** The files with zeros in place of unsynced writes, and the lengths of their readable parts. */
+  private readonly holes = new Map<string, number>();
 
   constructor(
     private readonly directory: string,
@@ -34,11 +40,14 @@ class FilesCheck {
   async run(): Promise<number> {
     try {
       const manifest = await currentManifest(this.directory);
-      if (manifest !== undefined) this.suspect(manifest.name, manifest.rest);
+      if (manifest !== undefined) this.suspect(manifest.name, manifest.rest, false);
       await this.checkTables(manifest?.tables ?? []);
-      const last = manifest === undefined ? 0 : await this.lastWrite(manifest);
+      const lastSequence = manifest?.lastSequence ?? 0;
+      // The manifest also counts writes that are only in a log, so its number does not prove that they exist.
+      const last = (manifest && (await this.lastLoggedWrite(manifest))) ?? lastSequence;
       if (last < (this.synced ?? 0)) throw new Damage(`${this.synced! - last} of ${this.synced} writes are missing`);
-      return last;
+      for (const [name, length] of this.holes) truncateSync(join(this.directory, name), length);
+      return Math.max(last, lastSequence);
     } catch (error) {
       throw error instanceof Damage && this.suspicion !== undefined ? new Damage(this.suspicion) : error;
     }
@@ -51,8 +60,8 @@ class FilesCheck {
     checked.save();
   }
 
-  /** Checks that no write is missing, and returns the sequence number of the last one. */
-  private async lastWrite({ logNumber, lastSequence }: Manifest): Promise<number> {
+  /** Checks that no write is missing, and returns the sequence number of the last one in the logs. */
+  private async lastLoggedWrite({ logNumber, lastSequence }: Manifest): Promise<number | undefined> {
     const numbers = readdirSync(this.directory).flatMap((name) => /^(\d+)\.log$/.exec(name)?.[1] ?? []);
     const inUse = numbers.map(Number).filter((number) => number >= logNumber);
     if (logNumber > 0 && !inUse.includes(logNumber)) throw new MissingFile(`${fileName(logNumber, 'log')} is missing`);
@@ -66,20 +75,26 @@ class FilesCheck {
         if (!isNext) throw new Damage(`${name} is damaged: the writes before number ${first} are missing`);
         last = first + count - 1;
       }
-      this.suspect(name, rest);
+      // The first record of a log is always synced before the second one is written.
+      this.suspect(name, rest, records.length > 0);
     }
-    return Math.max(last ?? 0, lastSequence);
+    return last;
   }
 
-  /** Handles the unreadable end of a file. An interrupted write is not damage, because it was never acknowledged. */
-  private suspect(name: string, rest: UnreadableRest | undefined): void {
+  /**
+   * Handles the unreadable end of a file. An interrupted write is not damage, because it was never acknowledged.
+   * @param mayBeReordered whether this end can consist of several unsynced records
+   */
+  private suspect(name: string, rest: UnreadableRest | undefined, mayBeReordered: boolean): void {
     if (rest === undefined) return;
     const damage = `${name} is damaged: ${rest.reason}`;
     // Tolerate what looks like a power failure only if the number of the last synced write is known. Without that
     // number, we cannot rule out that the unreadable write had been synced and acknowledged.
-    if (rest.interruptedBy === undefined || (rest.interruptedBy === 'power' && this.synced === undefined))
-      throw new Damage(damage);
+    const isPowerFailure = rest.interruptedBy === 'power' || (rest.interruptedBy === 'reordering' && mayBeReordered);
+    if (rest.interruptedBy !== 'process' && !(isPowerFailure && this.synced !== undefined)) throw new Damage(damage);
     this.suspicion ??= damage;
+    // A file that is only cut off must stay as it is, because another process may be writing it.
+    if (!rest.isCutOff) this.holes.set(name, rest.start);
   }
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -37,6 +37,24 @@ export interface ManifestFile extends Manifest {
 }
 
 const CURRENT = 'CURRENT';
+
+/** The manifest with which LevelDB creates a database: its comparator, no log, no writes and no tables. */
+const FIRST_MANIFEST = {
+  name: 'MANIFEST-000001',
+  bytes: Buffer.from('957cb9c5220001011a6c6576656c64622e4279746577697365436f6d70617261746f72020003020400', 'hex'),
+};
+
+/**
+ * Repairs a database whose creation was interrupted. LevelDB does not sync its first manifest, so a power failure can
+ * leave it empty. LevelDB replaces that manifest before it accepts a write, so such a database has no data.
+ */
+export function restoreFirstManifest(directory: string): void {
+  const names = readdirSync(directory);
+  const hasData = (name: string): boolean =>
+    /^SYNCED$|\.(?:log|ldb|sst)$/.test(name) && statSync(join(directory, name), { throwIfNoEntry: false })?.size !== 0;
+  if (names.includes(FIRST_MANIFEST.name) && !names.some(hasData))
+    writeFileSync(join(directory, FIRST_MANIFEST.name), FIRST_MANIFEST.bytes, { flag: 'r+' });
+}
 
 /** The manifest in use; `undefined` if there is no database. @throws Damage */
 export async function currentManifest(directory: string): Promise<ManifestFile | undefined> {

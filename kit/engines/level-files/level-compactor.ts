@@ -12,7 +12,7 @@ import { encodeColumnFamilyKey } from '#kit/codec/column-family-key';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteBatch } from '#kit/engine';
 
-import type { Database } from '#kit/engines/level-database';
+import { type Database, UNCACHED } from '#kit/engines/level-database';
 import { levelError } from '#kit/engines/level-error';
 import { type Garbage, GarbageEstimate } from '#kit/engines/level-garbage';
 import type { LevelWriter } from '#kit/engines/level-writer';
@@ -111,12 +111,12 @@ export class LevelCompactor {
     await this.untilReadersEnd();
     // LevelDB chooses the levels to compact before it flushes its memtables, and so would miss their tables. An empty
     // range flushes them first.
-    await this.database.compactRange(NO_KEY, NO_KEY);
+    await this.writer.compactRange(NO_KEY, NO_KEY);
     const [first, end] = rangeOf(cf, garbage);
     for (let start = first; compareBytes(start, end) < 0;) {
       const next = await this.endOfPiece(start, end);
       const begun = performance.now();
-      await this.database.compactRange(start, next);
+      await this.writer.compactRange(start, next);
       // Leave time to LevelDB's own compactions: if they fall behind, LevelDB stalls writes. The pause has a limit,
       // because one call can last as long as heavy writes do. LevelDB repeats it for each new table of level 0.
       await this.pause(Math.min(performance.now() - begun, this.delayMs));
@@ -124,7 +124,7 @@ export class LevelCompactor {
     }
     // LevelDB deletes a table that was still being read only after its next compaction. An empty range is enough.
     await this.untilReadersEnd();
-    await this.database.compactRange(NO_KEY, NO_KEY);
+    await this.writer.compactRange(NO_KEY, NO_KEY);
     this.compacting = undefined;
     await this.save();
   }
@@ -164,7 +164,7 @@ export class LevelCompactor {
 /** @throws TypeKVError `DiskError` */
 function valueBytes(database: Database, key: Uint8Array): number {
   try {
-    return database.getSync(key, { fillCache: false })?.length ?? 0;
+    return database.getSync(key, UNCACHED)?.length ?? 0;
   } catch (error) {
     throw levelError('cannot read', error);
   }

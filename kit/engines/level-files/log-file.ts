@@ -21,9 +21,14 @@ export interface UnreadableRest {
   /**
    * The kind of interruption that would explain the unreadable bytes. `process`: the file ends in the middle of a
    * record, or only zeros follow. `power`: a part of the last record is zeros, as after a power failure before the disk
-   * had written it. `undefined`: no interruption explains them, so the file is damaged.
+   * had written it. `reordering`: the same, but the disk has written later records. `undefined`: no interruption
+   * explains them, so the file is damaged.
    */
-  readonly interruptedBy: 'process' | 'power' | undefined;
+  readonly interruptedBy: 'process' | 'power' | 'reordering' | undefined;
+  /** The offset at which the rest begins: the end of the last complete record. */
+  readonly start: number;
+  /** Whether the rest is only the beginning of a record, as while a process writes it. */
+  readonly isCutOff: boolean;
 }
 
 const BLOCK_BYTES = 32 * 1024;
@@ -49,21 +54,26 @@ interface Fragment {
 export function readLog(bytes: Uint8Array): LogContent {
   const records: Uint8Array[] = [];
   let begun: Uint8Array[] = [];
+  let start = 0;
+  const stopAt = (at: number, what: string): LogContent => {
+    const interruptedBy = interruption(bytes, at, what);
+    return { records, rest: { reason: `at byte ${at}, ${what}`, interruptedBy, start, isCutOff: what === CUT_OFF } };
+  };
   for (let at = blockPadding(bytes, 0); at < bytes.length;) {
     const fragment = fragmentAt(bytes, at);
-    if (typeof fragment === 'string') return { records, rest: explainRest(bytes, at, fragment) };
+    if (typeof fragment === 'string') return stopAt(at, fragment);
     const { type, data, end } = fragment;
     const begins = type === FragmentType.Complete || type === FragmentType.First;
-    if (begins !== (begun.length === 0))
-      return { records, rest: explainRest(bytes, at, 'a part of a record is missing') };
+    if (begins !== (begun.length === 0)) return stopAt(at, 'a part of a record is missing');
     begun.push(data);
     if (type === FragmentType.Complete || type === FragmentType.Last) {
       records.push(join(begun));
       begun = [];
+      start = end;
     }
     at = end;
   }
-  return { records, rest: begun.length === 0 ? undefined : explainRest(bytes, bytes.length, CUT_OFF) };
+  return begun.length === 0 ? { records, rest: undefined } : stopAt(bytes.length, CUT_OFF);
 }
 
 const CUT_OFF = 'a record is cut off';
@@ -72,7 +82,7 @@ const CUT_OFF = 'a record is cut off';
 function fragmentAt(bytes: Uint8Array, at: number): Fragment | string {
   if (at + HEADER_BYTES > bytes.length) return CUT_OFF;
   const start = at + HEADER_BYTES;
-  const end = start + (bytes[at + 4]! | (bytes[at + 5]! << 8));
+  const end = claimedEnd(bytes, at);
   if (end > at + BLOCK_BYTES - (at % BLOCK_BYTES)) return 'the length of a record is wrong';
   if (end > bytes.length) return CUT_OFF;
   if (!matchesMasked(uint32LittleEndian(bytes, at), bytes, at + 6, end))
@@ -86,11 +96,15 @@ function blockPadding(bytes: Uint8Array, at: number): number {
   return left < HEADER_BYTES ? Math.min(at + left, bytes.length) : at;
 }
 
-function explainRest(bytes: Uint8Array, at: number, what: string): UnreadableRest {
-  const reason = `at byte ${at}, ${what}`;
-  if (hasRecordAfter(bytes, at)) return { reason, interruptedBy: undefined };
-  if (what === CUT_OFF || isZero(bytes, at, bytes.length)) return { reason, interruptedBy: 'process' };
-  return { reason, interruptedBy: hasZeroSector(bytes, at) ? 'power' : undefined };
+function interruption(bytes: Uint8Array, at: number, what: string): UnreadableRest['interruptedBy'] {
+  if (hasRecordAfter(bytes, at)) return hasZeroSector(bytes, at, claimedEnd(bytes, at)) ? 'reordering' : undefined;
+  if (what === CUT_OFF || isZero(bytes, at, bytes.length)) return 'process';
+  return hasZeroSector(bytes, at, bytes.length) ? 'power' : undefined;
+}
+
+/** The end of the fragment at the offset `at`, according to its header. */
+function claimedEnd(bytes: Uint8Array, at: number): number {
+  return at + HEADER_BYTES + (bytes[at + 4]! | (bytes[at + 5]! << 8));
 }
 
 /**
@@ -109,9 +123,13 @@ function hasRecordAfter(bytes: Uint8Array, at: number): boolean {
   return false;
 }
 
-function hasZeroSector(bytes: Uint8Array, from: number): boolean {
-  for (let sector = Math.ceil(from / SECTOR_BYTES) * SECTOR_BYTES; sector < bytes.length; sector += SECTOR_BYTES)
-    if (isZero(bytes, sector, Math.min(sector + SECTOR_BYTES, bytes.length))) return true;
+/**
+ * Whether a sector that overlaps the range was not written. The first sector may have been written before the range was
+ * appended, so its bytes before `start` do not count.
+ */
+function hasZeroSector(bytes: Uint8Array, start: number, end: number): boolean {
+  for (let sector = start - (start % SECTOR_BYTES); sector < end; sector += SECTOR_BYTES)
+    if (isZero(bytes, Math.max(sector, start), Math.min(sector + SECTOR_BYTES, bytes.length))) return true;
   return false;
 }
 

@@ -8,7 +8,26 @@ export interface Manifest {
   readonly lastSequence: number;
   /** The size in bytes of each table, by its number. */
   readonly tables: ReadonlyMap<number, number>;
+  /** The level and the keys of each table, by its number. */
+  readonly ranges: ReadonlyMap<number, TableRange>;
 }
+
+export interface TableRange {
+  readonly level: number;
+  /** The first and the last key of the table. */
+  readonly first: Uint8Array;
+  readonly last: Uint8Array;
+}
+
+interface ManifestState {
+  logNumber: number;
+  lastSequence: number;
+  readonly tables: Map<number, number>;
+  readonly ranges: Map<number, TableRange>;
+}
+
+/** In tables and in the manifest, each key is followed by a sequence number and a type. */
+const KEY_SUFFIX_BYTES = 8;
 
 /** The field tags of a manifest record. LevelDB no longer uses tag 8. */
 enum Tag {
@@ -27,7 +46,7 @@ enum Tag {
  * @throws Damage
  */
 export function readManifest(records: readonly Uint8Array[]): Manifest {
-  const manifest = { logNumber: 0, lastSequence: 0, tables: new Map<number, number>() };
+  const manifest: ManifestState = { logNumber: 0, lastSequence: 0, tables: new Map(), ranges: new Map() };
   for (const record of records) {
     const fields = new FieldReader(record);
     while (!fields.isAtEnd) applyField(fields, manifest);
@@ -35,10 +54,7 @@ export function readManifest(records: readonly Uint8Array[]): Manifest {
   return manifest;
 }
 
-function applyField(
-  fields: FieldReader,
-  manifest: { logNumber: number; lastSequence: number; tables: Map<number, number> },
-): void {
+function applyField(fields: FieldReader, manifest: ManifestState): void {
   const tag: Tag = fields.varint();
   switch (tag) {
     case Tag.Comparator:
@@ -58,16 +74,19 @@ function applyField(
       fields.varint();
       fields.lengthPrefixed();
       return;
-    case Tag.DeletedTable:
-      fields.varint();
-      manifest.tables.delete(fields.varint());
-      return;
-    case Tag.NewTable: {
+    case Tag.DeletedTable: {
       fields.varint();
       const number = fields.varint();
+      manifest.tables.delete(number);
+      manifest.ranges.delete(number);
+      return;
+    }
+    case Tag.NewTable: {
+      const level = fields.varint();
+      const number = fields.varint();
       manifest.tables.set(number, fields.varint());
-      fields.lengthPrefixed();
-      fields.lengthPrefixed();
+      const key = (): Uint8Array => fields.lengthPrefixed().subarray(0, -KEY_SUFFIX_BYTES);
+      manifest.ranges.set(number, { level, first: key(), last: key() });
       return;
     }
     default:

@@ -1,5 +1,6 @@
-import { closeSync, constants, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, constants, fsync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 
 import { crc32c } from './crc32c';
 
@@ -7,8 +8,8 @@ import { crc32c } from './crc32c';
  * The name of the file, next to LevelDB's own files, that records the sequence number of the last synced write. It
  * reveals a truncated LevelDB log, which would otherwise look like a log whose last write was interrupted.
  *
- * The file itself is not synced, so that it costs nothing. It survives the death of the process. After a power failure
- * it can have an older number, never a later one.
+ * The file itself is synced only at the start, so that it costs nothing. It survives the death of the process. After a
+ * power failure it can have an older number, never a later one.
  */
 const NAME = 'SYNCED';
 const DIGITS = 16;
@@ -36,6 +37,10 @@ export class SyncedFile {
   record(last: number): void {
     const number = String(last).padStart(DIGITS, '0');
     writeSync(this.descriptor, `${number} ${checksumOf(number)}\n`, 0);
+  }
+
+  sync(): Promise<void> {
+    return promisify(fsync)(this.descriptor);
   }
 
   close(): void {
