@@ -1,11 +1,22 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, existsSync, fchmodSync, openSync, readFileSync, renameSync, statSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  fchmodSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { NO_WINDOW } from '#server/system/system';
 import { GaveUp, type Pending, waitUntil } from '#server/system/waiting';
+import { UsageError } from '#grader/usage-error';
+import { withRemedy } from '#kit/engines/level-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
@@ -44,7 +55,10 @@ export async function startDetached(directory: string, rest: readonly string[]):
   });
   if (status === undefined) return EXIT.failed;
   if (typeof status === 'number') {
-    process.stderr.write(readFileSync(file).subarray(begin));
+    const printed = readFileSync(file).subarray(begin);
+    // On a full disk, the process could not write why it has ended. This write then throws the reason.
+    if (printed.at(-1) !== '\n'.charCodeAt(0)) appendLineEnd(file);
+    process.stderr.write(printed);
     return status as ExitCode;
   }
   cluster.unref();
@@ -57,6 +71,14 @@ export async function startDetached(directory: string, rest: readonly string[]):
       `  npx typekv cluster stop${option}\n`,
   );
   return EXIT.pass;
+}
+
+function appendLineEnd(file: string): void {
+  try {
+    appendFileSync(file, '\n');
+  } catch (error) {
+    throw new UsageError(withRemedy(`${file} cannot be written to: ${(error as Error).message}`));
+  }
 }
 
 /** Opens the output file, readable only by this user: it contains the address of the status page, with the token. */

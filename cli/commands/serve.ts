@@ -10,6 +10,7 @@ import { UsageError } from '#grader/usage-error';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import type { Engine } from '#kit/engine';
+import { withRemedy } from '#kit/engines/level-error';
 import { MemEngine } from '#kit/engines/mem-engine';
 import type { Action } from '#cli/commands';
 import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#cli/engine/engine-code';
@@ -47,7 +48,9 @@ export const optionRules: OptionRules<ServeFlags> = {
 async function serve(flags: ServeFlags): Promise<ExitCode> {
   const node = makeNode(flags, makeEngine(flags));
   await node.start().catch((error: Error) => {
-    throw failureOf(error).code === 'DiskError' ? new UsageError(`--dir ${flags.dir}: ${error.message}`) : error;
+    throw failureOf(error).code === 'DiskError'
+      ? new UsageError(`--dir ${flags.dir}: ${withRemedy(error.message)}`)
+      : error;
   });
   const server = await startServer({ listen: flags.listen, handlers: node }).catch((error: Error) => {
     throw new UsageError(`--listen ${flags.listen}: ${error.message}`);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parseListenAddress } from '#server/grpc/listen-address';
 import { DATA_FORMAT, formatProblem } from '#kit/data-format';
 import { decodeText } from '#kit/decode-text';
+import { withRemedy } from '#kit/engines/level-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { ClusterError } from '#server/system/cluster-error';
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
@@ -11,6 +12,7 @@ import { replaceFile, syncFolder } from '#server/system/files';
 import { isIdentity } from '#cluster/cluster-identity';
 
 const NAME = 'cluster.json';
+const OTHER_DIRECTORY = 'Use another directory with --directory.';
 
 /**
  * Reads the file of a cluster from its directory. Undefined if there is no cluster yet.
@@ -22,9 +24,7 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
     return clusterIn(decodeText(readFileSync(file)));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new ClusterError(
-      `${file} cannot be read: ${(error as Error).message}. Use another directory with --directory.`,
-    );
+    throw new ClusterError(withRemedy(`${file} cannot be read: ${(error as Error).message}`, OTHER_DIRECTORY));
   }
 }
 
@@ -96,7 +96,7 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     syncFolder(directory);
   } catch (error) {
     throw new ClusterError(
-      `${directory} cannot be written to: ${(error as Error).message}. Use another directory with --directory.`,
+      withRemedy(`${directory} cannot be written to: ${(error as Error).message}`, OTHER_DIRECTORY),
     );
   }
 }

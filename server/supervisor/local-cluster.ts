@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { ClusterError } from '#server/system/cluster-error';
-import { concernsOneStore, explainStart, type StartFailed, StoreUnusable } from './start-failures';
+import { concernsOneStore, explainStart, noMajority, type StartFailed, StoreUnusable } from './start-failures';
 import type { ClusterFile, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
 import { clusterStatus, type ClusterStatus, type KnownStore } from './cluster-status';
 import { raftFeatures, type RaftKind } from '#cluster/profiles';
@@ -256,14 +256,6 @@ export class LocalCluster {
     this.shouldRun.clear();
     await Promise.all([...this.processes.values()].map((store) => store.stop()));
   }
-}
-
-function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterError {
-  const reasons = errors.map(({ message }) => message).join('\n');
-  return new ClusterError(
-    `${reasons}\nOnly ${stores - errors.length} of ${stores} stores can start. This is no majority. ` +
-      'If you cannot repair more of them, make a new cluster from what is left: npx typekv cluster recover',
-  );
 }
 
 function checkRaft({ program, raft }: LocalClusterOptions): void {

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { diskRemedy, withRemedy } from '#kit/engines/level-error';
 import { ClusterError } from '#server/system/cluster-error';
 import type { StoreFailure } from '#server/store-process/store-messages';
 import type { StoreEnd } from './supervised-store';
@@ -56,10 +57,22 @@ export function explainStart(
   if (failure?.code === 'DiskError')
     return new StoreUnusable(
       storeId,
-      `${failure.message}. Correct the cause, or move an intact folder back. ${replace}`,
+      withRemedy(failure.message, `Correct the cause, or move an intact folder back. ${replace}`),
     );
   const what = failure?.message ?? `its process ended with ${signal ?? `status ${code}`}`;
   return new StartFailed(`store ${storeId} cannot start: ${what}`, storeId, failure);
+}
+
+/** The error for a cluster in which too few stores start. A recovery can lose writes, so it is the last resort. */
+export function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterError {
+  const reasons = errors.map(({ message }) => message);
+  const lost = reasons.filter((reason) => diskRemedy(reason) === undefined).length;
+  const advice =
+    lost * 2 < stores
+      ? 'Correct the causes above, then start the cluster again.'
+      : 'If you cannot repair more of them, make a new cluster from what is left: npx typekv cluster recover';
+  const count = `Only ${stores - errors.length} of ${stores} stores can start. This is no majority.`;
+  return new ClusterError([...reasons, `${count} ${advice}`].join('\n'));
 }
 
 /**

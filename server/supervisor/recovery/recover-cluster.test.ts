@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
 import { LevelEngine } from '#kit/engines/level-engine';
+import { TypeKVError } from '#kit/errors';
 import { versionKey } from '#kit/mvcc/keys';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
@@ -108,4 +109,12 @@ test('a cluster with a majority, and one without any store, are refused, and not
   for (const storeId of [1, 2]) lose(storeId);
   await expect(recoverCluster(directory)).rejects.toThrow('no store in');
   expect(readClusterFile(directory)).toEqual(before);
+});
+
+test('a store on a full disk does not count as lost', async () => {
+  lose(3);
+  const full = new TypeKVError('DiskError', 'IO error: 000005.ldb: No space left on device');
+  jest.spyOn(LevelEngine.prototype, 'open').mockRejectedValueOnce(full);
+  await expect(recoverCluster(directory)).rejects.toThrow('free some space');
+  expect([...readClusterFile(directory)!.addresses.keys()]).toEqual([1, 2, 3]);
 });

@@ -8,6 +8,7 @@ import { GROUP_REGION_ID, groupRegion } from '#cluster/scheduler-group/group-reg
 import { EMPTY_BYTES } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, KeyRange, WriteOperation } from '#kit/engine';
+import { diskRemedy, withRemedy } from '#kit/engines/level-error';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { contains } from '#kit/store/key-range';
 import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
@@ -109,8 +110,9 @@ async function openDisks(folders: Folders, kind: 'store' | 'scheduler', known: C
     const folder = join(directory, `${kind}-${storeId}`);
     const engine = folders.engine.make({ directory: folder });
     try {
-      if (!hasData(folder)) throw new Error(`${folder} has no data`);
+      // This check comes first because it reports a folder that we may not read, which would seem to have no data.
       checkFolder(folder, { cluster, storeId });
+      if (!hasData(folder)) throw new Error(`${folder} has no data`);
       await engine.open();
       // Skip a database without a store identity, because it is empty. An attempt to start a store whose disk was lost
       // leaves such a database behind.
@@ -122,6 +124,8 @@ async function openDisks(folders: Folders, kind: 'store' | 'scheduler', known: C
       const { message } = error as Error;
       if (message.includes('has it open'))
         throw new ClusterError(`${directory} is in use. Stop the cluster first: npx typekv cluster stop`);
+      // A recovery without an intact store would lose writes needlessly.
+      if (diskRemedy(message) !== undefined) throw new ClusterError(withRemedy(message));
       unreadable.set(storeId, message);
     }
   }
