@@ -56,7 +56,7 @@ export class SqlNode {
 
   /** Parses a statement, with a cache of recently parsed statements. */
   parse(sql: string, settings = DEFAULT_TEXT_SETTINGS): ParsedStatement {
-    const key = `${settings.characterSet} ${settings.collation} ${sql}`;
+    const key = `${settings.characterSet} ${settings.collation} ${settings.isUtf8Mb4} ${sql}`;
     const known = this.parsed.get(key);
     if (known !== undefined) return known;
     const found = parse(new TokenStream(sql, settings));

@@ -53,6 +53,12 @@ export interface Index {
   readonly state: IndexState;
   /** For each column: how many characters or bytes of a value the index has, or 0 for all. Missing: all. */
   readonly prefixLengths?: readonly number[];
+  /**
+   * Set for a unique prefix index of a text whose characters can have several weights, or none. A lookup needs the
+   * first weights, but a duplicate has the same first characters. So each row has two entries: one for lookups, which
+   * is not unique, and a second one, which is. In an index of an earlier release, the first weights are unique.
+   */
+  readonly hasTwoEntries?: boolean;
   readonly comment?: string;
   /** Whether the index was added for a foreign key. It is dropped when another key begins with its columns. */
   readonly isImplicit?: boolean;

@@ -7,6 +7,8 @@ import type { Column, Table } from '#kit/sql/table';
 import { hasRawBytes } from '#sql/parser/raw-bytes';
 
 const MARK = 'features 2;';
+/** Servers that know only `MARK` would not write the second entries of an index: see `Index.hasTwoEntries`. */
+const TWO_ENTRIES_MARK = 'features 3;';
 
 /** The first servers check the row format only if there is a table. This one stands in if there is none. */
 const PLACEHOLDER: Table = {
@@ -68,16 +70,19 @@ export function withMark(schema: Schema): Schema {
   const { tables, jobs, rowFormat = '' } = schema;
   if (hasOnly(schema, SCHEMA_FIELDS) && jobs.every(({ kind }) => JOB_KINDS.has(kind)) && tables.every(isFirstTable))
     return schema;
-  return { ...schema, tables: tables.length > 0 ? tables : [PLACEHOLDER], rowFormat: MARK + rowFormat };
+  const hasTwoEntries = tables.some(({ indexes }) => indexes.some((index) => index.hasTwoEntries));
+  const mark = hasTwoEntries ? TWO_ENTRIES_MARK : MARK;
+  return { ...schema, tables: tables.length > 0 ? tables : [PLACEHOLDER], rowFormat: mark + rowFormat };
 }
 
 /** The inverse of `withMark`. */
 export function withoutMark(stored: Schema): Schema {
-  const { rowFormat, tables, ...schema } = stored;
-  if (!rowFormat?.startsWith(MARK)) return stored;
+  const { rowFormat = '', tables, ...schema } = stored;
+  const mark = [MARK, TWO_ENTRIES_MARK].find((known) => rowFormat.startsWith(known));
+  if (mark === undefined) return stored;
   return {
     ...schema,
     tables: tables.filter(({ id }) => id !== PLACEHOLDER.id),
-    ...(rowFormat !== MARK && { rowFormat: rowFormat.slice(MARK.length) }),
+    ...(rowFormat !== mark && { rowFormat: rowFormat.slice(mark.length) }),
   };
 }

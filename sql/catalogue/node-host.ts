@@ -8,6 +8,7 @@ import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
 import type { Index, Table } from '#kit/sql/table';
 import { Unavailable } from '#kit/unavailable';
 import type { Interruption } from '#sql/executor/interruption';
+import { secondEntriesId } from '#sql/rows/key-row';
 import { readStoredRow } from '#sql/rows/read-row';
 import { RowWriter } from '#sql/rows/row-writer';
 
@@ -129,7 +130,10 @@ export class NodeHost implements SchemaHost {
   }
 
   deleteEntries(table: Pick<Table, 'id'>, index: Pick<Index, 'id'>): Promise<void> {
-    return deleteRange(this.node, indexPrefix(table, index));
+    const deleted = deleteRange(this.node, indexPrefix(table, index));
+    if (this.node.profile !== 'production') return deleted;
+    // The definition of the index is gone, so it is not known whether it had second entries.
+    return deleted.then(() => deleteRange(this.node, indexPrefix(table, { id: secondEntriesId(index) })));
   }
 
   async liveNodes(): Promise<readonly string[]> {

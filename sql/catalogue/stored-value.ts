@@ -3,12 +3,13 @@ import { type ColumnType, kindOf } from '#kit/sql/column-type';
 import { Decimal, power } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
 import type { Column } from '#kit/sql/table';
-import { TIME_MAX_US, formatTime } from '#kit/sql/times';
+import { formatTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
 import { decodeWithRawBytes, encodeWithRawBytes } from '#sql/parser/raw-bytes';
 import {
   integerOfBytes,
   isMemberType,
+  isValidTime,
   printValue,
   rejectTimeAsDate,
   splitNumber,
@@ -22,7 +23,9 @@ import {
   toBinary,
 } from '#sql/values/convert';
 import { ZERO_DATE, formatDate, formatDateTime, parseDateTime, roundFraction } from '#sql/values/dates';
-import { dateOfText, isInMonth, timeOfNumber, timeOfText } from '#sql/values/parse-temporal';
+import { FLOAT_MAX } from '#sql/values/format-double';
+import { dateOfText, isInMonth } from '#sql/values/parse-temporal';
+import { roundedSeconds } from '#sql/values/round-seconds';
 import { BINARY, INTEGER, type SqlType, TEXT, isString, isTemporal } from '#sql/values/sql-type';
 
 import { integerRange, valueTypeOf } from './column-type';
@@ -51,10 +54,14 @@ export function toStored(value: Value, from: SqlType, type: ColumnType, place: P
     case 'binary':
       return toStoredString(value, from, type, place);
     case 'time':
-      return toStoredTime(value, from, type, place);
+      return toStoredTime(rounded(value, type, place), from, type, place);
     default:
-      return toStoredDate(value, from, type, place);
+      return toStoredDate(rounded(value, type, place), from, type, place);
   }
+}
+
+function rounded(value: NotNull, type: ColumnType, { hasMode }: Place): NotNull {
+  return type.name !== 'date' && hasMode?.('TIME_ROUND_FRACTIONAL') ? roundedSeconds(value, valueTypeOf(type)) : value;
 }
 
 /** Whether a value is a string whose characters must be parsed. `ENUM` values and hex literals are numbers already. */
@@ -134,8 +141,6 @@ function toStoredDecimal(value: NotNull, from: SqlType, type: ColumnType, place:
   return new Decimal(clamp(unscaled, isUnsigned ? 0n : -max, max, place), scale);
 }
 
-const FLOAT_MAX = 3.4028234663852886e38;
-
 function toStoredDouble(value: NotNull, from: SqlType, type: ColumnType, place: Place): number {
   checkNumber(value, from, 'double', place);
   const { name, precision, scale = 0, isUnsigned = false } = type;
@@ -174,12 +179,7 @@ function toStoredDate(value: NotNull, from: SqlType, type: ColumnType, place: Pl
 }
 
 function toStoredTime(value: NotNull, from: SqlType, { scale = 0 }: ColumnType, place: Place): string {
-  const parsed =
-    isString(from) || isTemporal(from)
-      ? timeOfText(textToParse(value))
-      : { value: timeOfNumber(toDecimal(value)), hasRest: false };
-  const isDateOnly = isString(from) && /^\s*\d+[-/]\d+[-/]\d+\s*$/.test(textToParse(value));
-  if (parsed?.value === undefined || parsed.hasRest || isDateOnly || Math.abs(parsed.value) >= TIME_MAX_US + 1_000_000)
+  if (from.kind !== 'date' && !isValidTime(value))
     misfit(incorrectValue(1292, 'time', printValue(value, from), place), place);
   return toTime(value, scale) ?? formatTime(0, scale);
 }
@@ -202,9 +202,7 @@ export function defaultTextOf(value: Value, from: SqlType, { name, type }: Named
   if (stored === null) return null;
   if (invalidJson(stored, { name, type }) !== undefined || isChangedDefault(value!, stored, type)) throw invalid();
   if (stored instanceof Uint8Array) return decodeWithRawBytes(stored);
-  const shown = toText(stored, valueTypeOf(type));
-  // A FLOAT is shown with 6 digits, which may be too few to identify it.
-  return typeof stored === 'number' && storedValueOf(shown, { name, type }) !== stored ? toText(stored) : shown;
+  return toText(stored, valueTypeOf(type));
 }
 
 /** Unlike an `INSERT`, a default cannot name members by their number, and a `VARCHAR` must hold its spaces. */

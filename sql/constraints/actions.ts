@@ -6,8 +6,9 @@ import type { ReferentialAction } from '#kit/sql/table';
 import type { Row } from '#kit/sql/value';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 import { toStored } from '#sql/catalogue/stored-value';
+import { characterCount } from '#sql/expressions/strings';
 import { changedRow } from '#sql/rows/key-row';
-import { equalValues } from '#sql/values/compare';
+import { comparison, equalValues } from '#sql/values/compare';
 
 import { type Reference, type TableColumns, describe, isReferenced } from './references';
 import { encodeMatch } from './row-finder';
@@ -78,7 +79,7 @@ function deletesChildren({ key }: Reference, { next }: RowChange): boolean {
   return next === undefined && key.onDelete === 'cascade';
 }
 
-/** @throws SqlError 1451 if the child cannot hold the new values of its parent */
+/** @throws SqlError 1451 if the child cannot hold the new values of its parent unchanged */
 export function changeOfChild({ reference, change }: Cause, old: StoredRow): RowChange {
   if (deletesChildren(reference, change)) return { old };
   const { child, parent } = reference;
@@ -93,6 +94,9 @@ export function changeOfChild({ reference, change }: Cause, old: StoredRow): Row
     if (value === null && !isNullable) refuse();
     const fromType = valueTypeOf(parent!.table.columns[from]!.type);
     row[id] = toStored(value, fromType, type, { column: name, row: 1, warn: refuse });
+    // A column drops spaces and digits beyond its size without a warning. The child would then lose its parent.
+    const isTooLong = fromType.kind === 'text' && characterCount((value ?? '') as string) > (type.length ?? Infinity);
+    if (isTooLong || (value !== null && comparison(fromType, valueTypeOf(type))(value, row[id]!) !== 0)) refuse();
   }
   return { old, next: changedRow(child.table, old, row) };
 }

@@ -1,8 +1,9 @@
 /** Resolves the foreign keys of a schema, in both directions, and describes their violations. */
 import { SqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
-import { type ForeignKey, type Table, findColumn } from '#kit/sql/table';
+import { type ForeignKey, type Index, type Table, findColumn } from '#kit/sql/table';
 import { findTable, isSameName } from '#sql/catalogue/schema';
+import { inCheckOrder } from '#sql/rows/row-writer';
 
 /** Columns of a table, by their ids. */
 export interface TableColumns {
@@ -21,7 +22,7 @@ export interface Reference {
 export interface References {
   /** The table's own foreign keys. */
   readonly toParents: readonly Reference[];
-  /** The foreign keys that name the table. They are sorted by name, which is the order in which InnoDB applies them. */
+  /** The foreign keys that name the table. As in InnoDB, they are sorted by the referenced index, then by name. */
   readonly fromChildren: readonly Reference[];
 }
 
@@ -40,12 +41,20 @@ function findReferences(schema: Schema, table: Table): References {
     (child.foreignKeys ?? []).filter((key) => isParent(table, key)).map((key) => resolve(schema, child, key)),
   );
   const nameOf = ({ child, key }: Reference): string => `${child.table.database}/${key.name}`;
+  const keys = [table.primaryKey, ...inCheckOrder(table, table.indexes).map(wholeColumns)];
+  const position = ({ parent }: Reference): number =>
+    keys.findIndex((ids) => parent!.columns.every((id, i) => ids[i] === id));
   return {
     toParents: (table.foreignKeys ?? []).map((key) => resolve(schema, table, key)),
     fromChildren: fromChildren
       .filter(({ parent }) => parent !== undefined)
-      .sort((left, right) => (nameOf(left) < nameOf(right) ? -1 : 1)),
+      .sort((left, right) => position(left) - position(right) || (nameOf(left) < nameOf(right) ? -1 : 1)),
   };
+}
+
+/** The columns of an index. A prefix cannot serve a foreign key, so it is `undefined`. */
+function wholeColumns({ columns, prefixLengths }: Index): readonly (number | undefined)[] {
+  return columns.map((id, i) => (prefixLengths?.[i] ? undefined : id));
 }
 
 function isParent({ database, name }: Table, { parent }: ForeignKey): boolean {

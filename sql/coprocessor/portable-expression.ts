@@ -11,7 +11,8 @@ import type { SqlType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
 export type PortableExpression =
-  | { readonly value: PortableValue; readonly type: SqlType }
+  /** A constant, or a column of the enclosing query. They differ: only the constant 10 is the year 2010. */
+  | { readonly value: PortableValue; readonly type: SqlType; readonly isOfOuterRow?: boolean }
   /** A column: its position in the rows of the table. */
   | { readonly slot: number; readonly type: SqlType }
   | { readonly operation: Operation; readonly operands: readonly PortableExpression[] };
@@ -43,10 +44,10 @@ export function slotsOf({ slot, origin }: Expression): readonly number[] {
 
 /** @param offset the position of the table's first column in the rows of the query */
 export function toPortable(expression: Expression, offset: number): PortableExpression {
-  const { type, slot, origin } = expression;
+  const { type, slot, origin, isOfOuterRow } = expression;
   if (slot !== undefined) return { slot: slot - offset, type };
   const value = valueOf(expression);
-  if (value !== undefined) return { value: portableValue(value), type };
+  if (value !== undefined) return { value: portableValue(value), type, ...(isOfOuterRow && { isOfOuterRow }) };
   const { operation, operands } = origin!;
   return { operation: withoutOperands(operation), operands: operands.map((operand) => toPortable(operand, offset)) };
 }
@@ -94,7 +95,10 @@ const NO_SESSION: SessionFacts = {
 
 /** The inverse of `toPortable`. @throws SqlError if this store does not know the operation */
 export function fromPortable(portable: PortableExpression): Expression {
-  if ('value' in portable) return constant(ownValue(portable.value), portable.type);
+  if ('value' in portable) {
+    const { value, type, isOfOuterRow } = portable;
+    return { ...constant(ownValue(value), type), ...(isOfOuterRow && { isOfOuterRow, isConstant: false }) };
+  }
   if ('operation' in portable) return apply(portable.operation, portable.operands.map(fromPortable), NO_SESSION);
   const { slot, type } = portable;
   return { type, evaluate: (row: Row) => row[slot]!, uses: 1, isConstant: false, subqueries: [], slot };

@@ -12,6 +12,7 @@ import {
   checkForeignKeys,
   checkTable,
   withColumnRenamedInChecks,
+  withEntryFormat,
 } from '#sql/table-definition/define-table';
 
 import { alteredTable } from './altered-table';
@@ -132,8 +133,9 @@ class TableAlteration {
     const columns = next.columns.map(({ original: _, ...column }) =>
       column.state === 'public' ? column : { ...column, state: 'dropped' as const },
     );
-    const table = { ...next, id: schema.nextTableId, firstId: old.firstId ?? old.id, columns };
-    const copy = new TableCopy(context, old, { ...next, id: table.id }, this.counter?.next);
+    const indexes = next.indexes.map((index) => withEntryFormat(next, index));
+    const table = { ...next, id: schema.nextTableId, firstId: old.firstId ?? old.id, columns, indexes };
+    const copy = new TableCopy(context, old, { ...next, id: table.id, indexes }, this.counter?.next);
     const work = async (checkOwner: () => void): Promise<void> => {
       await copy.run(checkOwner);
       const constraints = { ...this.newConstraints(), checks: table.checks ?? [] };

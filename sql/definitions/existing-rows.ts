@@ -15,6 +15,7 @@ import { validateRows } from '#sql/constraints/validate-rows';
 import { isParsedAsNumber, truncated } from '#sql/expressions/warnings';
 import { readStoredRow } from '#sql/rows/read-row';
 import { RowWriter } from '#sql/rows/row-writer';
+import type { SqlMode } from '#sql/session/settings';
 import { handleFor } from '#sql/statements/column-values';
 import { splitNumber, textToParse, toInteger } from '#sql/values/convert';
 import { INTEGER, type SqlType, isTemporal } from '#sql/values/sql-type';
@@ -150,7 +151,10 @@ export class TableCopy {
     if (keepsValues(from.type, to.type)) return old[id]!;
     try {
       const [value, type] = readAs(old[id]!, valueTypeOf(from.type), to.type);
-      return toStored(value, type, to.type, { column: to.name, row: this.rows });
+      // Zero dates that are already stored stay valid in every mode.
+      const hasMode = (mode: SqlMode): boolean =>
+        mode === 'TIME_ROUND_FRACTIONAL' && this.context.settings.hasMode(mode);
+      return toStored(value, type, to.type, { column: to.name, row: this.rows, hasMode });
     } catch (error) {
       const { name, collation } = from.type;
       const isShortened = name.startsWith('var') && name === to.type.name && collation === to.type.collation;

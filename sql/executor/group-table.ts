@@ -1,9 +1,13 @@
 import type { Accumulator, Aggregate } from '#sql/expressions/aggregates';
 import type { Expression } from '#sql/expressions/expression';
 import { hashKeyOf } from '#sql/values/compare';
+import { ARRAY_BYTES, keyBytes, rowBytes } from '#sql/values/memory-size';
 import type { Row, Value } from '#kit/sql/value';
 
 import type { MemoryBudget } from './memory-budget';
+
+/** An accumulator consists of several closures. */
+const ACCUMULATOR_BYTES = 400;
 
 /** The grouping keys and the aggregates of a query. */
 export interface Grouping {
@@ -74,7 +78,8 @@ export class GroupTable {
     for (const keyOf of this.keys) key += keyOf(row);
     let group = this.groups.get(key);
     if (group === undefined) {
-      this.memory?.take([row]);
+      const accumulatorBytes = ACCUMULATOR_BYTES * this.grouping.aggregates.length;
+      this.memory?.takeBytes(rowBytes(row) + keyBytes(key) + ARRAY_BYTES + accumulatorBytes);
       this.groups.set(key, (group = this.start(row)));
     }
     return group;

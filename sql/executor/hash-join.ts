@@ -1,5 +1,6 @@
 import type { Expression } from '#sql/expressions/expression';
 import { hashKeyOf } from '#sql/values/compare';
+import { ARRAY_BYTES, keyBytes } from '#sql/values/memory-size';
 import type { SqlType } from '#sql/values/sql-type';
 import type { Row } from '#kit/sql/value';
 
@@ -79,8 +80,11 @@ export class HashJoin implements PlanNode {
         const key = keyOf(row);
         if (key === undefined) continue;
         const same = known.get(key);
-        if (same === undefined) known.set(key, [row]);
-        else same.push(row);
+        if (same !== undefined) same.push(row);
+        else {
+          memory.takeBytes(keyBytes(key) + ARRAY_BYTES);
+          known.set(key, [row]);
+        }
       }
     }
     return known;

@@ -92,7 +92,7 @@ test('a sort of many runs is stable, and can be aborted after it has read its in
 });
 
 test('rows that a correlated subquery or a lookup has dropped do not count as memory', async () => {
-  const execution = await start(new MemoryBudget(20_000));
+  const execution = await start(new MemoryBudget(40_000));
   const sql = 'SELECT COUNT(*) FROM t a JOIN t b ON b.v = a.v WHERE a.v IN (SELECT v FROM t WHERE v <= a.v)';
   expect(await collectRows(await plan(sql, execution), execution)).toEqual([[100n]]);
 });
@@ -101,6 +101,23 @@ test('the values that an aggregate retains count as memory', async () => {
   const execution = await start(new MemoryBudget(50_000));
   const planned = await plan('SELECT COUNT(DISTINCT a.v, b.v) FROM t a, t b', execution);
   await expect(collectRows(planned, execution)).rejects.toMatchObject({ code: 1038 });
+});
+
+test.each([
+  'SELECT s FROM texts ORDER BY s',
+  'SELECT s FROM texts ORDER BY s LIMIT 10',
+  'SELECT DISTINCT s FROM texts',
+  'SELECT s FROM texts UNION SELECT s FROM texts',
+  'SELECT COUNT(*) FROM texts GROUP BY s',
+  'SELECT COUNT(DISTINCT s) FROM texts',
+  'SELECT 1 FROM texts a JOIN texts b ON a.s = b.s',
+  'SELECT 1 FROM texts WHERE s IN (SELECT s FROM texts)',
+])('the weights of a collation count as memory in %s', async (sql) => {
+  // The texts have 10,000 bytes. Each `ß` has two weights of two bytes.
+  await session.run('CREATE TABLE IF NOT EXISTS texts (id INT PRIMARY KEY, s TEXT COLLATE utf8mb4_unicode_ci)');
+  await session.run("REPLACE INTO texts SELECT v, CONCAT(v, REPEAT('ß', 999)) FROM t WHERE v < 10");
+  const execution = await start(new MemoryBudget(35_000));
+  await expect(collectRows(await plan(sql, execution), execution)).rejects.toMatchObject({ code: 1038 });
 });
 
 test('a union of 5,000 operands needs no deep stack', async () => {

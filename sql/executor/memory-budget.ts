@@ -1,11 +1,9 @@
 import { SqlError } from '#kit/sql/errors';
 import type { Row } from '#kit/sql/value';
+import { rowBytes } from '#sql/values/memory-size';
 
 /** The memory limit of one statement for sorts, groups and joins, in bytes. */
 const STATEMENT_BYTES_MAX = 256 * 1024 * 1024;
-
-const ROW_BYTES = 40;
-const VALUE_BYTES = 16;
 
 /**
  * Estimates the memory of the rows that a statement holds. A statement over the limit fails, so that the server does
@@ -30,12 +28,7 @@ export class MemoryBudget {
    * @throws SqlError 1038 if the limit is exceeded
    */
   take(rows: readonly Row[]): void {
-    let bytes = 0;
-    for (const row of rows) {
-      bytes += ROW_BYTES + VALUE_BYTES * row.length;
-      for (const value of row) if (typeof value === 'string' || value instanceof Uint8Array) bytes += value.length;
-    }
-    this.takeBytes(bytes);
+    this.takeBytes(rows.reduce((bytes, row) => bytes + rowBytes(row), 0));
   }
 
   /** @throws SqlError 1038 if the limit is exceeded */

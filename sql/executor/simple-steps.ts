@@ -1,5 +1,6 @@
 import { hashKeyOf } from '#sql/values/compare';
 import { convert } from '#sql/values/convert';
+import { keyBytes } from '#sql/values/memory-size';
 import type { SqlType } from '#sql/values/sql-type';
 import { Decimal } from '#kit/sql/decimal';
 import type { Row, Value } from '#kit/sql/value';
@@ -98,9 +99,10 @@ export class Distinct implements PlanNode {
       for (const row of batch) {
         if (interruption.isDue) await interruption.pause();
         const key = hashes.map((hash, i) => hash(row[i]!)).join('');
-        if (known.size < known.add(key).size) found.push(row);
+        if (known.size === known.add(key).size) continue;
+        memory.takeBytes(keyBytes(key));
+        found.push(row);
       }
-      memory.take(found);
       if (found.length > 0) yield found;
     }
   }

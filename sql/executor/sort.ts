@@ -1,6 +1,7 @@
 import { collationOf } from '#sql/values/collations';
 import { type SortKey, orderOfRows } from '#sql/values/compare';
 import { isMemberType } from '#sql/values/convert';
+import { rowBytes } from '#sql/values/memory-size';
 import { type SqlType, TEXT } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
@@ -9,11 +10,16 @@ import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode, inBatches } f
 
 /** How many rows are sorted without a pause. */
 const RUN_ROWS = 256;
+/** With a limit: the rows beyond it are dropped as soon as they have this size. */
+const SURPLUS_BYTES_MAX = 16 * 1024 * 1024;
+/** An entry, and its places in the arrays of the merge sort. */
+const ENTRY_BYTES = 64;
 
 /** A row with the values by which it is sorted. A text is replaced by its sort key, to compute that only once. */
 interface Entry {
   readonly row: Row;
   readonly keys: Row;
+  readonly bytes: number;
 }
 
 /** Sorts all rows. With a limit, it keeps only the first ones in memory. Equal rows keep their order. */
@@ -22,6 +28,7 @@ export class Sort implements PlanNode {
   readonly line: PlanLine;
   private readonly compare: (left: Entry, right: Entry) => number;
   private readonly values: readonly ((row: Row) => Value)[];
+  private readonly isComputed: readonly boolean[];
 
   /** @param maxRows the maximum number of rows that the caller needs */
   constructor(
@@ -31,6 +38,7 @@ export class Sort implements PlanNode {
   ) {
     this.inputs = [input];
     this.line = { step: `sort${Number.isFinite(maxRows) ? `, first ${maxRows}` : ''}` };
+    this.isComputed = keys.map(({ type }) => hasSortKey(type));
     this.values = keys.map(({ slot, type }) => {
       if (!hasSortKey(type)) return (row) => row[slot]!;
       const { sortKey } = collationOf(type);
@@ -46,15 +54,31 @@ export class Sort implements PlanNode {
     const { interruption, memory } = execution;
     let found: Entry[] = [];
     const enough = this.maxRows * 2 + BATCH_ROWS;
+    let [keptBytes, surplusBytes] = [0, 0];
+    const keep = (bytes: number): void => {
+      memory.takeBytes(bytes - keptBytes);
+      keptBytes = bytes;
+    };
     for await (const batch of this.input.rows(execution)) {
-      if (found.length < this.maxRows) memory.take(batch);
       for (const row of batch) {
         if (interruption.isDue) await interruption.pause();
-        found.push({ row, keys: this.values.map((valueOf) => valueOf(row)) });
+        const entry = this.entry(row);
+        if (found.push(entry) <= this.maxRows) keep(keptBytes + entry.bytes);
+        else surplusBytes += entry.bytes;
+        if (found.length <= enough && surplusBytes <= SURPLUS_BYTES_MAX) continue;
+        found = await this.sorted(found, interruption);
+        keep(found.reduce((sum, { bytes }) => sum + bytes, 0));
+        surplusBytes = 0;
       }
-      if (found.length > enough) found = await this.sorted(found, interruption);
     }
     yield* inBatches(rowsOf(await this.sorted(found, interruption)), execution);
+  }
+
+  private entry(row: Row): Entry {
+    const keys = this.values.map((valueOf) => valueOf(row));
+    // The other keys are values of the row, and take no more space.
+    const computed = keys.map((key, i) => (this.isComputed[i] ? key : null));
+    return { row, keys, bytes: ENTRY_BYTES + rowBytes(row) + rowBytes(computed) };
   }
 
   /** A merge sort, because the built-in sort cannot pause. It returns the first `maxRows` rows. */

@@ -3,12 +3,13 @@ import type { AggregateNode } from '#sql/parser/ast';
 import { hashKeyOf, orderOf } from '#sql/values/compare';
 import { isMemberType, toDecimal, toDouble } from '#sql/values/convert';
 import { Decimal } from '#kit/sql/decimal';
-import { INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf } from '#sql/values/sql-type';
+import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleOf } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
 import { numericType, toWhole } from './arithmetic';
 import type { SessionFacts } from './compile-context';
 import { type Expression, asShown } from './expression';
+import { validated } from './invalid-values';
 import { type OrderedBy, concatenation, distinctKeyOf, isNew, jsonArray, listing } from './list-aggregates';
 
 export type { OrderedBy };
@@ -54,8 +55,10 @@ export function makeAggregate(
     return { name, ...listing(operands, order, isDistinct, concatenation(operands, separator, session)) };
   if (name === 'JSON_ARRAYAGG') return { name, ...listing(operands, order, isDistinct, jsonArray(operands[0]!.type)) };
   if (name === 'COUNT') return counter(operands, isDistinct);
-  const [operand, other] = operands;
-  if (operand === undefined || other !== undefined) throw new SqlError(1064, '42000', `${name} needs one argument`);
+  const [given, other] = operands;
+  if (given === undefined || other !== undefined) throw new SqlError(1064, '42000', `${name} needs one argument`);
+  const takesNumbers = !['MIN', 'MAX', 'ANY_VALUE'].includes(name);
+  const operand = takesNumbers && session !== undefined ? validated(given, DOUBLE, session) : given;
   const { type, start, stateLength } = AGGREGATES[name]?.(operand.type) ?? unknown(name);
   const keyOf = hashKeyOf(operand.type);
   const { evaluate } = isDistinct ? asShown(operand) : operand;
@@ -63,7 +66,7 @@ export function makeAggregate(
     name,
     type,
     operands,
-    ...(stateLength !== undefined && !isDistinct && { stateLength }),
+    ...(stateLength !== undefined && !isDistinct && operand === given && { stateLength }),
     start(keep) {
       const { add, result, partial } = start();
       const seen = isDistinct ? new Set<string>() : undefined;

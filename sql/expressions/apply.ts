@@ -1,4 +1,5 @@
-import { NULL_TYPE, isString, isTemporal } from '#sql/values/sql-type';
+import { BINARY_COLLATION } from '#sql/values/collations';
+import { Coercibility, NULL_TYPE, isString, isTemporal } from '#sql/values/sql-type';
 
 import { calculation, invertedBits, negation } from './arithmetic';
 import { cast, collated } from './cast';
@@ -57,10 +58,18 @@ function made(operation: Operation, operands: readonly Expression[], session: Se
     case 'collate':
       return collated(first, operation.collation);
     case 'call':
-      return callFunction(operation.name, operands, session);
+      return inCollation(callFunction(operation.name, operands, session), operation.collation);
     case 'shown':
       return asShown(first);
   }
+}
+
+/** A text that a function makes from numbers or dates, as `MONTHNAME` does, has the collation of the connection. */
+function inCollation(call: Expression, collation: string | undefined): Expression {
+  const { type } = call;
+  const isPrinted = type.kind === 'text' && type.coercibility === Coercibility.NUMERIC;
+  if (!isPrinted || collation === undefined || collation === BINARY_COLLATION.name) return call;
+  return { ...call, type: { ...type, collation } };
 }
 
 /** Whether evaluating the expression again is cheap, and gives the same value. */

@@ -6,7 +6,6 @@ import { printBytes } from '#sql/values/character-sets';
 import { BINARY_COLLATION, collationField, collationNamed, collationOf } from '#sql/values/collations';
 import {
   convert,
-  printValue,
   rejectTimeAsDate,
   textToParse,
   toBinary,
@@ -15,11 +14,14 @@ import {
   toInteger,
   toText,
 } from '#sql/values/convert';
+import { FLOAT_MAX } from '#sql/values/format-double';
+import { roundedSeconds } from '#sql/values/round-seconds';
 import { Coercibility, DATE, type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
 import type { SessionFacts } from './compile-context';
 import { type Expression, derived } from './expression';
 import { digitsOf, integerType } from './integer-types';
+import { incorrectDate, validated } from './invalid-values';
 import { parseJson, printJson } from './json/json-text';
 import { offsetAfter, textOfUnits, typeAsString } from './strings';
 import { canWarn, checkedNumber, isParsedAsNumber, truncated, warn } from './warnings';
@@ -27,7 +29,6 @@ import { canWarn, checkedNumber, isParsedAsNumber, truncated, warn } from './war
 type Conversion = (value: Exclude<Value, null>) => Value;
 
 const BYTES_MAX = 16 * 1024 * 1024;
-const FLOAT_MAX = 3.4028234663852886e38;
 const [SIGNED_MIN, SIGNED_MAX, UNSIGNED_MAX] = [-(2n ** 63n), 2n ** 63n - 1n, 2n ** 64n - 1n];
 
 /**
@@ -36,14 +37,22 @@ const [SIGNED_MIN, SIGNED_MAX, UNSIGNED_MAX] = [-(2n ** 63n), 2n ** 63n - 1n, 2n
  */
 export function cast(given: Expression, to: SqlType, length: number | undefined, session: SessionFacts): Expression {
   const operand = to.kind === 'date' || to.kind === 'datetime' ? asDate(given) : given;
-  const source = to.kind === 'decimal' || to.kind === 'double' ? checkedNumber(operand, to, session) : operand;
+  const source =
+    to.kind === 'decimal' || to.kind === 'double'
+      ? checkedNumber(operand, to, session)
+      : validated(operand, to, session);
   const change = conversion(operand.type, to, length, session);
   const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT } : narrowed(to, operand.type);
   const found = derived(type, [source], (row) => {
     const value = source.evaluate(row);
     return value === null ? null : change(value);
   });
-  return canWarn(found, session);
+  // A store does not know the SQL mode.
+  return roundsSeconds(to, session) && !found.isConstant ? { ...found, needsSession: true } : canWarn(found, session);
+}
+
+function roundsSeconds({ kind }: SqlType, session: SessionFacts): boolean {
+  return (kind === 'datetime' || kind === 'time') && session.hasMode?.('TIME_ROUND_FRACTIONAL') === true;
 }
 
 /** A short integer stays short, unless it can wrap around. */
@@ -71,12 +80,10 @@ function conversion(from: SqlType, to: SqlType, length: number | undefined, sess
   if (to.declared?.name === 'float')
     return (value) => Math.fround(Math.max(-FLOAT_MAX, Math.min(FLOAT_MAX, toDouble(value, from))));
   if (!isTemporal(to)) return (value) => convert(value, from, to);
+  const rounds = roundsSeconds(to, session);
   return (value) =>
-    convert(value, from, to) ?? warn(session, incorrectDate(value, to.kind === 'time' ? 'time' : 'datetime'));
-}
-
-export function incorrectDate(value: Value, kind = 'datetime'): SqlError {
-  return new SqlError(1292, '22007', `Incorrect ${kind} value: '${printValue(value).slice(0, 128)}'`);
+    convert(rounds ? roundedSeconds(value, to) : value, from, to) ??
+    warn(session, incorrectDate(value, to.kind === 'time' ? 'time' : 'datetime'));
 }
 
 function clamped(value: bigint, min: bigint, max: bigint): bigint {

@@ -8,6 +8,7 @@ import { DOUBLE, INTEGER, type SqlType, isExact, isString, isTemporal } from '#s
 import type { SessionFacts } from './compile-context';
 import { type Expression, constant, convertedTo, derived, evaluatedOnce, valueIfConstant } from './expression';
 import { BOOLEAN } from './integer-types';
+import { validated, validatedOrNull } from './invalid-values';
 import { checkRepertoire } from './strings';
 import { checkedNumber } from './warnings';
 
@@ -28,10 +29,13 @@ export function compared(
   operator: BinaryOperator,
   first: Expression,
   second: Expression,
-  session?: SessionFacts,
+  session: SessionFacts,
 ): Expression {
-  const [left, right] = [adaptedTo(second.type, first), adaptedTo(first.type, second)];
-  const found = comparedAs(comparisonType(left.type, right.type, operator), operator, [left, right], session);
+  const operands = [adaptedTo(second, first, session), adaptedTo(first, second, session)] as const;
+  const type = comparisonType(operands[0].type, operands[1].type, operator);
+  const found = comparedAs(type, operator, operands, session);
+  // An index or a hash join evaluates the operands by itself, and must not read an invalid one as 0 either.
+  const [left, right] = [validatedOrNull(operands[0], type, session), validatedOrNull(operands[1], type, session)];
   return { ...found, test: { kind: 'compare', operator, left, right } };
 }
 
@@ -40,7 +44,7 @@ export function comparedAs(
   type: SqlType,
   operator: BinaryOperator,
   operands: readonly [Expression, Expression],
-  session?: SessionFacts,
+  session: SessionFacts,
 ): Expression {
   checkRepertoire(type, operands, operator);
   const [first, second] = [comparable(type, operands[0], session), comparable(type, operands[1], session)];
@@ -56,19 +60,20 @@ export function comparedAs(
 }
 
 /** An operand, converted to the type of its comparison. */
-export function comparable(type: SqlType, operand: Expression, session?: SessionFacts): Expression {
-  const isNumber = isExact(type) || type.kind === 'double';
-  return convertedTo(type, isNumber && session !== undefined ? checkedNumber(operand, type, session) : operand);
+export function comparable(type: SqlType, operand: Expression, session: SessionFacts): Expression {
+  if (session.rejectsInvalid !== undefined) return convertedTo(type, validatedOrNull(operand, type, session));
+  return convertedTo(type, isExact(type) || type.kind === 'double' ? checkedNumber(operand, type, session) : operand);
 }
 
 /**
  * Reads a constant as a value of the column beside it. For a `YEAR`, 20 is 2020. For a `BIGINT`, a double
  * without a fraction is an integer, so that the comparison does not round the column.
  */
-export function adaptedTo({ declared }: SqlType, operand: Expression): Expression {
-  const isYear = declared?.name === 'year';
+export function adaptedTo(other: Expression, operand: Expression, session: SessionFacts): Expression {
+  const { declared } = other.type;
+  const isYear = declared?.name === 'year' && (other.slot !== undefined || other.isOfOuterRow === true);
   if (!isYear && !(declared?.name === 'bigint' && operand.type.kind === 'double')) return operand;
-  const value = valueIfConstant(operand) ?? null;
+  const value = valueIfConstant(validated(operand, INTEGER, session)) ?? null;
   if (value === null || isTemporal(operand.type)) return operand;
   const number = isYear ? yearOfConstant(value, operand.type) : value;
   if (typeof number === 'bigint') return constant(number, INTEGER);
@@ -112,7 +117,7 @@ export function equalsEach(
   operation: string,
   session: SessionFacts,
 ): readonly Expression[] {
-  const adapted = items.map((item) => adaptedTo(operand.type, item));
+  const adapted = items.map((item) => adaptedTo(operand, item, session));
   const { types } = comparisonTypes(
     operand.type,
     adapted.map(({ type }) => type),
@@ -131,7 +136,7 @@ export function between(
   session: SessionFacts,
 ): { readonly above: Expression; readonly below: Expression; readonly isPairwise: boolean } {
   const operand = operands[0]!;
-  const bounds = operands.slice(1).map((bound) => adaptedTo(operand.type, bound));
+  const bounds = operands.slice(1).map((bound) => adaptedTo(operand, bound, session));
   const pairs = comparisonTypes(
     operand.type,
     bounds.map(({ type }) => type),

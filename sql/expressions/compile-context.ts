@@ -17,18 +17,20 @@ export interface SessionFacts {
   readonly startedAtMs: number;
   /** The collation of text literals. Missing: the default. */
   readonly collation?: string | undefined;
-  /**
-   * Whether the statement writes in strict mode. Then a division by zero (1365) and a text that is no number (1292) are
-   * errors. Otherwise they are warnings.
-   */
+  /** Whether the statement writes in strict mode. Then a warning, such as that of a division by zero, is an error. */
   readonly isStrict?: boolean;
+  /**
+   * In a write: for which operands a value that is no number, date or time is an error, if one is expected. See
+   * `invalid-values.ts`.
+   */
+  readonly rejectsInvalid?: 'all' | 'constants' | undefined;
   /** Missing where an expression must not have effects: at a store, and in a default or a check. */
   readonly effects?: SessionEffects;
   /** @returns `undefined` if there is no such variable */
   variable(name: string, isSystem: boolean, isGlobal?: boolean): Value | undefined;
   /** The type with which a user variable was set. Missing: the type follows from the value. */
   variableType?(name: string): SqlType | undefined;
-  hasMode?(mode: 'ERROR_FOR_DIVISION_BY_ZERO'): boolean;
+  hasMode?(mode: 'ERROR_FOR_DIVISION_BY_ZERO' | 'TIME_ROUND_FRACTIONAL'): boolean;
   warn?(warning: SqlError): void;
 }
 
@@ -51,8 +53,11 @@ export interface SessionEffects {
 export interface PlannedSubquery {
   readonly columns: readonly Pick<ScopeColumn, 'name' | 'type'>[];
   readonly scope: Scope;
-  /** @param maxRows the maximum number of rows that the caller needs */
-  rows(maxRows: number): Promise<readonly Row[]>;
+  /**
+   * @param maxRows the maximum number of rows that the caller needs
+   * @returns `keep`: counts memory that the caller needs besides the rows. It throws at the statement's limit
+   */
+  run(maxRows: number): Promise<{ readonly rows: readonly Row[]; readonly keep: (bytes: number) => void }>;
 }
 
 /** The context in which an expression is compiled. It resolves names and parameters. */

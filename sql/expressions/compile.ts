@@ -1,6 +1,16 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { ExpressionNode } from '#sql/parser/ast';
-import { BINARY, DOUBLE, INTEGER, NULL_TYPE, type SqlType, TEXT, decimalType, isString } from '#sql/values/sql-type';
+import {
+  BINARY,
+  DOUBLE,
+  INTEGER,
+  NULL_TYPE,
+  type SqlType,
+  TEXT,
+  decimalType,
+  isExact,
+  isString,
+} from '#sql/values/sql-type';
 import { wrongWidth } from '#sql/parser/row-expressions';
 import { collationField, collationNamed } from '#sql/values/collations';
 import { Decimal } from '#kit/sql/decimal';
@@ -9,7 +19,7 @@ import type { Value } from '#kit/sql/value';
 import { apply } from './apply';
 import { isComparison } from './comparisons';
 import type { CompileContext, SessionFacts } from './compile-context';
-import { type Expression, constant } from './expression';
+import { type Expression, constant, hasHiddenDigits } from './expression';
 import { BOOLEAN, integerType } from './integer-types';
 import { SYSTEM_TEXT } from './strings';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
@@ -32,7 +42,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
       context.noteVolatile?.();
       return variable(node, context);
     case 'binary':
-      return apply(node, withJsonScalars(node, [of(node.left), of(node.right)], session), session);
+      return apply(node, asCompared(node, [of(node.left), of(node.right)], session), session);
     case 'logical':
       return apply(node, [of(node.left), of(node.right)], session);
     case 'unary':
@@ -68,7 +78,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     }
     case 'call':
       context.noteVolatile?.();
-      return apply(node, node.arguments.map(of), session);
+      return apply({ ...node, collation: session.collation }, node.arguments.map(of), session);
     case 'aggregate':
       if (context.aggregate === undefined) throw new SqlError(1111, 'HY000', 'Invalid use of group function');
       return context.aggregate(node.aggregate);
@@ -106,8 +116,11 @@ function valuesLike(operand: ExpressionNode, item: ExpressionNode): readonly Exp
   return item.items.flatMap((each, i) => valuesLike(operand.items[i]!, each));
 }
 
-/** Beside a text that is no JSON, the result of `JSON_EXTRACT` is compared without its quotes. */
-function withJsonScalars(
+/**
+ * Beside an exact number, a quotient is compared by the digits that it shows. Beside a text that is no JSON, the result
+ * of `JSON_EXTRACT` is compared without its quotes.
+ */
+function asCompared(
   node: Extract<ExpressionNode, { kind: 'binary' }>,
   operands: readonly Expression[],
   session: SessionFacts,
@@ -115,6 +128,7 @@ function withJsonScalars(
   if (!isComparison(node.operator)) return operands;
   return operands.map((operand, i) => {
     const other = operands[1 - i]!.type;
+    if (hasHiddenDigits(operand) && isExact(other)) return apply({ kind: 'shown' }, [operand], session);
     const isUnquoted = operand.type.isJsonPart === true && isString(other) && other.declared?.name !== 'json';
     return isUnquoted ? apply({ kind: 'call', name: 'JSON_UNQUOTE' }, [operand], session) : operand;
   });

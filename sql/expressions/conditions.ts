@@ -2,18 +2,18 @@ import { type Value, booleanOf } from '#kit/sql/value';
 import type { Collation } from '#sql/values/collations';
 import { DOUBLE, isString, isTemporal } from '#sql/values/sql-type';
 
+import { comparable } from './comparisons';
 import type { SessionFacts } from './compile-context';
-import { type Expression, convertedTo, derived, evaluateWithQueries, runsBefore, truthOf } from './expression';
+import { type Expression, derived, evaluateWithQueries, runsBefore, truthOf } from './expression';
 import { BOOLEAN } from './integer-types';
 import { type Pattern, likePattern } from './like-pattern';
 import { regexpPattern } from './regexp-pattern';
 import { stringForm } from './strings';
-import { checkedNumber } from './warnings';
 
 /** An operand that is used as a condition. `truthOf` does not know the type, so strings and dates become numbers. */
 export function asCondition(operand: Expression, session: SessionFacts): Expression {
   if (!isString(operand.type) && !isTemporal(operand.type)) return operand;
-  return convertedTo(DOUBLE, checkedNumber(operand, DOUBLE, session));
+  return comparable(DOUBLE, operand, session);
 }
 
 /** `AND`, `OR` and `XOR` in SQL's three-valued logic: true, false and unknown. */

@@ -78,8 +78,9 @@ export function derived(type: SqlType, operands: readonly Expression[], evaluate
   try {
     return constant(evaluate([]), type);
   } catch {
-    // Constant folding failed. Keep the expression, so that the error surfaces only if a row is evaluated.
-    return found;
+    // Constant folding failed. Keep the expression, so that the error surfaces only if a row is evaluated. A store has
+    // no session, so it might not fail.
+    return { ...found, needsSession: true };
   }
 }
 
@@ -139,13 +140,18 @@ export function convertedTo(type: SqlType, expression: Expression): Expression {
   return derived(type, [expression], (row) => convert(expression.evaluate(row), from, type));
 }
 
+/** Whether the values are computed decimals, which can have more digits than they show. */
+export function hasHiddenDigits({ type, isParameter }: Expression): boolean {
+  return type.kind === 'decimal' && type.declared === undefined && isParameter !== true;
+}
+
 /**
  * Rounds a decimal to the digits that are displayed. A quotient has more digits internally, but `DISTINCT` and
  * `GROUP BY` must treat values that look the same as equal.
  */
 export function asShown(expression: Expression): Expression {
-  const { type, slot, evaluate } = expression;
-  if (type.kind !== 'decimal' || slot !== undefined) return expression;
+  const { type, evaluate } = expression;
+  if (!hasHiddenDigits(expression)) return expression;
   return derived(type, [expression], (row) => {
     const value = evaluate(row);
     return value instanceof Decimal ? value.round(type.scale ?? 0) : value;

@@ -1,11 +1,13 @@
 /** Expressions that choose between values. They do not evaluate what they do not need, and that includes subqueries. */
 import { commonType } from '#sql/values/common-type';
+import { isExact } from '#sql/values/sql-type';
 
 import { compared } from './comparisons';
 import type { SessionFacts } from './compile-context';
 import { asCondition } from './conditions';
 import {
   type Expression,
+  asShown,
   convertedTo,
   derived,
   evaluateWithQueries,
@@ -71,7 +73,10 @@ export function firstNotNull(values: readonly Expression[]): Expression {
 /** `NULLIF(a, b)`: NULL if the two are equal, else `a`. */
 export function nullIfEqual(value: Expression, other: Expression, session: SessionFacts): Expression {
   const [first, again] = evaluatedOnce(value);
-  const isEqual = compared('=', first, other, session);
+  const isEqual =
+    isExact(value.type) && isExact(other.type)
+      ? compared('=', asShown(first), asShown(other), session)
+      : compared('=', first, other, session);
   return derived(commonType([value.type]), [isEqual], (row) =>
     truthOf(isEqual.evaluate(row)) === true ? null : again.evaluate(row),
   );

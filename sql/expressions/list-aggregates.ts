@@ -4,6 +4,7 @@ import { SqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
 import { hashKeyOf, orderOfRows } from '#sql/values/compare';
 import { toBinary } from '#sql/values/convert';
+import { keyBytes, rowBytes } from '#sql/values/memory-size';
 import { type SqlType, TEXT } from '#sql/values/sql-type';
 
 import type { SessionFacts } from './compile-context';
@@ -15,7 +16,6 @@ import { warn } from './warnings';
 const LIST_BYTES_MAX = 64 * 1024 * 1024;
 /** If `group_concat_max_len` is greater, clients see a `TEXT` or a `BLOB`. */
 const VARCHAR_BYTES_MAX = 512;
-const ITEM_OVERHEAD_BYTES = 64;
 
 type Keep = (bytes: number) => void;
 
@@ -33,7 +33,7 @@ export interface OrderedBy {
 
 export function isNew(seen: Set<string>, key: string, keep?: Keep): boolean {
   if (seen.has(key)) return false;
-  keep?.(key.length + ITEM_OVERHEAD_BYTES);
+  keep?.(keyBytes(key));
   seen.add(key);
   return true;
 }
@@ -108,8 +108,9 @@ export function listing(
           const values = operands.map(({ evaluate }) => evaluate(row));
           const text = format.item(values);
           if (text === undefined || (isDistinct && !isNew(seen, keyOf(values), keep))) return;
-          keep?.(text.length + ITEM_OVERHEAD_BYTES * (1 + order.length));
-          found.push({ text, keys: order.map(({ expression }) => expression.evaluate(row)) });
+          const keys = order.map(({ expression }) => expression.evaluate(row));
+          keep?.(keyBytes(text) + rowBytes(keys));
+          found.push({ text, keys });
         },
         result() {
           if (found.length === 0) return null;

@@ -1,12 +1,14 @@
 /** `IN`, for values and for rows. Constants and the results of subqueries are looked up in hash sets. */
 import type { Row } from '#kit/sql/value';
 import { hashKeyOf } from '#sql/values/compare';
+import { ARRAY_BYTES, keyBytes, rowBytes } from '#sql/values/memory-size';
 import type { SqlType } from '#sql/values/sql-type';
 
 import { adaptedTo, comparable, comparisonTypes, keyOfType, valueOfTruth } from './comparisons';
 import type { SessionFacts } from './compile-context';
 import { type Expression, derived, evaluatedOnce, valueIfConstant } from './expression';
 import { BOOLEAN } from './integer-types';
+import { validatedOrNull } from './invalid-values';
 import { checkRepertoire } from './strings';
 
 /** The hash keys of the values of a row. `null` stands for NULL. */
@@ -22,10 +24,14 @@ export class RowSet {
     this.hashKeys = types.map(hashKeyOf);
   }
 
-  add(row: Row): void {
+  /** @returns the bytes of memory by which the set has grown */
+  add(row: Row): number {
     const keys = this.keysOf(row);
-    if (keys.includes(null)) this.withNulls.set(JSON.stringify(keys), keys);
-    else this.complete.set(keys.join(''), keys);
+    const [rows, key] = keys.includes(null) ? [this.withNulls, JSON.stringify(keys)] : [this.complete, keys.join('')];
+    if (rows.has(key)) return 0;
+    rows.set(key, keys);
+    // The key of a single value is the same string.
+    return keyBytes(key) + (keys.length > 1 ? rowBytes(keys) : ARRAY_BYTES);
   }
 
   /** @returns `null` if no row is equal, but one would be with other values in place of the NULLs */
@@ -72,7 +78,7 @@ export function isIn(
   session: SessionFacts,
 ): { readonly condition: Expression; readonly isPairwise: boolean } {
   const width = operand.length;
-  const items = list.map((item, i) => adaptedTo(operand[i % width]!.type, item));
+  const items = list.map((item, i) => adaptedTo(operand[i % width]!, item, session));
   const columns = operand.map(({ type }, column) =>
     comparisonTypes(
       type,
@@ -107,7 +113,8 @@ export function isIn(
   });
   const isPairwise = columns.every((column) => column.isPairwise);
   if (width > 1 || !isPairwise) return { condition, isPairwise };
-  return { condition: { ...condition, test: { kind: 'in', operand: operand[0]!, list: items } }, isPairwise };
+  const bounds = items.map((item, i) => validatedOrNull(item, columns[0]!.types[i]!, session));
+  return { condition: { ...condition, test: { kind: 'in', operand: operand[0]!, list: bounds } }, isPairwise };
 }
 
 function findIn(groups: readonly Group[], row: Row): boolean | null {

@@ -19,6 +19,7 @@ export type Operation =
   | { readonly kind: 'case'; readonly hasOperand?: boolean }
   | Kind<'collate', 'collation'>
   | Kind<'cast', 'type' | 'length'>
-  | Kind<'call', 'name'>
+  /** `collation`: that of the connection. Missing: the default. */
+  | (Kind<'call', 'name'> & { readonly collation?: string | undefined })
   /** Rounds a decimal to its displayed digits: see `asShown`. */
   | { readonly kind: 'shown' };

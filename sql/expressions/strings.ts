@@ -133,20 +133,44 @@ export function searchFor(part: string): (text: string, from: number) => number 
 }
 
 /**
- * Returns a function that replaces each character by a representative of those that the collation finds equal.
- * @param keepsLength whether equal characters must also have the same number of bytes, as in MariaDB's `LOCATE`
+ * Like `indexOf`, by a collation. As in MariaDB, a match has the same weights and the same number of bytes as the part.
+ * So `ß` is found in `ss`, but `a` is not found in `ä`.
  */
-export function folderOf(
-  { isCaseSensitive, weights, characterSet }: Collation,
-  keepsLength = false,
-): (text: string) => string {
+export function findByCollation(text: string, part: string, from: number, collation: Collation): number {
+  const { isCaseSensitive, weights, characterSet } = collation;
+  if (isCaseSensitive || part === '') return searchFor(part)(text, from);
+  const [all, wanted, wantedBytes] = [weights(text.slice(from)), weights(part), characterSet.encode(part).length];
+  const search = searchFor(wanted);
+  const sizes = new Map<number, { readonly bytes: number; readonly weights: number }>();
+  const advance = (position: { offset: number; bytes: number; weights: number }): void => {
+    const codePoint = text.codePointAt(position.offset)!;
+    const character = String.fromCodePoint(codePoint);
+    if (!sizes.has(codePoint))
+      sizes.set(codePoint, { bytes: characterSet.encode(character).length, weights: weights(character).length });
+    position.offset += character.length;
+    position.bytes += sizes.get(codePoint)!.bytes;
+    position.weights += sizes.get(codePoint)!.weights;
+  };
+  const start = { offset: from, bytes: 0, weights: 0 };
+  const end = { ...start };
+  for (let match = search(all, 0); match >= 0 && start.offset < text.length; advance(start)) {
+    while (end.bytes - start.bytes < wantedBytes && end.offset < text.length) advance(end);
+    if (end.bytes - start.bytes !== wantedBytes || end.weights - start.weights !== wanted.length) continue;
+    if (match < start.weights) match = search(all, start.weights);
+    if (match === start.weights) return start.offset;
+  }
+  return -1;
+}
+
+/** Returns a function that replaces each character by a representative of those that the collation finds equal. */
+export function folderOf({ isCaseSensitive, weights }: Collation): (text: string) => string {
   if (isCaseSensitive) return (text) => text;
   const byWeights = new Map<string, number>();
   const byCodePoint = new Map<number, number>();
   const representative = (codePoint: number): number => {
     const character = String.fromCodePoint(codePoint);
     // A text must not grow, so a character of one code unit is never represented by one of two.
-    const key = `${keepsLength ? characterSet.encode(character).length : character.length}${weights(character)}`;
+    const key = `${character.length}${weights(character)}`;
     const found = byWeights.get(key) ?? codePoint;
     byWeights.set(key, found);
     byCodePoint.set(codePoint, found);

@@ -1,12 +1,13 @@
 import { SqlError } from '#kit/sql/errors';
 import { comparisonType } from '#sql/values/compare';
-import { convert } from '#sql/values/convert';
+import { isMemberType } from '#sql/values/convert';
+import { isExact } from '#sql/values/sql-type';
 import { wrongWidth } from '#sql/parser/row-expressions';
 import { type Row, type Value, booleanOf } from '#kit/sql/value';
 
-import { comparable, valueOfTruth } from './comparisons';
+import { adaptedTo, comparable, valueOfTruth } from './comparisons';
 import type { PlannedSubquery, SessionFacts } from './compile-context';
-import type { Expression, RunsBefore } from './expression';
+import { type Expression, type RunsBefore, asShown } from './expression';
 import { BOOLEAN } from './integer-types';
 import { RowSet } from './membership';
 import type { Scope } from './scope';
@@ -20,7 +21,7 @@ class QueryResult<Result> implements RunsBefore {
     private readonly query: PlannedSubquery,
     private readonly around: Scope,
     private readonly maxRows: number,
-    private readonly resultOf: (rows: readonly Row[]) => Result,
+    private readonly resultOf: (rows: readonly Row[], keep: (bytes: number) => void) => Result,
   ) {}
 
   get result(): Result {
@@ -29,7 +30,8 @@ class QueryResult<Result> implements RunsBefore {
 
   async run(row: Row): Promise<void> {
     if (this.hasRun && !this.query.scope.isCorrelated) return;
-    this.found = this.resultOf(await this.around.withRow(row, () => this.query.rows(this.maxRows)));
+    const { rows, keep } = await this.around.withRow(row, () => this.query.run(this.maxRows));
+    this.found = this.resultOf(rows, keep);
     this.hasRun = true;
   }
 
@@ -57,7 +59,9 @@ export function scalarSubquery(query: PlannedSubquery, around: Scope): Expressio
     if (rows.length > 1) throw new SqlError(1242, '21000', 'Subquery returns more than 1 row');
     return rows[0]?.[0] ?? null;
   });
-  return result.expression(type, [], () => result.result);
+  // The result of an `ENUM` has no number, and sorts as a text.
+  const { declared: _, ...text } = type;
+  return result.expression(isMemberType(type) ? text : type, [], () => result.result);
 }
 
 export function existsSubquery(query: PlannedSubquery, around: Scope): Expression {
@@ -74,11 +78,17 @@ export function inSubquery(
 ): Expression {
   const { columns } = query;
   if (columns.length !== operand.length) throw wrongWidth(operand.length);
-  const types = operand.map(({ type }, i) => comparisonType(type, columns[i]!.type));
-  const converted = operand.map((value, i) => comparable(types[i]!, value, session));
-  const result = new QueryResult(query, around, Infinity, (rows) => {
+  const found = columns.map(({ type }, slot): Expression => {
+    return { type, evaluate: (row) => row[slot]!, uses: 0, isConstant: false, subqueries: [], slot };
+  });
+  const adapted = operand.map((value, i) => adaptedTo(found[i]!, value, session));
+  const types = adapted.map(({ type }, i) => comparisonType(type, columns[i]!.type));
+  const compared = (value: Expression, i: number): Expression =>
+    comparable(types[i]!, isExact(adapted[i]!.type) && isExact(found[i]!.type) ? asShown(value) : value, session);
+  const [converted, items] = [adapted.map(compared), found.map(compared)];
+  const result = new QueryResult(query, around, Infinity, (rows, keep) => {
     const known = new RowSet(types);
-    for (const row of rows) known.add(types.map((type, i) => convert(row[i]!, columns[i]!.type, type)));
+    for (const row of rows) keep(known.add(items.map(({ evaluate }) => evaluate(row))));
     return known;
   });
   return result.expression(BOOLEAN, converted, (row) =>

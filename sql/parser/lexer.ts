@@ -27,6 +27,8 @@ export interface TextSettings {
   readonly characterSet: string;
   /** The collation of text literals. Missing: the default. */
   readonly collation?: string | undefined;
+  /** Whether the name `utf8` stands for `utf8mb4`. Default: it stands for `utf8mb3`. */
+  readonly isUtf8Mb4?: boolean;
 }
 
 export const DEFAULT_TEXT_SETTINGS: TextSettings = { characterSet: 'utf8mb4' };

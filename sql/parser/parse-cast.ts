@@ -1,7 +1,7 @@
 /** The targets of `CAST` and `CONVERT`. Their names differ from those of the types of columns. */
 import { PRECISION_MAX, SCALE_MAX } from '#kit/sql/decimal';
 import { SqlError } from '#kit/sql/errors';
-import { UTF8MB3, characterSetNamed } from '#sql/values/character-sets';
+import { UTF8MB3, characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
 import {
   BINARY_COLLATION,
   type Collation,
@@ -67,18 +67,23 @@ function checkedDecimal(precision: number, scale: number): SqlType {
 function parseCharacterSet(tokens: TokenStream, to: (type: SqlType) => ExpressionNode): ExpressionNode {
   const isBinaryFirst = tokens.accept('BINARY');
   const hasSet = tokens.accept('CHARACTER', 'SET') || tokens.accept('CHARSET');
-  const set = hasSet ? characterSetNamed(tokens.take().text) : undefined;
+  const set = hasSet ? characterSetNamed(takeCharacterSetName(tokens)) : undefined;
   if (isBinaryFirst || tokens.accept('BINARY')) {
     const { name } = set ?? collationOf(tokens.settings).characterSet;
     return to(name === 'binary' ? BINARY : typeOf(collationNamed(`${name}_bin`)));
   }
-  if (tokens.accept('COLLATE')) return to(typeOf(collationNamed(tokens.take().text, set)));
+  if (tokens.accept('COLLATE')) return to(typeOf(collationNamed(takeCharacterSetName(tokens), set)));
   return to(set === undefined ? TEXT : typeOf(defaultCollationOf(set)));
 }
 
 /** Parses the character set after `USING`. */
 export function parseUsing(operand: ExpressionNode, tokens: TokenStream): ExpressionNode {
-  return { kind: 'cast', operand, type: typeOf(defaultCollationOf(characterSetNamed(tokens.take().text))) };
+  return { kind: 'cast', operand, type: typeOf(defaultCollationOf(characterSetNamed(takeCharacterSetName(tokens)))) };
+}
+
+/** Takes the name of a character set or of a collation. */
+export function takeCharacterSetName(tokens: TokenStream): string {
+  return resolveUtf8(tokens.take().text, tokens.settings);
 }
 
 function typeOf(collation: Collation): SqlType {

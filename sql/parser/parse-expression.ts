@@ -5,6 +5,7 @@ import type { BinaryOperator, ExpressionNode } from './ast';
 import type { ExpressionParser } from './expression-parser';
 import { checkDepth, nested } from './expression-depth';
 import { parseCall, parseInterval } from './parse-call';
+import { takeCharacterSetName } from './parse-cast';
 import { parseLiteral } from './parse-literal';
 import { compareWith, joined } from './row-expressions';
 import type { Token } from './lexer';
@@ -184,7 +185,7 @@ function parseUnary(parser: ExpressionParser): ExpressionNode {
   if (prefix === 'INTERVAL') return parseIntervalFirst(parser);
   let operand = parsePrimary(parser);
   while (tokens.accept('COLLATE'))
-    operand = { kind: 'collate', operand, collation: collationNamed(tokens.take().text).name };
+    operand = { kind: 'collate', operand, collation: collationNamed(takeCharacterSetName(tokens)).name };
   return operand;
 }
 

@@ -7,6 +7,7 @@ import {
   characterSetNamed,
   decodeOrThrow,
   isCharacterSetName,
+  resolveUtf8,
 } from '#sql/values/character-sets';
 import {
   BINARY_COLLATION,
@@ -57,7 +58,7 @@ export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
   const second = tokens.peek(1);
   if (second.kind !== 'text' && second.kind !== 'hex') return undefined;
   if (word.startsWith('_') && isCharacterSetName(word.slice(1)))
-    return introduced(tokens, characterSetNamed(word.slice(1).toLowerCase()));
+    return introduced(tokens, characterSetNamed(resolveUtf8(word.slice(1), tokens.settings).toLowerCase()));
   if (word === 'N' && second.at === end) return introduced(tokens, UTF8MB3);
   if (word !== 'DATE' && word !== 'TIMESTAMP' && word !== 'TIME') return undefined;
   tokens.take();

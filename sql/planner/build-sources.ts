@@ -176,7 +176,12 @@ export class SourceBuilder {
   private finish(draft: Draft, sources: readonly QuerySource[], scope: Scope): JoinTree {
     if (draft.kind === 'source') return { kind: 'source', source: sources[draft.position]! };
     const equal = draft.pairs.map(([left, right]) =>
-      compared('=', this.columnAt(left, sources, scope), this.columnAt(right, sources, scope)),
+      compared(
+        '=',
+        this.columnAt(left, sources, scope),
+        this.columnAt(right, sources, scope),
+        this.planner.environment.session,
+      ),
     );
     const [left, right] = [this.finish(draft.left, sources, scope), this.finish(draft.right, sources, scope)];
     scope.preferred = maskOf(left) | maskOf(right);

@@ -1,5 +1,6 @@
 import type { PlanLine } from '#sql/executor/plan-node';
 import type { Expression } from '#sql/expressions/expression';
+import { hasUniqueKeys } from '#sql/rows/key-row';
 import { printValue } from '#sql/values/convert';
 
 import type { AccessPath } from './access-path';
@@ -9,7 +10,8 @@ import type { QuerySource } from './query-source';
 export function describePath(source: QuerySource, path: AccessPath): PlanLine {
   const { index, columns, equal, min, max, start, isCovered } = path;
   const isWhole = equal.length === 0 && (min ?? max ?? start) === undefined;
-  const isOneRow = equal.length === columns.length && columns.length > 0 && (index === undefined || index.isUnique);
+  const isOneRow =
+    equal.length === columns.length && columns.length > 0 && (index === undefined || hasUniqueKeys(index));
   const where = index === undefined ? 'primary key' : `index ${index.name}${isCovered ? ' only' : ''}`;
   return {
     step: isWhole ? (index === undefined ? 'full scan' : 'index scan') : isOneRow ? 'get' : 'range',

@@ -56,6 +56,33 @@ test('text rows and binary rows give a driver the same values, of the types of t
   expect(await rowsOf(db.execute('SELECT * FROM t'))).toEqual([expected]);
 });
 
+test('a prepared statement belongs to the database of its PREPARE, also with a kept plan', async () => {
+  const db = await driver({ rowsAsArray: true, multipleStatements: true });
+  for (const name of ['second', 'first'])
+    await db.query(`CREATE DATABASE ${name}; USE ${name}; CREATE TABLE t (id INT); INSERT INTO t VALUES (1), (2)`);
+  const [remove, name] = [await db.prepare('DELETE FROM t WHERE id = ?'), await db.prepare('SELECT DATABASE()')];
+  await remove.execute([1]);
+  await db.query('USE second');
+  await remove.execute([2]);
+  expect(await rowsOf(name.execute([]))).toEqual([['first']]);
+  const counts = 'SELECT DATABASE(), (SELECT COUNT(*) FROM first.t), COUNT(*) FROM t';
+  expect(await rowsOf(db.query(counts))).toEqual([['second', 0, 2]]);
+  await db.query('DROP DATABASE first; DROP DATABASE second');
+});
+
+test.each(['at > ?', 'at IN (?)', 'id > ?'])(
+  'a prepared DELETE with %s rejects an invalid parameter',
+  async (where) => {
+    const db = await driver({ rowsAsArray: true });
+    await db.query('CREATE TABLE t (id INT PRIMARY KEY, at DATETIME, KEY (at))');
+    await db.query("INSERT INTO t VALUES (1, '2020-01-01')");
+    const remove = await db.prepare(`DELETE FROM t WHERE ${where}`);
+    await remove.execute(['20300101']);
+    await expect(remove.execute(['Invalid Date'])).rejects.toMatchObject({ errno: 1292 });
+    expect(await rowsOf(db.query('SELECT id FROM t'))).toEqual([[1]]);
+  },
+);
+
 test('a result column names its origin, its keys and its length', async () => {
   const db = await driver();
   await db.query('CREATE TABLE t (id INT PRIMARY KEY AUTO_INCREMENT, name VARCHAR(10), ok BOOL)');

@@ -32,6 +32,8 @@ interface PreparedStatement {
   readonly sql: string;
   readonly statement: ParsedStatement;
   readonly parameters: Parameters;
+  /** The current database at the time of `PREPARE`. */
+  readonly database: string;
 }
 
 /** Answers the commands of a client that has logged in. */
@@ -67,9 +69,9 @@ export class Commands {
       case COMMAND.prepare:
         return this.prepare(await decode(reader.rest(), session.characterSets.client));
       case COMMAND.execute: {
-        const { sql, statement, parameters } = this.statement(reader);
+        const { sql, statement, parameters, database } = this.statement(reader);
         const values = parameters.read(payload, this.settings);
-        return responses.result(await session.execute(statement, values, sql), binaryRow);
+        return responses.result(await session.execute(statement, values, sql, database), binaryRow);
       }
       // The next two commands have no response, not even for an unknown statement.
       case COMMAND.sendLongData:
@@ -101,8 +103,8 @@ export class Commands {
   }
 
   private get settings(): TextSettings {
-    const { client, collation } = this.session.characterSets;
-    return { characterSet: client, collation };
+    const { client, collation, isUtf8Mb4 } = this.session.characterSets;
+    return { characterSet: client, collation, isUtf8Mb4 };
   }
 
   private name(bytes: Buffer): string {
@@ -131,7 +133,7 @@ export class Commands {
   }
 
   /** Parses the first statement of `text`, and returns it with its part of the text. */
-  private async parseFirst(text: string, hasSeveral: boolean): Promise<Omit<PreparedStatement, 'parameters'>> {
+  private async parseFirst(text: string, hasSeveral: boolean): Promise<Pick<PreparedStatement, 'sql' | 'statement'>> {
     try {
       if (text.length <= STEP_LENGTH && !(hasSeveral && text.includes(';')))
         return { statement: this.parseShort(text, this.settings), sql: text };
@@ -153,7 +155,8 @@ export class Commands {
     if (statement.parameters > PARAMETERS_MAX)
       throw new SqlError(1390, 'HY000', 'Prepared statement contains too many placeholders');
     const columns = this.session.describe(statement);
-    this.prepared.set(++this.lastStatementId, { sql, statement, parameters: new Parameters(statement.parameters) });
+    const parameters = new Parameters(statement.parameters);
+    this.prepared.set(++this.lastStatementId, { sql, statement, parameters, database: this.session.database });
     this.responses.prepared(this.lastStatementId, statement.parameters, columns);
   }
 

@@ -31,6 +31,24 @@ export function keyValueOf(value: Value, type: ColumnType, prefixLength = 0): Va
   return firstCodePoints(weights(value) + (padsSpace ? weights(' ').repeat(prefixLength) : ''), prefixLength);
 }
 
+/** The value that a unique index compares. Unlike in `keyValueOf`, a prefix counts characters. */
+export function uniqueValue(value: Value, type: ColumnType, prefixLength = 0): Value {
+  if (typeof value !== 'string' || prefixLength === 0) return keyValueOf(value, type, prefixLength);
+  return keyValueOf(firstCodePoints(value, prefixLength), type);
+}
+
+/** Whether at most one entry of the index has the same key values, if none of them is NULL. */
+export function hasUniqueKeys({ isUnique, hasTwoEntries }: Index): boolean {
+  return isUnique && hasTwoEntries !== true;
+}
+
+/** An id has 16 bits. Those above this one are for second entries: see `Index.hasTwoEntries`. */
+export const INDEX_ID_MAX = 0x7fff;
+
+export function secondEntriesId({ id }: Pick<Index, 'id'>): number {
+  return id + INDEX_ID_MAX + 1;
+}
+
 /** The key values of all texts that match `LIKE 'start%'` begin with the returned text. */
 export function keyStartOf(start: string, type: ColumnType, prefixLength = 0): string {
   const { sortKeyPrefix, weights } = collationOf(type);
@@ -58,12 +76,12 @@ export function changedRow(table: Table, old: StoredRow, row: Row): StoredRow {
 
 /**
  * A table as the code of lab6 sees it. Each lossy part of an index becomes an additional column, which has the key
- * value. A **key row** is a row with these columns.
+ * value. A **key row** is a row with these columns. An index with two entries per row becomes two indexes.
  */
 export class KeyTable {
   private static readonly known = new WeakMap<Table, KeyTable>();
   readonly table: Table;
-  private readonly parts: { readonly column: number; readonly prefixLength: number }[] = [];
+  private readonly parts: { readonly column: number; readonly read: (row: Row) => Value }[] = [];
 
   static of(table: Table): KeyTable {
     let found = KeyTable.known.get(table);
@@ -72,7 +90,10 @@ export class KeyTable {
   }
 
   private constructor(private readonly original: Table) {
-    const indexes = original.indexes.map((index) => this.withKeyColumns(index));
+    const indexes = original.indexes.flatMap((index) => [
+      this.withKeyColumns({ ...index, isUnique: hasUniqueKeys(index) }, keyValueOf),
+      ...(index.hasTwoEntries ? [this.withKeyColumns({ ...index, id: secondEntriesId(index) }, uniqueValue)] : []),
+    ]);
     const columns = [...original.columns, ...this.parts.map(({ column }) => original.columns[column]!)];
     this.table = this.hasKeyColumns ? { ...original, columns, indexes } : original;
   }
@@ -82,12 +103,13 @@ export class KeyTable {
     return this.parts.length > 0;
   }
 
-  private withKeyColumns(index: Index): Index {
+  private withKeyColumns(index: Index, toKey: typeof keyValueOf): Index {
     const { columns } = this.original;
     const ids = index.columns.map((column, i) => {
       const prefixLength = index.prefixLengths?.[i] ?? 0;
-      if (!isLossyKey(columns[column]!.type, prefixLength)) return column;
-      return columns.length + this.parts.push({ column, prefixLength }) - 1;
+      const { type } = columns[column]!;
+      if (!isLossyKey(type, prefixLength)) return column;
+      return columns.length + this.parts.push({ column, read: (row) => toKey(row[column]!, type, prefixLength) }) - 1;
     });
     return { ...index, columns: ids };
   }
@@ -96,8 +118,7 @@ export class KeyTable {
     if (!this.hasKeyColumns) return stored;
     const { columns } = this.original;
     const row = stored.row.slice();
-    for (const [i, { column, prefixLength }] of this.parts.entries())
-      row[columns.length + i] = keyValueOf(row[column]!, columns[column]!.type, prefixLength);
+    for (const [i, { read }] of this.parts.entries()) row[columns.length + i] = read(row);
     return { handle: stored.handle, row };
   }
 }

@@ -12,10 +12,11 @@ import { encodeRow } from '#labs/lab6a/row-codec';
 import { deleteRow, insertRow, updateRow } from '#labs/lab6a/write-rows';
 import { entryChange } from '#labs/lab6b/index-states';
 import { valueTypeOf } from '#sql/catalogue/column-type';
+import { equalValues } from '#sql/values/compare';
 import { printValue } from '#sql/values/convert';
 
 import { conflictIn, writeEntries } from './incomplete-indexes';
-import { KeyTable } from './key-row';
+import { KeyTable, secondEntriesId, uniqueValue } from './key-row';
 import { KnownKeys } from './known-keys';
 
 /** Writes rows of a table together with their index entries. */
@@ -165,18 +166,34 @@ export class RowWriter {
     return this.complete.indexes.findLast(({ isUnique }) => isUnique)?.id === index?.id;
   }
 
+  private violatedIndex({ index }: RowConflict): Index | undefined {
+    return index && this.table.indexes.find((own) => index.id === own.id || index.id === secondEntriesId(own));
+  }
+
+  /**
+   * Whether two conflicting rows have the same values in the violated key. They may not, because a unique prefix index
+   * of an earlier release counts weights: see `Index.hasTwoEntries`.
+   */
+  isDuplicate(conflict: RowConflict, left: Row, right: Row): boolean {
+    const { columns = [], prefixLengths = [] } = this.violatedIndex(conflict) ?? {};
+    return columns.every((id, i) => {
+      const part = (row: Row): Value => uniqueValue(row[id]!, this.table.columns[id]!.type, prefixLengths[i]);
+      return equalValues(part(left), part(right));
+    });
+  }
+
   /** The values of the violated key, for an error message. */
-  shownKey({ index }: RowConflict, row: Row): string {
-    const ids = this.table.indexes.find(({ id }) => id === index?.id)?.columns ?? this.table.primaryKey;
+  shownKey(conflict: RowConflict, row: Row): string {
+    const ids = this.violatedIndex(conflict)?.columns ?? this.table.primaryKey;
     return ids.map((id) => printValue(row[id]!, valueTypeOf(this.table.columns[id]!.type))).join('-');
   }
 }
 
 /** As in MySQL, a row is checked against unique indexes without NULL first. That decides which row an upsert finds. */
-function inCheckOrder({ columns }: Table, indexes: Index[]): Index[] {
+export function inCheckOrder({ columns }: Table, indexes: readonly Index[]): Index[] {
   const rank = ({ isUnique, columns: ids, prefixLengths }: Index): number =>
     isUnique ? 2 * Number(ids.some((id) => columns[id]!.isNullable)) + Number(prefixLengths?.some(Boolean) ?? 0) : 4;
-  return indexes.sort((left, right) => rank(left) - rank(right));
+  return indexes.toSorted((left, right) => rank(left) - rank(right));
 }
 
 function withoutWrites(known: KnownKeys): SqlTransaction {

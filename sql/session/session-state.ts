@@ -33,6 +33,7 @@ export class SessionState implements SessionFacts, SessionSettings {
   rowCount = 0n;
   startedAtMs = 0;
   isStrict = false;
+  rejectsInvalid: SessionFacts['rejectsInvalid'];
   /** Ends the running statement. */
   interruption: Interruption;
   readonly warnings = new Warnings();
@@ -147,6 +148,7 @@ export class SessionState implements SessionFacts, SessionSettings {
   startStatement(): Interruption {
     this.startedAtMs = this.shared.now();
     this.isStrict = false;
+    this.rejectsInvalid = undefined;
     this.assignedInsertId = undefined;
     this.insertIdAtStart = this.lastInsertId;
     this.warnings.startStatement();

@@ -1,6 +1,6 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { NamesAssignment, SetNode, VariableAssignment } from '#sql/parser/session-nodes';
-import { characterSetNamed } from '#sql/values/character-sets';
+import { characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
 import { collationNamed, defaultCollationOf } from '#sql/values/collations';
 
 import type { SessionState, TypedValue } from './session-state';
@@ -50,13 +50,13 @@ function prepare(state: SessionState, { name, scope }: VariableAssignment, given
 
 /** A character set that is named without a collation gets its binary collation. */
 export function changesOfNames(state: SessionState, assignment: NamesAssignment): readonly VariableChange[] {
-  const characterSet = characterSetNamed(assignment.characterSet ?? 'utf8mb4');
+  const characterSet = characterSetNamed(resolveUtf8(assignment.characterSet ?? 'utf8mb4', state.characterSets));
   const collation =
     assignment.scope === 'characterSet'
       ? collationNamed(state.databaseCollation())
       : assignment.collation === undefined
         ? defaultCollationOf(characterSet)
-        : collationNamed(assignment.collation, characterSet);
+        : collationNamed(resolveUtf8(assignment.collation, state.characterSets), characterSet);
   return [
     ['character_set_client', characterSet.name],
     ['character_set_results', characterSet.name],

@@ -8,6 +8,7 @@ export type SqlMode =
   | 'ERROR_FOR_DIVISION_BY_ZERO'
   | 'NO_ZERO_DATE'
   | 'NO_ZERO_IN_DATE'
+  | 'TIME_ROUND_FRACTIONAL'
   | 'ONLY_FULL_GROUP_BY';
 
 /** How the bytes of a connection are read and written. */
@@ -18,6 +19,8 @@ export interface ConnectionCharacterSets {
   readonly results: string | undefined;
   /** The collation of literals. */
   readonly collation: string;
+  /** Whether the name `utf8` stands for `utf8mb4`. */
+  readonly isUtf8Mb4: boolean;
 }
 
 /** The variables of a session that statements obey, and the place for their warnings. */

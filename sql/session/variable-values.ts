@@ -68,6 +68,13 @@ export function characterSet(value: Value, name: string): string {
   return characterSetNamed(text(value, name)).name;
 }
 
+/** Of MariaDB's flags for older behaviour, TypeKV has one. */
+export function oldMode(value: Value, name: string): string {
+  const mode = text(value, name).toUpperCase();
+  if (mode === '' || mode === 'UTF8_IS_UTF8MB3') return mode;
+  throw unsupported(`old_mode = ${mode}: use UTF8_IS_UTF8MB3, or the empty text`);
+}
+
 export function collation(value: Value, name: string): string {
   return collationNamed(text(value, name)).name;
 }
@@ -98,6 +105,7 @@ export const SQL_MODES: Readonly<Record<string, string | undefined>> = {
   TRADITIONAL: undefined,
   NO_AUTO_CREATE_USER: 'There are no users.',
   NO_ENGINE_SUBSTITUTION: 'All tables are stored in the same way.',
+  TIME_ROUND_FRACTIONAL: undefined,
 };
 
 const TRADITIONAL = [

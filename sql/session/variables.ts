@@ -1,6 +1,6 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
-import { characterSetNamed } from '#sql/values/character-sets';
+import { characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
 import { collationNamed, defaultCollationOf } from '#sql/values/collations';
 import { toText } from '#sql/values/convert';
 
@@ -48,6 +48,7 @@ export class Variables {
         client: this.value('character_set_client') as string,
         results: (this.value('character_set_results') as string | null) ?? undefined,
         collation: this.value('collation_connection') as string,
+        isUtf8Mb4: this.value('old_mode') === '',
       },
     });
   }
@@ -72,7 +73,9 @@ export class Variables {
       throw this.lookUp(name) === undefined
         ? new SqlError(1193, 'HY000', `Unknown system variable '${name}'`)
         : new SqlError(1238, 'HY000', `Variable '${name}' is a read only variable`);
-    const value = given === undefined ? variable.initial : variable.read(given, anyName, warn);
+    const namesCharacterSet = typeof given === 'string' && /^(character_set|collation)_/.test(name);
+    const resolved = namesCharacterSet ? resolveUtf8(given, this.parsed.characterSets) : given;
+    const value = resolved === undefined ? variable.initial : variable.read(resolved, anyName, warn);
     if (name in FIXED && value !== variable.initial)
       throw unsupported(`${name} = ${toText(value!)}: it is always ${toText(variable.initial!)}`);
     const change = [name, value] as const;

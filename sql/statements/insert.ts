@@ -222,10 +222,20 @@ class Inserter {
       await this.context.ids.used(this.table, id);
   }
 
+  /** @throws SqlError 1062 if the row that is in the way is no duplicate, and so must not be replaced or updated */
+  private async duplicateRow(conflict: RowConflict, next: StoredRow): Promise<StoredRow> {
+    const old = (await this.writer.rows.read(this.table, conflict.handle))!;
+    const writer = this.writer.rows.writerOf(this.table);
+    if (writer.isDuplicate(conflict, old.row, next.row)) return old;
+    const { message } = writer.duplicate(conflict, next.row);
+    const advice = 'This index of an earlier release counts weights instead of characters. Drop it and add it again';
+    throw new SqlError(1062, '23000', `${message}. ${advice}`);
+  }
+
   /** `REPLACE`: deletes the row that is in the way. */
   private async remove(conflict: RowConflict, next: StoredRow): Promise<void> {
     const { table, writer } = this;
-    const old = (await writer.rows.read(table, conflict.handle))!;
+    const old = await this.duplicateRow(conflict, next);
     await writer.write(table, { old });
     // MariaDB updates the row in place if it can, and then does not count a row that stays the same.
     const isInPlace =
@@ -234,9 +244,9 @@ class Inserter {
     if (!isInPlace || !this.values.isSame(old.row, next.row)) this.counts.deleted++;
   }
 
-  private async updateInstead({ handle }: RowConflict, next: StoredRow, { source, number }: NewRow): Promise<void> {
+  private async updateInstead(conflict: RowConflict, next: StoredRow, { source, number }: NewRow): Promise<void> {
     const { table } = this;
-    const old = (await this.writer.rows.read(table, handle))!;
+    const old = await this.duplicateRow(conflict, next);
     const row = await this.upsert!.apply({ old: old.row, inserted: next.row, source }, number);
     this.lastRow = row ?? old.row;
     if (row === undefined) return void this.counts.unchanged++;

@@ -4,6 +4,7 @@ import { SqlError, unsupported } from '#kit/sql/errors';
 import { type Column, type Index, type Table, findIndex } from '#kit/sql/table';
 import { isSameName } from '#sql/catalogue/schema';
 import type { IndexNode } from '#sql/parser/definition-nodes';
+import { INDEX_ID_MAX } from '#sql/rows/key-row';
 import { collationOf } from '#sql/values/collations';
 
 /** The maximum total size of an index's columns, in bytes, as in MySQL. */
@@ -59,7 +60,17 @@ export function withIndex(table: Table, node: IndexNode & Pick<Index, 'isImplici
   checkKeySize(table, index);
   if (isSameName(index.name, 'PRIMARY')) throw new SqlError(1280, '42000', `Incorrect index name '${index.name}'`);
   if (findIndex(table, index.name)) throw new SqlError(1061, '42000', `Duplicate key name '${index.name}'`);
-  return { ...table, indexes: [...table.indexes, index], nextIndexId: table.nextIndexId + 1 };
+  if (index.id > INDEX_ID_MAX)
+    throw unsupported(`adding more than ${INDEX_ID_MAX} indexes to a table: create a new one`);
+  return { ...table, indexes: [...table.indexes, withEntryFormat(table, index)], nextIndexId: table.nextIndexId + 1 };
+}
+
+/** Decides `hasTwoEntries` for an index that has no entries yet. */
+export function withEntryFormat({ columns }: Table, { hasTwoEntries: _, ...index }: Index): Index {
+  const expands = index.columns.some(
+    (id, i) => index.prefixLengths?.[i] && collationOf(columns[id]!.type).hasExpansions,
+  );
+  return index.isUnique && expands ? { ...index, hasTwoEntries: true } : index;
 }
 
 /** Chooses the name of an unnamed index: the name of its first column, with a number appended if that name is taken. */

@@ -98,6 +98,11 @@ const OTHER_NAMES = new Set(
   utf32`.split(/\s+/),
 );
 
+/** Resolves `utf8` in the name of a character set or a collation, if the session's `old_mode` makes it `utf8mb4`. */
+export function resolveUtf8(name: string, { isUtf8Mb4 }: { readonly isUtf8Mb4?: boolean }): string {
+  return isUtf8Mb4 === true ? name.replace(/^utf8(?=_|$)/i, 'utf8mb4') : name;
+}
+
 /** Finds a character set by its name, in any case. `utf8` is `utf8mb3`. */
 export function findCharacterSet(name: string): CharacterSet | undefined {
   const lower = name.toLowerCase();

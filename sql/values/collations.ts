@@ -24,6 +24,8 @@ export interface Collation {
   /** PAD SPACE: a text compares as if spaces followed it without end. So `'a'` equals `'a '`. */
   readonly padsSpace: boolean;
   readonly isCaseSensitive: boolean;
+  /** Whether a character can have several weights, as `ß` has, or none. */
+  readonly hasExpansions: boolean;
   /** Whether `sortKey` returns the text itself. */
   readonly isIdentity: boolean;
   readonly compare: (left: string, right: string) => number;
@@ -74,6 +76,7 @@ function define(characterSet: CharacterSet, name: string, id: number, weights: W
     characterSet,
     padsSpace,
     isCaseSensitive: !name.endsWith('_ci'),
+    hasExpansions: [UCA_400, UCA_520, UCA_1400].includes(weights),
     isIdentity,
     compare: isIdentity
       ? compareText

@@ -130,6 +130,19 @@ export function toDateParts(value: NotNull): DateTime | undefined {
   return date !== undefined && isInMonth(date) ? date : undefined;
 }
 
+/** Whether the whole value is a date that a column could store. The month and the day may be 0. */
+export function isValidDate(value: NotNull): boolean {
+  return toDateParts(value) !== undefined && (isNumber(value) || !dateOfText(textToParse(value))!.hasRest);
+}
+
+/** Whether the whole value is a time in the range of `TIME`, or a date with a time. */
+export function isValidTime(value: NotNull): boolean {
+  const text = isNumber(value) ? '' : textToParse(value);
+  const parsed = isNumber(value) ? { value: timeOfNumber(toDecimal(value)), hasRest: false } : timeOfText(text);
+  const isDateOnly = /^\s*\d+[-/]\d+[-/]\d+\s*$/.test(text);
+  return parsed?.value !== undefined && !parsed.hasRest && !isDateOnly && Math.abs(parsed.value) < TIME_MAX_US + 1e6;
+}
+
 /** MySQL adds the current date to a `TIME`. Conversions also run at the stores, which do not know that date. */
 export function rejectTimeAsDate(from: SqlType): void {
   if (from.kind === 'time') throw unsupported('a TIME where a date is expected: add a date to it');

@@ -1,7 +1,8 @@
 import { Decimal } from '#kit/sql/decimal';
 
-/** A `FLOAT` has 24 bits, which are enough for 6 decimal digits. */
-const FLOAT_DIGITS = 6;
+export const FLOAT_MAX = 3.4028234663852886e38;
+/** A `FLOAT` has 24 bits, and 9 decimal digits identify it. */
+const FLOAT_DIGITS_MAX = 9;
 
 /**
  * Formats a double as MySQL does: with the fewest digits that parse back to the same number, and with an exponent like
@@ -26,14 +27,16 @@ function formatFixed(value: number, scale: number): string {
   return shortest !== undefined && shortest.scale <= scale ? shortest.round(scale).toString() : value.toFixed(scale);
 }
 
-/** Formats a `FLOAT`: 19.99, although the stored number is 19.989999771118164. */
+/**
+ * Formats a `FLOAT` with the fewest digits from which a column stores the same number again: 19.99, although that
+ * number is 19.989999771118164. MariaDB prints at most 6 digits, so its dumps lose the others.
+ */
 export function formatFloat(value: number, scale?: number): string {
-  return formatDouble(scale === undefined ? roundToFloatDigits(value) : value, scale);
-}
-
-/** `toPrecision` rounds a tie away from zero, but MySQL rounds it to an even digit. */
-function roundToFloatDigits(value: number): number {
-  const [digits, exponent] = value.toExponential().split('e') as [string, string];
-  const isTieAfterEven = /^-?\d\.\d{4}[02468]5$/.test(digits);
-  return Number(isTieAfterEven ? `${digits.slice(0, -1)}e${exponent}` : value.toPrecision(FLOAT_DIGITS));
+  if (scale !== undefined) return formatDouble(value, scale);
+  const stored = Math.fround(value);
+  for (let digits = 1; digits <= FLOAT_DIGITS_MAX; digits++) {
+    const rounded = Number(stored.toPrecision(digits));
+    if (Math.fround(rounded) === stored && Math.abs(rounded) <= FLOAT_MAX) return formatDouble(rounded);
+  }
+  return formatDouble(value);
 }

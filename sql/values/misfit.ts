@@ -8,8 +8,8 @@ export interface Place {
   readonly row: number;
   /** If it is given, as for `IGNORE`, a value that does not fit is a warning, and the nearest value is stored. */
   readonly warn?: ((warning: SqlError) => void) | undefined;
-  /** Missing: zero dates are allowed. */
-  readonly hasMode?: ((mode: 'NO_ZERO_DATE' | 'NO_ZERO_IN_DATE') => boolean) | undefined;
+  /** Missing: zero dates are allowed, and the digits of a second are cut off. */
+  readonly hasMode?: ((mode: 'NO_ZERO_DATE' | 'NO_ZERO_IN_DATE' | 'TIME_ROUND_FRACTIONAL') => boolean) | undefined;
 }
 
 /** Throws the error, or reports it as a warning. If it returns, the caller stores the nearest value that fits. */

@@ -11,6 +11,7 @@ import { type SqlFunction, wrongCount } from './define-function';
 import { NUMBER_FUNCTIONS } from './number-functions';
 import { SESSION_FUNCTIONS } from './session-functions';
 import { TEXT_FUNCTIONS } from './text-functions';
+import { withValidArguments } from './valid-arguments';
 
 const FLOW_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   IF: {
@@ -46,5 +47,5 @@ export function callFunction(name: string, operands: readonly Expression[], sess
     );
   const [min, max] = found.count;
   if (operands.length < min || operands.length > max) throw wrongCount(name);
-  return found.call(operands, session, name);
+  return found.call(withValidArguments(name, operands, session), session, name);
 }

@@ -15,10 +15,11 @@ import {
 } from '#sql/values/dates';
 import { DATE, DATETIME, INTEGER, type SqlType, decimalType, isString } from '#sql/values/sql-type';
 
-import { asDate, cast, incorrectDate } from '../cast';
+import { asDate, cast } from '../cast';
 import type { SessionFacts } from '../compile-context';
 import { type Expression, constant, derived, valueIfConstant } from '../expression';
 import { INT, integerType } from '../integer-types';
+import { incorrectDate } from '../invalid-values';
 import { PRINTED } from '../strings';
 import { canWarn, isParsedAsNumber, warn } from '../warnings';
 import { formatWithPattern, weekOf } from './date-format';

@@ -1,4 +1,4 @@
-import { toDecimal, toDouble } from '#sql/values/convert';
+import { rejectTimeAsDate, toDecimal, toDouble } from '#sql/values/convert';
 import { commonType } from '#sql/values/common-type';
 import { DOUBLE, type SqlType, isExact, isString, isTemporal, isUnsignedNumber } from '#sql/values/sql-type';
 import { orderOf } from '#sql/values/compare';
@@ -8,6 +8,7 @@ import type { Value } from '#kit/sql/value';
 import { calculation, inRange, numericType } from '../arithmetic';
 import { type Expression, convertedTo, derived } from '../expression';
 import { integerType } from '../integer-types';
+import { validatedOrNull } from '../invalid-values';
 import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from '../warnings';
 import { secondsScale } from './date-functions';
 import { type SqlFunction, strict } from './define-function';
@@ -24,6 +25,7 @@ function ofDouble(compute: (value: number) => number): SqlFunction {
 function typeOfExtreme(operands: readonly Expression[]): SqlType {
   const types = operands.map(({ type }) => type);
   if (types.some(isTemporal)) {
+    if (types.some(({ kind }) => kind === 'date' || kind === 'datetime')) types.forEach(rejectTimeAsDate);
     const type = commonType(types.filter(isTemporal));
     if (type.kind !== 'datetime' && type.kind !== 'time') return type;
     return { kind: type.kind, scale: operands.reduce((max, operand) => Math.max(max, secondsScale(operand)), 0) };
@@ -42,7 +44,7 @@ function typeOfExtreme(operands: readonly Expression[]): SqlType {
 function extreme(sign: number): SqlFunction {
   return {
     count: [2, Infinity],
-    call(operands) {
+    call(operands, session) {
       const type = typeOfExtreme(operands);
       // Beside a date, a value that is no date counts as the zero date.
       const compared: SqlType =
@@ -51,7 +53,7 @@ function extreme(sign: number): SqlFunction {
           : type;
       const [order, converted] = [
         orderOf(type),
-        operands.map((operand) => convertedTo(type, convertedTo(compared, operand))),
+        operands.map((operand) => convertedTo(type, convertedTo(compared, validatedOrNull(operand, type, session)))),
       ];
       return derived(type, converted, (row) => {
         const values: Value[] = converted.map(({ evaluate }) => evaluate(row));

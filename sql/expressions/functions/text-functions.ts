@@ -13,7 +13,7 @@ import {
   PRINTED,
   type StringForm,
   characterCount,
-  folderOf,
+  findByCollation,
   offsetAfter,
   searchFor,
   stringForm,
@@ -57,10 +57,9 @@ function substring(text: string, position: number, length = Infinity): string {
 }
 
 function locate({ collation }: StringForm): (part: string, text: string, from?: number) => bigint {
-  const fold = folderOf(collation, true);
   return (part, text, from = 1) => {
     if (from < 1 || (from > 1 && from > characterCount(text))) return 0n;
-    const found = searchFor(fold(part))(fold(text), offsetAfter(text, from - 1));
+    const found = findByCollation(text, part, offsetAfter(text, from - 1), collation);
     return found < 0 ? 0n : BigInt(characterCount(text.slice(0, found)) + 1);
   };
 }

@@ -1,5 +1,5 @@
 import { SqlError } from '#kit/sql/errors';
-import { type CharacterSet, characterSetNamed } from '#sql/values/character-sets';
+import { type CharacterSet, characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
 import { collationNamed, defaultCollationOf } from '#sql/values/collations';
 
 import type { TokenStream } from '../token-stream';
@@ -50,7 +50,8 @@ export class CollationClauses {
     const { tokens } = this;
     tokens.accept('=');
     if (tokens.isNext('DEFAULT')) throw tokens.unsupported('DEFAULT as a character set or a collation: name one');
-    return tokens.accept('BINARY') ? 'binary' : tokens.next.kind === 'text' ? tokens.text() : tokens.name();
+    if (tokens.accept('BINARY')) return 'binary';
+    return resolveUtf8(tokens.next.kind === 'text' ? tokens.text() : tokens.name(), tokens.settings);
   }
 }
 

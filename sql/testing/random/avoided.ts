@@ -55,6 +55,11 @@ const RULES: readonly Rule[] = [
     pair: [/^(VAR)?(CHAR|BINARY)/, /^(BIT|YEAR|FLOAT)/],
   },
   {
+    reason: 'Stated: a FLOAT is printed with all of its digits. MariaDB prints at most 6.',
+    uses: STORES,
+    pair: [/^FLOAT/, /^(?!FLOAT|='?-?[\d.]{1,6}(e-?1?\d)?'?$|='[a-z]*'$)/],
+  },
+  {
     reason: 'MariaDB converts a BIT to digits for a VARCHAR, and to bytes for a TEXT.',
     uses: ['alter'],
     pair: [/^(VAR)?(CHAR|BINARY)/, /^BIT/],

@@ -62,12 +62,13 @@ export function weigher(table: string): (text: string) => string {
     return weights;
   };
   return (text) => {
-    let weights = '';
+    // With `+=`, V8 would keep a node of 32 bytes for each character. `join` returns a flat string.
+    const weights: string[] = [];
     for (let i = 0; i < text.length; i++) {
       const codePoint = text.codePointAt(i)!;
       if (codePoint > 0xffff) i++;
-      weights += cache.get(codePoint) ?? lookUp(codePoint);
+      weights.push(cache.get(codePoint) ?? lookUp(codePoint));
     }
-    return weights;
+    return weights.join('');
   };
 }

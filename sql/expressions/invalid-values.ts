@@ -1,0 +1,88 @@
+/**
+ * A query reads a text that is no number as 0, and one that is no date as the zero date. In a write, a condition such
+ * as `placed > '31.12.2020'` would then choose every row. So a write rejects these values, even if MariaDB only warns.
+ */
+import { SqlError } from '#kit/sql/errors';
+import type { Value } from '#kit/sql/value';
+import { isMemberType, isValidDate, isValidTime, printValue, splitNumber, textToParse } from '#sql/values/convert';
+import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
+
+import type { SessionFacts } from './compile-context';
+import { type Expression, derived } from './expression';
+
+type NotNull = Exclude<Value, null>;
+
+export function truncated(type: string, text: string): SqlError {
+  return new SqlError(1292, '22007', `Truncated incorrect ${type} value: '${text.slice(0, 128)}'`);
+}
+
+export function incorrectDate(value: Value, kind = 'datetime'): SqlError {
+  return new SqlError(1292, '22007', `Incorrect ${kind} value: '${printValue(value).slice(0, 128)}'`);
+}
+
+/** Whether a number must be parsed from the values. `ENUM` values and hexadecimal literals have a number. */
+export function isParsedAsNumber(type: SqlType): boolean {
+  return isString(type) && type.isHexLiteral !== true && !isMemberType(type);
+}
+
+/** Whether some values of the type `from` are no values of the type `to`. */
+function canBeInvalid(from: SqlType, to: SqlType): boolean {
+  if (from.kind === 'null' || to.kind === 'null' || isString(to)) return false;
+  return isTemporal(to) ? !isTemporal(from) : isParsedAsNumber(from);
+}
+
+function findError(value: NotNull, from: SqlType, to: SqlType): SqlError | undefined {
+  if (to.kind === 'time') return isValidTime(value) ? undefined : incorrectDate(value, 'time');
+  if (isTemporal(to)) return isValidDate(value) ? undefined : incorrectDate(value);
+  const given = textToParse(value);
+  // Of the JSON values, only a string is a text.
+  if (from.isJsonPart === true && !given.startsWith('"')) return undefined;
+  const text = from.isJsonPart === true ? given.slice(1, -1) : given;
+  const [number, rest] = splitNumber(text);
+  return number === '' || rest.trim() !== '' ? truncated(to.kind.toUpperCase(), text) : undefined;
+}
+
+/** The same operand, with the result of `replace` in place of each value that is no value of the type `to`. */
+export function replaceInvalid(
+  operand: Expression,
+  to: SqlType,
+  replace: (error: SqlError, value: NotNull) => Value,
+): Expression {
+  if (!canBeInvalid(operand.type, to)) return operand;
+  const evaluate: Expression['evaluate'] = (row) => {
+    const value = operand.evaluate(row);
+    const error = value === null ? undefined : findError(value, operand.type, to);
+    return error === undefined ? value : replace(error, value!);
+  };
+  // A column stays a column for the planner, so that a join can still look its values up in an index.
+  return operand.isConstant ? derived(operand.type, [operand], evaluate) : { ...operand, evaluate };
+}
+
+/** Whether an invalid value of this operand ends the statement. */
+export function isRejected(operand: Expression, { rejectsInvalid }: SessionFacts): boolean {
+  return rejectsInvalid === 'all' || (rejectsInvalid === 'constants' && operand.isConstant);
+}
+
+/** Keeps a check on the SQL server, because a store converts as a query does. */
+function onServer(checked: Expression, operand: Expression): Expression {
+  return checked === operand || checked.isConstant ? checked : { ...checked, needsSession: true };
+}
+
+/** The same operand. Its evaluation throws the error 1292 for an invalid value, if the statement rejects that. */
+export function validated(operand: Expression, to: SqlType, session: SessionFacts): Expression {
+  if (!isRejected(operand, session)) return operand;
+  const reject = (error: SqlError): never => {
+    throw error;
+  };
+  return onServer(replaceInvalid(operand, to, reject), operand);
+}
+
+/** Like `validated`, for a comparison. An invalid value that a write does not reject is NULL, with a warning. */
+export function validatedOrNull(operand: Expression, to: SqlType, session: SessionFacts): Expression {
+  if (session.rejectsInvalid === undefined || isRejected(operand, session)) return validated(operand, to, session);
+  const ignore = (error: SqlError): null => {
+    session.warn?.(error);
+    return null;
+  };
+  return onServer(replaceInvalid(operand, to, ignore), operand);
+}

@@ -1,0 +1,28 @@
+/** Estimates of the memory that V8 needs for rows and keys, for the memory limit of a statement. */
+import type { Row } from '#kit/sql/value';
+
+export const ARRAY_BYTES = 48;
+const VALUE_BYTES = 16;
+/** An entry of a `Map` or a `Set`, and the header of its key. */
+const HASH_ENTRY_BYTES = 80;
+
+const BEYOND_LATIN1 = /[\u0100-\uffff]/;
+
+/** A text has one byte per code unit, or two if any unit needs them. Most weights of collations do. */
+function textBytes(text: string): number {
+  return BEYOND_LATIN1.test(text) ? 2 * text.length : text.length;
+}
+
+export function rowBytes(row: Row): number {
+  let bytes = ARRAY_BYTES + VALUE_BYTES * row.length;
+  for (const value of row) {
+    if (typeof value === 'string') bytes += textBytes(value);
+    else if (value instanceof Uint8Array) bytes += value.length;
+  }
+  return bytes;
+}
+
+/** The size of a key in a hash table. */
+export function keyBytes(key: string): number {
+  return HASH_ENTRY_BYTES + textBytes(key);
+}
