@@ -83,6 +83,20 @@ test.each(METHODS)('mysql2 gets errors with their code and SQLSTATE, with %s', a
   expect(await send(`SELECT * FROM ${method}_errors`)).toEqual([{ id: 1 }]);
 });
 
+test.each(METHODS)('counted rows, assignments and Unix times follow their parameters, with %s', async (method) => {
+  const send = sender(await connect(), method);
+  const numbers = '(SELECT 1 AS n UNION SELECT 2 UNION SELECT 3) AS numbers';
+  for (const min of [1, 2]) {
+    await send(`SELECT SQL_CALC_FOUND_ROWS n FROM ${numbers} WHERE n >= ? LIMIT 1`, [min]);
+    expect(await send('SELECT FOUND_ROWS() AS found')).toEqual([{ found: 4 - min }]);
+  }
+  await send('SET @sum = 0');
+  await send(`SELECT @sum := @sum + n * ? + 0.5 FROM ${numbers}`, [2]);
+  expect(await send('SELECT CONCAT(@sum) AS sum, CONCAT(FROM_UNIXTIME(?)) AS at', [1_600_000_000])).toEqual([
+    { sum: '13.5', at: '2020-09-13 12:26:40' },
+  ]);
+});
+
 test('a transaction that mysql2 repeats after a conflict takes effect once', async () => {
   const [own, other] = [await connect(), await connect()];
   await own.query('CREATE TABLE accounts (id INT PRIMARY KEY, balance INT)');

@@ -33,7 +33,15 @@ export class SqlNode {
   constructor({ client, runtime, times, now, log }: SqlNodeOptions) {
     const node = new SchemaNode(client, runtime, times, 'production');
     const [upkeep, ids] = [new SchemaUpkeep(node, log), new IdAllocator(client)];
-    this.shared = { node, upkeep, ids, now, sessions: new Map(), releases: new LockReleases(runtime) };
+    this.shared = {
+      node,
+      upkeep,
+      ids,
+      now,
+      sessions: new Map(),
+      globals: new Map(),
+      releases: new LockReleases(runtime),
+    };
   }
 
   start(): Promise<void> {

@@ -96,6 +96,7 @@ export interface Table {
   readonly order: readonly number[];
   /** The ids of the columns of the primary key. If empty, each row is identified by a hidden number. */
   readonly primaryKey: readonly number[];
+  readonly primaryKeyComment?: string;
   readonly indexes: readonly Index[];
   readonly nextIndexId: number;
   readonly foreignKeys?: readonly ForeignKey[];

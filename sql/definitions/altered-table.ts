@@ -14,6 +14,7 @@ import {
   withCheck,
   withForeignKey,
   withIndex,
+  withNeededPrefix,
   withPrimaryKey,
 } from '#sql/table-definition/define-table';
 
@@ -37,10 +38,13 @@ export function alteredTable(old: Table, { changes, place, nowMs, notes }: Alter
   let table = withoutEmptyKeys(editor.apply(changes));
   table = withNewParentNames(table, old, table);
   for (const change of changes) if (change.kind === 'convert') table = converted(table, change.collation);
+  table = { ...table, indexes: table.indexes.map((index) => withNeededPrefix(table, index)) };
   const additions = changes.flatMap((change): readonly TableChange[] => {
     if (![...editor.defined.values()].some((defined) => defined === change) || !('indexes' in change)) return [change];
     return [
-      ...change.indexes.map((index) => ({ kind: 'addIndex', index, ifNotExists: false }) as const),
+      ...change.indexes
+        .filter((index) => !repeatsPrimaryKey(table, index))
+        .map((index) => ({ kind: 'addIndex', index, ifNotExists: false }) as const),
       ...change.foreignKeys.map((foreignKey) => ({ kind: 'addForeignKey', foreignKey, ifNotExists: false }) as const),
     ];
   });
@@ -51,6 +55,11 @@ export function alteredTable(old: Table, { changes, place, nowMs, notes }: Alter
   for (const change of additions) table = withConstraint(table, change, notes);
   const columns = table.columns.map((column, id) => (id < old.columns.length ? column : withOriginal(column, nowMs)));
   return renamedTable({ ...table, columns }, place);
+}
+
+/** `MODIFY id BIGINT PRIMARY KEY` repeats the definition of a column. MariaDB refuses that, but it is harmless. */
+function repeatsPrimaryKey(table: Table, { kind, columns }: IndexNode): boolean {
+  return kind === 'primary' && table.primaryKey.length === 1 && table.primaryKey[0] === findColumn(table, columns[0]!);
 }
 
 function withOption(table: Table, change: TableChange): Table {

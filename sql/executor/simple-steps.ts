@@ -54,6 +54,8 @@ export class Filter implements PlanNode {
 export class Limit implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine;
+  /** The rows that the last run has skipped or yielded. */
+  rowsUsed = 0;
 
   constructor(
     private readonly input: PlanNode,
@@ -66,11 +68,13 @@ export class Limit implements PlanNode {
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     let [skipped, left] = [this.offset, this.count];
+    this.rowsUsed = 0;
     if (left <= 0) return;
     for await (const batch of this.input.rows(execution)) {
       const found = batch.slice(skipped, skipped + left);
       skipped = Math.max(0, skipped - batch.length);
       left -= found.length;
+      this.rowsUsed = this.offset - skipped + this.count - left;
       if (found.length > 0) yield found;
       if (left <= 0) return;
     }

@@ -13,6 +13,8 @@ export interface SessionFacts {
   readonly connectionId: number;
   readonly lastInsertId: bigint;
   readonly rowCount: bigint;
+  /** The result of `FOUND_ROWS()`. Missing: 0. */
+  readonly foundRows?: bigint;
   /** When the statement began, in milliseconds since 1970. */
   readonly startedAtMs: number;
   /** The collation of text literals. Missing: the default. */
@@ -38,6 +40,9 @@ export interface SessionFacts {
 export interface SessionEffects {
   /** `LAST_INSERT_ID(id)` */
   setLastInsertId(id: bigint): void;
+  /** Sets what `FOUND_ROWS()` returns after this statement. */
+  setFoundRows(count: number): void;
+  readonly variables: AssignedVariables;
   sleep(ms: number): Promise<void>;
   /** @returns whether the session has got the named lock in time. `timeoutMs` can be `Infinity` */
   getLock(name: string, timeoutMs: number): Promise<boolean>;
@@ -47,6 +52,16 @@ export interface SessionEffects {
   releaseAllLocks(): Promise<number>;
   /** @returns the connection id of the session that has the lock */
   lockHolder(name: string): Promise<number | undefined>;
+}
+
+/** The user variables, for a statement that assigns to them with `:=`. */
+export interface AssignedVariables {
+  get(name: string): { readonly value: Value; readonly type: SqlType };
+  set(name: string, typed: { readonly value: Value; readonly type: SqlType }): void;
+  /** The type that the variable has in all rows of the statement. */
+  typeToRead(name: string): SqlType;
+  /** Tells the session of an assignment while it is compiled. The session may then plan the statement again. */
+  declareAssignment(name: string, type: SqlType): void;
 }
 
 /** A query inside an expression, ready to run. */

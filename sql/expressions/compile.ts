@@ -17,6 +17,7 @@ import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
 import { apply } from './apply';
+import { assignedVariable, assignment } from './assigned-variables';
 import { isComparison } from './comparisons';
 import type { CompileContext, SessionFacts } from './compile-context';
 import { type Expression, constant, hasHiddenDigits } from './expression';
@@ -40,7 +41,8 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
       return (node.table === undefined ? context.alias?.(node.name) : undefined) ?? scope.column(node, context.place);
     case 'variable':
       context.noteVolatile?.();
-      return variable(node, context);
+      if (node.assigned !== undefined) return assignment(node.name, of(node.assigned), context);
+      return node.isAssigned ? assignedVariable(node.name, context) : variable(node, context);
     case 'binary':
       return apply(node, asCompared(node, [of(node.left), of(node.right)], session), session);
     case 'logical':

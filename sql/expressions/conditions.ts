@@ -1,13 +1,15 @@
+import { SqlError, unsupported } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
 import type { Collation } from '#sql/values/collations';
+import { toText } from '#sql/values/convert';
 import { DOUBLE, isString, isTemporal } from '#sql/values/sql-type';
 
 import { comparable } from './comparisons';
 import type { SessionFacts } from './compile-context';
-import { type Expression, derived, evaluateWithQueries, runsBefore, truthOf } from './expression';
+import { type Expression, constant, derived, evaluateWithQueries, runsBefore, truthOf } from './expression';
 import { BOOLEAN } from './integer-types';
 import { type Pattern, likePattern } from './like-pattern';
-import { regexpPattern } from './regexp-pattern';
+import { regexpPattern } from './regexp/regexp-pattern';
 import { stringForm } from './strings';
 
 /** An operand that is used as a condition. `truthOf` does not know the type, so strings and dates become numbers. */
@@ -68,6 +70,21 @@ export function like(operand: Expression, pattern: Expression, escape: string): 
 
 export function regexp(operand: Expression, pattern: Expression): Expression {
   return matched('regexp', operand, pattern, regexpPattern);
+}
+
+/** MySQL's `REGEXP_LIKE`. Its flags override the collation: `c` for case-sensitive, and `i` for the opposite. */
+export function regexpLike([operand, pattern, given]: readonly Expression[]): Expression {
+  if (given?.isConstant === false) throw unsupported('REGEXP_LIKE with flags that are not constant');
+  const value = given === undefined ? '' : given.evaluate([]);
+  if (value === null) return constant(null, BOOLEAN);
+  const flags = toText(value);
+  if (!/^[cimnu]*$/.test(flags)) throw new SqlError(1210, 'HY000', 'Incorrect arguments to regexp_like');
+  // `m` is for several lines, and with `n` a point matches a line end. `u` always holds: only `\n` ends a line.
+  const modes = (flags.includes('m') ? '(?m)' : '') + (flags.includes('n') ? '(?s)' : '');
+  const lastCase = flags.replace(/[^ci]/g, '').at(-1);
+  return matched('regexp_like', operand!, pattern!, (text, { isCaseSensitive }) =>
+    regexpPattern(modes + text, { isCaseSensitive: lastCase === undefined ? isCaseSensitive : lastCase === 'c' }),
+  );
 }
 
 function matched(

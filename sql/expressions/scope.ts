@@ -59,6 +59,8 @@ export class Scope {
   usedSlots = new Set<number>();
   /** How often this subquery refers to an enclosing query. */
   outerReferences = 0;
+  /** Whether this query or one of its subqueries uses a variable to which the statement assigns. */
+  usesAssignedVariables = false;
   /** The tables in which a name is looked up first, as a bit mask. For `ON`, these are the two sides of its join. */
   preferred = -1;
   /** Adds an aggregate to this query. Missing while a clause is compiled that cannot have aggregates. */

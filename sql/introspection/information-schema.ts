@@ -102,8 +102,9 @@ const TABLES: Readonly<Record<string, InformationTable>> = {
 };
 
 /**
- * MySQL 8 returns `SELECT table_name` as `TABLE_NAME`. drizzle-kit and Kysely depend on that for these tables. The
- * others keep the spelling of the statement, as in MariaDB and in earlier releases.
+ * MariaDB names a result column as the statement spells it, and MySQL 8 returns `SELECT table_name` as `TABLE_NAME`.
+ * TypeKV follows MariaDB, except in the statements with which Kysely and drizzle-kit depend on MySQL: a column of
+ * these tables is in upper case if its name is in backquotes, or if the query joins two of them.
  */
 const UPPER_CASE_RESULTS = ['SCHEMATA', 'TABLE_CONSTRAINTS', 'KEY_COLUMN_USAGE', 'CHECK_CONSTRAINTS'];
 

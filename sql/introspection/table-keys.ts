@@ -6,8 +6,14 @@ export interface Key extends Pick<Index, 'name' | 'isUnique' | 'columns' | 'pref
 }
 
 /** The keys that statements can use, in MySQL's order: the primary key, the unique indexes, and then the others. */
-export function keysOf({ primaryKey, indexes, columns }: Table): readonly Key[] {
-  const primary = { name: 'PRIMARY', isPrimary: true, isUnique: true, columns: primaryKey };
+export function keysOf({ primaryKey, primaryKeyComment: comment, indexes, columns }: Table): readonly Key[] {
+  const primary = {
+    name: 'PRIMARY',
+    isPrimary: true,
+    isUnique: true,
+    columns: primaryKey,
+    ...(comment && { comment }),
+  };
   const rank = (index: Index): number =>
     !index.isUnique ? 2 : index.columns.some((id) => columns[id]!.isNullable) ? 1 : 0;
   const usable = indexes.filter(({ state }) => state === 'public').sort((left, right) => rank(left) - rank(right));

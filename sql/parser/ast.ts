@@ -31,7 +31,16 @@ export type ExpressionNode =
   | { readonly kind: 'literal'; readonly value: Value; readonly type: SqlType }
   | { readonly kind: 'parameter'; readonly index: number }
   | { readonly kind: 'column'; readonly name: string; readonly table?: string; readonly database?: string }
-  | { readonly kind: 'variable'; readonly name: string; readonly isSystem: boolean; readonly isGlobal?: boolean }
+  | {
+      readonly kind: 'variable';
+      readonly name: string;
+      readonly isSystem: boolean;
+      readonly isGlobal?: boolean;
+      /** Whether the statement assigns to the variable, so that its value can change from row to row. */
+      readonly isAssigned?: boolean;
+      /** The value in `@name := value`. */
+      readonly assigned?: ExpressionNode;
+    }
   | {
       readonly kind: 'binary';
       readonly operator: BinaryOperator;
@@ -120,6 +129,8 @@ export type OutputNode =
       readonly expression: ExpressionNode;
       readonly alias?: string;
       readonly text: string;
+      /** Whether the expression ends with a name in backquotes. */
+      readonly isQuoted?: boolean;
     };
 
 export type SourceNode =
@@ -171,6 +182,8 @@ export interface SelectNode {
   readonly limit?: LimitNode;
   readonly locks: boolean;
   readonly maxExecutionMs?: number;
+  /** `SQL_CALC_FOUND_ROWS` */
+  readonly countsRows?: boolean;
   readonly isInParentheses?: boolean;
 }
 
@@ -181,6 +194,8 @@ export interface UnionNode {
   readonly isAll: boolean;
   readonly order: readonly OrderNode[];
   readonly limit?: LimitNode;
+  /** `SQL_CALC_FOUND_ROWS` in the first operand. */
+  readonly countsRows?: boolean;
   readonly isInParentheses?: boolean;
 }
 

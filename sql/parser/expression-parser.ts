@@ -12,5 +12,6 @@ export interface ExpressionParser {
   expression(): ExpressionNode;
   /** Parses an arithmetic expression: one without comparisons, `AND` and `OR`. */
   calculation(): ExpressionNode;
-  query(): QueryNode;
+  /** @param mayCountRows whether `SQL_CALC_FOUND_ROWS` is allowed, as it is in the outermost query */
+  query(mayCountRows?: boolean): QueryNode;
 }

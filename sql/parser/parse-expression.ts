@@ -1,4 +1,4 @@
-import { collationNamed } from '#sql/values/collations';
+import { available, collationNamed } from '#sql/values/collations';
 import { SqlError } from '#kit/sql/errors';
 
 import type { BinaryOperator, ExpressionNode } from './ast';
@@ -185,7 +185,7 @@ function parseUnary(parser: ExpressionParser): ExpressionNode {
   if (prefix === 'INTERVAL') return parseIntervalFirst(parser);
   let operand = parsePrimary(parser);
   while (tokens.accept('COLLATE'))
-    operand = { kind: 'collate', operand, collation: collationNamed(takeCharacterSetName(tokens)).name };
+    operand = { kind: 'collate', operand, collation: available(collationNamed(takeCharacterSetName(tokens))).name };
   return operand;
 }
 
@@ -241,11 +241,14 @@ function parseJsonPath(tokens: TokenStream, column: ExpressionNode): ExpressionN
 }
 
 function parseVariable(parser: ExpressionParser): ExpressionNode {
-  const { text } = parser.tokens.take();
+  const { tokens } = parser;
+  const { text } = tokens.take();
   const isSystem = text.startsWith('@@');
   const name = text.replace(/^@(?:@(?:(?:session|global|local)\.)?)?/i, '').toLowerCase();
-  if (parser.tokens.isNext(':=')) throw parser.tokens.unsupported(':= in an expression: use SET');
-  return { kind: 'variable', name, isSystem, ...(/^@@global\./i.test(text) && { isGlobal: true }) };
+  const node = { kind: 'variable', name, isSystem } as const;
+  if (isSystem) return { ...node, ...(/^@@global\./i.test(text) && { isGlobal: true }) };
+  if (tokens.accept(':=')) return { ...node, assigned: parser.expression() };
+  return { ...node, ...(tokens.isAssigned(`@${name}`) && { isAssigned: true }) };
 }
 
 function parseParentheses(parser: ExpressionParser): ExpressionNode {

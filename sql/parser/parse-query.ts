@@ -1,3 +1,5 @@
+import { SqlError } from '#kit/sql/errors';
+
 import type { ExpressionNode, LimitNode, OutputNode, QueryNode, SelectNode, SourceNode } from './ast';
 import { acceptIgnored } from './ignored';
 import { parseOrder } from './parse-call';
@@ -20,8 +22,20 @@ function parseUnion(parser: ExpressionParser): QueryNode {
     if (!tokens.accept('UNION')) return withOuterClauses(parser, left);
     const isAll = tokens.accept('ALL');
     if (!isAll) tokens.accept('DISTINCT');
-    left = unionOf(left, parseOperand(parser), isAll);
+    const right = withoutCounting(parseOperand(parser));
+    left = counting(left, (operand) => unionOf(operand, right, isAll));
   }
+}
+
+/** `SQL_CALC_FOUND_ROWS` in the first operand applies to the whole query that is built around it. */
+function counting(first: QueryNode, build: (operand: QueryNode) => QueryNode): QueryNode {
+  return first.countsRows ? { ...build({ ...first, countsRows: false }), countsRows: true } : build(first);
+}
+
+/** @throws SqlError 1234 if the query has `SQL_CALC_FOUND_ROWS` */
+export function withoutCounting(query: QueryNode): QueryNode {
+  if (query.countsRows) throw new SqlError(1234, '42000', "Incorrect usage/placement of 'SQL_CALC_FOUND_ROWS'");
+  return query;
 }
 
 /** Parses the `ORDER BY` and `LIMIT` after a closing parenthesis. They apply to the whole query. */
@@ -32,9 +46,11 @@ function withOuterClauses(parser: ExpressionParser, query: QueryNode): QueryNode
   const clauses = { order: order.length > 0 ? order : query.order, ...(limit && { limit }) };
   if (query.limit === undefined) return { ...query, ...clauses };
   if (query.isInParentheses !== true) throw parser.tokens.error('LIMIT must be the last clause');
-  const from = { kind: 'derived', query, alias: 'result' } as const;
   const all = { output: [{ kind: 'all' }], groupBy: [], isDistinct: false, locks: false } as const;
-  return { kind: 'select', from, ...all, order, ...(limit && { limit }) };
+  return counting(query, (inner) => {
+    const from = { kind: 'derived', query: inner, alias: 'result' } as const;
+    return { kind: 'select', from, ...all, order, ...(limit && { limit }) };
+  });
 }
 
 /** An `ORDER BY` or `LIMIT` after the last `SELECT` applies to the whole union, unless it is inside parentheses. */
@@ -47,14 +63,14 @@ function unionOf(left: QueryNode, right: QueryNode, isAll: boolean): QueryNode {
 function parseOperand(parser: ExpressionParser): QueryNode {
   const { tokens } = parser;
   if (!tokens.isNext('(')) return parseSelect(parser);
-  return { ...tokens.inParentheses(() => parser.query()), isInParentheses: true };
+  return { ...tokens.inParentheses(() => parser.query(true)), isInParentheses: true };
 }
 
 function parseSelect(parser: ExpressionParser): SelectNode {
   const { tokens } = parser;
   tokens.expect('SELECT');
   const maxExecutionMs = Number(/\bMAX_EXECUTION_TIME\s*\(\s*(\d+)\s*\)/i.exec(tokens.hint() ?? '')?.[1] ?? 0);
-  const isDistinct = parseModifiers(parser);
+  const modifiers = parseModifiers(parser);
   const output = tokens.list(() => parseOutput(parser));
   if (tokens.isNext('INTO')) throw tokens.unsupported('SELECT INTO');
   const from = tokens.accept('FROM') ? parseSources(parser) : undefined;
@@ -70,7 +86,7 @@ function parseSelect(parser: ExpressionParser): SelectNode {
   if (tokens.isNext('INTO')) throw tokens.unsupported('SELECT INTO');
   return {
     kind: 'select',
-    isDistinct,
+    ...modifiers,
     output,
     ...(from && from.kind === 'table' && from.table.name.toUpperCase() === 'DUAL' && !from.table.database
       ? {}
@@ -85,15 +101,16 @@ function parseSelect(parser: ExpressionParser): SelectNode {
   };
 }
 
-function parseModifiers({ tokens }: ExpressionParser): boolean {
-  let isDistinct = false;
+function parseModifiers({ tokens }: ExpressionParser): Pick<SelectNode, 'isDistinct' | 'countsRows'> {
+  let [isDistinct, countsRows] = [false, false];
   for (;;) {
-    const word = tokens.acceptOneOf('DISTINCT', 'DISTINCTROW', 'ALL') ?? acceptIgnored(tokens, 'queryHints');
-    if (word === undefined) break;
+    const word =
+      tokens.acceptOneOf('DISTINCT', 'DISTINCTROW', 'ALL', 'SQL_CALC_FOUND_ROWS') ??
+      acceptIgnored(tokens, 'queryHints');
+    if (word === undefined) return { isDistinct, ...(countsRows && { countsRows }) };
     isDistinct ||= word.startsWith('DISTINCT');
+    countsRows ||= word === 'SQL_CALC_FOUND_ROWS';
   }
-  if (tokens.isNext('SQL_CALC_FOUND_ROWS')) throw tokens.unsupported('SQL_CALC_FOUND_ROWS');
-  return isDistinct;
 }
 
 function parseOutput(parser: ExpressionParser): OutputNode {
@@ -114,8 +131,9 @@ function parseOutput(parser: ExpressionParser): OutputNode {
     : expression.kind === 'column'
       ? expression.name
       : tokens.sql.slice(start, tokens.lastEnd);
+  const isQuoted = tokens.peek(-1).kind === 'quoted';
   const alias = tokens.alias();
-  return { kind: 'expression', expression, text, ...(alias !== undefined && { alias }) };
+  return { kind: 'expression', expression, text, ...(isQuoted && { isQuoted }), ...(alias !== undefined && { alias }) };
 }
 
 export function parseClause(parser: ExpressionParser, word: string): ExpressionNode | undefined {

@@ -33,7 +33,7 @@ export function* parseInsert(parser: ExpressionParser): Generator<void, InsertNo
     : undefined;
   const named = { ...base, ...(columns && { columns }) };
   if (!tokens.acceptOneOf('VALUES', 'VALUE'))
-    return { ...named, query: parser.query(), onDuplicate: parseOnDuplicate(parser, isReplace) };
+    return { ...named, query: parser.query(true), onDuplicate: parseOnDuplicate(parser, isReplace) };
   const rows = [parseRow(parser)];
   while (tokens.accept(',')) if (rows.push(parseRow(parser)) % ROWS_PER_STEP === 0) yield;
   if (tokens.isNext('AS')) throw tokens.unsupported('an alias for new rows: use VALUES(column)');

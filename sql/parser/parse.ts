@@ -6,7 +6,7 @@ import type { ParsedStatement, StatementNode } from './definition-nodes';
 import { DEFINITION_STATEMENTS, NON_GOALS } from './definitions/parse-definition';
 import type { ExpressionParser } from './expression-parser';
 import { parseCalculation, parseExpression } from './parse-expression';
-import { parseQuery } from './parse-query';
+import { parseQuery, withoutCounting } from './parse-query';
 import { SESSION_STATEMENTS } from './parse-session';
 import { parseDescribe, parseShow } from './parse-show';
 import { parseDelete, parseInsert, parseUpdate } from './parse-write';
@@ -27,8 +27,9 @@ class Parser implements ExpressionParser {
     return parseCalculation(this);
   }
 
-  query(): QueryNode {
-    return this.nested(() => parseQuery(this));
+  query(mayCountRows = false): QueryNode {
+    const query = this.nested(() => parseQuery(this));
+    return mayCountRows ? query : withoutCounting(query);
   }
 
   /** Limits the nesting depth, so that a statement with many parentheses cannot overflow the stack. */
@@ -92,8 +93,8 @@ const KNOWN_ELSEWHERE = new Set(
 );
 
 const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = {
-  SELECT: (parser) => parser.query(),
-  WITH: (parser) => parser.query(),
+  SELECT: (parser) => parser.query(true),
+  WITH: (parser) => parser.query(true),
   INSERT: (parser) => complete(parseInsert(parser)),
   REPLACE: (parser) => complete(parseInsert(parser)),
   UPDATE: parseUpdate,

@@ -18,7 +18,6 @@ export function compareWith(operator: BinaryOperator, left: ExpressionNode, righ
       'AND',
       left.items.map((_, i) => compareAt(operator, i)),
     );
-  if (left.items.some(({ kind }) => kind === 'row')) throw unsupported(`${operator} between rows that contain rows`);
   // Rows compare lexicographically: `(a, b) < (1, 2)` becomes `a < 1 OR (a = 1 AND b < 2)`.
   let found = compareAt(operator, left.items.length - 1);
   for (let i = left.items.length - 2; i >= 0; i--)

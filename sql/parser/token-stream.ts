@@ -26,6 +26,7 @@ export class TokenStream {
   private readonly tokens: readonly Token[];
   private position = 0;
   private openParentheses = 0;
+  private assignedVariables: ReadonlySet<string> | undefined;
   parameters = 0;
 
   readonly sql: string;
@@ -64,6 +65,19 @@ export class TokenStream {
   hint(): string | undefined {
     const gap = this.sql.slice(this.lastEnd, this.next.at).trimStart();
     return gap.startsWith('/*+') ? gap.slice(3, gap.indexOf('*/')) : undefined;
+  }
+
+  /** Whether `:=` follows a variable somewhere in the statement. @param variable in lower case, with its `@` */
+  isAssigned(variable: string): boolean {
+    const { tokens } = this;
+    this.assignedVariables ??= new Set(
+      tokens
+        .filter(
+          ({ kind }, i) => kind === 'variable' && tokens[i + 1]!.kind === 'symbol' && tokens[i + 1]!.text === ':=',
+        )
+        .map(({ text }) => text.toLowerCase()),
+    );
+    return this.assignedVariables.has(variable);
   }
 
   get next(): Token {

@@ -4,6 +4,7 @@ import { type LockedHandle, LockRows } from '#sql/executor/lock-rows';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { Project } from '#sql/executor/project';
 import { Ranking } from '#sql/executor/ranking';
+import { RowByRow } from '#sql/executor/row-by-row';
 import { Distinct, Filter, Limit } from '#sql/executor/simple-steps';
 import { Sort } from '#sql/executor/sort';
 import { apply } from '#sql/expressions/apply';
@@ -38,7 +39,8 @@ export function planSelect(
   if (isGrouped && String(session.variable('sql_mode', true)).includes('ONLY_FULL_GROUP_BY')) checkFullGroupBy(select);
   const plan = (conditions: readonly Expression[]): PlanNode => operatorsOf({ ...select, where: conditions }, session);
   // Without groups, each row of the result is one row of the sources, so a condition can be tested on either.
-  const canFilter = !isGrouped && !node.isDistinct && limit === undefined && select.windows.length === 0;
+  const isOneToOne = !isGrouped && !node.isDistinct && limit === undefined && select.windows.length === 0;
+  const canFilter = isOneToOne && !built.scope.usesAssignedVariables;
   let unfiltered: PlanNode | undefined;
   return {
     scope: built.scope,
@@ -64,7 +66,8 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
   const { node, built, outputs, aggregates, having, windows, order, limit, isGrouped } = select;
   const shown = (expression: Expression): Expression => apply({ kind: 'shown' }, [expression], session);
   const handles = node.locks ? handlesOf(built) : [];
-  const sources = readSources(select, handles, session);
+  const { usesAssignedVariables } = built.scope;
+  const sources = (usesAssignedVariables ? readRowByRow : readSources)(select, handles, session);
   // If rows are merged, all of them are locked before that. Otherwise, only the rows within the limit are locked.
   const locksFirst = isGrouped || node.isDistinct || windows.length > 0;
   let found = node.locks && locksFirst ? new LockRows(sources.node, handles) : sources.node;
@@ -72,13 +75,17 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
   if (having.length > 0) found = new Filter(found, having, { step: 'having' });
   for (const [i, window] of windows.entries()) found = new Ranking(found, window, built.width + aggregates.length + i);
   const expressions = outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression));
+  if (usesAssignedVariables && canProjectLast(select)) {
+    found = sortedAndLimited({ ...sources, node: found }, select);
+    return new Project(new RowByRow(node.locks ? new LockRows(found, handles) : found), expressions);
+  }
   // A key that is a column of the result is computed only once: `RAND()` would have another value the second time.
   const keys = order.map(({ expression, isDescending }) => {
     const position = outputs.findIndex((output) => output.expression === expression);
     return { slot: position >= 0 ? position : expressions.push(expression) - 1, type: expression.type, isDescending };
   });
   const carried = locksFirst ? [] : handles;
-  found = new Project(found, [...expressions, ...carried.map(({ slot }) => handleAt(slot))]);
+  found = new Project(found, [...expressions, ...carried.map(({ slot }) => valueAt(slot))]);
   if (node.isDistinct)
     found = new Distinct(
       found,
@@ -89,6 +96,44 @@ function operatorsOf(select: CompiledSelect, session: SessionFacts): PlanNode {
   if (limit !== undefined) found = new Limit(found, limit.offset, limit.count);
   const projected = carried.map(({ table }, i) => ({ table, slot: expressions.length + i }));
   return projected.length > 0 ? new LockRows(found, projected) : found;
+}
+
+/**
+ * As in MariaDB, `SELECT @rank := @rank + 1 … ORDER BY score LIMIT 10` assigns after the sort, and only for the rows of
+ * the result. That is impossible if the sort or a step before it needs the assigned values.
+ */
+function canProjectLast({ node, isGrouped, windows, order, having }: CompiledSelect): boolean {
+  const isPlain = !isGrouped && !node.isDistinct && windows.length === 0 && having.length === 0;
+  return isPlain && !order.some(({ expression }) => mayUseVariables(expression));
+}
+
+function mayUseVariables({ needsSession, subqueries }: Expression): boolean {
+  return needsSession === true || subqueries.length > 0;
+}
+
+/** Sorts and limits the rows of the sources, before the select list is computed. */
+function sortedAndLimited({ node, isSorted }: PlannedSources, { built, order, limit }: CompiledSelect): PlanNode {
+  let found = node;
+  if (order.length > 0 && !isSorted) {
+    const values = Array.from({ length: built.width }, (_, slot) => valueAt(slot));
+    found = new Sort(
+      new Project(found, [...values, ...order.map(({ expression }) => expression)]),
+      order.map(({ expression: { type }, isDescending }, i) => ({ slot: built.width + i, type, isDescending })),
+      limit === undefined ? Infinity : limit.count + limit.offset,
+    );
+  }
+  return limit === undefined ? found : new Limit(found, limit.offset, limit.count);
+}
+
+/** Tests the conditions with assigned variables after all joins, so that they see the assignments of earlier rows. */
+function readRowByRow(select: CompiledSelect, handles: readonly LockedHandle[], session: SessionFacts): PlannedSources {
+  const late = select.where.filter(mayUseVariables);
+  if (late.length === 0) return readSources(select, handles, session);
+  const where = select.where.filter((condition) => !mayUseVariables(condition));
+  const resultSlots = new Set([...select.resultSlots, ...select.conditionSlots]);
+  // The sources must not stop early, neither for a limit nor for the `MIN` or `MAX` of an index.
+  const sources = readSources({ ...select, where, resultSlots, limit: undefined, aggregates: [] }, handles, session);
+  return { ...sources, node: new Filter(new RowByRow(sources.node), late) };
 }
 
 function readSources(select: CompiledSelect, handles: readonly LockedHandle[], session: SessionFacts): PlannedSources {
@@ -119,6 +164,6 @@ function handlesOf({ sources }: BuiltSources): readonly LockedHandle[] {
   );
 }
 
-function handleAt(slot: number): Expression {
+function valueAt(slot: number): Expression {
   return { type: { kind: 'binary' }, evaluate: (row) => row[slot]!, uses: 0, isConstant: false, subqueries: [] };
 }

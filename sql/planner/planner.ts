@@ -25,7 +25,7 @@ export interface ResultColumn {
 export interface PlannedQuery {
   readonly columns: readonly ResultColumn[];
   readonly node: PlanNode;
-  /** Whether a selected column has its own spelling in the result, instead of the spelling in the statement. */
+  /** Whether a selected column can have its own spelling in the result: see `UPPER_CASE_RESULTS`. */
   readonly keepsNames?: boolean;
   /**
    * Plans the query again with more conditions. Missing if they would change the other rows, as with a limit.

@@ -34,7 +34,8 @@ export function outputsOf(
   const expression = compile(node, context);
   const found = node.kind === 'column' ? built.scope.findOwn(node) : undefined;
   const column = found ? resultColumn(found) : { isNotNull: isNeverNull(node) };
-  const keepsName = built.sources.some((source) => source === found?.source && source.keepsNames === true);
+  const keeping = built.sources.filter(({ keepsNames }) => keepsNames === true);
+  const keepsName = keeping.some((source) => source === found?.source) && (output.isQuoted || keeping.length > 1);
   const name = alias ?? (keepsName ? found!.column.name : found ? text : text.slice(0, NAME_LENGTH_MAX));
   return [{ column: { ...column, name, type: expression.type }, expression }];
 }

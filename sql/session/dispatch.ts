@@ -1,6 +1,9 @@
 /** What each kind of statement does. */
 import { SqlError } from '#kit/sql/errors';
+import type { Row } from '#kit/sql/value';
 import { isSameName } from '#sql/catalogue/schema';
+import type { Execution, PlanNode } from '#sql/executor/plan-node';
+import { Limit } from '#sql/executor/simple-steps';
 import { explain } from '#sql/introspection/explain';
 import { INFORMATION_SCHEMA } from '#sql/introspection/information-schema';
 import { planKnownTable } from '#sql/introspection/known-table';
@@ -19,6 +22,7 @@ import type { SessionState } from './session-state';
 import { setVariables } from './set-variables';
 import type { QueryResult, StatementRun } from './statement-run';
 import { NO_SELECT_LIMIT } from './system-variables';
+import { withFinalTypes } from './user-variables';
 
 const DONE: WriteResult = { affectedRows: 0 };
 
@@ -31,7 +35,7 @@ export function dispatch(
     case 'select':
     case 'union':
       if (node.kind === 'select' && node.locks) state.transaction.checkWritable();
-      return run.query((planner) => planner.keep(node, () => planQuery(planner, withSelectLimit(state, node))));
+      return run.query((planner) => planner.keep(node, () => planQuery(state, planner, withSelectLimit(state, node))));
     case 'insert':
     case 'update':
     case 'delete':
@@ -61,7 +65,7 @@ async function show(
   node: SessionNode & { kind: 'show' },
 ): Promise<QueryResult> {
   await state.shared.node.refresh();
-  return run.queryWithoutTables((planner) => planShow(planner, node, state.serverFacts));
+  return run.queryWithoutTables((planner) => withFinalTypes(() => planShow(planner, node, state.serverFacts)));
 }
 
 async function control(
@@ -110,6 +114,7 @@ export function useDatabase(state: SessionState, name: string): void {
   const found = [...databases, INFORMATION_SCHEMA].find((database) => isSameName(database, name));
   if (found === undefined) throw new SqlError(1049, '42000', `Unknown database '${name}'`);
   state.database = found;
+  state.variables.forgetComputed();
 }
 
 async function kill(state: SessionState, run: StatementRun, node: SessionNode & { kind: 'kill' }): Promise<void> {
@@ -122,9 +127,21 @@ async function kill(state: SessionState, run: StatementRun, node: SessionNode & 
 }
 
 /** Reads `node`, which completes the plan. */
-function planQuery(planner: Planner, query: QueryNode): PlannedQuery {
+function planQuery(state: SessionState, planner: Planner, query: QueryNode): PlannedQuery {
   const { columns, node } = planner.plan(query);
-  return { columns, node };
+  return { columns, node: query.limit?.offset && !query.countsRows ? countingSkippedRows(state, node) : node };
+}
+
+/** `FOUND_ROWS()` includes the rows that the offset of `LIMIT` has skipped. */
+function countingSkippedRows(state: SessionState, node: PlanNode): PlanNode {
+  let step = node;
+  while (!(step instanceof Limit)) step = step.inputs[0]!;
+  const limit = step;
+  async function* rows(execution: Execution): AsyncGenerator<readonly Row[]> {
+    yield* node.rows(execution);
+    state.countedRows = limit.rowsUsed;
+  }
+  return { line: node.line, inputs: node.inputs, rows };
 }
 
 /** `sql_select_limit` applies to a query without a `LIMIT` of its own. */

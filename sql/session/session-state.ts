@@ -1,4 +1,3 @@
-import { Decimal } from '#kit/sql/decimal';
 import type { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { DEFAULT_DATABASE } from '#sql/catalogue/schema';
@@ -7,8 +6,7 @@ import type { SessionEffects, SessionFacts } from '#sql/expressions/compile-cont
 import type { ServerFacts } from '#sql/introspection/server-facts';
 import { KeptPlans } from '#sql/planner/kept-plans';
 import { DEFAULT_COLLATION, collationNamed } from '#sql/values/collations';
-import { toText } from '#sql/values/convert';
-import { type SqlType, TEXT, decimalType, isTemporal } from '#sql/values/sql-type';
+import type { SqlType } from '#sql/values/sql-type';
 
 import { NamedLocks } from './named-locks';
 import { SessionTransaction } from './session-transaction';
@@ -16,13 +14,9 @@ import type { ConnectionCharacterSets, SessionSettings, SqlMode } from './settin
 import type { SharedState } from './shared-state';
 import { StatementEffects } from './statement-effects';
 import { TableLocks } from './table-locks';
+import { UserVariables } from './user-variables';
 import { Variables } from './variables';
 import { Warnings } from './warnings';
-
-export interface TypedValue {
-  readonly value: Value;
-  readonly type: SqlType;
-}
 
 /** What the statements of one session read and change, besides tables. */
 export class SessionState implements SessionFacts, SessionSettings {
@@ -31,6 +25,9 @@ export class SessionState implements SessionFacts, SessionSettings {
   /** The argument of `LAST_INSERT_ID(id)` in the running statement. */
   assignedInsertId: bigint | undefined;
   rowCount = 0n;
+  foundRows = 0n;
+  /** The rows that the running statement has found, if that is not the number that it sends. */
+  countedRows: number | undefined;
   startedAtMs = 0;
   isStrict = false;
   rejectsInvalid: SessionFacts['rejectsInvalid'];
@@ -38,7 +35,7 @@ export class SessionState implements SessionFacts, SessionSettings {
   interruption: Interruption;
   readonly warnings = new Warnings();
   readonly plans = new KeptPlans();
-  readonly userVariables = new Map<string, TypedValue>();
+  readonly userVariables = new UserVariables();
   readonly variables: Variables;
   readonly transaction: SessionTransaction;
   readonly tableLocks: TableLocks;
@@ -48,6 +45,8 @@ export class SessionState implements SessionFacts, SessionSettings {
 
   readonly effects: SessionEffects = {
     setLastInsertId: (id) => void (this.lastInsertId = this.assignedInsertId = id),
+    setFoundRows: (count) => void (this.countedRows = count),
+    variables: this.userVariables,
     sleep: (ms) => this.interruption.sleep(ms),
     getLock: (name, timeoutMs) =>
       this.lockCalls.once(`get ${name}`, () => this.namedLocks.acquire(name, timeoutMs, this.interruption)),
@@ -70,6 +69,7 @@ export class SessionState implements SessionFacts, SessionSettings {
   ) {
     this.interruption = new Interruption(shared.node.runtime);
     this.variables = new Variables(
+      shared.globals,
       new Map<string, (isGlobal: boolean) => Value>([
         ['character_set_database', (isGlobal) => collationNamed(this.databaseCollation(isGlobal)).characterSet.name],
         ['collation_database', (isGlobal) => this.databaseCollation(isGlobal)],
@@ -128,15 +128,11 @@ export class SessionState implements SessionFacts, SessionSettings {
   }
 
   variable(name: string, isSystem: boolean, isGlobal = false): Value | undefined {
-    return isSystem ? this.variables.lookUp(name, isGlobal) : (this.userVariables.get(name)?.value ?? null);
+    return isSystem ? this.variables.lookUp(name, isGlobal) : this.userVariables.get(name).value;
   }
 
-  variableType(name: string): SqlType | undefined {
-    return this.userVariables.get(name)?.type;
-  }
-
-  setUserVariable(name: string, typed: TypedValue): void {
-    this.userVariables.set(name, storedInVariable(typed));
+  variableType(name: string): SqlType {
+    return this.userVariables.get(name).type;
   }
 
   warn(warning: Pick<SqlError, 'code' | 'message'>, level: 'Warning' | 'Note' = 'Warning'): void {
@@ -151,6 +147,8 @@ export class SessionState implements SessionFacts, SessionSettings {
     this.rejectsInvalid = undefined;
     this.assignedInsertId = undefined;
     this.insertIdAtStart = this.lastInsertId;
+    this.countedRows = undefined;
+    this.userVariables.startStatement();
     this.warnings.startStatement();
     this.lockCalls.startStatement();
     return (this.interruption = new Interruption(this.shared.node.runtime));
@@ -161,6 +159,7 @@ export class SessionState implements SessionFacts, SessionSettings {
     this.interruption.throwIfAborted();
     this.warnings.clearOwn();
     this.lockCalls.startAttempt();
+    this.userVariables.startAttempt();
     this.lastInsertId = this.insertIdAtStart;
     this.assignedInsertId = undefined;
   }
@@ -170,12 +169,4 @@ export class SessionState implements SessionFacts, SessionSettings {
     this.transaction.rollback();
     await Promise.all([this.tableLocks.unlock(), this.namedLocks.releaseAll()]);
   }
-}
-
-/** A user variable holds a number, a text or bytes. A time becomes a text. */
-function storedInVariable({ value, type }: TypedValue): TypedValue {
-  const { declared: _, isJsonPart: __, scale, ...plain } = type;
-  if (isTemporal(type)) return { value: value === null ? null : toText(value, type), type: TEXT };
-  if (value instanceof Decimal) return { value, type: decimalType(value.scale) };
-  return { value, type: type.kind === 'decimal' ? decimalType(scale ?? 0) : plain };
 }

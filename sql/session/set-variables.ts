@@ -1,10 +1,12 @@
-import { SqlError, unsupported } from '#kit/sql/errors';
+import { SqlError } from '#kit/sql/errors';
 import type { NamesAssignment, SetNode, VariableAssignment } from '#sql/parser/session-nodes';
 import { characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
 import { collationNamed, defaultCollationOf } from '#sql/values/collations';
 
-import type { SessionState, TypedValue } from './session-state';
+import type { SessionState } from './session-state';
 import type { StatementRun } from './statement-run';
+import type { TypedValue } from './user-variables';
+import { connectionCollation } from './variable-values';
 import type { VariableChange } from './variables';
 
 /** Runs `SET`. All values are computed and checked before the first variable changes, so it has all effects or none. */
@@ -25,9 +27,10 @@ export async function setVariables(state: SessionState, run: StatementRun, { ass
 /** Checks an assignment, and returns the function that carries it out. */
 function prepare(state: SessionState, { name, scope }: VariableAssignment, given: TypedValue | undefined): () => void {
   const { variables, transaction } = state;
-  if (scope === 'user') return () => state.setUserVariable(name, given!);
-  if (scope === 'global') throw unsupported(`SET GLOBAL ${name}: set the variable in each session`);
-  const changes = variables.check(name, given?.value, (warning) => state.warn(warning));
+  if (scope === 'user') return () => state.userVariables.set(name, given!);
+  const isGlobal = scope === 'global';
+  const changes = variables.check({ name, isGlobal }, given?.value, (warning) => state.warn(warning));
+  if (isGlobal) return () => variables.applyGlobally(changes);
   const [changed, value] = changes[0]!;
   const chosen =
     changed === 'transaction_isolation'
@@ -53,7 +56,7 @@ export function changesOfNames(state: SessionState, assignment: NamesAssignment)
   const characterSet = characterSetNamed(resolveUtf8(assignment.characterSet ?? 'utf8mb4', state.characterSets));
   const collation =
     assignment.scope === 'characterSet'
-      ? collationNamed(state.databaseCollation())
+      ? collationNamed(connectionCollation(state.variable('collation_database', true)!, 'collation_database'))
       : assignment.collation === undefined
         ? defaultCollationOf(characterSet)
         : collationNamed(resolveUtf8(assignment.collation, state.characterSets), characterSet);

@@ -1,4 +1,5 @@
 import { Backoff } from '#cluster/client/backoff';
+import type { Value } from '#kit/sql/value';
 import type { IdAllocator } from '#sql/catalogue/id-allocator';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
@@ -32,6 +33,8 @@ export interface SharedState {
   readonly upkeep: SchemaUpkeep;
   /** By the id of the connection. */
   readonly sessions: Map<number, OpenSession>;
+  /** The system variables that `SET GLOBAL` has changed. New sessions begin with these values. */
+  readonly globals: Map<string, Value>;
   readonly releases: LockReleases;
 }
 

@@ -3,7 +3,7 @@ import { Decimal } from '#kit/sql/decimal';
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { characterSetNamed } from '#sql/values/character-sets';
-import { collationNamed } from '#sql/values/collations';
+import { collationNamed, defaultCollationNamed, findCollationById } from '#sql/values/collations';
 import { toDouble, toText } from '#sql/values/convert';
 
 /** @throws SqlError if the variable `name` cannot have the value */
@@ -65,7 +65,13 @@ export function fraction(max: number): ReadValue {
 }
 
 export function characterSet(value: Value, name: string): string {
-  return characterSetNamed(text(value, name)).name;
+  return characterSetNamed(defaultCharacterSet(value, name)).name;
+}
+
+/** The character set of a default can be one that TypeKV does not have. A number is the id of a collation. */
+export function defaultCharacterSet(value: Value, name: string): string {
+  const byId = typeof value === 'bigint' ? findCollationById(Number(value)) : undefined;
+  return (byId ?? defaultCollationNamed(text(value, name))).characterSet.name;
 }
 
 /** Of MariaDB's flags for older behaviour, TypeKV has one. */
@@ -76,7 +82,15 @@ export function oldMode(value: Value, name: string): string {
 }
 
 export function collation(value: Value, name: string): string {
-  return collationNamed(text(value, name)).name;
+  const byId = typeof value === 'bigint' ? findCollationById(Number(value)) : undefined;
+  return (byId ?? collationNamed(text(value, name))).name;
+}
+
+/** Each literal needs the character set of the connection, but only a comparison needs the collation. */
+export function connectionCollation(value: Value, name: string): string {
+  const found = collationNamed(collation(value, name));
+  characterSetNamed(found.characterSet.name);
+  return found.name;
 }
 
 export function timeZone(value: Value, name: string): string {

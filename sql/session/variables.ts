@@ -1,7 +1,7 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
-import { characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
-import { collationNamed, defaultCollationOf } from '#sql/values/collations';
+import { resolveUtf8 } from '#sql/values/character-sets';
+import { collationNamed, defaultCollationNamed } from '#sql/values/collations';
 import { toText } from '#sql/values/convert';
 
 import type { ConnectionCharacterSets } from './settings';
@@ -15,7 +15,7 @@ export type VariableChange = readonly [name: string, value: Value];
 
 const SETTABLE = new Map<string, SystemVariable>(Object.entries({ ...EFFECTIVE, ...HARMLESS, ...FIXED }));
 
-/** The global values. No statement changes them, because the servers of a cluster would then differ. */
+/** The global values when a server starts. */
 const INITIAL = new Map<string, Value>([
   ...Object.entries(READ_ONLY),
   ...[...SETTABLE].map(([name, { initial }]) => [name, initial] as const),
@@ -27,8 +27,16 @@ export class Variables {
   private atLogin: readonly VariableChange[] = [];
   private cached: { readonly modes: ReadonlySet<string>; readonly characterSets: ConnectionCharacterSets } | undefined;
 
-  /** @param computed the read-only variables that follow from the state of the session */
-  constructor(private readonly computed: ReadonlyMap<string, (isGlobal: boolean) => Value>) {}
+  /**
+   * @param globals the global values that were changed, which the sessions of a server share
+   * @param computed the variables that follow from the state of the session, unless they were set
+   */
+  constructor(
+    private readonly globals: Map<string, Value>,
+    private readonly computed: ReadonlyMap<string, (isGlobal: boolean) => Value>,
+  ) {
+    this.reset();
+  }
 
   /** The value of a variable that the server obeys. */
   value(name: keyof typeof EFFECTIVE): Value {
@@ -56,41 +64,53 @@ export class Variables {
   /** The value of `@@name`; `undefined` if there is no such variable. */
   lookUp(anyName: string, isGlobal = false): Value | undefined {
     const name = SYNONYMS.get(anyName) ?? anyName;
-    const compute = this.computed.get(name);
-    if (compute !== undefined) return compute(isGlobal);
-    return !isGlobal && this.changed.has(name) ? this.changed.get(name) : INITIAL.get(name);
+    const changed = isGlobal ? this.globals : this.changed;
+    return changed.has(name) ? changed.get(name) : (this.computed.get(name)?.(isGlobal) ?? INITIAL.get(name));
   }
 
   /**
    * Checks an assignment, and returns its changes for `apply`.
-   * @param given `undefined` for `DEFAULT`
+   * @param given `undefined` for `DEFAULT`, which in a session is the global value
    * @throws SqlError if there is no such variable, or if it cannot have the value
    */
-  check(anyName: string, given: Value | undefined, warn: (warning: SqlError) => void): readonly VariableChange[] {
+  check(
+    { name: anyName, isGlobal }: { readonly name: string; readonly isGlobal: boolean },
+    given: Value | undefined,
+    warn: (warning: SqlError) => void,
+  ): readonly VariableChange[] {
     const name = SYNONYMS.get(anyName) ?? anyName;
     const variable = SETTABLE.get(name);
     if (variable === undefined)
       throw this.lookUp(name) === undefined
         ? new SqlError(1193, 'HY000', `Unknown system variable '${name}'`)
         : new SqlError(1238, 'HY000', `Variable '${name}' is a read only variable`);
+    const fallback = isGlobal ? variable.initial : this.lookUp(name, true)!;
     const namesCharacterSet = typeof given === 'string' && /^(character_set|collation)_/.test(name);
     const resolved = namesCharacterSet ? resolveUtf8(given, this.parsed.characterSets) : given;
-    const value = resolved === undefined ? variable.initial : variable.read(resolved, anyName, warn);
+    const value = resolved === undefined ? fallback : variable.read(resolved, anyName, warn);
     if (name in FIXED && value !== variable.initial)
       throw unsupported(`${name} = ${toText(value!)}: it is always ${toText(variable.initial!)}`);
     const change = [name, value] as const;
     // A character set and its collation change together.
-    const [, part, scope] = /^(collation|character_set)_(connection|server)$/.exec(name) ?? [];
+    const [, part, scope] = /^(collation|character_set)_(connection|database|server)$/.exec(name) ?? [];
     if (part === 'collation')
       return [change, [`character_set_${scope}`, collationNamed(value as string).characterSet.name]];
-    if (part === 'character_set')
-      return [change, [`collation_${scope}`, defaultCollationOf(characterSetNamed(value as string)).name]];
+    if (part === 'character_set') return [change, [`collation_${scope}`, defaultCollationNamed(value as string).name]];
     return [change];
   }
 
   apply(changes: readonly VariableChange[]): void {
     for (const [name, value] of changes) this.changed.set(name, value);
     this.cached = undefined;
+  }
+
+  applyGlobally(changes: readonly VariableChange[]): void {
+    for (const [name, value] of changes) this.globals.set(name, value);
+  }
+
+  /** After `USE`, the variables about the current database follow it again. */
+  forgetComputed(): void {
+    for (const name of this.computed.keys()) this.changed.delete(name);
   }
 
   /** Sets values that `reset` restores. */
@@ -101,12 +121,13 @@ export class Variables {
 
   reset(): void {
     this.changed.clear();
-    this.apply(this.atLogin);
+    this.apply([...this.globals, ...this.atLogin]);
+    this.forgetComputed();
   }
 
   /** The rows of `SHOW VARIABLES`. */
   list(isGlobal: boolean): readonly (readonly [name: string, value: string])[] {
-    return [...INITIAL.keys(), ...SYNONYMS.keys(), ...this.computed.keys()].sort().map((name) => {
+    return [...new Set([...INITIAL.keys(), ...SYNONYMS.keys(), ...this.computed.keys()])].sort().map((name) => {
       const value = this.lookUp(name, isGlobal) ?? '';
       const isFlag = SETTABLE.get(SYNONYMS.get(name) ?? name)?.read === flag;
       return [name, isFlag ? (value === 1n ? 'ON' : 'OFF') : toText(value)];

@@ -7,7 +7,14 @@ import { defaultTextOf, storedValueOf } from '#sql/catalogue/stored-value';
 import type { ColumnNode } from '#sql/parser/definition-nodes';
 import { asNow } from '#sql/parser/definitions/parse-column';
 import { PACKET_BYTES_MAX } from '#sql/session/system-variables';
-import { BINARY_COLLATION, type Collation, collationField, collationNamed, collationOf } from '#sql/values/collations';
+import {
+  BINARY_COLLATION,
+  type Collation,
+  available,
+  collationField,
+  collationNamed,
+  collationOf,
+} from '#sql/values/collations';
 
 import { compileStored, findImpure } from './stored-expression';
 
@@ -62,7 +69,7 @@ function typeForBytes(family: 'text' | 'blob', bytes: number): ColumnTypeName {
 }
 
 function withCollation(column: string, { collation: _, ...type }: ColumnType, collation: Collation): ColumnType {
-  if (collation === BINARY_COLLATION) {
+  if (available(collation) === BINARY_COLLATION) {
     if (type.members !== undefined) throw unsupported(`the character set binary for ${type.name.toUpperCase()}`);
     return { ...type, name: type.name.replace('char', 'binary').replace('text', 'blob') as ColumnTypeName };
   }

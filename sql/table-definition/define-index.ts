@@ -27,11 +27,12 @@ export function withPrimaryKey(table: Table, node: IndexNode): Table {
   const primaryKey = keyColumnIds(table, node.columns);
   if (prefixLengthsOf(table, primaryKey, node) !== undefined)
     throw unsupported('a prefix of a column in the primary key: use a UNIQUE index');
-  if (node.comment) throw unsupported('a comment for the primary key');
   checkKeySize(table, { columns: primaryKey });
+  const { primaryKeyComment: _, ...rest } = table;
   return {
-    ...table,
+    ...rest,
     primaryKey,
+    ...(node.comment && { primaryKeyComment: node.comment }),
     columns: table.columns.map((old, id) => (primaryKey.includes(id) ? notNull(old) : old)),
   };
 }
@@ -84,6 +85,13 @@ function unitBytes({ type }: Column): number | undefined {
   if (kindOf(type) === 'binary') return 1;
   const isText = kindOf(type) === 'text' && type.members === undefined;
   return isText ? collationOf(type).characterSet.bytesPerCharacterMax : undefined;
+}
+
+/** Gives a plain index of one column a prefix, if the column has become too long for it. */
+export function withNeededPrefix(table: Table, index: Index): Index {
+  if (index.isUnique || index.columns.length !== 1 || index.prefixLengths !== undefined) return index;
+  const prefixLengths = prefixLengthsOf(table, index.columns, { kind: 'plain', columns: [] });
+  return prefixLengths === undefined ? index : { ...index, prefixLengths };
 }
 
 function prefixLengthsOf(table: Table, ids: readonly number[], node: IndexNode): number[] | undefined {

@@ -11,7 +11,7 @@ import { checkKeySize, hasKeyOn, withIndex, withPrimaryKey } from './define-inde
 export { checkColumns, withCheck, withColumnRenamedInChecks } from './define-check';
 export { convertedColumn, defaultOfNode, defineColumn, storedCollation } from './define-column';
 export { checkForeignKeys, withForeignKey } from './define-foreign-key';
-export { hasKeyOn, withEntryFormat, withIndex, withPrimaryKey } from './define-index';
+export { hasKeyOn, withEntryFormat, withIndex, withNeededPrefix, withPrimaryKey } from './define-index';
 
 /**
  * Builds the definition of a new table. `checkForeignKeys` tests it against the other tables.

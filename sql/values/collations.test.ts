@@ -89,8 +89,10 @@ test('a collation is found by its names in MySQL and MariaDB, and by its id', ()
   expect(findCollation('utf8_general_ci')?.name).toBe('utf8mb3_general_ci');
 });
 
-test('another collation of MySQL is refused by name, and any other name is unknown', () => {
-  expect(() => collationNamed('utf8mb4_turkish_ci')).toThrow('does not support the collation utf8mb4_turkish_ci');
-  expect(() => collationNamed('sjis_bin')).toThrow('does not support the collation sjis_bin');
+test('another collation of MySQL is refused by name when it is used, and any other name is unknown', () => {
+  expect(() => collationNamed('utf8mb4_turkish_ci').compare('a', 'b')).toThrow(
+    'does not support the collation utf8mb4_turkish_ci',
+  );
+  expect(() => collationNamed('sjis_bin').sortKey('a')).toThrow('does not support the character set sjis');
   expect(() => collationNamed('nonsense')).toThrow("Unknown collation: 'nonsense'");
 });

@@ -8,6 +8,8 @@ import {
   LATIN1,
   UTF8MB3,
   UTF8MB4,
+  characterSetNamed,
+  findCharacterSet,
   isCharacterSetName,
 } from './character-sets';
 import { compareText } from './compare-text';
@@ -35,6 +37,8 @@ export interface Collation {
   readonly sortKeyPrefix: (prefix: string) => string;
   /** The weights of a text, without padding. In `LIKE`, two characters match if their weights are equal. */
   readonly weights: (text: string) => string;
+  /** Whether TypeKV does not have the rules of this collation: see `missingCollation`. */
+  readonly isMissing?: boolean;
 }
 
 type Weigh = (text: string) => string;
@@ -138,18 +142,55 @@ export function findCollationById(id: number): Collation | undefined {
 
 /**
  * @param characterSet the character set that the collation must belong to
- * @throws SqlError 1235 for another collation of MySQL, 1273 for an unknown name, 1253 for another character set
+ * @throws SqlError 1273 for an unknown name, 1253 for another character set
  */
-export function collationNamed(name: string, characterSet?: CharacterSet): Collation {
-  const found = findCollation(name);
-  if (found === undefined) {
-    const prefix = /^([a-z0-9]+)_(?:\w+_)?(?:ci|cs|ks|bin|w2)$/i.exec(name)?.[1] ?? '';
-    if (!isCharacterSetName(prefix) && prefix !== 'uca1400')
-      throw new SqlError(1273, 'HY000', `Unknown collation: '${name}'`);
-    throw unsupported(`the collation ${name}: SHOW COLLATION lists the available ones`);
-  }
-  if (characterSet === undefined || found.characterSet === characterSet) return found;
+export function collationNamed(name: string, characterSet?: Pick<CharacterSet, 'name'>): Collation {
+  const found = findCollation(name) ?? missingCollation(name, characterSet);
+  if (characterSet === undefined || found.characterSet.name === characterSet.name) return found;
   throw new SqlError(1253, '42000', `COLLATION '${name}' is not valid for CHARACTER SET '${characterSet.name}'`);
+}
+
+/** Collations are compared by identity, so each name has one object. */
+const MISSING = new Map<string, Collation>();
+const MISSING_MAX = 1_000;
+
+/**
+ * Another collation of MySQL. It can be the default of a connection, a database or a table, because a default alone
+ * decides nothing. Each use of its rules is refused.
+ */
+function missingCollation(written: string, named: Pick<CharacterSet, 'name'> = UTF8MB4): Collation {
+  const full = written.toLowerCase().replace(/^(?=uca1400_)/, `${named.name}_`);
+  const [, prefix = '', rules] = /^([a-z0-9]+)_((?:\w{1,40}_)?(?:ci|cs|ks|bin|w2))$/.exec(full) ?? [];
+  if (!isCharacterSetName(prefix)) throw new SqlError(1273, 'HY000', `Unknown collation: '${written}'`);
+  const characterSet = findCharacterSet(prefix) ?? { ...UTF8MB4, name: prefix };
+  const name = `${characterSet.name}_${rules}`;
+  const known = findCollation(name) ?? MISSING.get(name);
+  if (known !== undefined) return known;
+  const refuse = (): never => {
+    throw refusal({ name, characterSet });
+  };
+  const { id } = defaultCollationOf(findCharacterSet(prefix) ?? UTF8MB4);
+  if (MISSING.size >= MISSING_MAX) MISSING.clear();
+  MISSING.set(name, { ...define(characterSet, name, id, refuse), compare: refuse, isMissing: true });
+  return MISSING.get(name)!;
+}
+
+function refusal({ name, characterSet }: Pick<Collation, 'name' | 'characterSet'>): SqlError {
+  if (findCharacterSet(characterSet.name) === undefined)
+    return unsupported(`the character set ${characterSet.name}: use utf8mb4`);
+  return unsupported(`the collation ${name}: SHOW COLLATION lists the available ones`);
+}
+
+/** @throws SqlError 1235 if TypeKV does not have the collation */
+export function available(collation: Collation): Collation {
+  if (collation.isMissing) throw refusal(collation);
+  return collation;
+}
+
+/** Like `defaultCollationOf`, also for a character set that TypeKV does not have. @throws SqlError 1115 */
+export function defaultCollationNamed(characterSet: string): Collation {
+  const isMissing = isCharacterSetName(characterSet) && findCharacterSet(characterSet) === undefined;
+  return isMissing ? missingCollation(`${characterSet}_bin`) : defaultCollationOf(characterSetNamed(characterSet));
 }
 
 /** The collation of a type, a table or a database. */

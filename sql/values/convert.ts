@@ -175,7 +175,7 @@ export function formatClampedTime(us: number, scale: number): string {
 /** Whether `convert` can change a value. */
 export function needsConversion(from: SqlType, to: SqlType): boolean {
   if (to.kind === 'null') return false;
-  if (from.kind !== to.kind) return true;
+  if (from.kind !== to.kind || from.omitsZeroFraction !== to.omitsZeroFraction) return true;
   return isTemporal(to) ? from.scale !== to.scale : to.kind === 'double' && to.isForComparison === true;
 }
 

@@ -14,6 +14,8 @@ export interface SqlType {
    * displayed.
    */
   readonly scale?: number;
+  /** A date with a time whose values have no fraction if it is zero, as `FROM_UNIXTIME` of a double. */
+  readonly omitsZeroFraction?: boolean;
   /** Text: the name of the collation. Missing: the default. */
   readonly collation?: string;
   /** The type of the column, if the values are those of a column, unchanged. */

@@ -1,7 +1,7 @@
 import { unsupported } from '#kit/sql/errors';
 
 import type { SessionFacts } from '../compile-context';
-import { tested } from '../conditions';
+import { regexpLike, tested } from '../conditions';
 import type { Expression } from '../expression';
 import { chosen, firstNotNull, nullIfEqual } from '../flow';
 import { JSON_FUNCTIONS } from '../json/json-functions';
@@ -21,6 +21,7 @@ const FLOW_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   IFNULL: { count: [2, 2], call: firstNotNull },
   COALESCE: { count: [1, Infinity], call: firstNotNull },
   NULLIF: { count: [2, 2], call: ([value, other], session) => nullIfEqual(value!, other!, session) },
+  REGEXP_LIKE: { count: [2, 3], call: regexpLike },
   ISNULL: { count: [1, 1], call: ([operand], session) => tested(operand!, 'NULL', session) },
 };
 

@@ -25,6 +25,7 @@ import { canWarn, isParsedAsNumber, warn } from '../warnings';
 import { formatWithPattern, weekOf } from './date-format';
 import { type SqlFunction, strict } from './define-function';
 import { addInterval, fieldsOf, intervalOf, unitsBetween } from './intervals';
+import { convertTimeZone, findTimeZone } from './time-zones';
 
 type NotNull = Exclude<Value, null>;
 
@@ -212,10 +213,13 @@ const fromSecondsSince1970: SqlFunction = {
   count: [1, 2],
   call([seconds, pattern], session, name) {
     const scale = isString(seconds!.type) ? 6 : secondsScale(seconds!);
-    const date = strict(['value'], { kind: 'datetime', scale }, (value) => {
+    const omitsZeroFraction = isString(seconds!.type) || seconds!.type.kind === 'double';
+    const type: SqlType = { kind: 'datetime', scale, ...(omitsZeroFraction && { omitsZeroFraction }) };
+    const date = strict(['value'], type, (value) => {
       const us = toDecimal(value, seconds!.type).truncate(6).round(6).unscaled;
       const found = us < 0n ? undefined : addInterval(fromMilliseconds(0), { months: 0, us }, 1);
-      return found === undefined ? null : formatDateTime(found, scale);
+      if (found === undefined) return null;
+      return formatDateTime(found, omitsZeroFraction && found.microsecond === 0 ? 0 : scale);
     }).call([seconds!], session, name);
     return pattern === undefined ? date : formatted.call([date, pattern], session, name);
   },
@@ -238,6 +242,20 @@ const secondsSince1970: SqlFunction = {
       const seconds = BigInt(Math.floor(toMilliseconds(parsed) / 1_000));
       return scale === 0 ? seconds : new Decimal(seconds * 1_000_000n + BigInt(parsed.microsecond), 6).truncate(scale);
     });
+  },
+};
+
+/** `CONVERT_TZ`. An unknown zone gives NULL. */
+const inOtherZone: SqlFunction = {
+  count: [3, 3],
+  call(operands, session, name) {
+    const scale = secondsScale(operands[0]!);
+    return ofDates({ kind: 'datetime', scale }, [3, 3], (read, value, ...names) => {
+      const [from, to] = names.map((zone) => findTimeZone(toText(zone)));
+      if (from === undefined || to === undefined) return null;
+      const date = read(value!);
+      return date === null ? null : formatDateTime(convertTimeZone(date, from, to), scale);
+    }).call(operands, session, name);
   },
 };
 
@@ -272,6 +290,18 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     const date = read(value!);
     return date === null ? null : BigInt(weekOf(date, Number(toInteger(mode) & 7n)).week);
   }),
+  YEARWEEK: ofDates(INT, [1, 2], (read, value, mode = 0n) => {
+    const date = read(value!);
+    // The bit 2 of the mode counts the first days of a year as the last week of the year before.
+    const found = date && weekOf(date, Number(toInteger(mode) & 7n) | 2);
+    return found && BigInt(found.year * 100 + found.week);
+  }),
+  MAKEDATE: strict(['count', 'count'], DATE, (written, day) => {
+    if (written < 0 || written > 9999 || day < 1) return null;
+    const year = written < 70 ? written + 2000 : written < 100 ? written + 1900 : written;
+    const date = fromMilliseconds(toMilliseconds({ ...ZERO_DATE, year, month: 1, day }));
+    return date.year <= 9999 ? formatDate(date) : null;
+  }),
   HOUR: partOfTime('hour'),
   MINUTE: partOfTime('minute'),
   SECOND: partOfTime('second'),
@@ -305,6 +335,7 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
       }).call(operands, session, name);
     },
   },
+  CONVERT_TZ: inOtherZone,
   UNIX_TIMESTAMP: secondsSince1970,
   FROM_UNIXTIME: fromSecondsSince1970,
 };

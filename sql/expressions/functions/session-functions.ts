@@ -32,6 +32,22 @@ function randomFraction(): number {
   return ((high! >>> 5) * 2 ** 26 + (low! >>> 6)) / 2 ** 53;
 }
 
+/** `RAND(seed)` gives the numbers of MySQL's generator. A seed that is not constant starts it again for each row. */
+function seededRandom(seed: Expression): Expression {
+  const modulus = 0x3fffffff;
+  let state: readonly [number, number] | undefined;
+  return derived(DOUBLE, [{ ...seed, isConstant: false, needsSession: true }], (row) => {
+    if (state === undefined || !seed.isConstant) {
+      const start = toInteger(seed.evaluate(row) ?? 0n, seed.type);
+      const reduced = (value: bigint): number => Number(BigInt.asUintN(32, value)) % modulus;
+      state = [reduced(start * 0x10001n + 55_555_555n), reduced(start * 0x10000001n)];
+    }
+    const next = (state[0] * 3 + state[1]) % modulus;
+    state = [next, (next + state[1] + 33) % modulus];
+    return next / modulus;
+  });
+}
+
 function effectsOf({ effects }: SessionFacts, name: string): SessionEffects {
   if (effects === undefined) throw unsupported(`the function ${name} here`);
   return effects;
@@ -93,8 +109,12 @@ export const SESSION_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   VERSION: fact(SYSTEM_TEXT, () => SERVER_VERSION),
   CONNECTION_ID: fact(CONNECTION_ID, (session) => BigInt(session.connectionId)),
   ROW_COUNT: fact(INTEGER, (session) => session.rowCount),
+  FOUND_ROWS: fact(INTEGER, (session) => session.foundRows ?? 0n),
   LAST_INSERT_ID: { count: [0, 1], call: lastInsertId },
-  RAND: changing(DOUBLE, randomFraction),
+  RAND: {
+    count: [0, 1],
+    call: ([seed], ...rest) => (seed ? seededRandom(seed) : changing(DOUBLE, randomFraction).call([], ...rest)),
+  },
   UUID: changing(SYSTEM_TEXT, () => crypto.randomUUID()),
   SLEEP: waiting(1, async (effects, [seconds]) => {
     const ms = toDouble(seconds ?? 0) * 1_000;

@@ -138,9 +138,8 @@ function parseRemoval(tokens: TokenStream): TableChange {
 export function parseDropIndex(tokens: TokenStream): TableChange {
   const mayBeMissing = ifExists(tokens);
   const name = tokens.name('the name of the index');
-  if (name.toUpperCase() !== 'PRIMARY') return { kind: 'dropIndex', name, ifExists: mayBeMissing };
-  if (mayBeMissing) throw unsupported('DROP INDEX IF EXISTS for the primary key');
-  return { kind: 'dropPrimaryKey' };
+  if (name.toUpperCase() === 'PRIMARY' && !mayBeMissing) return { kind: 'dropPrimaryKey' };
+  return { kind: 'dropIndex', name, ifExists: mayBeMissing };
 }
 
 function parseRename(tokens: TokenStream): TableChange {

@@ -1,6 +1,6 @@
 import { SqlError } from '#kit/sql/errors';
-import { type CharacterSet, characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
-import { collationNamed, defaultCollationOf } from '#sql/values/collations';
+import { type CharacterSet, resolveUtf8 } from '#sql/values/character-sets';
+import { collationNamed, defaultCollationNamed } from '#sql/values/collations';
 
 import type { TokenStream } from '../token-stream';
 
@@ -18,11 +18,11 @@ export class CollationClauses {
   accept(): boolean {
     const { tokens } = this;
     if (tokens.accept('CHARACTER', 'SET') || tokens.accept('CHAR', 'SET') || tokens.accept('CHARSET')) {
-      const found = characterSetNamed(this.value());
+      const found = defaultCollationNamed(this.value()).characterSet;
       checkSame('CHARACTER SET', this.characterSet?.name, found.name);
       this.characterSet = found;
     } else if (tokens.accept('COLLATE')) {
-      const { name } = collationNamed(this.value());
+      const { name } = collationNamed(this.value(), this.characterSet);
       checkSame('COLLATE', this.collationName, name);
       this.collationName = name;
     } else return false;
@@ -43,7 +43,7 @@ export class CollationClauses {
   get field(): { readonly collation?: string } {
     const { characterSet, collationName } = this;
     if (collationName !== undefined) return { collation: collationNamed(collationName, characterSet).name };
-    return characterSet === undefined ? {} : { collation: defaultCollationOf(characterSet).name };
+    return characterSet === undefined ? {} : { collation: defaultCollationNamed(characterSet.name).name };
   }
 
   private value(): string {

@@ -110,8 +110,16 @@ function parseDatabaseOptions(tokens: TokenStream): { readonly collation?: strin
     } else if (tokens.accept('ENCRYPTION') || tokens.accept('DEFAULT', 'ENCRYPTION')) {
       tokens.accept('=');
       if (tokens.text().toUpperCase() !== 'N') throw unsupported('ENCRYPTION');
-    } else if (!clauses.acceptAsDefault()) return { ...clauses.field, ...(comment !== undefined && { comment }) };
+    } else if (!acceptServerDefault(tokens) && !clauses.acceptAsDefault())
+      return { ...clauses.field, ...(comment !== undefined && { comment }) };
   }
+}
+
+/** `CHARACTER SET DEFAULT` and `COLLATE DEFAULT` of a database mean the same as no clause. */
+function acceptServerDefault(tokens: TokenStream): boolean {
+  const clauses = ['CHARACTER SET', 'CHARSET', 'COLLATE'].flatMap((clause) => [clause, `DEFAULT ${clause}`]);
+  const forms = clauses.flatMap((clause) => [`${clause} DEFAULT`, `${clause} = DEFAULT`]);
+  return forms.some((form) => tokens.accept(...form.split(' ')));
 }
 
 function parseAlter(parser: ExpressionParser): DefinitionNode {

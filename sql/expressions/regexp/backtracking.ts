@@ -1,0 +1,254 @@
+/**
+ * A backtracking matcher that counts its steps. A pattern is compiled to a graph of steps. The alternatives that are
+ * still open are on an explicit stack, so a long text cannot overflow the call stack.
+ */
+import { type Pattern, tooComplex } from '../like-pattern';
+import { widthAt } from '../strings';
+import { type RegexpNode, type RepeatNode, invalidRegexp } from './parse-regexp';
+
+/** Matches one part of a pattern. @returns the next step, or the end of this path: whether it has matched */
+type Step = () => Step | boolean;
+
+/** The most numbers on the stack. This limits the memory of a match. */
+const STACK_MAX = 8_000_000;
+/** The most different classes of characters in a pattern. A large class is slow to compile. */
+const CLASSES_MAX = 1_000;
+
+export class BacktrackingMatcher implements Pattern {
+  private text = '';
+  private position = 0;
+  private stepsLeft = 0;
+  /** The bounds of the captured groups, and the state of the repetitions. -1 stands for no value. */
+  private readonly registers: number[] = [];
+  /** The first of the three registers of each group: its start, its end, and its start while it is being matched. */
+  private readonly groups = new Map<number, number>();
+  /** The steps at which an alternative can resume. */
+  private readonly alternatives: Step[] = [];
+  /** Pairs: an alternative and its position in the text, or the complement of a register and its earlier value. */
+  private readonly stack: number[] = [];
+  private readonly atoms = new Map<string, Atom>();
+  private classes = 0;
+  private readonly first: Step;
+
+  constructor(
+    root: RegexpNode,
+    private readonly stepsMax: number,
+  ) {
+    this.first = this.compile(root, () => true, false);
+  }
+
+  /** @throws SqlError 3699 if the match needs too many steps */
+  test(text: string): boolean {
+    this.text = text;
+    // The first step at each position is free, so that a simple search works in a text of any length.
+    this.stepsLeft = this.stepsMax + text.length;
+    try {
+      for (let start = 0; start <= text.length; start += widthAt(text, start)) {
+        this.position = start;
+        if (this.run(this.first)) return true;
+      }
+      return false;
+    } finally {
+      this.stack.length = 0;
+      this.registers.fill(-1);
+    }
+  }
+
+  /** Follows the paths from `first` until one matches. If none does, the registers have their earlier values. */
+  private run(first: Step): boolean {
+    const { stack } = this;
+    const base = stack.length;
+    let step: Step | boolean = first;
+    while (step !== true) {
+      if (step !== false) {
+        if (--this.stepsLeft < 0 || stack.length > STACK_MAX) throw tooComplex('REGEXP');
+        step = step();
+      } else if (stack.length === base) return false;
+      else {
+        const value = stack.pop()!;
+        const target = stack.pop()!;
+        if (target < 0) this.registers[~target] = value;
+        else {
+          step = this.alternatives[target]!;
+          this.position = value;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Like `run`, but drops the open alternatives after a match. */
+  private runAtomically(first: Step): boolean {
+    const { stack } = this;
+    let kept = stack.length;
+    if (!this.run(first)) return false;
+    this.stepsLeft -= (stack.length - kept) / 2;
+    for (let i = kept; i < stack.length; i += 2) {
+      if (stack[i]! >= 0) continue;
+      stack[kept++] = stack[i]!;
+      stack[kept++] = stack[i + 1]!;
+    }
+    stack.length = kept;
+    return true;
+  }
+
+  private set(register: number, value: number): void {
+    this.stack.push(~register, this.registers[register]!);
+    this.registers[register] = value;
+  }
+
+  private newRegisters(count: number): number {
+    return this.registers.push(...new Array<number>(count).fill(-1)) - count;
+  }
+
+  private groupRegisters(group: number): number {
+    if (!this.groups.has(group)) this.groups.set(group, this.newRegisters(3));
+    return this.groups.get(group)!;
+  }
+
+  private either(preferred: Step, other: Step): Step {
+    const alternative = this.alternatives.push(other) - 1;
+    return () => {
+      this.stack.push(alternative, this.position);
+      return preferred;
+    };
+  }
+
+  /** @param isBackward whether the node is matched from right to left, as in a lookbehind */
+  private compile(node: RegexpNode, next: Step, isBackward: boolean): Step {
+    switch (node.kind) {
+      case 'character':
+        return this.character(this.atom(node), next, isBackward);
+      case 'assertion': {
+        const atom = this.atom(node);
+        return () => atom.test(this.text, this.position) && next;
+      }
+      case 'sequence': {
+        const lastFirst = isBackward ? node.items : node.items.toReversed();
+        return lastFirst.reduce((rest, item) => this.compile(item, rest, isBackward), next);
+      }
+      case 'alternatives':
+        return node.items
+          .map((item) => this.compile(item, next, isBackward))
+          .reduceRight((others, item) => this.either(item, others));
+      case 'capture':
+        return this.capture(node, next, isBackward);
+      case 'backreference':
+        return this.backreference(node, next, isBackward);
+      case 'repeat':
+        return this.repeat(node, next, isBackward);
+      case 'atomic': {
+        const body = this.compile(node.body, () => true, isBackward);
+        return () => this.runAtomically(body) && next;
+      }
+      case 'lookaround': {
+        const body = this.compile(node.body, () => true, node.isBehind);
+        return () => {
+          const { position } = this;
+          const isFound = this.runAtomically(body);
+          this.position = position;
+          return isFound !== node.isNegated && next;
+        };
+      }
+    }
+  }
+
+  private atom({ source, ignoresCase }: { readonly source: string; readonly ignoresCase: boolean }): Atom {
+    const flags = ignoresCase ? 'iuy' : 'uy';
+    const key = `${flags} ${source}`;
+    if (this.atoms.has(key)) return this.atoms.get(key)!;
+    if (source.startsWith('[') && ++this.classes > CLASSES_MAX) throw tooComplex('REGEXP');
+    this.atoms.set(key, new Atom(source, flags));
+    return this.atoms.get(key)!;
+  }
+
+  private character(atom: Atom, next: Step, isBackward: boolean): Step {
+    return () => {
+      const { text, position } = this;
+      const at = isBackward ? position - (widthAt(text, position - 2) === 2 ? 2 : 1) : position;
+      if (at < 0 || at >= text.length || !atom.testCharacter(text, at)) return false;
+      this.position = isBackward ? at : at + widthAt(text, at);
+      return next;
+    };
+  }
+
+  private capture({ group, body }: RegexpNode & { kind: 'capture' }, next: Step, isBackward: boolean): Step {
+    const start = this.groupRegisters(group);
+    const [end, opened] = [start + 1, start + 2];
+    const close: Step = () => {
+      this.set(start, Math.min(this.registers[opened]!, this.position));
+      this.set(end, Math.max(this.registers[opened]!, this.position));
+      return next;
+    };
+    const inside = this.compile(body, close, isBackward);
+    return () => {
+      this.set(opened, this.position);
+      return inside;
+    };
+  }
+
+  /** As in PCRE, a reference to a group that has not matched fails. */
+  private backreference(node: RegexpNode & { kind: 'backreference' }, next: Step, isBackward: boolean): Step {
+    const register = this.groupRegisters(node.group);
+    return () => {
+      const { text, registers } = this;
+      const start = registers[register]!;
+      const length = registers[register + 1]! - start;
+      const at = isBackward ? this.position - length : this.position;
+      if (start < 0 || at < 0 || at + length > text.length) return false;
+      for (let i = 0; i < length; i++, this.stepsLeft--) {
+        const [left, right] = [text[start + i]!, text[at + i]!];
+        if (left !== right && !(node.ignoresCase && left.toLowerCase() === right.toLowerCase())) return false;
+      }
+      this.position = isBackward ? at : at + length;
+      return next;
+    };
+  }
+
+  private repeat({ body, min, max, isLazy }: RepeatNode, next: Step, isBackward: boolean): Step {
+    const count = this.newRegisters(2);
+    const start = count + 1;
+    const mayBeEmpty = body.kind !== 'character';
+    const decide = (): Step => (this.registers[count]! < min ? enter : this.registers[count]! < max ? choice : next);
+    // An iteration that matches nothing would repeat forever, so it is the last one.
+    const leave: Step = () =>
+      this.position === this.registers[start] && this.registers[count]! > min ? next : decide();
+    const inside = this.compile(body, leave, isBackward);
+    const enter: Step = () => {
+      // Without an upper bound, the exact count does not matter above the lower one.
+      if (max < Infinity || this.registers[count]! <= min) this.set(count, this.registers[count]! + 1);
+      if (mayBeEmpty) this.set(start, this.position);
+      return inside;
+    };
+    const choice = isLazy ? this.either(next, enter) : this.either(enter, next);
+    return () => {
+      this.set(count, 0);
+      return decide();
+    };
+  }
+}
+
+/** A character, a class of characters, or an assertion. JavaScript's engine tests it at one position. */
+class Atom {
+  private readonly sticky: RegExp;
+  /** The results for the characters of ASCII that were tested. */
+  private readonly known: (boolean | undefined)[] = new Array<undefined>(128).fill(undefined);
+
+  constructor(source: string, flags: string) {
+    try {
+      this.sticky = new RegExp(source, flags);
+    } catch (error) {
+      throw invalidRegexp((error as Error).message);
+    }
+  }
+
+  test(text: string, position: number): boolean {
+    this.sticky.lastIndex = position;
+    return this.sticky.test(text);
+  }
+
+  testCharacter(text: string, position: number): boolean {
+    const unit = text.charCodeAt(position);
+    return unit < 128 ? (this.known[unit] ??= this.test(text, position)) : this.test(text, position);
+  }
+}

@@ -1,0 +1,1 @@
+"""Polls with answers for which visitors vote."""
