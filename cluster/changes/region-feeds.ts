@@ -90,11 +90,11 @@ export class RegionFeeds {
     return { session, follower: () => follower };
   }
 
-  /** The feed looks up the values of the applied batches, and some of these may be newer than the confirmed snapshot. */
+  /** The feed looks up the values of the applied batches, which may be newer than the confirmed snapshot. */
   private renewed(confirmed: StorageReader, header: RaftRequestHeader): StorageReader {
-    const latest = this.regions.leaderSnapshot(header);
-    if (latest === undefined) return confirmed;
     confirmed.close();
+    const latest = this.regions.leaderSnapshot(header);
+    if (latest === undefined) throw new Unavailable('the leader of the region has changed: the feed must begin again');
     return latest.reader;
   }
 }

@@ -9,7 +9,7 @@ import type { Interruption } from '#sql/executor/interruption';
 
 import { nowOf, readLeases, untilLoaded } from './leases';
 import { withFormat } from './row-format';
-import { SCHEMA_KEY, encodeSchema, isSameValue } from './schema';
+import { SCHEMA_KEY, encodeSchema, findTable, isSameValue } from './schema';
 import { type SchemaNode, readSchema } from './schema-node';
 
 /** How often a change asks whether the other nodes have loaded it. A long pause would also let them look less often. */
@@ -91,7 +91,10 @@ async function attempt(
   const changed = old.tables.filter((table) => !isSameValue(table, tables.get(table.id)));
   const leases = await readLeases(transaction);
   const now = { nowMs: nowOf(transaction), commitMs: node.times.commitMs };
-  if (changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
+  // For a node that is behind, the name of a new table may still mean a table that an earlier version has removed.
+  const givesName = edited.tables.some(({ id, database, name }) => findTable(old, database, name)?.id !== id);
+  const isAnyBehind = leases.some(({ version, expiresAtMs }) => version < old.version && expiresAtMs >= now.nowMs);
+  if ((givesName && isAnyBehind) || changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
     transaction.rollback();
     return false;
   }

@@ -142,8 +142,8 @@ export class NodeHost implements SchemaHost {
 }
 
 /**
- * While this node was paused, another one may have finished the job, and dropped the index. Then nobody would delete new
- * entries, so none are written.
+ * While this node was paused, another one may have finished the job, and dropped the index. Then nobody would delete
+ * new entries, so none are written.
  */
 async function addEntries(
   { transaction }: TransactionUse,

@@ -19,9 +19,11 @@ import type { Column, Index } from '#kit/sql/table';
 import { stateAfter } from '#labs/lab6b/index-states';
 import { withBlock } from '#sql/catalogue/blocked-tables';
 import { changeSchema, repeatUntil, untilNoneBehind } from '#sql/catalogue/change-schema';
-import { withJobs } from '#sql/catalogue/schema';
+import { untilLoaded } from '#sql/catalogue/leases';
+import { findTable, withJobs } from '#sql/catalogue/schema';
 
 import type { DefinitionContext } from './definition-context';
+import { isTaken } from './names';
 
 /** What a statement does. */
 export interface Plan {
@@ -83,6 +85,8 @@ class PlanRun {
   /** Whether the first version of the preparation is committed. Only then does the statement own `copyId`. */
   private hasBegun = false;
   private isPublished = false;
+  /** The version of the schema on which the plan is based. */
+  private plannedVersion = 0;
 
   constructor(private readonly context: DefinitionContext) {}
 
@@ -97,6 +101,10 @@ class PlanRun {
           (schema) => this.published(this.withoutUndo(schema)),
           () => true,
         );
+      } else if (!this.isPublished) {
+        // `CREATE TABLE IF NOT EXISTS` may have found a table that another server has only just created.
+        await node.refresh();
+        await untilLoaded(node, this.plannedVersion);
       }
     } catch (error) {
       if (this.isPublished) throw new OutcomeUnknown('the schema has changed, but not all servers may know it yet');
@@ -114,6 +122,7 @@ class PlanRun {
   private async begin(planFor: (schema: Schema) => Plan): Promise<boolean> {
     const edit = (schema: Schema): Schema => {
       this.setUndo(undefined);
+      this.plannedVersion = schema.version;
       this.plan = planFor(schema);
       const { preparation } = this.plan;
       return preparation === undefined ? this.published(schema) : this.begun(schema, preparation);
@@ -145,15 +154,10 @@ class PlanRun {
   }
 
   private begun(schema: Schema, { tables, columns = [], indexes = [], blocksWrites, copyId }: Preparation): Schema {
-    const { node, upkeep } = this.context;
     requireIdle(schema, tables);
     const table = schema.tables.find(({ id }) => id === tables[0])!;
     const undo: UndoJob = {
-      kind: 'undo',
-      owner: node.id,
-      tableId: table.id,
-      statement: `${node.id}/${upkeep.nextStatement()}`,
-      tables,
+      ...this.unblocking(tables),
       columns: columns.map((_, i) => table.columns.length + i),
       indexes: indexes.map(({ id }) => id),
       ...(copyId !== undefined && { copyId }),
@@ -212,9 +216,29 @@ class PlanRun {
   }
 
   private published(schema: Schema): Schema {
-    const published = this.plan.publish(schema);
+    const published = this.withSuccessorsBlocked(schema, this.plan.publish(schema));
     this.remaining = published.jobs.filter((job) => !schema.jobs.includes(job));
     return published;
+  }
+
+  /**
+   * Blocks the writes of each table that takes over the name of another one, until all nodes know that. A node with
+   * the previous schema still reads the other table, and would see only half of a transaction that writes the new one.
+   */
+  private withSuccessorsBlocked(before: Schema, after: Schema): Schema {
+    const successors = after.tables
+      .filter(
+        ({ id, database, name }) => isTaken(before, database, name) && findTable(before, database, name)?.id !== id,
+      )
+      .map(({ id }) => id);
+    return successors.length === 0 ? after : withJobs(withBlock(after, successors, true), this.unblocking(successors));
+  }
+
+  /** A job that only ends the block of these tables. */
+  private unblocking(tables: readonly number[]): UndoJob {
+    const { node, upkeep } = this.context;
+    const statement = `${node.id}/${upkeep.nextStatement()}`;
+    return { kind: 'undo', owner: node.id, tableId: tables[0]!, statement, tables, columns: [], indexes: [] };
   }
 
   private async rollBack(): Promise<void> {

@@ -7,11 +7,12 @@
  * commits in flight have ended (see `SchemaNode`). A lock is valid for as long as its server has a lease.
  */
 import { Backoff } from '#cluster/client/backoff';
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import { SqlError } from '#kit/sql/errors';
 import type { Schema, TableLock } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
-import { changeSchema } from '#sql/catalogue/change-schema';
+import { type ChangeOptions, changeSchema } from '#sql/catalogue/change-schema';
 import { nowOf, readLeases, readLiveLeases } from '#sql/catalogue/leases';
 import type { TransactionUse } from '#sql/catalogue/transaction-use';
 import type { Interruption } from '#sql/executor/interruption';
@@ -33,6 +34,8 @@ export class TableLocked extends Error {
     super(`${lock.table} is locked`);
   }
 }
+
+class ServerReturned extends Error {}
 
 /** The longest pause between two looks at a lock, in milliseconds. */
 const POLL_MS_MAX = 200;
@@ -104,13 +107,33 @@ export class TableLocks {
     await this.shared.releases.run(this.connection, () => this.remove((lock) => this.isOwn(lock)));
   }
 
-  private remove(isRemoved: (lock: TableLock) => boolean): Promise<void> {
-    return changeSchema(this.shared.node, (schema) => {
+  private remove(isRemoved: (lock: TableLock) => boolean, options?: ChangeOptions): Promise<void> {
+    const edit = (schema: Schema): Schema => {
       const { locks = [], ...rest } = schema;
       const kept = locks.filter((lock) => !isRemoved(lock));
       if (kept.length === locks.length) return schema;
       return kept.length === 0 ? rest : { ...rest, locks: kept };
-    });
+    };
+    return changeSchema(this.shared.node, edit, options);
+  }
+
+  /**
+   * Removes the locks of a server whose lease has expired. The lease is read again in the transaction of the change,
+   * because the server may have returned and taken new locks.
+   * @returns false if it has returned
+   */
+  private async removeOfDead(nodeId: string): Promise<boolean> {
+    const write = async (transaction: ClientTransaction): Promise<void> => {
+      const lease = (await readLeases(transaction)).find(({ node }) => node === nodeId);
+      if (lease !== undefined && lease.expiresAtMs >= nowOf(transaction)) throw new ServerReturned();
+    };
+    try {
+      await this.remove((lock) => lock.node === nodeId, { write });
+      return true;
+    } catch (error) {
+      if (error instanceof ServerReturned) return false;
+      throw error;
+    }
   }
 
   /**
@@ -173,8 +196,7 @@ export class TableLocks {
       await node.refresh();
       if (node.current.locks?.some(isSame) !== true) return true;
       if ((await readLiveLeases(node)).some((lease) => lease.node === lock.node)) return false;
-      await this.remove((other) => other.node === lock.node);
-      return true;
+      return this.removeOfDead(lock.node);
     });
   }
 

@@ -31,7 +31,7 @@ export class TtlHeartbeat {
 
   /**
    * Sends a heartbeat three times per TTL, until `stop`, or until the lock is gone.
-   * @param awaitsLock whether the prewrite of the primary key is still in flight. Then a missing lock is no reason to stop
+   * @param awaitsLock whether the prewrite of the primary key is still in flight, so that its lock may be missing
    */
   start({ awaitsLock = false } = {}): void {
     this.awaitsLock = awaitsLock;

@@ -17,7 +17,8 @@ const MAX_UNANSWERED = 4_096;
 
 /**
  * The limit of the answers that wait for a client which does not read them, in bytes. Above it, the stream is not read,
- * and large responses to earlier requests become region errors. Such a request has written nothing, so the client repeats it.
+ * and large responses to earlier requests become region errors. Such a request has written nothing, so the client
+ * repeats it.
  */
 const MAX_UNSENT_BYTES = 64 * 1024 * 1024;
 const SMALL_RESPONSE_BYTES = 1024;

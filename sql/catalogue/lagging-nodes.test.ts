@@ -1,0 +1,77 @@
+/**
+ * Goal: a server that has not loaded the newest schema yet gives no wrong answer. Method: two servers in memory, with a
+ * virtual clock. The test acts in the half second before the second server refreshes its schema.
+ */
+import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
+import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { transactionCalls } from '#cluster/transactions/transaction-service';
+import { memoryOptions } from '#sql/memory/memory-options';
+import { SqlNode } from '#sql/sql-node';
+import { TestSession } from '#sql/testing/memory-sql';
+
+import { SCHEMA_TIMES } from './schema-times';
+
+async function twoServers() {
+  const clock = new VirtualClock();
+  const now = (): number => clock.now();
+  const options = await memoryOptions(transactionCalls, clock, now);
+  const laggingClient = new TransactionClient(options);
+  const [ahead, lagging] = [new TransactionClient(options), laggingClient].map(
+    (client) => new SqlNode({ client, runtime: clock, now, log: () => undefined }),
+  ) as [SqlNode, SqlNode];
+  /** Runs statements in a new session. @returns the result of the last one */
+  const run = async (node: SqlNode, ...statements: string[]): Promise<string> => {
+    const session = new TestSession(node);
+    let result = '';
+    for (const sql of statements) result = await session.run(sql);
+    return result;
+  };
+  await clock.run(run(ahead, ...['t', 'u', 'fresh'].map((name) => `CREATE TABLE ${name} (id INT PRIMARY KEY, v INT)`)));
+  return { clock, ahead, lagging, laggingClient, run };
+}
+
+test.each([
+  ['TRUNCATE t'],
+  ['RENAME TABLE t TO old, fresh TO t'],
+  ['DROP TABLE t', 'CREATE TABLE t (id INT PRIMARY KEY, v INT)'],
+])('after %s, a lagging server sees all or nothing of a transaction', async (change, next = 'SELECT 1') => {
+  const { clock, ahead, lagging, run } = await twoServers();
+  const counts = async (): Promise<string> => {
+    await Promise.all([ahead.start(), lagging.start()]);
+    void run(ahead, change);
+    await clock.sleep(5);
+    void run(ahead, next);
+    const write = () => run(ahead, 'BEGIN', 'INSERT INTO t VALUES (1, 1)', 'INSERT INTO u VALUES (1, 1)', 'COMMIT');
+    do await clock.sleep(5);
+    while ((await write().catch(() => 'refused')) === 'refused');
+    return run(lagging, 'SELECT (SELECT COUNT(*) FROM t), (SELECT COUNT(*) FROM u)');
+  };
+  expect(await clock.run(counts())).toBe('1 1');
+});
+
+test('a table is known after CREATE TABLE IF NOT EXISTS, even if another server has just created it', async () => {
+  const { clock, ahead, lagging, run } = await twoServers();
+  const create = 'CREATE TABLE IF NOT EXISTS visits (id INT PRIMARY KEY)';
+  await clock.run(Promise.all([ahead.start(), lagging.start()]));
+  void run(ahead, create);
+  await clock.run(clock.sleep(20));
+  expect(await clock.run(run(lagging, create, 'SELECT COUNT(*) FROM visits'))).toBe('0');
+});
+
+test('a server that returns while its old table locks are being removed keeps its new ones', async () => {
+  const { clock, ahead, lagging, laggingClient, run } = await twoServers();
+  await clock.run(run(ahead, 'LOCK TABLES t WRITE'));
+  await clock.run(clock.sleep(SCHEMA_TIMES.leaseMs + 1_000));
+  await clock.run(lagging.start());
+  const returned = new TestSession(ahead);
+  const begin = laggingClient.begin.bind(laggingClient);
+  const spy = jest.spyOn(laggingClient, 'begin').mockImplementation(async () => {
+    if (!new Error('who begins').stack!.includes('change-schema')) return begin();
+    spy.mockRestore();
+    await ahead.start();
+    await returned.run('LOCK TABLES u WRITE');
+    return begin();
+  });
+  await expect(clock.run(run(lagging, 'SELECT * FROM t'))).rejects.toMatchObject({ code: 1205 });
+  await clock.run(returned.run('INSERT INTO u VALUES (1, 1)'));
+});
