@@ -3,7 +3,7 @@ import type { RaftConfig } from '#kit/raft/config';
 import { TRANSFER_CONTEXT } from '#kit/raft/context';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
-import { ConfChangeType, EntryType, type Message, MessageType } from '#kit/wire/raft';
+import { ConfChangeTransition, ConfChangeType, EntryType, type Message, MessageType } from '#kit/wire/raft';
 
 import { RaftNode } from './raft-node';
 
@@ -312,4 +312,50 @@ describe('pre-vote', () => {
   test('needs the quorum check', () => {
     expect(() => makeNode({ preVote: 'answers' })).toThrow(/preVote 'answers' needs checkQuorum/);
   });
+});
+
+test('a tick without a campaign reports the election timeout, and starts no election', () => {
+  const node = makeNode({ changesMembers: true });
+  const timeouts = Array.from({ length: 10 }, () => node.tickWithoutCampaign());
+  expect(timeouts.indexOf(true)).toBe(9);
+  expect([node.status().role, node.takeMessages()]).toEqual(['follower', []]);
+});
+
+test('a heartbeat response that the leader only hears makes it repeat no append', () => {
+  const leader = makeLeader();
+  leader.hear(from(2, MessageType.MsgHeartbeatResponse));
+  expect(settle(leader)).toEqual([]);
+  leader.hear(from(2, MessageType.MsgHeartbeatResponse, { term: 2 }));
+  expect(leader.status()).toMatchObject({ role: 'follower', term: 2 });
+});
+
+test('a majority is more than half of the members; with joint consensus, learners do not count', () => {
+  const agreeing = (node: RaftNode, ...ids: number[]): boolean => node.hasMajority((id) => ids.includes(id));
+  const four = makeNode({ members: [1, 2, 3, 4] });
+  expect([agreeing(four, 1, 2), agreeing(four, 1, 2, 4)]).toEqual([false, true]);
+  const node = makeNode({ changesMembers: true, jointConsensus: true });
+  const changes = [{ changeType: ConfChangeType.AddLearnerNode, nodeId: 4, context: EMPTY_BYTES }];
+  node.applyConfChangeV2({ transition: ConfChangeTransition.Auto, changes, context: EMPTY_BYTES });
+  expect([agreeing(node, 1, 4), agreeing(node, 1, 2)]).toEqual([false, true]);
+});
+
+test('no message is taken early before its term is durable', () => {
+  const node = makeNode();
+  expect(node.takeMessagesOf(() => node.campaign())).toEqual([]);
+  node.step(from(2, MessageType.MsgRequestVoteResponse));
+  expect(node.takeEarlyAppends()).toEqual([]);
+  expect(settle(node).map(({ msgType }) => msgType)).toContain(MessageType.MsgAppend);
+});
+
+test('messages that are taken early commit only durable entries, and appends are merged', () => {
+  const leader = makeLeader();
+  const accept = (index: number): void => leader.step(from(2, MessageType.MsgAppendResponse, { index }));
+  accept(1);
+  settle(leader);
+  for (const data of ['a', 'b']) leader.propose(bytesOf(data));
+  const appends = leader.takeEarlyAppends().filter(({ to }) => to === 2);
+  expect(appends.map(({ index, entries }) => [index, entries.length])).toEqual([[1, 2]]);
+  accept(3);
+  const heartbeats = leader.takeMessagesOf(() => leader.tick()).filter(({ to }) => to === 2);
+  expect([leader.status().commit, heartbeats]).toMatchObject([3, [{ msgType: MessageType.MsgHeartbeat, commit: 1 }]]);
 });

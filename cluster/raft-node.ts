@@ -4,6 +4,7 @@ import { advance, hasReady, ready } from '#labs/lab2a/ready';
 import { appendNoop, propose } from '#labs/lab2a/replication';
 import { proposeConfChange, startTerm } from '#labs/lab3a/membership';
 import { continueReads, dropReads, readIndex, takeReadable } from '#labs/lab5b/read-index';
+import { hasMajority } from '#labs/lab5c/configuration';
 import { applyConfChangeV2, proposeConfChangeV2 } from '#labs/lab5c/joint-consensus';
 import { assert } from '#kit/assert';
 import type { RaftConfig } from '#kit/raft/config';
@@ -14,9 +15,19 @@ import type { RaftStorage } from '#kit/raft/storage';
 import { type ConfChange, type ConfChangeV2, type HardState, type Message, MessageType } from '#kit/wire/raft';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
-import { forgetLeader, hasCurrentTerm, isIgnored, PRE_VOTE_MESSAGES, startElection, tick } from './raft/elections';
+import {
+  forgetLeader,
+  hasCurrentTerm,
+  isIgnored,
+  PRE_VOTE_MESSAGES,
+  startElection,
+  tick,
+  tickFollower,
+  tickLeader,
+} from './raft/elections';
 import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/handle-message';
 import { learnCommitted } from './raft/learn-committed';
+import { mergeAppends } from './raft/merge-appends';
 import { type Quorum, quorumOf } from './raft/quorum';
 import { fixFields } from './raft/fix-fields';
 
@@ -45,6 +56,18 @@ export class RaftNode {
   /** Advances time by one tick. */
   tick(): void {
     this.process(() => tick(this.#state));
+  }
+
+  /**
+   * Advances time by one tick, but starts no election: the host decides when to call `campaign`. Only for groups whose
+   * members can change.
+   * @returns whether the election timeout has elapsed, and this node may campaign
+   */
+  tickWithoutCampaign(): boolean {
+    const { role, electionElapsed, electionTimeout } = this.#state;
+    const hasTimedOut = role !== 'leader' && electionElapsed + 1 >= electionTimeout;
+    this.process(() => (role === 'leader' ? tickLeader(this.#state) : tickFollower(this.#state)));
+    return hasTimedOut && this.mayCampaign();
   }
 
   /**
@@ -82,6 +105,11 @@ export class RaftNode {
       if (hasCurrentTerm(this.#state, message) && this.#state.role === 'leader')
         countHeartbeatResponse(this.#state, message);
     });
+  }
+
+  /** Another name of `stepExpedited`. */
+  hear(message: Message): void {
+    this.stepExpedited(message);
   }
 
   /**
@@ -243,6 +271,28 @@ export class RaftNode {
     return messages.filter(({ msgType }) => msgType === MessageType.MsgAppend);
   }
 
+  /**
+   * Like `takeMessagesFrom` for the messages that `event` adds, with the safety rules applied: it takes none before the
+   * term is durable, and limits their commit index to the durable entries. For the events of reads without the log.
+   */
+  takeMessagesOf(event: () => void): Message[] {
+    const { length } = this.#state.messages;
+    event();
+    return this.takeEarly(() => this.takeMessagesFrom(length));
+  }
+
+  /** Like `takeAppends` for a leader, with the same safety rules as `takeMessagesOf`. Merges consecutive appends. */
+  takeEarlyAppends(): Message[] {
+    const { role, config } = this.#state;
+    return role === 'leader' ? this.takeEarly(() => mergeAppends(this.takeAppends(), config.maxAppendBytes)) : [];
+  }
+
+  private takeEarly(take: () => Message[]): Message[] {
+    const { persisted, term, log } = this.#state;
+    if (persisted.term !== term) return [];
+    return take().map((message) => ({ ...message, commit: Math.min(message.commit, log.stable) }));
+  }
+
   hasReady(): boolean {
     return hasReady(this.#state);
   }
@@ -295,6 +345,12 @@ export class RaftNode {
   /** The index and term of the last entry. */
   lastEntry(): { readonly index: number; readonly logTerm: number } {
     return { index: lastIndex(this.#state.log), logTerm: lastTerm(this.#state.log) };
+  }
+
+  /** Whether the members that agree are a quorum. In a joint configuration, that is a majority of both halves. */
+  hasMajority(agrees: (member: number) => boolean): boolean {
+    const { config, confState, members } = this.#state;
+    return config.jointConsensus ? hasMajority(confState, agrees) : 2 * members.filter(agrees).length > members.length;
   }
 
   /** The smallest match index of all members: every member has the log up to it. For leaders only. */

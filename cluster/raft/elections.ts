@@ -30,7 +30,7 @@ export function tick(state: RaftState): void {
   else tickElection(state);
 }
 
-function tickLeader(state: RaftState): void {
+export function tickLeader(state: RaftState): void {
   quorumOf(state).prepareTick(state);
   if (state.config.readsWithoutLog) tickWithReads(state);
   else tickHeartbeat(state);
@@ -43,7 +43,7 @@ function tickLeader(state: RaftState): void {
  * One tick of a node that may not campaign. If the node forgets its leader, its last round of pre-votes ends. That
  * round began before the node heard from the leader, so late answers to it must not count.
  */
-function tickFollower(state: RaftState): void {
+export function tickFollower(state: RaftState): void {
   const { leader } = state;
   tickWithoutCampaign(state);
   if (state.config.preVote !== 'none' && leader !== 0 && state.leader === 0) endPreVoteRound(state);

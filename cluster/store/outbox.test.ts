@@ -1,4 +1,5 @@
 import type { RaftNode } from '#cluster/raft-node';
+import { mergeAppends } from '#cluster/raft/merge-appends';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import type { Transport } from '#kit/transport';
@@ -6,7 +7,7 @@ import type { StorePeer } from '#kit/store/store-peer';
 import { type Message, MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { envelope, mergeAppends, Outbox } from './outbox';
+import { envelope, Outbox } from './outbox';
 import { sampleRegion } from './testing/sample-region';
 
 const region = sampleRegion({ startKey: bytesOf('a'), endKey: bytesOf('m'), regionEpoch: { confVer: 2, version: 3 } });

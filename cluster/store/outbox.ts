@@ -16,6 +16,7 @@ import { cover } from '#cluster/coverage';
 import type { VotePromises } from '#cluster/production/leader-lease';
 import type { RaftNode } from '#cluster/raft-node';
 import { fixFields } from '#cluster/raft/fix-fields';
+import { mergeAppends } from '#cluster/raft/merge-appends';
 import { hasPeer } from '#kit/store/region';
 import type { StorePeer } from '#kit/store/store-peer';
 import type { Transport } from '#kit/transport';
@@ -186,28 +187,6 @@ Object.freeze(Outbox.prototype);
  */
 export function withDurableCommit(message: Message, durableIndex: number): Message {
   return { ...message, commit: Math.min(message.commit, durableIndex) };
-}
-
-/** Each proposal produces one append per follower. Merges consecutive ones, so that the follower responds only once. */
-export function mergeAppends(appends: readonly Message[], maxBytes: number): Message[] {
-  const merged: Message[] = [];
-  /** For each follower, its last append, and the bytes in it. */
-  const last = new Map<number, { readonly message: Message; bytes: number }>();
-  for (const append of appends) {
-    const bytes = append.entries.reduce((sum, { data }) => sum + data.length, 0);
-    const before = last.get(append.to);
-    const continues = before !== undefined && before.message.index + before.message.entries.length === append.index;
-    if (continues && append.entries.length > 0 && before.bytes + bytes <= maxBytes) {
-      before.message.entries.push(...append.entries);
-      before.message.commit = append.commit;
-      before.bytes += bytes;
-    } else {
-      const message = { ...append, entries: [...append.entries] };
-      last.set(append.to, { message, bytes });
-      merged.push(message);
-    }
-  }
-  return merged;
 }
 
 /**
