@@ -326,6 +326,11 @@ export class RaftNode {
     this.compactApplied();
   }
 
+  /** Another name of `compact`. */
+  discardThrough(index: number): void {
+    this.compact(index);
+  }
+
   private compactApplied(): void {
     const { log } = this.#state;
     if (this.pendingCompactIndex > log.snapshotIndex && this.pendingCompactIndex <= log.applied)
@@ -356,6 +361,11 @@ export class RaftNode {
   /** The smallest match index of all members: every member has the log up to it. For leaders only. */
   minMatch(): number {
     return Math.min(...[...this.#state.progress.values()].map(({ match }) => match));
+  }
+
+  /** Another name of `minMatch`. */
+  slowestMatch(): number {
+    return this.minMatch();
   }
 
   /** The current hard state. It must be durable before a message that depends on it is sent. */

@@ -49,7 +49,8 @@ const browserHost: Plugin = {
 };
 
 /** The files of kit that need Node, and cannot run in a browser. */
-const NODE_ONLY = /^(?:engines\/(?:level|conformance(?:\.ts|\/lifecycle|\/model)|make-folder)|.*\.test\.ts$)/;
+const NODE_ONLY =
+  /^(?:engines\/(?:level|conformance(?:\.ts|\/lifecycle|\/model)|make-folder)|make-folder|.*\.test\.ts$)/;
 
 /** The packages that the given code imports. */
 const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy', 're2js'];

@@ -262,6 +262,7 @@ test.each([
   ['a way out of the given code', "export * from '#kit/../grader/root';", "imports '#kit/../grader/root'"],
   ['the hosts of the parts', "import '#server/grpc/serve/serve';", "imports '#server/grpc/serve/serve'"],
   ['engines on the real disk', "import '#kit/engines/level-engine';", "imports '#kit/engines/level-engine'"],
+  ['folders on the real disk', "import '#kit/make-folder';", "imports '#kit/make-folder'"],
 ])('%s is refused', (_, text, message) => {
   const { instance } = tree({ 'parts/lab1/main.ts': text });
   expect(() => instance().load('#labs/lab1/main')).toThrow(
