@@ -1,15 +1,13 @@
 import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { needing } from '#harness/testing/missing-programs';
 import { generateProto } from './proto';
-import { findProtoc } from './protoc';
+import { findProtoc, PROTOC } from './protoc';
 
 const repository = resolve(__dirname, '..');
-const hasProtoc = findProtoc() !== undefined;
-if (!hasProtoc) console.log('Skipped: protoc is not installed.');
-const withProtoc = hasProtoc ? describe : describe.skip;
 
-withProtoc('the protocol generator', () => {
+needing(PROTOC, findProtoc() !== undefined).describe('the protocol generator', () => {
   let copy: string;
 
   beforeEach(() => {

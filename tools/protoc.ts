@@ -4,6 +4,9 @@ import { dirname, join } from 'node:path';
 
 import { THIS_SYSTEM } from '#server/system/system';
 
+/** The name and the sources of protoc, for messages. */
+export const PROTOC = 'protoc (Debian: protobuf-compiler; macOS: protobuf; npm: grpc-tools)';
+
 /** One run of protoc. */
 export interface Generation {
   /** The folder whose subfolder `gen` receives the generated code. */

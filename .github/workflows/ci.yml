@@ -18,28 +18,8 @@ jobs:
     name: Everything
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version-file: .nvmrc
-          cache: npm
-      - run: bash .ci/run
-      - name: Keep the reports of failures
-        if: failure()
-        uses: actions/upload-artifact@v6
-        with:
-          name: reports-everything
-          path: reports/
-          if-no-files-found: ignore
-
-  browser:
-    name: Pages in a browser
-    runs-on: ubuntu-latest
-    timeout-minutes: 20
     env:
+      # Ubuntu has Chromium only as a snap.
       CHROMIUM: /usr/bin/google-chrome
     steps:
       - uses: actions/checkout@v6
@@ -49,10 +29,16 @@ jobs:
         with:
           node-version-file: .nvmrc
           cache: npm
-      - run: npm ci
-      # Without a browser the tests would be skipped, and the job would pass.
-      - run: test -x "$CHROMIUM"
-      - run: npm run test:browser
+      - name: Allow bubblewrap to create namespaces
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: bash .ci/run
+      - name: Keep the reports of failures
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reports-everything
+          path: reports/
+          if-no-files-found: ignore
 
   other-node:
     name: Tests and grade, Node ${{ matrix.node }}
@@ -70,6 +56,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends protobuf-compiler
       - run: npm ci
       - run: npm test
       - run: npx typekv grade --solution reference

@@ -3,8 +3,9 @@
  * Method: check submissions that could affect each other's errors.
  */
 import { select } from '#grader/run/plan/plan';
+import { needing } from '#harness/testing/missing-programs';
 
-import { findSandbox } from './jobs/sandbox';
+import { findSandbox, type Sandbox } from './jobs/sandbox';
 import { typeErrorsOf } from './type-errors';
 
 const codes: Readonly<Record<string, string>> = {
@@ -19,7 +20,7 @@ const codes: Readonly<Record<string, string>> = {
   'uses that of another student': `export const last = [1].extra;\n`,
 };
 
-test('each submission has its own type errors, whatever the others declare', async () => {
+async function checkSubmissions(sandbox: Sandbox | undefined): Promise<void> {
   const { parts, assumed } = select({ parts: ['lab1'] });
   const one = Buffer.from('export const one = 1;\n');
   const submissions = new Map(
@@ -28,17 +29,24 @@ test('each submission has its own type errors, whatever the others declare', asy
       new Map([['lab1/a.ts', Buffer.from(code)] as const, ['lab1/one.ts', one] as const]),
     ]),
   );
-  for (const { sandbox } of [findSandbox(), { sandbox: undefined }]) {
-    const errors = await typeErrorsOf(submissions, { selection: { parts, assumed }, sandbox });
-    expect(Object.fromEntries(errors)).toEqual({
-      correct: [],
-      wrong: [`labs/lab1/a.ts(1,14): error TS2322: Type 'number' is not assignable to type 'string'.`],
-      'without imports': [],
-      'also without imports': [],
-      'global declaration': [],
-      'uses that of another student': [
-        `labs/lab1/a.ts(1,25): error TS2339: Property 'extra' does not exist on type 'number[]'.`,
-      ],
-    });
-  }
-});
+  const errors = await typeErrorsOf(submissions, { selection: { parts, assumed }, sandbox });
+  expect(Object.fromEntries(errors)).toEqual({
+    correct: [],
+    wrong: [`labs/lab1/a.ts(1,14): error TS2322: Type 'number' is not assignable to type 'string'.`],
+    'without imports': [],
+    'also without imports': [],
+    'global declaration': [],
+    'uses that of another student': [
+      `labs/lab1/a.ts(1,25): error TS2339: Property 'extra' does not exist on type 'number[]'.`,
+    ],
+  });
+}
+
+test('each submission has its own type errors, whatever the others declare', () => checkSubmissions(undefined));
+
+// Many containers forbid bubblewrap. Then it counts as missing.
+const { sandbox } = findSandbox();
+needing('a bubblewrap that may create namespaces (Debian: bubblewrap)', sandbox !== undefined).test(
+  'the type errors are the same in the sandbox',
+  () => checkSubmissions(sandbox),
+);

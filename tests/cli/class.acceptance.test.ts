@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import type { ClassResults } from '#teach/class/results';
-import { RedisServer, hasRedis } from '#teach/class/testing/redis-server';
+import { RedisServer, withRedis } from '#teach/class/testing/redis-server';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { type Ended, runTypekv, startTypekv } from './testing/run-typekv';
@@ -84,7 +84,7 @@ test('every submission has a row, and a second run has the same files', async ()
   expect(filesIn('first')).toEqual(files);
 });
 
-(hasRedis() ? test : test.skip)('the workers of a queue write the same files', async () => {
+withRedis().test('the workers of a queue write the same files', async () => {
   const server = await RedisServer.start();
   const worker = startTypekv('worker', '--queue', server.url);
   try {

@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 
 import { storeProgram } from '#cli/store-program';
 import { PROJECT_ROOT } from '#grader/root';
+import { needing } from '#harness/testing/missing-programs';
 import { bytesOf } from '#kit/bytes';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
@@ -19,11 +20,9 @@ import { LocalCluster } from '#server/supervisor/local-cluster';
 /** Use Debian's Python, for which its packages are installed. Another Python may come first on the PATH. */
 const PYTHON = '/usr/bin/python3';
 const isInstalled = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
-// Print the reason, because jest does not show why a test was skipped.
-if (!isInstalled)
-  process.stderr.write('Skipped the test of a Python client: install python3-grpcio and python3-protobuf (Debian).\n');
+const withGrpc = needing('gRPC for Python (Debian: python3-grpcio, python3-protobuf)', isInstalled);
 
-(isInstalled ? test : test.skip)('Python reads, writes, commits a transaction, and understands a split', run);
+withGrpc.test('Python reads, writes, commits a transaction, and understands a split', run);
 
 async function run(): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'typekv-python-'));

@@ -5,6 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { needing } from '#harness/testing/missing-programs';
 import { freePorts } from '#server/supervisor/free-ports';
 import { PROJECT_ROOT } from '#grader/root';
 import { injectMutant } from '#grader/zoo/inject-mutant';
@@ -72,9 +73,7 @@ test('the statements of the page "Your first table" print what it says', async (
   client.close();
 });
 
-const hasMariadb = spawnSync('mariadb', ['--version']).status === 0;
-// Print the reason, because jest does not show why a test was skipped.
-if (!hasMariadb) process.stderr.write('Skipped the test of the client mariadb: install mariadb-client (Debian).\n');
+const withMariadb = needing('mariadb (Debian: mariadb-client)', spawnSync('mariadb', ['--version']).status === 0);
 
 /** Runs a program of MariaDB's clients, which must succeed. @returns what it prints */
 async function mariadb(program: string, words: readonly string[], input: string | Buffer = ''): Promise<Buffer> {
@@ -89,7 +88,7 @@ async function mariadb(program: string, words: readonly string[], input: string 
   return Buffer.concat(chunks);
 }
 
-(hasMariadb ? test : test.skip)(
+withMariadb.test(
   'the client mariadb follows the page: it adds an index while a loop inserts, and reads a dump',
   async () => {
     await mariadb('mariadb', [], 'CREATE DATABASE page; CREATE DATABASE restored;');
@@ -118,7 +117,7 @@ async function mariadb(program: string, words: readonly string[], input: string 
   },
 );
 
-(hasMariadb ? test : test.skip)('mariadb-dump and mariadb restore every byte, definition and counter', async () => {
+withMariadb.test('mariadb-dump and mariadb restore every byte, definition and counter', async () => {
   const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString('hex');
   const schema = readFileSync(join(PROJECT_ROOT, 'tests', 'cli', 'testing', 'dumped-schema.sql'), 'utf8');
   const files = `INSERT INTO files VALUES (DEFAULT, 0x${bytes}, _latin1 0x${bytes}), (0xe05c, '', NULL);`;

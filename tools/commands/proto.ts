@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
 
 import { generateProto } from '#tools/proto';
+import { PROTOC } from '#tools/protoc';
+import { maySkipWithout } from '#harness/testing/missing-programs';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
@@ -17,22 +19,15 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<ProtoFlags> = always('check');
 
 /**
- * Generates the code of the wire messages, or with `check` reports the differences. Without protoc, a check is skipped.
+ * Generates the code of the wire messages, or with `check` reports the differences. Without protoc, a check is skipped,
+ * unless CI is set.
  */
 function proto({ check = false }: ProtoFlags): ExitCode {
   const result = generateProto({ check });
   if (result.kind === 'failed') return complain([result.message], EXIT.internalError);
   if (result.kind === 'no protoc') {
-    if (!check)
-      return complain(
-        [
-          'protoc is not installed. Install it (Debian: protobuf-compiler; macOS: ' +
-            'protobuf) or the optional package grpc-tools.',
-        ],
-        EXIT.internalError,
-      );
-    console.log('Skipped: protoc is not installed.');
-    return EXIT.pass;
+    if (!check) return complain([`${PROTOC} is not installed.`], EXIT.internalError);
+    return maySkipWithout(PROTOC) ? EXIT.pass : EXIT.internalError;
   }
   if (check && result.changes.length > 0) return complain([...result.changes, 'Run: npx typekv proto'], EXIT.failed);
   for (const change of result.changes) console.log(`changed: ${change}`);

@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 
+import { needing } from '#harness/testing/missing-programs';
+
 const executablePath = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
 
 /** The options with which playwright starts a headless Chromium that sends no requests of its own. */
@@ -18,13 +20,10 @@ export const CHROMIUM = {
 };
 
 /**
- * Like `describe`, but skips the tests with a message if Chromium is not installed. The path of Chromium is taken from
- * the environment variable CHROMIUM, and defaults to the path on Debian.
+ * Like `describe`, for tests that need Chromium. Its path is taken from the environment variable CHROMIUM, and defaults
+ * to the path on Debian.
  */
 export function describeInBrowser(subject: string, tests: () => void): void {
-  if (existsSync(executablePath)) return describe(subject, tests);
-  process.stdout.write(
-    `The browser tests of ${subject} are skipped: ${executablePath} does not exist. Set CHROMIUM to another path.\n`,
-  );
-  describe.skip(subject, tests);
+  const program = `${executablePath} (Debian: chromium; or set CHROMIUM to another path)`;
+  needing(program, existsSync(executablePath)).describe(subject, tests);
 }

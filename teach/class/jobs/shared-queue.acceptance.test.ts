@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { RedisServer, hasRedis } from '#teach/class/testing/redis-server';
+import { RedisServer, withRedis } from '#teach/class/testing/redis-server';
 import { TYPESCRIPT_HOOK } from '#grader/root';
 
 import type { GradeJob, JobEnd, JobQueue } from './job';
@@ -16,8 +16,6 @@ import { KILLED_TOO_OFTEN } from './local-queue';
 import { QueueWorker, type QueueWorkerOptions } from './queue-worker';
 import { queueName } from './redis';
 import { SharedQueue } from './shared-queue';
-
-const withRedis = hasRedis() ? describe : describe.skip;
 
 const LOCK_MS = 500;
 
@@ -30,7 +28,7 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(50);
 }
 
-withRedis('a shared queue', () => {
+withRedis().describe('a shared queue', () => {
   let lines: string[];
   const report = (line: string): void => void lines.push(line);
   let server: RedisServer;

@@ -3,14 +3,12 @@ import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 
+import { needing } from '#harness/testing/missing-programs';
 import { freePorts } from '#server/supervisor/free-ports';
 
-/** Whether Debian's `redis-server` is installed. */
-export function hasRedis(): boolean {
-  const isInstalled = spawnSync('redis-server', ['--version']).status === 0;
-  // Print the reason, because jest does not show why a test was skipped.
-  if (!isInstalled) process.stderr.write('Skipped the tests of the shared queue: install redis-server (Debian).\n');
-  return isInstalled;
+/** jest's `test` and `describe`, for tests that need `redis-server`. */
+export function withRedis(): ReturnType<typeof needing> {
+  return needing('redis-server (Debian: redis-server)', spawnSync('redis-server', ['--version']).status === 0);
 }
 
 /** A Redis server for one test, without persistence. */
