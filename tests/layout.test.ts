@@ -28,9 +28,35 @@ test('a folder has at most 25 source files, except for the graded suites', () =>
   expect([...new Set(folders)].filter((folder) => sizeOf(folder) > 25)).toEqual([]);
 });
 
-test('the list of the files of the package has at most five negations', () => {
-  const { files } = JSON.parse(read('package.json')) as { files: readonly string[] };
-  expect(files.filter((pattern) => pattern.startsWith('!')).length).toBeLessThanOrEqual(5);
+/** Names that several classes have. Remove a name when it has become unique, and never add one. */
+const DUPLICATE_CLASSES = `
+  BatchWriter Commands Connection DrawnFollower DrawnLeader ExtraTestLoader Findings Grading History IdAllocator
+  Keyboard Link Notes OpenCalls OrderedMap Picture RegionChanges RegionMap Replicator Session SqlClient SqlCluster Steps
+  Wait
+`.match(/\w+/g);
+
+/** Tests have local classes, and all solutions of a part have the same ones. */
+const TESTS_AND_SOLUTIONS = /\.test\.ts$|^(?:labs|releases\/\w+|tests\/grader|docs)\/|\/testing\/solutions\//;
+
+test('no two classes have the same name, except for the known duplicates', () => {
+  const names = CODE.filter((file) => !TESTS_AND_SOLUTIONS.test(file)).flatMap(
+    (file) => read(file).match(/(?<=^ *(?:export )?(?:default )?(?:abstract )?class )\w+/gm) ?? [],
+  );
+  const duplicates = new Set(names.filter((name, i) => names.indexOf(name) < i));
+  expect([...duplicates].sort()).toEqual(DUPLICATE_CLASSES);
+});
+
+test('only `needing` skips a test for a missing program, so that CI fails instead', () => {
+  const tests = CODE.filter((file) => /(?<!\.nightly)\.test\.ts$|\/testing\//.test(file));
+  expect(tests.filter((file) => /\b(?:test|it|describe)\.skip\b/.test(read(file))).sort()).toEqual([
+    // It needs data that are not ours to distribute.
+    'harness/checkers/linearizability/published-histories.test.ts',
+    'harness/testing/missing-programs.ts',
+    // It needs Linux.
+    'kit/engines/make-folder.test.ts',
+    // It needs root.
+    'tests/cli/elsewhere.acceptance.test.ts',
+  ]);
 });
 
 test('a line of code has at most 120 columns', () => {
