@@ -6,7 +6,7 @@ import type { Verdict } from '#harness/scenario/verdict';
  */
 export interface GradeResults {
   readonly schema: 1;
-  /** The version of the TypeKV that graded: `0.2.0`. */
+  /** The version of the TypeKV that graded: `0.3.0`. */
   readonly version: string;
   readonly earned: number;
   readonly possible: number;

@@ -67,7 +67,7 @@ test('the JSON has the shape of schema 1, all tests, and sums that agree', () =>
   };
   expect(json).toEqual({
     schema: 1,
-    version: '0.2.0',
+    version: '0.3.0',
     earned: NUMBER,
     possible: 100,
     wallSeconds: NUMBER,

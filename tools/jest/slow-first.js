@@ -16,7 +16,7 @@ const SLOW = [
     'kv',
     'bad-solutions',
   ],
-  ...['primary-backup', 'misbehaving-worker', 'next', 'released-solutions'],
+  ...['primary-backup', 'misbehaving-worker', 'next', 'solutions', 'results'],
 ];
 
 /**

@@ -52,14 +52,25 @@ function isIn(doc: string, line: string): boolean {
   return ` ${linesOf(doc).join(' ')} `.includes(` ${line} `);
 }
 
+export const RELEASED_COMMENTS_FILE = join(__dirname, 'released-comments.txt');
+
 let released: ReadonlySet<string> | undefined;
 
 /**
  * Whether a line is from the stubs of a release. Work that `init --from` has copied may be older than the project's
  * base, and its comments are not the student's notes. `released-comments.txt` has the first 8 digits of the SHA-256 of
- * each such line, for the commits 09afe4b, 154c0e9 and fd4f6c0a.
+ * each such line, and `npm run record:release` extends it.
  */
 function isReleased(line: string): boolean {
-  released ??= new Set(decodeText(readFileSync(join(__dirname, 'released-comments.txt'))).split(/\s+/));
-  return released.has(createHash('sha256').update(line).digest('hex').slice(0, 8));
+  released ??= new Set(decodeText(readFileSync(RELEASED_COMMENTS_FILE)).split(/\s+/));
+  return released.has(hashLine(line));
+}
+
+/** The entries of `released-comments.txt` for the doc comments of a source file. */
+export function commentHashes(source: string): string[] {
+  return (source.match(DOC) ?? []).flatMap(linesOf).map(hashLine);
+}
+
+function hashLine(line: string): string {
+  return createHash('sha256').update(line).digest('hex').slice(0, 8);
 }

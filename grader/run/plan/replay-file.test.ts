@@ -1,10 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { SCHEDULER, clientAddress } from '#harness/simulation/address';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
-import { PROJECT_ROOT } from '#grader/root';
 import { drawFaults } from '#harness/simulation/faults/draw';
 import type { FaultSpace } from '#harness/simulation/faults/fault-draw';
 import { KINDS } from '#harness/simulation/faults/kinds';
@@ -61,17 +60,6 @@ test('all faults that a run can draw are read', () => {
   expect(new Set(plans.flat().map(({ kind }) => kind)).size).toBe(KINDS.length);
   const faults = plans.flat();
   expect(read({ ...FILE, variation: { faults } })).toMatchObject({ variation: { faults } });
-});
-
-const RELEASES = join(PROJECT_ROOT, 'releases');
-
-test.each(['09afe4b', '154c0e9'])('replay files of release %s are read, and name tests that exist', (release) => {
-  const files = readdirSync(join(RELEASES, release, 'replays'));
-  for (const file of files) {
-    const [planned] = select({ parts: [], replay: join(RELEASES, release, 'replays', file) }).tests;
-    expect([file, planned?.variation]).toEqual([file, expect.objectContaining({ faults: expect.any(Array) })]);
-  }
-  expect(files.length).toBeGreaterThan(2);
 });
 
 test('a replay file of release 09afe4b gives the same run with the fields of today', () => {

@@ -3,19 +3,19 @@
  * release with one seed. To save time, skip the explorations, and run only those simulations that inject every kind of
  * fault.
  */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { startTypeCheck } from '#grader/run/type-check';
+import { PART_FOLDERS } from '#kit/parts';
+import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
 
 jest.setTimeout(600_000);
-
-const RELEASES = join(PROJECT_ROOT, 'releases');
 
 let pool: GradePool;
 beforeAll(() => (pool = makePool(1)));
@@ -32,14 +32,10 @@ const LOST: Readonly<Record<string, string>> = {
 const isQuick = (test: GradedTest): boolean =>
   test.kind === 'real' || test.method === 'scripted' || test.id.endsWith('/everything');
 
-test.each([
-  ['09afe4b', ['lab1', 'lab2']],
-  // Skip lab1 and lab2 of release 154c0e9. They have the same code as in release 09afe4b, except for renamed
-  // identifiers and the fix of the bug in `LOST`.
-  ['154c0e9', ['lab3', 'lab4']],
-])('the solution of release %s keeps its points in %j', async (commit, labs) => {
-  const selection = select({ parts: labs, seeds: 1 });
-  const solution = findSolution(join(RELEASES, commit));
+test.each(RELEASES)('the solution of release %s keeps its points', async (commit) => {
+  const parts = PART_FOLDERS.filter((folder) => existsSync(join(RELEASES_FOLDER, commit, folder)));
+  const selection = select({ parts, seeds: 1 });
+  const solution = findSolution(join(RELEASES_FOLDER, commit));
   const quick = selection.tests.filter(({ test }) => isQuick(test));
   const runs = await runTests(pool, foldersFor(solution, selection.parts, new Set()), quick, { confirm: false });
   const failures = runs.filter((run) => run.verdict() !== 'pass' && !(`${commit}: ${run.test.id}` in LOST));
@@ -47,9 +43,9 @@ test.each([
   expect(runs.length).toBeGreaterThan(60);
 });
 
-// Release 154c0e9 needs no such test, because the repository's own type check already covers its solution.
+// Later releases need no such test, because the repository's own type check covers their solutions.
 test('the type check accepts the solution of release 09afe4b', async () => {
   const { parts } = select({ parts: ['lab1', 'lab2'] });
-  const folders = foldersFor(findSolution(join(RELEASES, '09afe4b')), parts, new Set());
+  const folders = foldersFor(findSolution(join(RELEASES_FOLDER, '09afe4b')), parts, new Set());
   expect(await startTypeCheck(folders, parts).errors()).toEqual([]);
 });

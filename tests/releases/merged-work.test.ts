@@ -6,10 +6,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
-import { PROJECT_ROOT } from '#grader/root';
-
-import { mergeFile } from './merge-file';
-import { type Piece, piecesOf } from './pieces';
+import { mergeFile } from '#cli/project/merge/merge-file';
+import { type Piece, piecesOf } from '#cli/project/merge/pieces';
+import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
 
 const NOTE = 'Ask about this.';
 
@@ -19,11 +18,11 @@ describe.each([
   ['plain', stubTexts],
   ['guided', guidedStubs],
 ])('with %s stubs', (_, stubs) => {
-  test.each(['09afe4b', '154c0e9'])('work of %s gets the comments, and keeps its code and notes', async (release) => {
+  test.each(RELEASES)('work of %s gets the comments, and keeps its code and notes', async (release) => {
     const plain = await stubTexts();
     let compared = 0;
     for (const [path, given] of await stubs()) {
-      const file = join(PROJECT_ROOT, path.replace('labs', `releases/${release}`));
+      const file = join(RELEASES_FOLDER, path.replace('labs', release));
       if (!existsSync(file)) continue;
       const own = readFileSync(file, 'utf8').replaceAll(/^( *)\/\*\*$/gm, `$&\n$1 * ${NOTE}`);
       const text = mergeFile(path, { base: plain.get(path), own, given }).text!;

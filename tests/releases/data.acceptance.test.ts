@@ -1,0 +1,96 @@
+/**
+ * Goal: the data and the exports of every release open whole. Method: start a cluster on a directory which the release
+ * wrote (`sampleCluster`). Read everything, then continue to write.
+ */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { textOf } from '#kit/bytes';
+import { connect } from '#server/connect/connect';
+import type { Data } from '#server/connect/data';
+import type { Database } from '#server/connect/database';
+import { freePorts } from '#server/supervisor/free-ports';
+import { SqlClient } from '#sql/protocol/sql-client';
+import { CheckoutProgram } from '#tools/release/checkout-program';
+import { readNames, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+
+/** `key-3` and `key-8` were deleted, and `key-2` was put twice. */
+const RAW = [1, 2, 4, 5, 6, 7, 9].map((i) => [`key-${i}`, i === 2 ? 'changed' : `value-${i}`]);
+
+/** One transaction wrote 40 accounts. A second one changed the first and the last, and a third deleted one. */
+const ACCOUNTS = Array.from({ length: 40 }, (_, i) => i + 10)
+  .filter((i) => i !== 20)
+  .map((i) => [`account-${i}`, { 10: '70', 49: '130' }[i] ?? '100'.padStart(200, '0')]);
+
+async function entriesOf(data: Data): Promise<string[][]> {
+  const entries: string[][] = [];
+  for await (const { key, value } of data.scan()) entries.push([textOf(key), textOf(value)]);
+  return entries;
+}
+
+describe.each(RELEASES)('release %s', (release) => {
+  const { commands } = readNames(release);
+  const typekv = new CheckoutProgram(PROJECT_ROOT);
+  const directory = mkdtempSync(join(tmpdir(), 'typekv-released-'));
+  const inDirectory = ['--directory', directory];
+  let database: Database;
+  let sqlPort: number;
+
+  beforeAll(async () => {
+    cpSync(join(RELEASES_FOLDER, release, 'data'), directory, { recursive: true });
+    const basePort = await freePorts(4);
+    sqlPort = basePort + 3;
+    const settings = ['--base-port', String(basePort), '--solution', 'reference'];
+    await typekv.start(['cluster', ...settings, ...inDirectory], 'Up: store');
+    database = await connect({ directory, timeoutMs: 60_000 });
+  });
+
+  afterAll(async () => {
+    await database?.close();
+    await typekv.stop();
+    rmSync(directory, { recursive: true });
+  });
+
+  test('the raw keys are there', async () => {
+    expect(await entriesOf(database.raw)).toEqual(RAW);
+  });
+
+  // The first two releases had only raw keys, in one region.
+  if (!('typekv sql' in commands)) return;
+
+  test('all regions and transactions are there', async () => {
+    expect(await entriesOf(database)).toEqual(ACCOUNTS);
+    const status = await typekv.run(['cluster', 'status', '--json', ...inDirectory]);
+    expect((JSON.parse(status) as { regions: unknown[] }).regions).toHaveLength(7);
+  });
+
+  test('the table has its rows, its indexes and its counter', async () => {
+    await typekv.start(['sql', '--port', String(sqlPort), ...inDirectory], 'Press Ctrl-C');
+    const client = await SqlClient.connect(sqlPort);
+    const rows = async (sql: string): Promise<unknown> => (await client.query(sql)).rows;
+    expect(await rows('SELECT id, customer, total, placed, HEX(code), state FROM orders ORDER BY id')).toEqual([
+      ['1', 'Zoë', '19.90', '2026-01-02 03:04:05', '89504E47', 'paid'],
+      ['2', 'ada', '0.01', null, null, 'open'],
+      ['3', 'Ada', '-5.00', '2026-12-31 23:59:59', '00', 'open'],
+    ]);
+    expect(await rows("SELECT id FROM orders WHERE customer = 'Ada'")).toEqual([['3']]);
+    await expect(client.query("INSERT INTO orders (customer, code) VALUES ('x', X'00')")).rejects.toThrow('Duplicate');
+    // The row with the id 4 was deleted.
+    await client.query("INSERT INTO orders (customer) VALUES ('new')");
+    expect(await rows("SELECT id > 4 FROM orders WHERE customer = 'new'")).toEqual([['1']]);
+    client.close();
+  });
+
+  test('the export restores the keys that were overwritten and deleted since', async () => {
+    await database.transaction(async (transaction) => {
+      await transaction.put('account-10', '0');
+      await transaction.delete('account-49');
+    });
+    await database.raw.delete('key-9');
+    expect(await entriesOf(database)).toContainEqual(['account-10', '0']);
+    await typekv.run(['kv', 'import', join(RELEASES_FOLDER, release, 'export.jsonl'), ...inDirectory]);
+    expect([await entriesOf(database.raw), await entriesOf(database)]).toEqual([RAW, ACCOUNTS]);
+  });
+});

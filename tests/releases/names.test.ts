@@ -1,0 +1,63 @@
+/**
+ * Goal: every name that a release offered still exists: commands, operations, options, npm scripts, graded tests, and
+ * exports with their members. Method: look up the names that `npm run record:release` has recorded. If a name must
+ * change, adapt the old one in `releases/`.
+ */
+import { join } from 'node:path';
+
+import { makeProgram } from '#cli/program';
+import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { suiteOf } from '#grader/catalogue/suites';
+import { PROJECT_ROOT } from '#grader/root';
+import { RENAMED_EXPORTS } from '#releases/first-release';
+import { CheckoutProgram } from '#tools/release/checkout-program';
+import { commandNames } from '#tools/release/command-names';
+import { ExportedNames } from '#tools/release/exported-names';
+import { missingNames, type Names, projectNames, readNames, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { publicModules } from '#tools/release/public-modules';
+
+let commands: Names;
+let exported: ExportedNames;
+
+beforeAll(async () => {
+  const program = makeProgram(() => undefined);
+  // The help comes from this process, because a process per command would be slow.
+  commands = await commandNames(async (...words) => {
+    if (words.at(-1) !== '--help') return new CheckoutProgram(PROJECT_ROOT).print(...words);
+    return (program.commands.find((command) => command.name() === words[0]) ?? program).helpInformation();
+  });
+  exported = new ExportedNames(PROJECT_ROOT, publicModules(PROJECT_ROOT), [
+    join(RELEASES_FOLDER, '09afe4b', 'types.ts'),
+  ]);
+});
+
+/** The released exports under their current names. The loader gives a solution of the first release both names. */
+function withCurrentNames(exports: Names): Names {
+  const entries = Object.entries(exports).map(([owner, paths]) => {
+    const [module, kind, name] = owner.split(' ') as [string, string, string];
+    return [`${module} ${kind} ${RENAMED_EXPORTS[module]?.[name] ?? name}`, paths] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+test('the known releases are recorded', () => {
+  expect(RELEASES).toEqual(expect.arrayContaining(['09afe4b', '154c0e9', 'fd4f6c0a', '90d722db']));
+});
+
+describe.each(RELEASES)('release %s', (release) => {
+  const released = readNames(release);
+
+  test('the commands have their operations and options', () => {
+    expect(missingNames(released.commands, commands)).toEqual([]);
+  });
+
+  test('the npm scripts, the exports of the package and the graded tests exist', () => {
+    const ids = [...CATALOGUE, ...suiteOf('production')].map(({ id }) => id);
+    expect(missingNames(released.project, projectNames(PROJECT_ROOT, ids))).toEqual([]);
+  });
+
+  test('the exports exist, with their members and parameters', () => {
+    const exports = withCurrentNames(released.exports);
+    expect(missingNames(exports, exported.keep(exports))).toEqual([]);
+  });
+});

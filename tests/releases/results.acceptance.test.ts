@@ -1,0 +1,56 @@
+/**
+ * Goal: results have all fields that they had in a release, and its replay files still reproduce their failure.
+ * Method: repeat the runs with which the releases were recorded.
+ */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { EXIT } from '#cli/exit-codes';
+import { PROJECT_ROOT } from '#grader/root';
+import { select } from '#grader/run/plan/plan';
+import { CheckoutProgram } from '#tools/release/checkout-program';
+import { ExportedNames } from '#tools/release/exported-names';
+import { missingNames, type Names, readNames, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { resultModules } from '#tools/release/public-modules';
+import { sampleCluster, sampleGrades, writeFailingSolution } from '#tools/release/sample-runs';
+
+const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
+const typekv = new CheckoutProgram(PROJECT_ROOT);
+const types = new ExportedNames(PROJECT_ROOT, resultModules(PROJECT_ROOT));
+let today: Names;
+
+beforeAll(async () => {
+  const has = (): boolean => true;
+  today = { ...(await sampleGrades(typekv, has, folder)), ...(await sampleCluster(typekv, has, folder)) };
+  writeFailingSolution(PROJECT_ROOT, join(folder, 'failing'));
+});
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe.each(RELEASES)('release %s', (release) => {
+  const replays = join(RELEASES_FOLDER, release, 'replays');
+
+  test('results have its fields', () => {
+    expect(missingNames(readNames(release).results, today)).toEqual([]);
+  });
+
+  test('the types of results have its fields, also the optional ones', () => {
+    const { resultTypes } = readNames(release);
+    const missing = missingNames(resultTypes, types.keep(resultTypes));
+    // `withReleasedFields` adds this field when it writes the results.
+    expect(missing.filter((path) => !path.endsWith('.failure .reading'))).toEqual([]);
+  });
+
+  test.each(readdirSync(replays))('%s is read, and names a test that exists', (file) => {
+    const [planned] = select({ parts: [], replay: join(replays, file) }).tests;
+    expect(planned?.variation).toMatchObject({ faults: expect.any(Array) });
+  });
+
+  test('its replay file of lab1 finds the write that was not synced', async () => {
+    const file = readdirSync(replays).find((name) => name.startsWith('lab1-'))!;
+    const options = ['--solution', join(folder, 'failing'), '--no-type-check', '--report', join(folder, 'replayed')];
+    const output = await typekv.run(['grade', '--replay', join(replays, file), ...options], EXIT.failed);
+    expect(output).toMatch(/durability/i);
+  });
+});
