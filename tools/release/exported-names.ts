@@ -120,16 +120,25 @@ export class ExportedNames {
     return [...type.getCallSignatures(), ...type.getConstructSignatures()].flatMap((signature) => {
       const { declaration } = signature;
       if (declaration === undefined || !this.isOurFile(declaration) || !isPublic(declaration)) return [];
-      const parameters = signature.parameters.map((parameter, i) => ({
-        name: `(${i})`,
-        // Not the parameter itself: that of a constructor may also declare a member.
-        declaration: (parameter.valueDeclaration as ts.ParameterDeclaration | undefined)?.name ?? declaration,
-        target: () => this.checker.getTypeOfSymbol(parameter),
-      }));
+      const parameters = signature.parameters.flatMap((parameter, i) => this.parameterSteps(parameter, i));
       // Not the signature itself: a method is the declaration of its member.
       const result = declaration.type ?? declaration.getLastToken()!;
       return [...parameters, { name: '()', declaration: result, target: () => signature.getReturnType() }];
     });
+  }
+
+  /** A rest parameter with a tuple type, or with a union of them, stands for several parameters. */
+  private parameterSteps(parameter: ts.Symbol, position: number): Step[] {
+    // The name identifies the parameter, because that of a constructor may also be the declaration of a member.
+    const { name: declaration, dotDotDotToken } = parameter.valueDeclaration as ts.ParameterDeclaration;
+    const type = this.checker.getTypeOfSymbol(parameter);
+    if (dotDotDotToken === undefined) return [{ name: `(${position})`, declaration, target: () => type }];
+    const lists = (type.isUnion() ? type.types : [type]).map((option) =>
+      this.checker.isTupleType(option) ? this.checker.getTypeArguments(option as ts.TypeReference) : [option],
+    );
+    return lists.flatMap((list) =>
+      list.map((item, i) => ({ name: `(${position + i})`, declaration, target: () => item })),
+    );
   }
 
   private isOurs(symbol: ts.Symbol | undefined): boolean {
