@@ -1,12 +1,15 @@
 /**
  * Goal: a solution that was written for a release keeps its points. Method: grade the reference solution of each
  * release with one seed. To save time, skip the explorations, and run only those simulations that inject every kind of
- * fault.
+ * fault. Also skip a part that has the same code as in today's reference, which has its own test.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { transformSync } from '@swc/core';
+
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -32,15 +35,42 @@ const LOST: Readonly<Record<string, string>> = {
 const isQuick = (test: GradedTest): boolean =>
   test.kind === 'real' || test.method === 'scripted' || test.id.endsWith('/everything');
 
-test.each(RELEASES)('the solution of release %s keeps its points', async (commit) => {
-  const parts = PART_FOLDERS.filter((folder) => existsSync(join(RELEASES_FOLDER, commit, folder)));
+/** The code of a part, without comments, types and layout. */
+function compiledCode(folder: string): string {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /(?<!\.test)\.ts$/.test(name),
+  );
+  const minify = { compress: false, mangle: false, format: { comments: false as const } };
+  const jsc = { parser: { syntax: 'typescript' }, target: 'es2022', minify } as const;
+  return files
+    .sort()
+    .map((name) => transformSync(readFileSync(join(folder, name), 'utf8'), { jsc, minify: true }).code)
+    .join('\n');
+}
+
+function changedParts(release: string): string[] {
+  return PART_FOLDERS.filter((part) => {
+    const folder = join(RELEASES_FOLDER, release, part);
+    return existsSync(folder) && compiledCode(folder) !== compiledCode(join(PROJECT_ROOT, 'reference', part));
+  });
+}
+
+const CHANGED = RELEASES.map((release) => [release, changedParts(release)] as const).filter(
+  ([, parts]) => parts.length > 0,
+);
+
+test('the first release has other code in lab2a', () => {
+  expect(CHANGED).toContainEqual(['09afe4b', expect.arrayContaining(['lab2a'])]);
+});
+
+test.each(CHANGED)('the solution of release %s keeps its points in %j', async (commit, parts) => {
   const selection = select({ parts, seeds: 1 });
   const solution = findSolution(join(RELEASES_FOLDER, commit));
   const quick = selection.tests.filter(({ test }) => isQuick(test));
   const runs = await runTests(pool, foldersFor(solution, selection.parts, new Set()), quick, { confirm: false });
   const failures = runs.filter((run) => run.verdict() !== 'pass' && !(`${commit}: ${run.test.id}` in LOST));
   expect(failures.map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
-  expect(runs.length).toBeGreaterThan(60);
+  expect(runs.length).toBeGreaterThanOrEqual(parts.length);
 });
 
 // Later releases need no such test, because the repository's own type check covers their solutions.
