@@ -21,6 +21,10 @@ const namesFile = words.some(
   (word) => /^--(?:testPathPatterns|runTestsByPath|findRelatedTests)|\.ts$/.test(word) || existsSync(word),
 );
 
+// The nightly tests grade a rotating sample of the variations. A test that is selected by its name runs on any day.
+if (words.some((word) => /^(?:-t|--testNamePattern|--test-name-pattern)(?:=|$)/.test(word)))
+  process.env.NIGHT ||= 'all';
+
 const shared = {
   rootDir: __dirname,
   transform: {
@@ -100,7 +104,9 @@ if (noProject !== undefined)
 const testTimeout = 300_000;
 
 // Acceptance tests get more workers than there are cores, because many of them mostly wait for other processes.
-const maxWorkers = Math.ceil(availableParallelism() * (words.some((word) => word.endsWith('=acceptance')) ? 1.5 : 1));
+// Nightly test files run one after another, because one of them loads the machine and others need an idle one.
+const selects = (project) => words.some((word) => word.endsWith(`=${project}`));
+const maxWorkers = selects('nightly') ? 1 : Math.ceil(availableParallelism() * (selects('acceptance') ? 1.5 : 1));
 
 module.exports = {
   testTimeout,

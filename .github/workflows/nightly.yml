@@ -51,7 +51,7 @@ jobs:
     name: Soak ${{ matrix.part }}
     needs: plan
     runs-on: ubuntu-latest
-    # The last round of a soak is finished after its time is up.
+    # A soak stops when its time is up, and abandons its last round. This limit leaves room for a longer manual run.
     timeout-minutes: 120
     strategy:
       fail-fast: false
@@ -87,6 +87,9 @@ jobs:
     name: The slowest tests
     runs-on: ubuntu-latest
     timeout-minutes: 240
+    env:
+      # Some tests need a browser. Ubuntu has Chromium only as a snap, but the runner comes with Chrome.
+      CHROMIUM: /usr/bin/google-chrome
     steps:
       - uses: actions/checkout@v6
         with:

@@ -1,7 +1,7 @@
 /**
  * Goal: correct solutions that differ from the reference earn all points, also in the labs after the part that differs.
  * Method: grade each variation alone, in its own part and all later ones. Then give combinations of variations a
- * complete grade.
+ * complete grade. One night runs a sample of the variations and of the combinations: see `rotation.ts`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { LABS, PARTS } from '#kit/parts';
 
+import { chooseNight, sample } from './rotation';
 import { VARIATIONS, combinations, failuresOf } from './variations';
 
 jest.setTimeout(900_000);
@@ -22,23 +23,27 @@ jest.setTimeout(900_000);
  */
 const SEEDS_ALONE = 2;
 
+const night = chooseNight(process.env['NIGHT'], new Date());
+process.stdout.write(
+  `To grade the same variations again: NIGHT=${night} npm run test:nightly -- --testPathPatterns variations\n`,
+);
+
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(2)));
 afterAll(() => pool.close());
 
-test.each(VARIATIONS)('its own part and all later parts accept the variation $id', async (variation) => {
+test.each(sample(VARIATIONS, night))('its own part and all later parts accept the variation $id', async (variation) => {
   const parts = PARTS.slice(PARTS.findIndex(({ folder }) => folder === variation.folder)).map(({ name }) => name);
   // Skip the tests that explore all states: they take long, and fewer seeds do not shorten them.
   const isGraded = (id: string): boolean => !id.includes('/explored');
   expect(await failuresOf(pool, [variation], { parts, isGraded, seedsMax: SEEDS_ALONE })).toEqual([]);
 });
 
-test.each(combinations().map((variations) => ({ variations, ids: variations.map(({ id }) => id).join(', ') })))(
-  'a solution with many variations earns all points: $ids',
-  async ({ variations }) => {
+for (const variations of sample(combinations(), night)) {
+  test(`a solution with many variations earns all points: ${variations.map(({ id }) => id).join(', ')}`, async () => {
     expect(await failuresOf(pool, variations, { parts: LABS })).toEqual([]);
-  },
-);
+  });
+}
 
 // This patch is not among the variations (the fully correct solutions), and is graded only on lab2a. The page requires
 // that a timeout starts an election, not a pre-vote, and later parts rely on that.
