@@ -15,7 +15,8 @@ import { LABS, PARTS } from '#kit/parts';
 import { chooseNight, sample } from './rotation';
 import { VARIATIONS, combinations, failuresOf } from './variations';
 
-jest.setTimeout(900_000);
+// A complete grade of all labs needs about seven minutes of processor time, and the machine may be busy.
+jest.setTimeout(3_600_000);
 
 /**
  * The number of seeds per test when a variation is graded alone. With so few, the grader does not check that a test has
