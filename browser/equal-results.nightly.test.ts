@@ -11,6 +11,9 @@ import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BothHosts } from './testing/both-hosts';
 
+// The first seed of every test needs several minutes of processor time, in both places together.
+jest.setTimeout(1_200_000);
+
 const SAMPLES = 30;
 
 describeInBrowser('the grader', () => {

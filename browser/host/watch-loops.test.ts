@@ -1,4 +1,4 @@
-import { readStack, withRounds } from './watch-loops';
+import { eventCounter, readStack, spinReporter, withRounds } from './watch-loops';
 
 const CODE = `let sum = 0;
 for (const a of [1, 2]) for (const b of [1, 2]) sum += a * b;
@@ -35,4 +35,29 @@ test('a stack is read in the forms of all browsers', () => {
     { name: 'next', ...place },
     { name: '(anonymous)', ...place },
   ]);
+});
+
+describe('a run that does not yield for 30 s', () => {
+  function watch({ hasEvents }: { readonly hasEvents: boolean }): { heartbeats: number; loops: number } {
+    let nowMs = 0;
+    jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+    jest.spyOn(globalThis, 'setInterval').mockImplementation(() => undefined as never);
+    const reported = { heartbeats: 0, loops: 0 };
+    const beats = eventCounter(1_000, () => reported.heartbeats++);
+    const round = spinReporter(beats, () => reported.loops++);
+    for (; nowMs <= 30_000; nowMs += 10) {
+      if (hasEvents) beats[0]!++;
+      round();
+    }
+    jest.restoreAllMocks();
+    return reported;
+  }
+
+  test('sends a heartbeat per second, and is not an endless loop, if it has events', () => {
+    expect(watch({ hasEvents: true })).toEqual({ heartbeats: 30, loops: 0 });
+  });
+
+  test('sends no heartbeat, and is an endless loop, if it has no events', () => {
+    expect(watch({ hasEvents: false })).toEqual({ heartbeats: 0, loops: 1 });
+  });
 });

@@ -37,16 +37,44 @@ export function withRounds(code: string, call: string): string {
 }
 
 /**
- * A callback for `withRounds` that reports the stack once if the code does not yield. A browser thread's stack cannot
- * be inspected from outside, but the thread can send a message while it spins.
+ * A counter of events for `SimulationOptions.beats` that calls `sendHeartbeat` while it grows, at most once per
+ * interval. No timer fires during a simulated run, so a long run would otherwise look like an endless loop.
  */
-export function spinReporter(report: (stack: readonly StackFrame[]) => void): () => void {
+export function eventCounter(intervalMs: number, sendHeartbeat: () => void): Record<number, number> {
+  let events = 0;
+  let sentAt = performance.now();
+  return {
+    get 0(): number {
+      return events;
+    },
+    set 0(count: number) {
+      events = count;
+      if (performance.now() - sentAt < intervalMs) return;
+      sentAt = performance.now();
+      sendHeartbeat();
+    },
+  };
+}
+
+/**
+ * A callback for `withRounds` that reports the stack once if the code neither yields nor reaches another event. A
+ * browser thread's stack cannot be inspected from outside, but the thread can send a message while it spins.
+ *
+ * @param beats see `eventCounter`
+ */
+export function spinReporter(
+  beats: Record<number, number>,
+  report: (stack: readonly StackFrame[]) => void,
+): () => void {
   let pausedAt = performance.now();
+  let events = beats[0];
   let rounds = 0;
   let isReported = false;
   setInterval(() => (pausedAt = performance.now()), PAUSE_CHECK_MS);
   return () => {
-    if (isReported || ++rounds % ROUNDS !== 0 || performance.now() - pausedAt < SPIN_MS) return;
+    if (isReported || ++rounds % ROUNDS !== 0) return;
+    if (beats[0] !== events) [events, pausedAt] = [beats[0], performance.now()];
+    if (performance.now() - pausedAt < SPIN_MS) return;
     isReported = true;
     report(readStack(new Error().stack ?? '').slice(1));
   };

@@ -3,7 +3,7 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
 
 import { writeFiles } from '#browser/host/file-system';
 import { callInLoops } from '#browser/host/javascript';
-import { spinReporter } from '#browser/host/watch-loops';
+import { eventCounter, spinReporter } from '#browser/host/watch-loops';
 
 import type { FromWorker, ToWorker } from './messages';
 import { prepareWorker } from './prepare-worker';
@@ -14,13 +14,15 @@ const ALIVE_MS = 1_000;
 export function startWorker(): void {
   const post = (message: FromWorker<TaskResult>): void => postMessage(message);
   const listen = addEventListener;
+  const beats = eventCounter(ALIVE_MS, () => post({ kind: 'alive' }));
   let abandoned = false;
 
   prepareWorker();
   listen('message', ({ data }: MessageEvent<ToWorker<GradeTask>>) => {
     if (data.kind === 'files') writeFiles(data.files);
     else if (data.kind === 'abandon') abandoned = true;
-    else if (data.kind === 'watch loops') callInLoops(spinReporter((stack) => post({ kind: 'spinning', stack })));
+    else if (data.kind === 'watch loops')
+      callInLoops(spinReporter(beats, (stack) => post({ kind: 'spinning', stack })));
     else void serve(data.task);
   });
 
@@ -28,7 +30,7 @@ export function startWorker(): void {
     abandoned = false;
     try {
       const result = await runTask(task, {
-        beats: new Int32Array(2),
+        beats,
         abandoned: () => abandoned,
         report: (progress) => post({ kind: 'progress', progress }),
       });

@@ -20,7 +20,7 @@ export async function runReal(
   test: RealTest,
   code: CodeSource,
   onStart: (fail: (error: unknown) => void) => void,
-  beats: Int32Array,
+  beats: Record<number, number>,
 ): Promise<Failure | undefined> {
   const problem = await loopbackProblem();
   if (problem !== undefined)

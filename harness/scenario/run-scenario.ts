@@ -26,7 +26,7 @@ export interface RunOptions {
    */
   readonly onStart?: (fail: (error: unknown) => void) => void;
   /** See `SimulationOptions.beats`. */
-  readonly beats?: Int32Array;
+  readonly beats?: Record<number, number>;
   readonly variation?: RunVariation;
   /** Replaces the choices that the seed would give, for an exploration. */
   readonly choices?: Choices;

@@ -22,7 +22,7 @@ export interface ShrinkOptions {
   readonly variation?: RunVariation;
   /** See `RunOptions`. */
   readonly onStart?: RunOptions['onStart'];
-  readonly beats?: Int32Array;
+  readonly beats?: Record<number, number>;
 }
 
 /** A smaller run that violates the same property. Its seed and variation reproduce it. */

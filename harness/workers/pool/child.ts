@@ -15,7 +15,7 @@ export interface TaskControl<Progress> {
    * Counters that are shared with the watchdog thread. Element 0 is incremented with every simulation event, which
    * shows that the task is making progress.
    */
-  readonly beats: Int32Array;
+  readonly beats: Record<number, number>;
   /** True if the answer is no longer needed. */
   abandoned(): boolean;
   report(progress: Progress): void;
