@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { needing } from '#harness/testing/missing-programs';
 import { freePorts } from '#server/supervisor/free-ports';
 
 import { Commands } from './protocol/commands';
@@ -22,14 +23,14 @@ const PYTHON = '/usr/bin/python3';
 const WORDPRESS = '/usr/share/wordpress';
 const THEME = 'wp-content/themes/twentytwentythree';
 
-const hasDjango = spawnSync(PYTHON, ['-c', 'import django, MySQLdb']).status === 0;
-const hasWordPress = existsSync(join(WORDPRESS, THEME)) && spawnSync('php', ['--ri', 'mysqli']).status === 0;
-// Print the reasons, because jest does not show why a test was skipped.
-if (!hasDjango) process.stderr.write('Skipped the test of Django: install python3-django and python3-mysqldb.\n');
-if (!hasWordPress)
-  process.stderr.write(
-    'Skipped the test of WordPress: install wordpress, wordpress-theme-twentytwentythree, php-cli and php-mysql.\n',
-  );
+const django = needing(
+  'Django (Debian: python3-django, python3-mysqldb)',
+  spawnSync(PYTHON, ['-c', 'import django, MySQLdb']).status === 0,
+);
+const wordPress = needing(
+  'WordPress (Debian: wordpress, wordpress-theme-twentytwentythree, php-cli, php-mysql)',
+  existsSync(join(WORDPRESS, THEME)) && spawnSync('php', ['--ri', 'mysqli']).status === 0,
+);
 
 let server: SqlServer;
 let env: NodeJS.ProcessEnv;
@@ -65,25 +66,22 @@ function collectErrors(): void {
   });
 }
 
-(hasDjango ? test : test.skip)(
-  'Django migrates, inspects its tables, passes its tests, and migrates back',
-  async () => {
-    cpSync(join(SITES, 'django'), directory, { recursive: true });
-    const manage = async (...words: readonly string[]): Promise<string> => {
-      const command = ['-m', 'django', ...words, '--settings=settings'];
-      const { stdout, stderr } = await promisify(execFile)(PYTHON, command, { cwd: directory, env });
-      return stdout + stderr;
-    };
-    await manage('makemigrations', 'polls');
-    expect(await manage('migrate')).toContain('Applying polls.0001_initial... OK');
-    const inspected = await manage('inspectdb');
-    expect(inspected).toContain("poll = models.ForeignKey('PollsPoll', models.DO_NOTHING)");
-    expect(inspected).toContain("unique_together = (('app_label', 'model'),)");
-    expect(await manage('test')).toMatch(/Ran 5 tests.*\s+OK/);
-    expect(await manage('migrate', 'polls', 'zero')).toContain('Unapplying polls.0001_initial... OK');
-    expect(errors).toEqual([]);
-  },
-);
+django.test('Django migrates, inspects its tables, passes its tests, and migrates back', async () => {
+  cpSync(join(SITES, 'django'), directory, { recursive: true });
+  const manage = async (...words: readonly string[]): Promise<string> => {
+    const command = ['-m', 'django', ...words, '--settings=settings'];
+    const { stdout, stderr } = await promisify(execFile)(PYTHON, command, { cwd: directory, env });
+    return stdout + stderr;
+  };
+  await manage('makemigrations', 'polls');
+  expect(await manage('migrate')).toContain('Applying polls.0001_initial... OK');
+  const inspected = await manage('inspectdb');
+  expect(inspected).toContain("poll = models.ForeignKey('PollsPoll', models.DO_NOTHING)");
+  expect(inspected).toContain("unique_together = (('app_label', 'model'),)");
+  expect(await manage('test')).toMatch(/Ran 5 tests.*\s+OK/);
+  expect(await manage('migrate', 'polls', 'zero')).toContain('Unapplying polls.0001_initial... OK');
+  expect(errors).toEqual([]);
+});
 
 /** A browser with cookies. */
 class SiteVisitor {
@@ -150,7 +148,7 @@ async function publish(admin: SiteVisitor, title: string): Promise<string> {
   return String((JSON.parse(created) as { readonly id: number }).id);
 }
 
-(hasWordPress ? test : test.skip)('WordPress installs itself, and shows a new post and its comment', () =>
+wordPress.test('WordPress installs itself, and shows a new post and its comment', () =>
   withWordPress(async (newVisitor) => {
     const [admin, reader] = [newVisitor(), newVisitor()];
     await install(admin);

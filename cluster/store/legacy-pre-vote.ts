@@ -1,12 +1,12 @@
 /**
- * Elections together with stores of the previous release (commit fd4f6c0a), during a rolling upgrade.
+ * Elections together with stores of version 0.1.0 (commit fd4f6c0a), during a rolling upgrade.
  *
  * Those stores drop `MsgPreVote` without an answer and without a change of their term. Their own pre-vote is a
  * `MsgRequestVote` with the flag `preVote` in the envelope, and the answer is a `MsgRequestVoteResponse` with that
  * flag. Both carry the sender's current term. This file translates between the two forms.
  *
  * Delete this file, its test and its calls in `Peer` and `Outbox` in the first release that need not run beside
- * fd4f6c0a: the release after the one that introduces it. Then reserve the field `pre_vote` of `RaftMessage`.
+ * version 0.1.0. Then reserve the field `pre_vote` of `RaftMessage`.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
@@ -14,7 +14,7 @@ import { makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 /**
- * Converts a `MsgPreVote` to the form of the previous release: a `MsgRequestVote`, to be sent with the `preVote` flag.
+ * Converts a `MsgPreVote` to the form of version 0.1.0: a `MsgRequestVote`, to be sent with the `preVote` flag.
  * Both forms are always sent, because the sender does not know the receiver's release. The copy keeps its `context`,
  * which tells it apart from the requests of old stores, which have none.
  */
