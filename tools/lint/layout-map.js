@@ -31,9 +31,9 @@ const MAY_IMPORT = {
 };
 
 /**
- * Tests in these folders may run their code in the simulation: nothing imports a test, so this cannot close a cycle.
+ * Tests in these folders may use the simulation and its helpers: nothing imports a test, so this cannot close a cycle.
  */
-const TESTS_MAY_USE_HARNESS = ['part', 'cluster', 'server'];
+const TESTS_MAY_USE_HARNESS = ['part', 'cluster', 'server', 'sql'];
 
 /** Folders whose code may read files in the root folder, for example package.json. Tests may do so everywhere. */
 const MAY_READ_ROOT = UPPER;
