@@ -5,8 +5,10 @@ import type { Change } from '#kit/changes/change';
 
 /** How changes are printed. */
 export interface ChangeLines {
-  /** Called before each batch of changes is printed. */
+  /** Called before each batch of changes is printed, also before an empty one. */
   refresh(): Promise<void>;
+  /** @throws UsageError if the feed lacks changes from this timestamp on, and so must end */
+  checkComplete(timestamp: bigint): Promise<void>;
   /** Formats a change as one line, without a newline. */
   lineOf(change: Change): Promise<string>;
 }
@@ -20,6 +22,8 @@ export class KeyLines implements ChangeLines {
   }
 
   async refresh(): Promise<void> {}
+
+  async checkComplete(): Promise<void> {}
 
   async lineOf({ key, value, commitTimestamp }: Change): Promise<string> {
     const userKey = key.subarray(TRANSACTION_PREFIX.length);

@@ -58,8 +58,8 @@ function checkRows(check: () => void): void {
 export class TableRows implements ChangeLines {
   /** The key range in which the table's rows are stored. */
   readonly range: KeyRange;
-  /** Whether `ALTER TABLE` has copied the rows to another key range. */
-  private isCopied = false;
+  /** The table that has taken the place of this one. Its rows are in another key range. */
+  private successor: Table | undefined;
 
   constructor(
     private readonly client: TransactionClient,
@@ -71,24 +71,28 @@ export class TableRows implements ChangeLines {
 
   /** Reads the newest definition of the table. A row that was written before a column existed has its default value. */
   async refresh(): Promise<void> {
-    const { tables } = decodeSchema(await this.client.getNewest(SCHEMA_KEY));
+    const schema = decodeSchema(await this.client.getNewest(SCHEMA_KEY));
+    const { id, firstId = id, database, name } = this.table;
+    const newest = schema.tables.find((table) => table.id === id);
     // If the table was dropped, keep its last definition: the deletions of its rows still have to be decoded.
-    this.table = tables.find(({ id }) => id === this.table.id) ?? this.table;
-    const { id, firstId = id } = this.table;
-    this.isCopied = tables.some((other) => other.firstId === firstId && other.id !== id);
+    if (newest !== undefined) this.table = newest;
+    else this.successor = schema.tables.find((table) => table.firstId === firstId) ?? findTable(schema, database, name);
   }
 
-  /** @throws UsageError if a deletion only removes the old version of a row that `ALTER TABLE` has copied */
-  private async checkNotCopied(deletedAt: bigint): Promise<void> {
-    const { tables } = decodeSchema(await (await this.client.beginAt(deletedAt)).get(SCHEMA_KEY));
-    if (tables.some(({ id }) => id === this.table.id)) return;
+  async checkComplete(timestamp: bigint): Promise<void> {
+    if (this.successor === undefined) return;
+    const { id, firstId = id, version, database, name } = this.table;
+    const schema = decodeSchema(await (await this.client.beginAt(timestamp)).get(SCHEMA_KEY));
+    if (schema.version < version || schema.tables.some((table) => table.id === id)) return;
     throw new UsageError(
-      `ALTER TABLE has copied ${this.table.name}. Start the changefeed again: it prints all rows in their new form.`,
+      this.successor.firstId === firstId
+        ? `ALTER TABLE has copied ${name}. Start the changefeed again: it prints all rows in their new form.`
+        : `${database}.${name} was truncated or replaced: all its rows are deleted. Start the changefeed again.`,
     );
   }
 
   async lineOf({ key, value, commitTimestamp }: Change): Promise<string> {
-    if (this.isCopied && value === undefined) await this.checkNotCopied(commitTimestamp);
+    if (value === undefined) await this.checkComplete(commitTimestamp);
     const row = value ?? (await this.before(key, commitTimestamp));
     const { database, name } = this.table;
     const shownRow = row === undefined ? null : this.show(row);

@@ -80,3 +80,17 @@ test('a server that returns while its old table locks are being removed keeps it
   await expect(clock.run(run(lagging, 'SELECT * FROM t'))).rejects.toMatchObject({ code: 1205 });
   await clock.run(returned.run('INSERT INTO u VALUES (1, 1)'));
 });
+
+test.each(['RENAME TABLE t TO old, fresh TO t', 'ALTER TABLE t RENAME TO old'])(
+  'after %s, no earlier transaction writes the renamed table',
+  async (rename) => {
+    const { clock, ahead, lagging, run } = await twoServers();
+    const writer = new TestSession(lagging);
+    await clock.run(Promise.all([ahead.start(), lagging.start()]));
+    for (const sql of ['BEGIN', 'INSERT INTO t VALUES (1, 1)']) await clock.run(writer.run(sql));
+    const copied = run(ahead, rename, 'SELECT COUNT(*) FROM old');
+    await clock.run(clock.sleep(SCHEMA_TIMES.oldUseMs / 2));
+    await clock.run(writer.run('COMMIT'));
+    expect(await clock.run(copied)).toBe('1');
+  },
+);

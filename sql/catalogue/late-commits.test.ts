@@ -162,3 +162,32 @@ test('a backfill that resumes after its index was dropped writes no entries', as
   const entries = { ...rangeOfPrefix(indexPrefix(table, table.indexes[0]!)), limit: 9 };
   expect(await clock.run(client.run((transaction) => transaction.scan(entries)))).toEqual([]);
 });
+
+describe('when a table is dropped and created after the lease of a node has expired', () => {
+  const RECREATE = ['DROP TABLE t', 'CREATE TABLE t (id INT PRIMARY KEY, a INT)'];
+
+  test('a late renewal of the lease does not bring the old table back', async () => {
+    const { clock, link, send, first, second, run } = await setUp({});
+    await run(first, 'ROLLBACK');
+    await clock.run(clock.sleep(SCHEMA_TIMES.leaseMs / 2 + 1));
+    link.send = async (...call) => {
+      if (call[0] !== 'kvPrewrite') return send(...call);
+      link.send = send;
+      for (const sql of RECREATE) await second.run(sql);
+      return send(...call);
+    };
+    // The statement refreshes the schema, because it finds no such table.
+    await expect(run(first, 'DROP TABLE IF EXISTS missing')).resolves.toBeDefined();
+    await run(first, 'INSERT INTO t VALUES (1, 1)');
+    expect(await run(second, 'SELECT COUNT(*) FROM t')).toBe('1');
+  });
+
+  test('a node whose clock stood still writes the new table', async () => {
+    const { time, first, second, run } = await setUp({});
+    await run(first, 'ROLLBACK');
+    time.leapMs = SCHEMA_TIMES.leaseMs + 1;
+    await run(second, ...RECREATE);
+    await run(first, 'BEGIN', 'INSERT INTO t VALUES (1, 1)', 'COMMIT');
+    expect(await run(second, 'SELECT COUNT(*) FROM t')).toBe('1');
+  });
+});

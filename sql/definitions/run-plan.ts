@@ -15,7 +15,7 @@ import {
   replaceJob,
   withTable,
 } from '#kit/sql/schema';
-import type { Column, Index } from '#kit/sql/table';
+import type { Column, Index, Table } from '#kit/sql/table';
 import { stateAfter } from '#labs/lab6b/index-states';
 import { withBlock } from '#sql/catalogue/blocked-tables';
 import { changeSchema, repeatUntil, untilNoneBehind } from '#sql/catalogue/change-schema';
@@ -82,6 +82,8 @@ class PlanRun {
   private undo: UndoJob | undefined;
   /** The jobs that the published version has added. */
   private remaining: readonly SchemaJob[] = [];
+  /** The tables to which the published version has given another name. */
+  private renamed: readonly Table[] = [];
   /** Whether the first version of the preparation is committed. Only then does the statement own `copyId`. */
   private hasBegun = false;
   private isPublished = false;
@@ -106,6 +108,8 @@ class PlanRun {
         await node.refresh();
         await untilLoaded(node, this.plannedVersion);
       }
+      // A client that rotates a table copies it next. So transactions that write it under its old name must have ended.
+      if (this.renamed.length > 0) await untilNoneBehind(node, this.renamed, interruption);
     } catch (error) {
       if (this.isPublished) throw new OutcomeUnknown('the schema has changed, but not all servers may know it yet');
       await this.rollBack();
@@ -218,6 +222,10 @@ class PlanRun {
   private published(schema: Schema): Schema {
     const published = this.withSuccessorsBlocked(schema, this.plan.publish(schema));
     this.remaining = published.jobs.filter((job) => !schema.jobs.includes(job));
+    this.renamed = published.tables.filter(
+      ({ id, database, name }) =>
+        findTable(schema, database, name)?.id !== id && schema.tables.some((old) => old.id === id),
+    );
     return published;
   }
 
