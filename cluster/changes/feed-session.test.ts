@@ -38,3 +38,20 @@ test('a large transaction comes in several pages, and each of its changes once',
   const second = await session.next(afterChange(first.changes.at(-1)!));
   expect(second).toEqual({ changes: changes.slice(3), hasMore: false, resolved: 10n });
 });
+
+test('a buffered change is not repeated if another leader has delivered it meanwhile', async () => {
+  const [a, b] = [change('a', 12n), change('b', 14n)];
+  const session = sessionOf({ changes: [a], resolved: 10n }, { changes: [b], resolved: 20n });
+  await session.next(afterTimestamp(0n));
+  expect((await session.next(afterChange(a))).changes).toEqual([b]);
+});
+
+test('a request that waits behind a failed one fails, too, because that one may have taken changes', async () => {
+  const next = jest
+    .fn()
+    .mockRejectedValueOnce(new Error('no snapshot'))
+    .mockResolvedValue({ changes: [], resolved: 9n });
+  const session = new FeedSession({ next }, afterTimestamp(0n));
+  const pages = await Promise.allSettled([session.next(afterTimestamp(0n)), session.next(afterTimestamp(0n))]);
+  expect(pages.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+});

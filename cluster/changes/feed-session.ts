@@ -2,6 +2,7 @@ import type { RegionFeed } from '#labs/lab6c/region-feed';
 import { type Caller, CallerLeft } from '#cluster/services/caller';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
+import type { RegionChanges } from '#kit/changes/region-feed-host';
 import { Unavailable } from '#kit/unavailable';
 
 import { type ChangePosition, compareChanges, isBefore } from './change-position';
@@ -31,6 +32,8 @@ export class FeedSession {
    */
   private readonly later = new Map<string, Change>();
   private resolved: bigint;
+  /** Whether a read of the feed has failed. It may have consumed changes that it never returned. */
+  private hasFailed = false;
   /** The tail of the queue that serializes requests. Requests can overlap, because a reader retries after a timeout. */
   private turn: Promise<unknown> = Promise.resolve();
 
@@ -46,6 +49,7 @@ export class FeedSession {
   /** Whether the session can serve a request at this position: it has not discarded any change from there on. */
   canContinue({ timestamp, key }: ChangePosition): boolean {
     const { confirmed } = this;
+    if (this.hasFailed) return false;
     return timestamp === confirmed.timestamp ? compareBytes(key, confirmed.key) >= 0 : timestamp > confirmed.timestamp;
   }
 
@@ -56,6 +60,7 @@ export class FeedSession {
   }
 
   private async page(from: ChangePosition): Promise<ChangesPage> {
+    if (this.hasFailed) throw new Unavailable('an earlier request for these changes has failed');
     if (!this.canContinue(from))
       throw new Unavailable('a later request has confirmed the changes that this one asks for');
     this.confirmed = from;
@@ -67,14 +72,22 @@ export class FeedSession {
   }
 
   private async read(): Promise<void> {
-    const { changes, resolved } = await this.feed.next();
+    let found: RegionChanges;
+    try {
+      found = await this.feed.next();
+    } catch (error) {
+      this.hasFailed = true;
+      throw error;
+    }
+    const { changes, resolved } = found;
     for (const change of changes)
-      if (change.commitTimestamp > this.resolved && !isBefore(change, this.confirmed))
+      if (change.commitTimestamp > this.resolved)
         this.later.set(`${change.commitTimestamp} ${toHex(change.key)}`, change);
     for (const [name, change] of this.later) {
       if (change.commitTimestamp > resolved) continue;
       this.later.delete(name);
-      this.complete.push(change);
+      // Another leader may have delivered the change, even after this session had buffered it.
+      if (!isBefore(change, this.confirmed)) this.complete.push(change);
     }
     this.complete.sort(compareChanges);
     this.resolved = resolved;

@@ -7,7 +7,7 @@ import type { Table } from '#kit/sql/table';
 import { nodesBehind } from '#labs/lab6b/nodes-behind';
 import type { Interruption } from '#sql/executor/interruption';
 
-import { nowOf, readLeases, untilLoaded } from './leases';
+import { isAnyBehind, nowOf, readLeases, untilLoaded } from './leases';
 import { withFormat } from './row-format';
 import { SCHEMA_KEY, encodeSchema, findTable, isSameValue } from './schema';
 import { type SchemaNode, readSchema } from './schema-node';
@@ -93,8 +93,8 @@ async function attempt(
   const now = { nowMs: nowOf(transaction), commitMs: node.times.commitMs };
   // For a node that is behind, the name of a new table may still mean a table that an earlier version has removed.
   const givesName = edited.tables.some(({ id, database, name }) => findTable(old, database, name)?.id !== id);
-  const isAnyBehind = leases.some(({ version, expiresAtMs }) => version < old.version && expiresAtMs >= now.nowMs);
-  if ((givesName && isAnyBehind) || changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
+  const isNameUnsafe = givesName && isAnyBehind(leases, old.version, now.nowMs);
+  if (isNameUnsafe || changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
     transaction.rollback();
     return false;
   }

@@ -9,7 +9,9 @@ import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession } from '#sql/testing/memory-sql';
 
+import { SCHEMA_KEY, decodeSchema } from './schema';
 import { SCHEMA_TIMES } from './schema-times';
+import { TableImport } from './table-import';
 
 async function twoServers() {
   const clock = new VirtualClock();
@@ -52,6 +54,19 @@ test.each([
     return run(lagging, 'SELECT (SELECT COUNT(*) FROM t), (SELECT COUNT(*) FROM u)');
   };
   expect(await clock.run(counts().catch((error: Error) => error.message))).toBe(answer);
+});
+
+test('an import gives the name of a dropped table to another one only when no server lags', async () => {
+  const { clock, ahead, lagging, laggingClient: client, run } = await twoServers();
+  const names = async () => decodeSchema(await client.getNewest(SCHEMA_KEY)).tables.map(({ name }) => name);
+  const schema = decodeSchema(await clock.run(client.getNewest(SCHEMA_KEY)));
+  const tables = new TableImport({ client, runtime: clock }, { ...schema, tables: schema.tables.slice(0, 1) }, 'file');
+  await clock.run(Promise.all([ahead.start(), lagging.start()]));
+  void run(ahead, 'DROP TABLE t');
+  await clock.run(clock.sleep(5).then(() => tables.begin(false)));
+  const published = tables.publish();
+  expect(await clock.run(clock.sleep(50).then(names))).not.toContain('t');
+  expect(await clock.run(published.then(names))).toContain('t');
 });
 
 test('a table is known after CREATE TABLE IF NOT EXISTS, even if another server has just created it', async () => {

@@ -182,12 +182,15 @@ describe('when a table is dropped and created after the lease of a node has expi
     expect(await run(second, 'SELECT COUNT(*) FROM t')).toBe('1');
   });
 
-  test('a node whose clock stood still writes the new table', async () => {
-    const { time, first, second, run } = await setUp({});
-    await run(first, 'ROLLBACK');
+  test.each([
+    ['in a transaction', ['BEGIN', 'INSERT INTO t VALUES (1, 1)', 'COMMIT']],
+    ['with a prefetched timestamp', ['INSERT INTO t VALUES (1, 1)']],
+  ])('a node whose clock stood still writes the new table, %s', async (_, statements) => {
+    const { time, first, second, run } = await setUp({ prefetchesTimestamps: true, usesAsyncCommit: true });
+    await run(first, 'ROLLBACK', 'INSERT INTO u VALUES (1, 1)');
     time.leapMs = SCHEMA_TIMES.leaseMs + 1;
     await run(second, ...RECREATE);
-    await run(first, 'BEGIN', 'INSERT INTO t VALUES (1, 1)', 'COMMIT');
+    await run(first, ...statements);
     expect(await run(second, 'SELECT COUNT(*) FROM t')).toBe('1');
   });
 });

@@ -6,7 +6,7 @@ import { TypeKVError } from '#kit/errors';
 import { catalogueKey, tablePrefix } from '#kit/sql/keys';
 import type { Schema, SchemaJob } from '#kit/sql/schema';
 
-import { type CatalogueAccess, untilLoaded } from './leases';
+import { type CatalogueAccess, isAnyBehind, nowOf, readLeases, untilLoaded } from './leases';
 import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, findView, isSameName } from './schema';
 
 const TABLE_PREFIX = tablePrefix({ id: 0 });
@@ -90,16 +90,25 @@ export class TableImport {
 
   /** Puts the tables into the schema, and waits until every server knows them. */
   async publish(): Promise<void> {
-    const version = await this.access.client.run(async (transaction) => {
-      const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
-      if ((await this.storedOffset(transaction)) !== this.offset) return schema.version;
-      this.checkFits(schema);
-      const merged = this.merged(schema);
-      transaction.put(SCHEMA_KEY, encodeSchema(merged));
-      transaction.delete(this.offsetKey);
-      return merged.version;
-    });
-    await untilLoaded(this.access, version);
+    for (;;) {
+      const { version, isPublished } = await this.access.client.run((transaction) => this.tryPublish(transaction));
+      await untilLoaded(this.access, version);
+      if (isPublished) return;
+    }
+  }
+
+  /** @returns the version of the schema after the transaction, and whether it has the tables */
+  private async tryPublish(transaction: ClientTransaction): Promise<{ version: number; isPublished: boolean }> {
+    const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
+    const { version } = schema;
+    if ((await this.storedOffset(transaction)) !== this.offset) return { version, isPublished: true };
+    this.checkFits(schema);
+    // For a node that is behind, the name of an imported table may still mean a table that was dropped.
+    if (isAnyBehind(await readLeases(transaction), version, nowOf(transaction))) return { version, isPublished: false };
+    const merged = this.merged(schema);
+    transaction.put(SCHEMA_KEY, encodeSchema(merged));
+    transaction.delete(this.offsetKey);
+    return { version: merged.version, isPublished: true };
   }
 
   private async storedOffset(transaction: ClientTransaction): Promise<number | undefined> {
