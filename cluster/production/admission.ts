@@ -5,7 +5,6 @@
 import type { Caller } from '#cluster/services/caller';
 import { methodNames } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
-import type { Store } from '#cluster/store/store';
 import { notLeader, staleCommand } from '#kit/store/region-errors';
 import type { RegionError } from '#kit/wire/error';
 
@@ -59,7 +58,10 @@ class RequestBudget {
 }
 
 /** Wraps the handlers of a store, so that they answer with a region error while too many bytes are in progress. */
-export function withAdmission(calls: Partial<StoreCalls>, store: Pick<Store, 'leaderTerm'>): Partial<StoreCalls> {
+export function withAdmission(
+  calls: Partial<StoreCalls>,
+  store: { leaderTerm(regionId: number): number | undefined },
+): Partial<StoreCalls> {
   const [small, large] = [new RequestBudget(SMALL_BYTES_MAX), new RequestBudget(LARGE_BYTES_MAX)];
   // A store that has lost its regions can still be full of their writes. Its clients must try the other stores.
   const refusalFor = (regionId: number): RegionError =>

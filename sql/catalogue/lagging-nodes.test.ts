@@ -56,6 +56,32 @@ test.each([
   expect(await clock.run(counts().catch((error: Error) => error.message))).toBe(answer);
 });
 
+test.each(['TRUNCATE t', 'DROP TABLE t', 'DROP DATABASE test'])(
+  'after %s has returned, a transaction that wrote the table does not commit',
+  async (change) => {
+    const { clock, ahead, lagging, run } = await twoServers();
+    const writer = new TestSession(lagging);
+    await clock.run(Promise.all([ahead.start(), lagging.start()]));
+    for (const sql of ['BEGIN', 'INSERT INTO t VALUES (1, 1)']) await clock.run(writer.run(sql));
+    await clock.run(run(ahead, change));
+    await expect(clock.run(writer.run('COMMIT'))).rejects.toMatchObject({ code: 1412 });
+  },
+);
+
+test('a subquery of SHOW does not read an index that is dropped while it waits for its timestamp', async () => {
+  const { clock, ahead, lagging, laggingClient, run } = await twoServers();
+  await clock.run(run(ahead, 'CREATE INDEX by_v ON t (v)', 'INSERT INTO t VALUES (1, 1), (2, 1)'));
+  const begin = laggingClient.begin.bind(laggingClient);
+  const spy = jest.spyOn(laggingClient, 'begin').mockImplementation(async () => {
+    if (!new Error('who begins').stack!.includes('statement-run')) return begin();
+    spy.mockRestore();
+    await run(ahead, 'DROP INDEX by_v ON t');
+    return begin();
+  });
+  const show = "SHOW TABLES WHERE Tables_in_test = 'u' AND (SELECT COUNT(*) FROM test.t WHERE v = 1) = 2";
+  expect(await clock.run(run(lagging, show))).toBe('u');
+});
+
 test('an import gives the name of a dropped table to another one only when no server lags', async () => {
   const { clock, ahead, lagging, laggingClient: client, run } = await twoServers();
   const names = async () => decodeSchema(await client.getNewest(SCHEMA_KEY)).tables.map(({ name }) => name);

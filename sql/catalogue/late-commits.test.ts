@@ -182,6 +182,13 @@ describe('when a table is dropped and created after the lease of a node has expi
     expect(await run(second, 'SELECT COUNT(*) FROM t')).toBe('1');
   });
 
+  test('an open transaction of a node whose clock stood still does not commit into the old table', async () => {
+    const { time, first, second, run } = await setUp({});
+    time.leapMs = SCHEMA_TIMES.leaseMs + 1;
+    await run(second, ...RECREATE);
+    await expect(run(first, 'INSERT INTO t VALUES (2, 2)', 'COMMIT')).rejects.toMatchObject({ code: 1412 });
+  });
+
   test.each([
     ['in a transaction', ['BEGIN', 'INSERT INTO t VALUES (1, 1)', 'COMMIT']],
     ['with a prefetched timestamp', ['INSERT INTO t VALUES (1, 1)']],

@@ -16,8 +16,8 @@ export class TransactionUse {
   outdatedAtMs: number | undefined;
   isCommitting = false;
   /**
-   * Whether the transaction must not commit, because it delayed a schema change for too long or the node lost its
-   * lease.
+   * Whether the transaction must not commit, because it delayed a schema change for too long, one of its tables was
+   * dropped, or the node lost its lease.
    */
   isRevoked = false;
   /** Called for each table whose rows a statement changes. If it throws, the statement fails. */
