@@ -201,3 +201,30 @@ describe('when a table is dropped and created after the lease of a node has expi
     expect(await run(second, 'SELECT COUNT(*) FROM t')).toBe('1');
   });
 });
+
+test('a named lock that is taken after a leap has one holder', async () => {
+  const { time, first, second, run } = await setUp({});
+  time.leapMs = SCHEMA_TIMES.leaseMs + 1;
+  const take = "SELECT GET_LOCK('x', 0)";
+  expect([await run(first, take), await run(second, take)]).toEqual(['1', '0']);
+});
+
+test('a renewal whose answer arrives after a leap does not make the lease valid again', async () => {
+  const { options, clock, time } = await setUp({});
+  const node = new SchemaNode(new TransactionClient(options), clock, SCHEMA_TIMES, 'production');
+  await clock.run(node.refresh());
+  await clock.run(clock.sleep(SCHEMA_TIMES.leaseMs / 2 + 1));
+  const transaction = await clock.run(node.client.begin());
+  const commit = transaction.commit.bind(transaction);
+  jest.spyOn(node.client, 'begin').mockResolvedValueOnce(transaction);
+  jest.spyOn(transaction, 'commit').mockImplementation(async () => {
+    const outcome = await commit();
+    time.leapMs = GIVEN_UP_MS;
+    node.readsAt((await node.client.begin()).startTimestamp);
+    return outcome;
+  });
+  await clock.run(node.refresh());
+  const refresh = jest.spyOn(node, 'refresh');
+  await clock.run(node.withSchema(async () => undefined));
+  expect(refresh).toHaveBeenCalled();
+});

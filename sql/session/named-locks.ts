@@ -63,6 +63,7 @@ export class NamedLocks {
     // `withSchema` makes sure that this server has a lease.
     return node.withSchema(() =>
       node.client.run(async (transaction) => {
+        node.readsAt(transaction.startTimestamp);
         const holder = await liveHolder(transaction, name);
         if (holder === undefined) transaction.put(keyOf(name), bytesOf(JSON.stringify(own)));
         return holder === undefined || this.isOwn(holder);
