@@ -66,7 +66,7 @@ test('in another working directory, pages and parts are found and valid, and a c
     stdout: expect.stringMatching(/^No problems found in \d+ pages\.\n$/) as string,
     stderr: '',
   };
-  expect(await run({}, 'docs', '--check', '--output', 'site')).toEqual(checked);
+  expect(await run({}, 'docs', '--check')).toEqual(checked);
   expect(existsSync(join(folder, 'site'))).toBe(false);
   expect(await run({}, 'parts', '--check')).toMatchObject({ status: EXIT.pass, stderr: '' });
 });
