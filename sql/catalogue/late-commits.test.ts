@@ -39,10 +39,10 @@ async function setUp(protocol: object) {
     regionOf: options.requests.regionOf.bind(options.requests),
     send: (...call: Parameters<Send>) => link.send(...call),
   } as RegionRequests;
-  const sessionOf = (client: TransactionClient) =>
-    new TestSession(new SqlNode({ client, runtime: clock, now, log: () => undefined }));
-  const first = sessionOf(new TransactionClient({ ...options, ...protocol, requests }));
-  const second = sessionOf(new TransactionClient(options));
+  const nodes = [new TransactionClient({ ...options, ...protocol, requests }), new TransactionClient(options)].map(
+    (client) => new SqlNode({ client, runtime: clock, now, log: () => undefined }),
+  );
+  const [first, second] = nodes.map((node) => new TestSession(node)) as [TestSession, TestSession];
   const run = async (session: TestSession, ...statements: string[]): Promise<string> => {
     let result = '';
     for (const sql of statements) result = await clock.run(session.run(sql));
@@ -65,7 +65,7 @@ async function setUp(protocol: object) {
     await run(second, 'SELECT COUNT(*) FROM t WHERE id > 0'),
     await run(second, 'SELECT COUNT(*) FROM t WHERE a = 1'),
   ];
-  return { options, clock, time, link, send, first, second, run, commitAfter, rowsAndEntries };
+  return { options, clock, time, link, send, nodes, first, second, run, commitAfter, rowsAndEntries };
 }
 
 test.each(PROTOCOLS)('%j: a commit that arrives after a new index fails', async (protocol) => {
@@ -130,6 +130,43 @@ describe('a commit without an answer, whose node renews its lease,', () => {
   test('cannot take effect under a table lock', async () => {
     const { first, run } = await arriveAfter('LOCK TABLES t READ');
     expect(await run(first, 'SELECT COUNT(*) FROM t')).toBe('0');
+  });
+});
+
+describe.each(['TRUNCATE t', 'DROP TABLE t'])('after %s has returned,', (change) => {
+  /** The transaction also writes `u`, which shows whether it has taken effect. */
+  async function withTwoTables(protocol: object) {
+    const cluster = await setUp(protocol);
+    await cluster.clock.run(Promise.all(cluster.nodes.map((node) => node.start())));
+    await cluster.run(cluster.first, 'INSERT INTO u VALUES (1, 1)');
+    return cluster;
+  }
+
+  test.each(PROTOCOLS)('%j: a commit that was in flight has ended', async (protocol) => {
+    const { clock, link, send, first, second, run } = await withTwoTables(protocol);
+    link.send = async (...call) => {
+      link.send = send;
+      await clock.sleep(2_000);
+      return send(...call);
+    };
+    const committed = first.run('COMMIT');
+    await clock.run(clock.sleep(1));
+    expect(await run(second, change, 'SELECT COUNT(*) FROM u')).toBe('1');
+    await clock.run(committed);
+  });
+
+  test('a commit without an answer cannot take effect', async () => {
+    const { clock, link, send, first, second, run } = await withTwoTables(PROTOCOLS[0]!);
+    const delayed: Parameters<Send>[] = [];
+    link.send = async (...call) => {
+      if (call[0] === 'kvPrewrite') delayed.push(call);
+      return { kind: 'unknown' };
+    };
+    await expect(run(first, 'COMMIT')).rejects.toThrow();
+    link.send = send;
+    await run(second, change);
+    await clock.run(send(...delayed[0]!));
+    expect(await run(second, 'SELECT COUNT(*) FROM u')).toBe('0');
   });
 });
 

@@ -65,6 +65,11 @@ export class TransactionUse {
     });
   }
 
+  /** Whether the transaction writes a table that `current` no longer has. */
+  writesDropped(current: Schema): boolean {
+    return this.olderThan(current).some(([id]) => !current.tables.some((table) => table.id === id));
+  }
+
   /** @throws SqlError 1412 if the transaction was revoked, and so must not commit */
   checkValid(): void {
     if (!this.isRevoked) return;
