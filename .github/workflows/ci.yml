@@ -14,10 +14,16 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  everything:
-    name: Everything
+  checks:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: Product, command: bash .ci/run }
+          - { name: Grader, command: bash .ci/run grader }
     env:
       # Ubuntu has Chromium only as a snap.
       CHROMIUM: /usr/bin/google-chrome
@@ -31,12 +37,12 @@ jobs:
           cache: npm
       - name: Allow bubblewrap to create namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: bash .ci/run
+      - run: ${{ matrix.command }}
       - name: Keep the reports of failures
         if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: reports-everything
+          name: reports-${{ matrix.name }}
           path: reports/
           if-no-files-found: ignore
 

@@ -27,16 +27,21 @@ export function injectMutant(
       'git diff shows only changes to committed files.'
     );
   try {
-    const copied = [...referenceFiles()].filter(([path]) => parts?.includes(partOf(path)) ?? true);
-    const design = pathsOf(patch).map(designWith).find(Boolean);
-    const others = design === undefined ? givenFiles(patch) : designFiles(design);
-    const mutated = applyPatch(patch, new Map([...copied, ...others]));
-    writeFiles(folder, design === undefined ? mutated : inPlaceOfReference(design, mutated));
+    writeFiles(folder, mutatedFiles(patch, parts));
     return undefined;
   } catch (error) {
     if (error instanceof PatchRefused) return `The patch does not apply: ${error.message}`;
     throw error;
   }
+}
+
+/** The files that `injectMutant` writes. @throws PatchRefused if the patch does not apply */
+export function mutatedFiles(patch: string, parts?: readonly string[]): Files {
+  const copied = [...referenceFiles()].filter(([path]) => parts?.includes(partOf(path)) ?? true);
+  const design = pathsOf(patch).map(designWith).find(Boolean);
+  const others = design === undefined ? givenFiles(patch) : designFiles(design);
+  const mutated = applyPatch(patch, new Map([...copied, ...others]));
+  return design === undefined ? mutated : inPlaceOfReference(design, mutated);
 }
 
 /** The paths of the given code that a mutant changes. */

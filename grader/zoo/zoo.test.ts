@@ -1,10 +1,11 @@
-/** Goal: each mutant of the zoo has a description and a known kill. */
+/** Goal: each mutant of the zoo has a description and a known kill, and its patch applies. */
 import { readFileSync } from 'node:fs';
 
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { testById } from '#grader/catalogue/suites';
 
 import { DESIGNS_FOLDER, designsOf } from './designs';
+import { mutatedFiles } from './inject-mutant';
 import { readKnownKills } from './known-kills';
 import { findMutants, isGivenCode } from './mutants';
 
@@ -33,6 +34,18 @@ test('every mutant has a description of at most four lines, and changes only its
       : solutions.some((folder) => changed.every((path) => path.startsWith(folder)));
     expect([id, changed.length > 0 && isOwn]).toEqual([id, true]);
   }
+});
+
+test('the patch of every mutant applies (npx typekv zoo --rebase carries patches over edits)', () => {
+  const refused = mutants.flatMap(({ id, file }) => {
+    try {
+      mutatedFiles(readFileSync(file, 'utf8'));
+      return [];
+    } catch (error) {
+      return [`${id}: ${(error as Error).message}`];
+    }
+  });
+  expect(refused).toEqual([]);
 });
 
 test('the test that killed each mutant is recorded, with a seed that a grade runs', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
-import { type Ended, runTypekv } from './testing/run-typekv';
+import { type Ended, runTypekv } from '../cli/testing/run-typekv';
 import { COVERAGE_POINTS } from '#cluster/coverage';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
