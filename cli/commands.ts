@@ -12,27 +12,27 @@ import type { OptionRule } from './option-rules';
  */
 const ALL: Readonly<Record<string, string>> = {
   init: 'Make a project of your own, with TypeKV as a package.',
-  grade: 'Grade a solution: all labs, one lab (lab2), or one part (lab2b).',
   docs: 'Open the pages of the course in a browser.',
-  debug: 'Decide yourself what happens next in a run, and go back in time.',
+  grade: 'Grade a solution: all labs, one lab (lab2), or one part (lab2b).',
   next: 'Show the one test to work on now, with its hint.',
+  debug: 'Decide yourself what happens next in a run, and go back in time.',
   soak: 'Run new seeds of a part until a test fails or the time is over.',
-  class: 'Grade the submissions of a whole class.',
-  worker: 'Grade submissions for a class that runs on several machines.',
-  zoo: 'Inject known bugs (mutants) into the reference, and report which graded test kills each.',
+  update: 'Bring a newer TypeKV into your project, and keep your code.',
+  parts: 'List the parts of the course.',
   serve: 'Serve the raw requests of lab1 over gRPC.',
   cluster: 'Run stores as processes on this machine, on disk; show and change a cluster that runs.',
   kv: 'Read and write the data of a running cluster.',
   changefeed: 'Print what transactions change in a running cluster, or copy it into another one.',
   sql: 'Serve SQL to clients of MySQL and MariaDB, over a running cluster.',
   torture: 'Run a cluster under load, kill its processes, and check that no data are lost.',
-  update: 'Bring a newer TypeKV into your project, and keep your code.',
-  pack: 'Write TypeKV as a package for a class, with or without solutions.',
-  gradescope: 'Write the archive with which Gradescope grades submissions.',
-  parts: 'List the parts of the course.',
   bench: IS_INSTALLED
     ? 'Compare the speed of your engine of lab7a with that of LevelDB.'
     : 'Measure the figures of docs/performance.md.',
+  class: 'Grade the submissions of a whole class.',
+  worker: 'Grade submissions for a class that runs on several machines.',
+  pack: 'Write TypeKV as a package for a class, with or without solutions.',
+  gradescope: 'Write the archive with which Gradescope grades submissions.',
+  zoo: 'Inject known bugs (mutants) into the reference, and report which graded test kills each.',
   figures: 'Record the figures of the reference, which a grade prints beside those of a student.',
   stubs: 'Generate labs/ from reference/.',
   proto: 'Generate the code of the wire messages and services.',
@@ -42,6 +42,14 @@ const ALL: Readonly<Record<string, string>> = {
 const INSTRUCTOR_COMMANDS = ['class', 'worker', 'pack', 'gradescope'];
 const OF_DEVELOPERS = ['zoo', 'figures', 'stubs', 'proto'];
 const OF_CHECKOUTS = [...INSTRUCTOR_COMMANDS, ...OF_DEVELOPERS];
+const OF_OPERATORS = ['serve', 'cluster', 'kv', 'changefeed', 'sql', 'torture', 'bench'];
+
+/** The heading under which the help lists a command. */
+export function helpHeading(name: string): string {
+  if (INSTRUCTOR_COMMANDS.includes(name)) return 'Commands for instructors:';
+  if (OF_DEVELOPERS.includes(name)) return 'Commands for contributors:';
+  return OF_OPERATORS.includes(name) ? 'Commands for running the database:' : 'Commands for students:';
+}
 
 /** The commands of a checkout, or of a project in which TypeKV is a package: name and description. */
 export function commandsIn(place: 'checkout' | 'project'): Readonly<Record<string, string>> {

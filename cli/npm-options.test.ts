@@ -18,13 +18,18 @@ test.each([
   ['grade lab1', { npm_config_seed: '7' }, 'npm took --seed as its own option'],
   ['grade lab1 5', { npm_config_seed_base: 'true' }, 'npm took --seed-base as its own option'],
   ['grade lab1', { npm_config_watch: 'true' }, 'npm took --watch as its own option'],
-  ['grade lab1 7 --watch', { npm_config_seed: 'true' }, 'use npx typekv grade … instead'],
+  ['grade lab1 7 --watch', { npm_config_seed: 'true' }, 'Run:\nnpx typekv grade lab1 --watch --seed 7'],
   [
     'soak lab1 2',
     { npm_config_part: 'true', npm_config_minutes: 'true' },
     'npm took --part and --minutes as its own option',
   ],
-  ['zoo lab1', { npm_config_quick: 'true' }, 'use npx typekv zoo … instead'],
+  ['zoo lab1', { npm_config_quick: 'true' }, 'Run:\nnpx typekv zoo lab1 --quick'],
+  ['grade 7 lab1', { npm_config_seed: 'true' }, 'npx typekv grade lab1 --seed 7'],
+  ['grade lab1', { npm_config_test: 'a get' }, "npx typekv grade lab1 --test 'a get'"],
+  ['grade lab2b lab2a', { npm_config_assume: 'true' }, 'npx typekv grade lab2b --assume lab2a'],
+  ['grade lab1 7 scan', { npm_config_seed: 'true', npm_config_test: 'true' }, 'grade lab1 --seed 7 --test scan'],
+  ['grade lab1 scan 7', { npm_config_test: 'true', npm_config_seed: 'true' }, 'grade lab1 --test scan --seed 7'],
 ])('%s with %j: %s', (line, environment, message) => {
   expect(() => refuse(line, environment)).toThrow(message);
 });

@@ -1,6 +1,8 @@
 import type { Command, Option } from 'commander';
 
+import { shellCommand } from '#grader/run/explain/replay-command';
 import { UsageError } from '#grader/usage-error';
+import { partsNamed } from '#kit/parts';
 
 /** Options of npm itself that users set in their .npmrc. */
 const OPTIONS_OF_NPM = ['json', 'force'];
@@ -18,18 +20,40 @@ export function refuseSwallowedOptions(
   environment: NodeJS.ProcessEnv,
 ): void {
   if (environment['npm_lifecycle_event'] !== words[0]) return;
+  // npm sets its variables in the order of the command line.
+  const variables = Object.keys(environment);
   const swallowed = command.options
     .filter((option) => wasSwallowed(option, words, environment))
-    .map((option) => option.long);
+    .sort((left, right) => variables.indexOf(variableFor(left)) - variables.indexOf(variableFor(right)));
   if (swallowed.length === 0) return;
   throw new UsageError(
-    `npm took ${swallowed.join(' and ')} as its own option and did not pass it on: ` +
-      `use npx typekv ${words[0]} … instead.`,
+    `npm took ${swallowed.map(({ long }) => long).join(' and ')} as its own option and did not pass it on. Run:\n` +
+      shellCommand(['npx', 'typekv', ...typedWords(swallowed, words, environment)]),
   );
 }
 
+function variableFor(option: Option): string {
+  return `npm_config_${option.name().replaceAll('-', '_')}`;
+}
+
 function wasSwallowed(option: Option, words: readonly string[], environment: NodeJS.ProcessEnv): boolean {
-  const value = environment[`npm_config_${option.name().replaceAll('-', '_')}`];
+  const value = environment[variableFor(option)];
   const isPassedOn = words.some((word) => word === option.long || word.startsWith(`${option.long}=`));
   return value !== undefined && value !== 'false' && !isPassedOn && !OPTIONS_OF_NPM.includes(option.name());
+}
+
+/** Puts the swallowed options back. npm keeps the value of `--seed=7`, but leaves that of `--seed 7` among the words. */
+function typedWords(swallowed: readonly Option[], words: readonly string[], environment: NodeJS.ProcessEnv): string[] {
+  const lacksValue = (option: Option): boolean => option.required && environment[variableFor(option)] === 'true';
+  const count = swallowed.filter(lacksValue).length;
+  const firstOption = words.findIndex((word) => word.startsWith('-'));
+  const operands = [...words.keys()].slice(1, firstOption < 0 ? undefined : firstOption);
+  const noParts = operands.filter((at) => partsNamed(words[at]!) === undefined);
+  const taken = noParts.length === count ? noParts : operands.slice(Math.max(0, operands.length - count));
+  const values = taken.map((at) => words[at]!);
+  const options = swallowed.flatMap((option) => {
+    if (!option.required) return [option.long!];
+    return [option.long!, lacksValue(option) ? (values.shift() ?? 'VALUE') : environment[variableFor(option)]!];
+  });
+  return [...words.filter((_, at) => !taken.includes(at)), ...options];
 }

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 
 import { VERSION } from '#grader/version';
 
-import { COMMANDS, type CommandFile, loadCommand } from './commands';
+import { COMMANDS, type CommandFile, helpHeading, loadCommand } from './commands';
 import type { ExitCode } from './exit-codes';
 import { refuseIgnoredOptions } from './option-rules';
 
@@ -26,9 +26,12 @@ export function makeProgram(
     .version(VERSION, '--version', 'print the version of TypeKV')
     .enablePositionalOptions()
     .helpCommand(false);
+  // `addHelpText` would not reach the help that is printed for a missing command.
+  const help = program.helpInformation.bind(program);
+  program.helpInformation = (context): string => `${help(context)}\nNew here? Run: npx typekv docs start\n`;
   program.exitOverride().configureOutput({ outputError: () => undefined, writeErr: () => undefined });
   for (const [name, description] of Object.entries(COMMANDS)) {
-    const command = program.command(name).description(description);
+    const command = program.command(name).description(description).helpGroup(helpHeading(name));
     if (loaded.includes(name)) addAction(command, load(name), end);
   }
   return program;

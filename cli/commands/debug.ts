@@ -8,6 +8,7 @@ import { loadPrograms } from '#cli/debug/programs';
 import { SUITES } from '#grader/catalogue/suite-list';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type Selection, select } from '#grader/run/plan/plan';
+import { readReplay } from '#grader/run/plan/replay-file';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import type { Action } from '#cli/commands';
@@ -71,7 +72,9 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
 
 function selectRun(part: string | undefined, flags: DebugFlags): Selection | Promise<Selection> {
   const { stores, clients, seed, replay, solution } = flags;
-  const selection = select({ ...flags, parts: part === undefined ? [] : [part] }, SUITES);
+  // A replay file names its part. The solution need not have the later ones.
+  const name = part ?? (replay === undefined ? undefined : readReplay(replay).test.split('/')[0]);
+  const selection = select({ ...flags, parts: name === undefined ? [] : [name] }, SUITES);
   if (stores !== undefined) return withFreeRun(selection, stores, clients, seed);
   return seed === undefined && replay === undefined ? withFailingRun(selection, solution) : selection;
 }

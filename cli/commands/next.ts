@@ -60,7 +60,8 @@ async function next(
     return EXIT.pass;
   }
   if (test === undefined) {
-    process.stdout.write(printAllPass(graded, PARTS));
+    const { columns } = styleFor(process.stdout);
+    process.stdout.write(printAllPass(graded, { course: PARTS, code: { solution, assumed }, columns }));
     return EXIT.pass;
   }
   const described = describe(test, { solution, assumed });

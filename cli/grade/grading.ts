@@ -2,11 +2,11 @@ import { fromCheckout, requireCheckout } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
+import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import { SUITES } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
-import { hasReferenceOf } from '#grader/edition';
 import { isFileError, reasonOf } from '#grader/file-error';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
@@ -162,7 +162,7 @@ class Grading {
   private testFinished(run: TestRun): void {
     this.finished.push(run);
     this.progress.finished(run);
-    if (this.printsRuns) process.stdout.write(printRun(run));
+    if (this.printsRuns) this.progress.print(printRun(run));
   }
 
   /**
@@ -191,9 +191,9 @@ class Grading {
     await this.reports.writeAll([...this.finished], () => performance.now() > this.reportsEndAt);
     const results = this.results();
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
-    process.stdout.write(printMissingParts(results, styleFor(process.stdout).columns));
+    const omitsReasons = this.isWhole && !results.interrupted && hasOnlyStubFailures(results);
     process.stdout.write(
-      printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }),
+      printResults(results, { typeErrors, remembered: this.known.ids, omitsReasons, ...styleFor(process.stdout) }),
     );
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))
@@ -202,9 +202,17 @@ class Grading {
     if (this.hasDefaultSeeds)
       new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));
+    const { solution, selection, folders, isWhole } = this;
+    const { columns } = styleFor(process.stdout);
+    process.stdout.write(printWhatNext(results, { solution, assumed: selection.assumed, folders, isWhole, columns }));
     const problems = [...this.reports.problems, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);
+  }
+
+  /** Whether all tests of the parts run, with their default seeds. */
+  private get isWhole(): boolean {
+    return this.flags.test === undefined && this.hasDefaultSeeds;
   }
 
   private get hasDefaultSeeds(): boolean {
@@ -217,7 +225,7 @@ class Grading {
    * Skipped if the grade ran only some tests, or non-default seeds.
    */
   private difference(results: GradeResults): readonly GradeDifference[] {
-    if (results.interrupted || this.flags.test !== undefined || !this.hasDefaultSeeds) return [];
+    if (results.interrupted || !this.isWhole) return [];
     const differences = results.parts.flatMap((part) => {
       const best = part.assumed ? undefined : this.saved.best(part.part);
       // Do not report an improvement over a grade of 0 points.
@@ -264,22 +272,4 @@ function printSkippedGates({ parts }: Selection, results: GradeResults, columns:
   if (skipped.length === 0) return '';
   const warning = `These points count only if the gates pass, too. They have not run: ${skipped.join(', ')}.`;
   return `${wrap(warning, columns).join('\n')}\n`;
-}
-
-/**
- * Tells the user how to continue if tests have called stubs of a part that was not graded. Otherwise prints nothing.
- */
-function printMissingParts({ parts }: Pick<GradeResults, 'parts'>, columns: number): string {
-  const graded = PARTS.filter(({ name }) => parts.some(({ part }) => part === name)).map(({ folder }) => folder);
-  const messages = parts.flatMap(({ tests }) => tests.flatMap(({ failure }) => failure?.message ?? []));
-  const missing = PARTS.find(
-    ({ folder }) =>
-      !graded.includes(folder) && messages.some((message) => message.startsWith(`not implemented yet: ${folder}: `)),
-  );
-  if (missing === undefined) return '';
-  const otherwise = hasReferenceOf([missing.folder]) ? ', or use its reference with --assume' : '';
-  const advice =
-    `The tests also need ${missing.folder}, an earlier part. Write it first${otherwise}. ` +
-    'The beginning of the page names all such parts.';
-  return `${wrap(advice, columns).join('\n')}\n\n`;
 }

@@ -12,17 +12,18 @@ const part = (name: string, optional?: boolean): Part => ({
 });
 
 const [first, last, optional, more] = [part('lab7'), part('lab8'), part('lab9a', true), part('lab9b', true)];
-const course = [first, last, optional, more];
+const code = { solution: { name: 'labs', folder: '' }, assumed: new Set<string>() };
+const options = { course: [first, last, optional, more], code, columns: 80 };
 
 test('the message after all required parts says that the course is complete, and names the first optional part', () => {
-  expect(printAllPass([first, last], course)).toMatch(
-    /All tests of lab7, lab8 pass. You have completed the course.\nAn optional part is lab9a, Title of lab9a:/,
+  expect(printAllPass([first, last], options)).toMatch(
+    /All tests of lab7, lab8 pass.\nYou have completed the course.\nAn optional part is lab9a, Title of lab9a\./,
   );
 });
 
 test('the message after some parts names the next part, and does not say that the course is complete', () => {
-  expect(printAllPass([first], course)).toMatch(/All tests of lab7 pass.\nThe next part is lab8,/);
-  expect(printAllPass([last], course)).toMatch(/All tests of lab8 pass.\nAn optional part is lab9a,/);
-  expect(printAllPass([optional], course)).toMatch(/All tests of lab9a pass.\nThe next part is lab9b,/);
-  expect(printAllPass([more], course)).toBe('All tests of lab9b pass.\n');
+  expect(printAllPass([first], options)).toMatch(/All tests of lab7 pass.\nThe next part is lab8,/);
+  expect(printAllPass([last], options)).toMatch(/All tests of lab8 pass.\nAn optional part is lab9a,/);
+  expect(printAllPass([optional], options)).toMatch(/All tests of lab9a pass.\nThe next part is lab9b,/);
+  expect(printAllPass([more], options)).toBe('All tests of lab9b pass.\n');
 });

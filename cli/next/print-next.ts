@@ -5,6 +5,7 @@ import type { NextStep } from '#grader/next/next-step';
 import type { PageSection } from '#grader/next/page-section';
 import { pagePaths } from '#grader/output/page-path';
 import { IS_INSTALLED } from '#grader/root';
+import { type GradedCode, commandFor } from '#grader/run/explain/replay-command';
 import type { TestResult } from '#grader/run/results';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
@@ -64,17 +65,30 @@ function paragraph(label: string, text: string, columns: number): string[] {
   return [...wrap(`${label}: ${text}`, columns).map((line, i) => (i === 0 ? line : `  ${line}`)), ''];
 }
 
-/** @param course all parts, in their order */
-export function printAllPass(graded: readonly Part[], course: readonly Part[]): string {
+export interface NextPartOptions {
+  /** All parts, in their order. */
+  readonly course: readonly Part[];
+  readonly code: GradedCode;
+  readonly columns: number;
+}
+
+export function printAllPass(graded: readonly Part[], options: NextPartOptions): string {
+  const done = `All tests of ${graded.map(({ name }) => name).join(', ')} pass.`;
+  return `${wrap(done, options.columns).join('\n')}\n${printNextPart(graded, options)}`;
+}
+
+/** Says what follows the graded parts. */
+export function printNextPart(graded: readonly Part[], { course, code, columns }: NextPartOptions): string {
   const next = course[course.indexOf(graded.at(-1)!) + 1];
-  const names = graded.map(({ name }) => name).join(', ');
-  const done = `All tests of ${names} pass.`;
-  const startsOptional = next?.optional === true && graded.at(-1)!.optional !== true;
   const isComplete = course.every((part) => part.optional === true || graded.includes(part));
-  const completed = isComplete ? `${done} You have completed the course.` : done;
-  if (next === undefined) return `${completed}\n`;
-  return (
-    `${completed}\n${startsOptional ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}: ` +
-    `read ${pagePaths(`docs/${next.page}.md`)}, then run npx typekv next ${next.name}.\n`
-  );
+  const completed = isComplete ? 'You have completed the course.\n' : '';
+  if (next === undefined) return completed;
+  const startsOptional = next.optional === true && graded.at(-1)!.optional !== true;
+  const title = `${startsOptional ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}.`;
+  return [
+    `${completed}${wrap(title, columns).join('\n')}`,
+    `Read: ${pagePaths(`docs/${next.page}.md`)}`,
+    `Next: ${commandFor(['next', next.name], code)}`,
+    '',
+  ].join('\n');
 }

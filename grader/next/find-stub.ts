@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
+import { isFileError } from '#grader/file-error';
 import { isForeign } from '#harness/workers/loader/similar-names';
-import { decodeText } from '#kit/decode-text';
+import { NotText, decodeText } from '#kit/decode-text';
 
 /** A stub in a file of a solution. */
 export interface StubPlace {
@@ -34,11 +35,44 @@ export function hasStubs(folder: string): boolean {
   return filesIn(folder).some((file) => linesOf(file).some((line) => /^\s*throw new NotImplemented\('/.test(line)));
 }
 
+/** Whether no function in a part's folder is written yet. @param names only these files. Default: all */
+export function areUntouched(folder: string, names?: readonly string[]): boolean {
+  const files = existsSync(folder) ? filesIn(folder).filter((file) => names?.includes(basename(file)) ?? true) : [];
+  const sources = files.filter((file) => !file.endsWith('.test.ts'));
+  return sources.length > 0 && sources.every((file) => isStub(textIn(file)));
+}
+
+const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?(?:\*\/|$)|'(?:\\.|[^'\\\n])*'?|"(?:\\.|[^"\\\n])*"?/g;
+const STUB_BODY = /\{\s*throw new NotImplemented\(\s*''[\s,]*\)[\s;]*\}/g;
+const STATEMENT = /\b(?:return|await|throw|if|for|while)\b|\bthis\./;
+const FUNCTION_BODY = /\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;]{1,500}=>/;
+
+/**
+ * Whether no function of a file is written yet. We look at the code and not at a list of hashes, so the stubs of every
+ * release are recognized, also after a formatter has changed them.
+ */
+export function isStub(text: string): boolean {
+  if (!text.includes('NotImplemented(')) return false;
+  const code = text.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : "''"));
+  const rest = code.replace(STUB_BODY, ';');
+  return rest !== code && !STATEMENT.test(rest) && !FUNCTION_BODY.test(rest);
+}
+
 function filesIn(folder: string): string[] {
   const names = readdirSync(folder).filter((name) => name.endsWith('.ts') && !isForeign(name));
   return names.sort().map((name) => join(folder, name));
 }
 
 function linesOf(file: string): string[] {
-  return decodeText(readFileSync(file)).split('\n');
+  return textIn(file).split('\n');
+}
+
+/** A file that cannot be read as text has no stubs. The loader reports it if the solution imports it. */
+function textIn(file: string): string {
+  try {
+    return decodeText(readFileSync(file));
+  } catch (error) {
+    if (error instanceof NotText || isFileError(error)) return '';
+    throw error;
+  }
 }

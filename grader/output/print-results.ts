@@ -18,6 +18,8 @@ export interface PrintOptions extends TextStyle {
   readonly typeErrors: readonly string[];
   /** Ids of tests that did not run, because they passed before with the same inputs. Default: none. */
   readonly remembered?: ReadonlySet<string>;
+  /** Whether to leave out why tests failed. Default: false. */
+  readonly omitsReasons?: boolean;
 }
 
 interface Paint extends TextStyle {
@@ -42,7 +44,8 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   const failed = results.parts.flatMap((part) => part.tests.filter((test) => test.failure !== undefined));
   // Type errors come first, because they give the exact line of a mistake.
   const typeErrors = printTypeErrors(options.typeErrors.map(visibleText), paint);
-  const reasons = printReasons(failed, FAILURE_LINES_MAX - typeErrors.length, paint);
+  const reasons =
+    options.omitsReasons === true ? [] : printReasons(failed, FAILURE_LINES_MAX - typeErrors.length, paint);
   return [
     ...typeErrors,
     ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : reasons),

@@ -17,47 +17,59 @@ function failingRun(id: string, seed: number, message: string): TestRun {
   return run;
 }
 
-/** Returns the permanent output on a terminal of 40 columns when two tests fail at a high seed and later finish. */
-function linesOf(showsFailuresAtOnce: boolean, isTTY = true): { beforeEnd: string[]; atEnd: string[] } {
-  let written = '';
-  const out = { isTTY, columns: 40, write: (text: string) => (written += text) } as unknown as WriteStream;
-  const lines = (): string[] =>
-    written
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => stripVTControlCharacters(line.slice(line.lastIndexOf('\r') + 1)));
+/** Starts a progress display on a terminal of 40 columns. `screen` returns the lines that are visible. */
+function start(showsFailuresAtOnce: boolean, isTTY = true) {
+  const lines = [''];
+  const write = (text: string): void => {
+    // eslint-disable-next-line no-control-regex
+    for (const piece of text.split(/(\n|\x1b\[2K|\x1b\[A)/)) {
+      if (piece === '\n') lines.push('');
+      else if (piece === '\x1b[2K') lines[lines.length - 1] = '';
+      else if (piece === '\x1b[A') expect(lines.pop()).toBe('');
+      else lines[lines.length - 1] += stripVTControlCharacters(piece).replace('\r', '');
+    }
+  };
+  const out = { isTTY, columns: 40, write } as unknown as WriteStream;
   const progress = makeProgress({ tests: [], remembered: [], showsFailuresAtOnce }, out);
-  const message = 'get "a": expected "1", found nothing, which is wrong.\nMore about it.';
-  const runs = ['lab1/delete', 'lab1/binary-data'].map((id) => failingRun(id, 21, message));
-  for (const run of runs) progress.update(run);
-  const beforeEnd = lines();
-  runs[0]!.fail(3, { verdict: 'violation', property: 'requests', message: 'another message' });
-  for (const run of runs) progress.finished(run);
-  const atEnd = lines();
-  progress.stop();
-  return { beforeEnd, atEnd };
+  return { progress, screen: () => lines.filter((line) => line !== '') };
 }
 
-const failures = ['failed (violation)  lab1/delete', 'failed (violation)  lab1/binary-data'];
+const MESSAGE = 'get "a": expected "1", found nothing, which is wrong.\nMore about it.';
+const runs = ['lab1/delete', 'lab1/binary-data'].map((id) => failingRun(id, 21, MESSAGE));
+const FIRST_FAILURE = ['failed: lab1/delete', '  get "a": expected "1", found nothing…'];
 
-test('a terminal shows a failure once, as soon as one seed fails, with the beginning of the message', () => {
-  const lines = [failures[0], '  get "a": expected "1", found nothing…', failures[1]];
-  expect(linesOf(true)).toEqual({ beforeEnd: lines, atEnd: lines });
+test('a terminal shows the first failure as soon as one seed fails, and erases it before the results', () => {
+  const { progress, screen } = start(true);
+  for (const run of runs) progress.update(run);
+  expect(screen().slice(0, -1)).toEqual(FIRST_FAILURE);
+  for (const run of runs) progress.finished(run);
+  expect(screen()).toEqual([...FIRST_FAILURE, expect.stringContaining('(2 failed)')]);
+  progress.stop();
+  expect(screen()).toEqual([]);
 });
 
-test('if the results are for others, or there is no terminal, a line names each failed test when it ends', () => {
-  for (const lines of [linesOf(false), linesOf(true, false)]) expect(lines).toEqual({ beforeEnd: [], atEnd: failures });
+test('if the results are for others, a terminal shows a failure only when its test has ended', () => {
+  const { progress, screen } = start(false);
+  progress.update(runs[0]!);
+  expect(screen().slice(0, -1)).toEqual([]);
+  progress.finished(runs[0]!);
+  expect(screen().slice(0, -1)).toEqual(FIRST_FAILURE);
+  progress.stop();
 });
 
-test('of many failures, only the first two have lines that stay: the results name all of them', () => {
-  for (const isTTY of [true, false]) {
-    let written = '';
-    const out = { isTTY, columns: 80, write: (text: string) => (written += text) } as unknown as WriteStream;
-    const progress = makeProgress({ tests: [], remembered: [], showsFailuresAtOnce: true }, out);
-    for (const id of ['lab1/delete', 'lab1/binary-data', 'lab1/scan-bounds', 'lab1/real-grpc'])
-      progress.finished(failingRun(id, 1, id));
-    progress.stop();
-    expect(stripVTControlCharacters(written).match(/failed \(violation\) {2}\S+/g)).toEqual(failures);
-    if (isTTY) expect(written).toContain('(4 failed)');
+test('printed lines stay, and share no line with the progress', () => {
+  const { progress, screen } = start(true);
+  for (const run of runs) {
+    progress.finished(run);
+    progress.print(`${run.test.id}: 7 events\n`);
   }
+  progress.stop();
+  expect(screen()).toEqual(['lab1/delete: 7 events', 'lab1/binary-data: 7 events']);
+});
+
+test('a log says once that a test has failed, and leaves the names to the results', () => {
+  const { progress, screen } = start(true, false);
+  for (const run of runs) progress.finished(run);
+  progress.stop();
+  expect(screen()).toEqual([expect.stringMatching(/^A test has failed\./)]);
 });

@@ -1,5 +1,6 @@
 import { wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
+import { visibleText } from '#kit/visible-text';
 import type { WriteStream } from 'node:tty';
 
 import { createColors } from 'picocolors';
@@ -12,14 +13,16 @@ import type { TestRun } from '#grader/run/test-run';
 import { canRedraw, styleFor } from './terminal';
 
 /**
- * Shows the progress of a grade: a status line that is redrawn on a terminal, and permanent lines for the first failing
- * tests.
+ * Shows the progress of a grade. It leaves the name of no test on the screen: the test that fails first is often not
+ * the most basic one, which the results explain.
  */
 export interface GradeProgress {
   update(run: TestRun): void;
   finished(run: TestRun): void;
   /** Reports how many failures are being shrunk. */
   shrinking(failures: number): void;
+  /** Prints lines that stay. */
+  print(text: string): void;
   stop(): void;
 }
 
@@ -37,19 +40,8 @@ export function makeProgress(plan: ProgressPlan, out: NodeJS.WriteStream): Grade
   return canRedraw(out) ? new TerminalProgress(plan, out) : new PlainProgress(out);
 }
 
-/**
- * The maximum number of failures shown while the tests run. One mistake often fails many tests, and the results list
- * them all.
- */
-const FAILURES_SHOWN_MAX = 2;
-
-function failureLine(run: TestRun, out: NodeJS.WriteStream): string {
-  const pc = createColors(styleFor(out).color);
-  return `${pc.red(`failed (${run.verdict()})`)}  ${run.test.id}\n`;
-}
-
 class PlainProgress implements GradeProgress {
-  private failed = 0;
+  private hasFailed = false;
 
   constructor(private readonly out: NodeJS.WriteStream) {}
 
@@ -58,11 +50,17 @@ class PlainProgress implements GradeProgress {
   }
 
   finished(run: TestRun): void {
-    if (run.verdict() !== 'pass' && ++this.failed <= FAILURES_SHOWN_MAX) this.out.write(failureLine(run, this.out));
+    if (run.verdict() === 'pass' || this.hasFailed) return;
+    this.hasFailed = true;
+    this.out.write('A test has failed. The results follow when all tests have run.\n');
   }
 
   shrinking(): void {
     // Nothing to print: the results follow.
+  }
+
+  print(text: string): void {
+    this.out.write(text);
   }
 
   stop(): void {
@@ -71,6 +69,9 @@ class PlainProgress implements GradeProgress {
 }
 
 const REFRESH_MS = 100;
+
+const ERASE_LINE = '\x1b[2K';
+const CURSOR_UP = '\x1b[A';
 
 const COLUMNS_UNKNOWN = 80;
 
@@ -87,8 +88,10 @@ class TerminalProgress implements GradeProgress {
   private readonly timer: NodeJS.Timeout;
   /** The ids of the tests that have failed. */
   private readonly failed = new Set<string>();
-  /** The beginnings of messages that are on the screen. */
-  private readonly shown = new Set<string>();
+  /** The lines about the first failure, which are drawn above the status line. */
+  private failureLines: readonly string[] = [];
+  /** The number of lines above the status line that the next redraw erases. */
+  private linesAbove = 0;
   private readonly results: GatedResult[];
   private testsDone = 0;
   private failuresLeft = 0;
@@ -123,35 +126,32 @@ class TerminalProgress implements GradeProgress {
     this.draw();
   }
 
+  print(text: string): void {
+    this.clear();
+    this.out.write(text);
+  }
+
   stop(): void {
     clearInterval(this.timer);
     this.clear();
     this.out.write('\n');
   }
 
-  /** Prints a test's failure once, above the status line. */
   private showFailure(run: TestRun): void {
     if (run.verdict() === 'pass' || this.failed.has(run.test.id)) return;
     this.failed.add(run.test.id);
-    if (this.failed.size > FAILURES_SHOWN_MAX) return;
-    this.clear();
-    this.out.write(failureLine(run, this.out) + (this.plan.showsFailuresAtOnce ? this.messageLine(run) : ''));
+    if (this.failed.size > 1) return;
+    const { red } = createColors(styleFor(this.out).color);
+    const [message] = run.smallestFailure!.failure.message.split('\n', 1);
+    this.failureLines = [
+      red(`failed: ${run.test.id}`.slice(0, this.columns)),
+      `  ${wrapCell(visibleText(message!), this.columns - '  '.length, 1).join('')}`,
+    ];
     this.draw();
   }
 
   /**
-   * Returns the beginning of the failure message, unless it was shown already: one mistake often fails many tests with
-   * the same message.
-   */
-  private messageLine(run: TestRun): string {
-    const [first] = run.smallestFailure!.failure.message.split('\n', 1);
-    if (this.shown.has(first!)) return '';
-    this.shown.add(first!);
-    return `  ${wrapCell(first!, this.columns - '  '.length, 1).join('')}\n`;
-  }
-
-  /**
-   * The width of the status line, which must not wrap because it could not be erased then. Some terminals report 0
+   * The width of the redrawn lines, which must not wrap because they could not be erased then. Some terminals report 0
    * columns.
    */
   private get columns(): number {
@@ -159,13 +159,15 @@ class TerminalProgress implements GradeProgress {
   }
 
   private clear(): void {
-    this.out.write('\r\x1b[2K');
+    this.out.write(`\r${ERASE_LINE}${`${CURSOR_UP}${ERASE_LINE}`.repeat(this.linesAbove)}`);
+    this.linesAbove = 0;
   }
 
   private draw(): void {
     const text = this.failuresLeft > 0 ? this.shrinkingText() : this.seedsText();
     this.clear();
-    this.out.write(text.slice(0, this.columns));
+    this.out.write([...this.failureLines, text.slice(0, this.columns)].join('\n'));
+    this.linesAbove = this.failureLines.length;
   }
 
   private shrinkingText(): string {

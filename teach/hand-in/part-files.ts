@@ -49,22 +49,6 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?(?:\*\/|$)|'(?:\\.|[^'\\\n])*'?|"(?:\\.|[^"\\\n])*"?/g;
-const STUB_BODY = /\{\s*throw new NotImplemented\(\s*''[\s,]*\)[\s;]*\}/g;
-const STATEMENT = /\b(?:return|await|throw|if|for|while)\b|\bthis\./;
-const FUNCTION_BODY = /\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;]{1,500}=>/;
-
-/**
- * Whether no function of a file is written yet. We look at the code and not at a list of hashes, so the stubs of every
- * release are recognized, also after a formatter has changed them.
- */
-export function isStub(text: string): boolean {
-  if (!text.includes('NotImplemented(')) return false;
-  const code = text.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : "''"));
-  const rest = code.replace(STUB_BODY, ';');
-  return rest !== code && !STATEMENT.test(rest) && !FUNCTION_BODY.test(rest);
-}
-
 /**
  * Reads the source files of one part from a local solution, rather than from a student's hand-in.
  * @param part the name of the part's folder, such as `lab1`. The returned paths begin with it

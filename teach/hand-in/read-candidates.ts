@@ -1,12 +1,13 @@
 /** Reads the versions of a part in one folder: the folder of the part, or a folder with loose files. */
 import { posix } from 'node:path';
 
+import { isStub } from '#grader/next/find-stub';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { isForeign } from '#harness/workers/loader/similar-names';
 
 import { type TreeFile, type TreeFolder, type TreeNode, below, filesOf, foldersOf } from './file-tree';
 import type { Candidate, Findings, SourceFile } from './findings';
-import { isSource, isStub, standardFiles, standsFor, textOf } from './part-files';
+import { isSource, standardFiles, standsFor, textOf } from './part-files';
 import { Unreadable, reasonOf } from './unreadable';
 
 /** The maximum size of a source file. The loader has the same limit. */

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 
 import { create } from 'tar';
 
+import { isStub } from '#grader/next/find-stub';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/tree-files';
 
-import { isStub } from './part-files';
 import { readHandIn } from './read-hand-in';
 import {
   API,

@@ -66,7 +66,7 @@ test('a lost write: on the terminal, in the report, and in a debugger', async ()
 });
 
 test('the first run, with stubs, and the first test that passes', async () => {
-  const stubs = await grade('--seed', '1');
+  const stubs = await grade();
   const passes = await grade('--test', 'reader-is-a-snapshot', '--solution', 'reference', '--fresh');
   // Ignore the times, which differ from run to run.
   const failures = example('docs/start.md', 'StandaloneStorage.constructor').filter((line) => !/ s$/.test(line));

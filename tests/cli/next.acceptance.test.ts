@@ -71,9 +71,10 @@ test(
         // The command still has to grade, because the result of the test on real sockets is never cached.
         stderr: 'Grading lab1 …\n',
         stdout:
-          'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election: ' +
-          'read docs/lab2a.md, then run npx typekv next lab2aa.\n',
+          'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election.\n' +
+          `Read: docs/lab2a.md\nNext: npx typekv next lab2aa --solution ${solution.folder}\n`,
       });
+      expect(again.split('\n\n').at(-1)).toBe(done.stdout.replace(/.*\n/, ''));
     } finally {
       solution.discard();
     }
@@ -93,6 +94,12 @@ test('with assumed parts, next names a function of the part itself, and its comm
   expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
     '--assume lab4: no part is left to work on.\n',
   );
+});
+
+test('a grade of untouched stubs says that the part is not started, and ends with one command', async () => {
+  const { status, stdout } = await runTypekv('grade', 'lab2b', '--no-type-check');
+  expect(stdout).toMatch(/^lab2b is not started\. [^]*--assume lab1,lab2a\nNext: npx typekv next lab2a\n$/m);
+  expect([status, stdout.includes('crash')]).toEqual([EXIT.pointsLost, false]);
 });
 
 test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {

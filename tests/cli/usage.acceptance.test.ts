@@ -28,7 +28,7 @@ test.concurrent.each([
   ['a part without its prefix', ['grade', '2b'], ["Unknown part '2b'. Did you mean lab2b?"]],
   ['a part in capitals', ['grade', 'Lab-2B'], ['Did you mean lab2b?']],
   ['the folder of a part', ['grade', 'labs/lab2a/'], ['Did you mean lab2a?']],
-  ['no command', [], ['Commands:', 'Options of a command: npx typekv COMMAND --help']],
+  ['no command', [], ['Commands for students:', 'npx typekv COMMAND --help', 'New here? Run: npx typekv docs start']],
   ['a solution that does not exist', ['grade', '--solution', '/no/such/folder'], ['/no/such/folder']],
   ['a solution without parts', ['grade', '--solution', '/bin'], ['labs/lab1/']],
   [
@@ -60,7 +60,7 @@ test.concurrent.each([
   const { status, stdout, stderr } = await runNpm('grade', ...words);
   expect(status).not.toBe(EXIT.pass);
   // Expect either our message or npm's error code: npm 12 rejects unknown options before TypeKV starts.
-  const message = `npm took ${options} as its own option and did not pass it on: use npx typekv grade … instead.\n`;
+  const message = `npm took ${options} as its own option and did not pass it on. Run:\nnpx typekv grade ${words.join(' ')}\n`;
   expect([message, 'EUNKNOWNCONFIG'].filter((text) => stderr.includes(text))).toHaveLength(1);
   // Nothing was graded.
   expect(stdout).not.toContain('points');

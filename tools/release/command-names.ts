@@ -38,7 +38,9 @@ async function operationNames(command: string, help: string, print: Print): Prom
 
 /** The terms and descriptions below a heading of the help. */
 function rows(help: string, heading: string): (readonly [term: string, description: string])[] {
-  const section = new RegExp(`^${heading}:\\n((?: .*\\n?)+)`, 'm').exec(help)?.[1] ?? '';
+  // The commands can be in several groups, such as `Commands for students:`.
+  const groups = help.matchAll(new RegExp(`^${heading}(?: for .*)?:\\n((?: .*\\n?)+)`, 'gm'));
+  const section = [...groups].map(([, group]) => group).join('');
   const lines = section.replaceAll(/\n {3,}/g, ' ').match(/\S.*/g) ?? [];
   return lines.map((line) => {
     const [term, ...description] = line.split(/ {2,}/);

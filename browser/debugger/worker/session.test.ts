@@ -136,9 +136,9 @@ test('a test without events is refused: there is nothing to decide', async () =>
   });
 });
 
-test('a free run that fails at its start says why, and names no graded test', async () => {
+test.each(['lab2ac/free-run-5-1', 'lab2b/everything'])('if %s fails at its start, it says why', async (id) => {
   const test = {
-    id: 'lab2ac/free-run-5-1',
+    id,
     title: 'free',
     faults: [],
     run: () => Promise.reject(new NotImplemented('lab2a: becomeFollower')),

@@ -45,8 +45,9 @@ export interface SessionOptions {
 
 function nothingToDecide(id: string, end: End): string {
   // A free run (stores and clients without a test script) is not graded, so the message must not suggest `grade`. If
-  // such a run has no events, it failed at its start.
-  if (id.includes('/free-run-')) return `The run failed before its first event: ${end.message}`;
+  // such a run has no events, it failed at its start. So did a test whose code does not load, or throws.
+  if (id.includes('/free-run-') || end.verdict === 'crash' || end.verdict === 'unknown')
+    return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
   return (
     'This test only calls functions of the solution, so there is nothing to decide. ' +

@@ -23,16 +23,25 @@ export type ReplayedRun =
 /**
  * A command that repeats a run. One line, for a shell in the same folder. Empty if the reader does not have the test.
  */
-export function replayCommand(
-  run: ReplayedRun,
+export function replayCommand(run: ReplayedRun, code: GradedCode, system: NodeJS.Platform = platform()): string {
+  const options = optionsToFind(run.testId);
+  return options === undefined ? '' : commandFor(['grade', ...wordsFor(run), ...options], code, system);
+}
+
+/** A command of TypeKV, with the options that select the same code. */
+export function commandFor(
+  command: readonly string[],
   { solution, assumed }: GradedCode,
   system: NodeJS.Platform = platform(),
 ): string {
-  const options = optionsToFind(run.testId);
-  if (options === undefined) return '';
-  const words = ['npx', 'typekv', 'grade', ...wordsFor(run), ...options];
+  const words = ['npx', 'typekv', ...command];
   if (solution.name !== 'labs') words.push('--solution', solution.name);
   if (assumed.size > 0) words.push('--assume', shortNames(assumed).join(','));
+  return shellCommand(words, system);
+}
+
+/** Joins words to a command line, and quotes those that need it. */
+export function shellCommand(words: readonly string[], system: NodeJS.Platform = platform()): string {
   return words.map(system === 'win32' ? quoteForWindows : quote).join(' ');
 }
 

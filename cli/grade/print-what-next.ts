@@ -1,0 +1,92 @@
+import { existsSync } from 'node:fs';
+import { relative } from 'node:path';
+
+import { printNextPart } from '#cli/next/print-next';
+import { hasReferenceOf } from '#grader/edition';
+import { areUntouched, findStub, hasStubs } from '#grader/next/find-stub';
+import { reasonsOf } from '#grader/output/failure-reasons';
+import { type GradedCode, commandFor } from '#grader/run/explain/replay-command';
+import type { GradeResults, TestResult } from '#grader/run/results';
+import type { PartFolders } from '#grader/worker/task';
+import { wrap } from '#harness/report/text/wrap';
+import { PARTS, type Part } from '#kit/parts';
+import { visibleText } from '#kit/visible-text';
+
+export interface WhatNextOptions extends GradedCode {
+  readonly folders: PartFolders;
+  /** Whether the grade ran all tests of its parts, with their default seeds. */
+  readonly isWhole: boolean;
+  readonly columns: number;
+}
+
+/** Whether tests have failed, but only because they called stubs. Then there is no failure to explain. */
+export function hasOnlyStubFailures(results: GradeResults): boolean {
+  const failed = failedTests(results);
+  return failed.length > 0 && failed.every(({ failure }) => failure!.rule === 'not implemented');
+}
+
+/** The end of a grade: the next command, if the student must write more code or has finished a part. */
+export function printWhatNext(results: GradeResults, options: WhatNextOptions): string {
+  const graded = PARTS.filter(({ name }) => results.parts.some(({ part, assumed }) => part === name && !assumed));
+  const failed = failedTests(results);
+  const first = reasonsOf(failed)[0]?.[0];
+  if (graded.length === 0 || results.interrupted) return '';
+  if (first === undefined) {
+    if (!options.isWhole || results.earned < results.possible) return '';
+    if (options.solution.name === 'reference') return `\nTo write it yourself: npx typekv next ${graded[0]!.name}\n`;
+    return `\n${printNextPart(graded, { course: PARTS, code: options, columns: options.columns })}`;
+  }
+  const part = graded.find(({ name }) => first.id.startsWith(`${name}/`))!;
+  const earlier = PARTS.find(
+    ({ folder }) =>
+      graded.every((each) => each.folder !== folder) &&
+      failed.some(({ failure }) => failure!.message.startsWith(`not implemented yet: ${folder}: `)),
+  );
+  if (earlier === undefined && !hasOnlyStubFailures(results)) return '';
+  const lines = earlier === undefined ? writeStub(part, first, options) : writeEarlierPart(part, earlier, options);
+  return `\n${lines.map(visibleText).join('\n')}\n`;
+}
+
+function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions): string[] {
+  const stub = findStub(failure!.message, Object.values(options.folders));
+  const task =
+    stub === undefined ? failure!.message : `Write ${stub.name} in ${relative(process.cwd(), stub.file)}:${stub.line}.`;
+  const passing = `npx typekv grade ${part.name} --solution reference`;
+  const showsPassing = isUntouched(part, options) && hasReferenceOf(Object.keys(options.folders));
+  return [
+    ...wrap(stateSentence(part, options), options.columns),
+    ...wrap(task, options.columns),
+    ...(showsPassing ? [`To see a full score: ${passing}`] : []),
+    `Next: ${commandFor(['next', part.name], options)}`,
+  ];
+}
+
+function writeEarlierPart(part: Part, earlier: Part, options: WhatNextOptions): string[] {
+  // A test stops at its first stub, so it can need further parts. Assume all that are unfinished.
+  const unfinished = PARTS.slice(0, PARTS.indexOf(part)).filter(({ folder }) => {
+    const path = options.folders[folder]!;
+    return folder !== part.folder && hasReferenceOf([folder]) && (!existsSync(path) || hasStubs(path));
+  });
+  const assumed = new Set([...options.assumed, ...unfinished.map(({ name }) => name)]);
+  const skipping = commandFor(['grade', part.name], { ...options, assumed });
+  const state = isUntouched(part, options) ? `${stateSentence(part, options)} ` : '';
+  return [
+    ...wrap(`${state}The tests also need ${earlier.folder}, an earlier part. Write it first.`, options.columns),
+    ...(unfinished.includes(earlier) ? [`To skip it: ${skipping}`] : []),
+    `Next: ${commandFor(['next', earlier.folder], options)}`,
+  ];
+}
+
+function stateSentence(part: Part, options: WhatNextOptions): string {
+  return isUntouched(part, options)
+    ? `${part.name} is not started.`
+    : `${part.name} is not finished: every test that fails calls a stub.`;
+}
+
+function isUntouched({ folder, files }: Part, { folders }: WhatNextOptions): boolean {
+  return areUntouched(folders[folder]!, files);
+}
+
+function failedTests({ parts }: GradeResults): readonly TestResult[] {
+  return parts.flatMap(({ tests }) => tests).filter(({ failure }) => failure !== undefined);
+}
