@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander';
 
-import { shellCommand } from '#grader/run/explain/replay-command';
+import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { partsNamed } from '#kit/parts';
 
@@ -42,7 +42,7 @@ function wasSwallowed(option: Option, words: readonly string[], environment: Nod
   return value !== undefined && value !== 'false' && !isPassedOn && !OPTIONS_OF_NPM.includes(option.name());
 }
 
-/** Puts the swallowed options back. npm keeps the value of `--seed=7`, but leaves that of `--seed 7` among the words. */
+/** Puts the options back. npm keeps the value of `--seed=7`, but leaves that of `--seed 7` among the words. */
 function typedWords(swallowed: readonly Option[], words: readonly string[], environment: NodeJS.ProcessEnv): string[] {
   const lacksValue = (option: Option): boolean => option.required && environment[variableFor(option)] === 'true';
   const count = swallowed.filter(lacksValue).length;

@@ -60,7 +60,8 @@ test.concurrent.each([
   const { status, stdout, stderr } = await runNpm('grade', ...words);
   expect(status).not.toBe(EXIT.pass);
   // Expect either our message or npm's error code: npm 12 rejects unknown options before TypeKV starts.
-  const message = `npm took ${options} as its own option and did not pass it on. Run:\nnpx typekv grade ${words.join(' ')}\n`;
+  const command = `npx typekv grade ${words.join(' ')}`;
+  const message = `npm took ${options} as its own option and did not pass it on. Run:\n${command}\n`;
   expect([message, 'EUNKNOWNCONFIG'].filter((text) => stderr.includes(text))).toHaveLength(1);
   // Nothing was graded.
   expect(stdout).not.toContain('points');

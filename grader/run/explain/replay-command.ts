@@ -4,6 +4,7 @@ import { optionsToFind } from '#grader/catalogue/extra-tests';
 import { PARTS, partsNamed } from '#kit/parts';
 
 import type { Solution } from '#grader/run/plan/solution';
+import { shellCommand } from '#grader/shell-command';
 
 /** Identifies the code that was graded. Every replay command includes this information. */
 export interface GradedCode {
@@ -40,11 +41,6 @@ export function commandFor(
   return shellCommand(words, system);
 }
 
-/** Joins words to a command line, and quotes those that need it. */
-export function shellCommand(words: readonly string[], system: NodeJS.Platform = platform()): string {
-  return words.map(system === 'win32' ? quoteForWindows : quote).join(' ');
-}
-
 /** Shortens a list of parts: if it has all parts of a lab or folder, that name replaces them. */
 function shortNames(parts: ReadonlySet<string>): string[] {
   const isComplete = (group: string): boolean => partsNamed(group)!.every(({ name }) => parts.has(name));
@@ -64,14 +60,4 @@ function wordsFor(run: ReplayedRun): string[] {
     case 'file':
       return [part, '--replay', run.file];
   }
-}
-
-/** Quotes a word for Windows shells. No escaping is needed, because file names there cannot contain double quotes. */
-function quoteForWindows(word: string): string {
-  return /^[\w./,=-]+$/.test(word) ? word : `"${word}"`;
-}
-
-/** Quotes a word for a shell. */
-function quote(word: string): string {
-  return /^[\w./,=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
