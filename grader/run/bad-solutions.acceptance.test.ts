@@ -146,10 +146,11 @@ test('an exception in a callback ends its run, not its process', async () => {
   expect(message).toContain('Error: nobody catches this');
 });
 
-test('megabytes on the console are too much output', async () => {
-  const flood = "    for (let i = 0; i < 20_000; i++) console.log('x'.repeat(100));";
-  const { verdict, property, other } = await grade(inDelete(flood));
-  expect([verdict, property, other]).toEqual(['crash', 'output', 'pass']);
+test('megabytes on the console cost no points', async () => {
+  const solution = inDelete("    for (let i = 0; i < 20_000; i++) console.log('x'.repeat(100));");
+  const run = await runTest(pool, solution.folder, 'lab1/delete');
+  solution.discard();
+  expect(run.verdict()).toBe('pass');
 });
 
 test.each([

@@ -38,7 +38,11 @@ export async function runReal(
     if (debuggerUrl() === undefined) timer = setTimeout(() => fail(stuck(message)), test.maxMilliseconds);
   });
   try {
-    const scope = code.instance({ forbidden: (message) => forbidden(message), output: () => undefined });
+    const scope = code.instance({
+      forbidden: (message) => forbidden(message),
+      output: () => undefined,
+      wantsOutput: () => false,
+    });
     await Promise.race([test.run(scope), failed]);
     return undefined;
   } catch (error) {

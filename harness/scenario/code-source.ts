@@ -17,4 +17,6 @@ export interface CodeWatcher {
   forbidden(message: string): void;
   /** The code wrote a line to its console. */
   output(line: string): void;
+  /** If this returns false, the console neither formats the next line nor calls `output`. Default: true. */
+  wantsOutput?(): boolean;
 }

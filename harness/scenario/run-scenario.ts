@@ -88,9 +88,6 @@ export interface RunResult {
 /** A fast local network, in virtual microseconds. */
 const DEFAULT_NETWORK: NetworkOptions = { latencyMin: 50, latencyMax: 500 };
 
-/** The maximum output of one run, in characters. More output fails the run with a crash of kind `output`. */
-const MAX_OUTPUT = 1_000_000;
-
 /**
  * How many of the solution's last calls of the simulated interfaces are reported. This is enough to show that a loop
  * repeats them.
@@ -161,15 +158,10 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
 }
 
 function instanceOf(code: CodeSource, simulation: Simulation, actor: string): ModuleScope {
-  let written = 0;
   return code.instance({
     forbidden: (message) => simulation.fail(crash('forbidden call', message)),
-    output: (line) => {
-      written += line.length;
-      if (written > MAX_OUTPUT)
-        simulation.fail(crash('output', `The solution wrote more than ${MAX_OUTPUT} characters in one run.`));
-      else simulation.record(actor, 'output', { line });
-    },
+    output: simulation.output.writer((line) => simulation.record(actor, 'output', { line })),
+    wantsOutput: () => !simulation.output.isCut,
   });
 }
 

@@ -1,6 +1,5 @@
 import { TypeKVError } from '#kit/errors';
 import type { Runtime, Timer } from '#kit/runtime';
-import { crash } from '#harness/scenario/verdict';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { Incarnation } from '#harness/simulation/incarnation';
 import { ownFunction, ownNumber, ownText } from '#harness/simulation/own-data';
@@ -10,12 +9,9 @@ const RANDOM = purpose('store: random');
 
 const MAX_BOUND = 2 ** 32;
 
-/** The maximum number of characters that one incarnation may log. */
-const MAX_LOG = 1_000_000;
-
 /** The clock, the timers and the random numbers of one incarnation of a store. */
 export class SimulatedRuntime implements Runtime {
-  private logged = 0;
+  private readonly writeLine: (line: string) => void;
 
   /**
    * @param nextDraw returns the sequence number of the store's next random number. The count continues across restarts,
@@ -26,7 +22,10 @@ export class SimulatedRuntime implements Runtime {
     private readonly clock: SimulatedClock,
     private readonly storeId: number,
     private readonly nextDraw: () => number,
-  ) {}
+  ) {
+    const { simulation, actor } = incarnation;
+    this.writeLine = simulation.output.writer((message) => simulation.record(actor, 'log', { message }));
+  }
 
   now(): number {
     return this.clock.read();
@@ -55,11 +54,7 @@ export class SimulatedRuntime implements Runtime {
   }
 
   log(message: string): void {
-    if (!this.incarnation.alive) return;
-    const { simulation, actor } = this.incarnation;
-    this.logged += ownText(message).length;
-    if (this.logged > MAX_LOG) simulation.fail(crash('output', `${actor} logged more than ${MAX_LOG} characters.`));
-    else simulation.record(actor, 'log', { message });
+    if (this.incarnation.alive) this.writeLine(ownText(message));
   }
 
   /**

@@ -24,7 +24,12 @@ const OPTIONS: ts.CompilerOptions = {
 
 /** Declarations of the globals that a solution may use in addition to those of ECMAScript itself. */
 const GLOBALS = `
-declare const console: Record<'log' | 'info' | 'warn' | 'error' | 'debug', (...values: unknown[]) => void>;
+declare const console: Record<
+  | 'log' | 'info' | 'warn' | 'error' | 'debug' | 'trace' | 'dir' | 'dirxml' | 'table' | 'assert' | 'count'
+  | 'countReset' | 'group' | 'groupCollapsed' | 'groupEnd' | 'time' | 'timeLog' | 'timeEnd' | 'timeStamp' | 'clear'
+  | 'profile' | 'profileEnd',
+  (...values: unknown[]) => void
+>;
 declare function queueMicrotask(run: () => void): void;
 declare function structuredClone<Value>(value: Value): Value;
 declare class TextEncoder { encode(text?: string): Uint8Array<ArrayBuffer>; }

@@ -15,7 +15,7 @@ const TOO_MUCH_MEMORY =
   'Something grows without bound.';
 const TOO_MUCH_OUTPUT =
   'The solution wrote megabytes to the output of the process. Use console.log: ' +
-  'its text goes into the trace, up to a million characters per run.';
+  'its text goes into the trace, and costs no points.';
 
 const SILENT = 'It is probably in an endless loop. The command line names the loop: npx typekv grade.';
 const SILENT_SOON =

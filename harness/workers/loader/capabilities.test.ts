@@ -1,4 +1,5 @@
 /** Goal: a solution can use deterministic globals. For all others, it gets an error that names the replacement. */
+import { Console } from 'node:console';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -117,4 +118,27 @@ test('the console passes its lines to the watcher', () => {
   const { lines, evaluate } = solution();
   evaluate('(console.log("%s is", "x", 1), console.error({ a: 1 }), console.info())');
   expect(lines).toEqual(['x is 1', '{ a: 1 }', '']);
+});
+
+test("no method of Node's console throws in a solution", () => {
+  const methods = Object.keys(new Console(process.stdout));
+  expect(methods).toContain('table');
+  const { evaluate } = solution();
+  expect(() => evaluate(`${JSON.stringify(methods)}.forEach((name) => console[name]('x'))`)).not.toThrow();
+});
+
+test('the console counts, asserts and indents groups as Node does, and reads no clock', () => {
+  const { lines, evaluate } = solution();
+  evaluate(`(
+    console.count(), console.group('g'), console.count(), console.assert(true, 'no'), console.assert(0, '%d', 7),
+    console.groupEnd(), console.countReset(), console.count(), console.time('t'), console.timeEnd('t')
+  )`);
+  expect(lines).toEqual([
+    'default: 1',
+    'g',
+    '  default: 2',
+    '  Assertion failed: 7',
+    'default: 1',
+    't: not timed, use runtime.now()',
+  ]);
 });

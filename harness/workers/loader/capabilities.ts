@@ -1,6 +1,5 @@
-import { formatWithOptions } from 'node:util';
-
 import type { CodeWatcher } from '#harness/scenario/code-source';
+import { makeConsole } from '#harness/workers/loader/console';
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import {
   ALLOWED_GLOBALS,
@@ -31,7 +30,7 @@ export function makeCapabilities(watcher: CodeWatcher, more: Capabilities = {}):
     ...more,
     Date: seededDate(refuse),
     Math: seededMath(refuse),
-    console: tracedConsole(watcher),
+    console: makeConsole(watcher),
     // Expose `Error.prototype.constructor`, which after `lockdown` is not the same function as the global `Error`. With
     // the global `Error`, a solution could change how all stacks are printed.
     Error: Error.prototype.constructor,
@@ -78,15 +77,4 @@ function seededMath(refuse: Refuse): unknown {
   const descriptors = Object.getOwnPropertyDescriptors(Math);
   const random = { value: Object.freeze(() => refuse('Math.random()', USE_RUNTIME_RANDOM)), enumerable: false };
   return Object.freeze(Object.defineProperties({}, { ...descriptors, random }));
-}
-
-/** Disables custom inspect methods. Node would pass host functions to them, which a solution must not get. */
-const PRINTED_BY_NODE = { customInspect: false };
-
-/** A console that writes to the trace, so that a report shows each line at its virtual time. */
-function tracedConsole(watcher: CodeWatcher): unknown {
-  const write = Object.freeze((...values: unknown[]): void =>
-    watcher.output(formatWithOptions(PRINTED_BY_NODE, ...values)),
-  );
-  return Object.freeze({ log: write, info: write, warn: write, error: write, debug: write, trace: write, dir: write });
 }
