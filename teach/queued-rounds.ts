@@ -1,9 +1,12 @@
+import { readFileSync } from 'node:fs';
+
 import type { SoakedCode } from '#cli/checkout';
 import { print } from '#cli/print';
 import type { Rounds } from '#cli/soak/rounds';
 import { writeReport } from '#grader/output/write-report';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
+import { findHelpers } from '#harness/workers/loader/helper-files';
 
 import { type GradeJob, type JobEnd, encodeFiles } from './class/jobs/job';
 import { SharedQueue } from './class/jobs/shared-queue';
@@ -15,6 +18,7 @@ export async function queuedRounds(
   { solution, folders, selection: { parts, assumed }, loadsLaterParts }: SoakedCode,
 ): Promise<Rounds> {
   const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
+  for (const [path, file] of findHelpers(Object.values(folders))) files.push([path, readFileSync(file)]);
   const options = { parts: parts.map(({ name }) => name), assumed: [...assumed], seeds: null, seedBase: 1 };
   return new QueuedRounds(await SharedQueue.connect(url, { report: print }), {
     options,

@@ -16,6 +16,8 @@ import { projectFiles } from '#cli/project/project-files';
 import { saveBase } from '#cli/project/saved-base';
 import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
+import { findHelpers } from '#harness/workers/loader/helper-files';
+import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PART_FOLDERS } from '#kit/parts';
@@ -80,8 +82,12 @@ function packageName(project: string): string {
 }
 
 function copyWork(from: string, to: string): void {
-  for (const part of PART_FOLDERS)
-    if (existsSync(join(from, part))) cpSync(join(from, part), join(to, part), { recursive: true });
+  const parts = PART_FOLDERS.filter((part) => existsSync(join(from, part)));
+  const helpers = findHelpers(parts.map((part) => join(from, part))).keys();
+  // Everything in labs/ is the student's work. Another folder may also contain unrelated files.
+  const names =
+    basename(from) === 'labs' ? readdirSync(from).filter((name) => !isForeign(name)) : [...parts, ...helpers];
+  for (const name of names) cpSync(join(from, name), join(to, name), { recursive: true });
 }
 
 /** Gives copied work the comments of this project's stubs. The work may have begun with those of an earlier release. */

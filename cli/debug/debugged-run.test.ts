@@ -1,4 +1,8 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { select } from '#grader/run/plan/plan';
+import { atImport } from '#grader/run/testing/broken-solution';
 
 import { debuggedRun } from './debugged-run';
 import { withFreeRun } from './with-free-run';
@@ -24,4 +28,12 @@ test('with --stores there is a run with so many stores and clients, from lab2ac 
   expect([run.testId, run.seed]).toEqual(['lab2b/free-run-3-1', 1]);
   expect(() => withFreeRun(select({ parts: ['lab1'] }), 3)).toThrow('Use lab2ac or a later part.');
   expect(() => withFreeRun(select({ parts: ['lab2b'] }), 10)).toThrow('the largest number is 9');
+});
+
+test('the page gets the helpers of the solution', () => {
+  const solution = atImport("import '../util';");
+  writeFileSync(join(solution.folder, 'util.ts'), '// a helper');
+  const { files } = debuggedRun(select({ parts: ['lab2b'], test: 'crashes' }), solution.folder);
+  solution.discard();
+  expect(files['/typekv/labs/util.ts']).toBe('// a helper');
 });

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 
 import { isExtraTest } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
@@ -6,6 +6,8 @@ import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
+import { findHelpers } from '#harness/workers/loader/helper-files';
+import { decodeText } from '#kit/decode-text';
 
 import { below, givenSources, sourcesIn } from './solution-files';
 import type { DebuggedRun } from './messages';
@@ -27,6 +29,8 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
   const folders = foldersFor(findSolution(solutionName), selection.parts, selection.assumed);
   const parts = Object.entries(folders).filter(([, folder]) => existsSync(folder));
   const files = parts.map(([part, folder]) => below(`${HOME}/labs/${part}`, sourcesIn(folder)));
+  for (const [path, file] of findHelpers(Object.values(folders)))
+    files.push({ [`${HOME}/labs/${path}`]: decodeText(readFileSync(file)) });
   return {
     testId: test.id,
     seed: firstSeed,

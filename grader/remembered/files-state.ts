@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { type Stats, lstatSync, readFileSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 
 import { folded } from '#harness/workers/loader/find-file';
+import { findHelpers } from '#harness/workers/loader/helper-files';
 import { decodeText } from '#kit/decode-text';
 
 /** A fingerprint of a set of files at one moment. */
@@ -19,8 +20,8 @@ export interface FilesState {
 const MAX_BYTES = 1_000_000;
 
 /**
- * Fingerprints the files of a part's folder that a test can load. The student's own tests count only if a source file
- * may load them.
+ * Fingerprints the files of a part's folder that a test can load, and the helpers that they import. The student's own
+ * tests count only if a source file may load them.
  *
  * @returns `undefined` if the folder is a link, or a file cannot be read
  */
@@ -29,7 +30,12 @@ export function partState(folder: string): FilesState | undefined {
     if (lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink() === true) return undefined;
     const files = filesBelow(folder, (name) => folded(name).endsWith('.ts')).map(read);
     const sources = files.filter(({ name }) => !/\.test\.ts$/i.test(name));
-    return stateOf(sources.some(({ text }) => /\.test\b|\brequire\b/.test(text)) ? files : sources);
+    // A helper is read as a link, so that the state changes if it becomes one.
+    const helpers = [...findHelpers([folder]).keys()].flatMap((name) =>
+      findEntry(dirname(folder), { name, isLink: true }),
+    );
+    const loaded = sources.some(({ text }) => /\.test\b|\brequire\b/.test(text)) ? files : sources;
+    return stateOf([...loaded, ...helpers.map(read)]);
   });
 }
 

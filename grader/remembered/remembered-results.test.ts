@@ -125,3 +125,14 @@ test('after any edits, a grade with remembered results equals a fresh one', () =
   assert(check, { numRuns: 40, seed: 1 });
   expect(used).toBeGreaterThan(50);
 });
+
+test('an edit of a helper outdates the results of the parts that import it, and no others', () => {
+  const later = planOf('lab2b');
+  course.write('labs/lab2b/apply.ts', "import '#labs/util';");
+  course.write('labs/util.ts', "import './shared/keys';");
+  course.write('labs/shared/keys.ts', '');
+  remembered().save([plan, later], [resultOf(plan, 'pass'), resultOf(later, 'pass')]);
+  expect(remembered().of(later)).toBeDefined();
+  course.write('labs/shared/keys.ts', 'edited');
+  expect([remembered().of(plan)?.verdict, remembered().of(later)]).toEqual(['pass', undefined]);
+});

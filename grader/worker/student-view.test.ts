@@ -86,3 +86,10 @@ test('the last call of a test is named as the test names the node', () => {
   );
   expect(lastCallOf([])).toBeUndefined();
 });
+
+test('a frame in a helper is a frame of the solution', () => {
+  const message = ['TypeError: x', frame('labs/util.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
+  expect(studentView(message, { root, solution: [...solution, join(root, 'labs', 'util.ts')] })).toBe(
+    `TypeError: x\n    at work (${join('project', 'labs/util.ts')}:3:1)\n${own}`,
+  );
+});

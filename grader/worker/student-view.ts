@@ -11,7 +11,7 @@ import { similarName } from './similar-name';
 export interface StudentViewOptions {
   /** The folder of TypeKV. */
   readonly root: string;
-  /** The folders of the solution. */
+  /** The folders of the solution's parts, and its helpers. See `withHelpers`. */
   readonly solution: readonly string[];
   /** The interface calls that failed, the last one first. */
   readonly refused?: readonly RefusedCall[];
@@ -46,7 +46,7 @@ export function studentView(message: string, options: StudentViewOptions): strin
   const isThrown = similar === undefined && lines.some(isFrame);
   const place = frames.length > 0 ? frames : [...given, ...(isThrown ? nearestPlace(options) : [])];
   const withShortPaths = solution.reduce(
-    (all, folder) => all.replaceAll(folder + sep, () => showPath(folder) + sep),
+    (all, path) => all.replaceAll(prefix(path), () => prefix(showPath(path))),
     [...text, ...place].join('\n'),
   );
   return withShortPaths.replaceAll(root + sep, () => relativePrefix(root));
@@ -139,8 +139,13 @@ function isFrame(line: string): boolean {
   return /^\s+at /.test(line);
 }
 
-function isFrameOf(line: string, folders: readonly string[]): boolean {
-  return isFrame(line) && folders.some((folder) => line.includes(folder + sep));
+function isFrameOf(line: string, solution: readonly string[]): boolean {
+  return isFrame(line) && solution.some((path) => line.includes(prefix(path)));
+}
+
+/** How the paths in a place of the solution begin. The place is a folder, or the file of a helper. */
+function prefix(path: string): string {
+  return /\.ts$/i.test(path) ? path : path + sep;
 }
 
 function isInternal(line: string, root: string): boolean {

@@ -31,7 +31,8 @@ export function choosePart(part: string, findings: Findings, chosen: readonly Ca
   const taken = rivals.length > 0 ? [] : merge(running);
   for (const version of versionsOf(all)) {
     const { file, name, candidate } = version;
-    const asWhat = file.path.endsWith(`/${part}/${name}`) ? '' : ` as ${part}/${name}`;
+    const graded = posix.join(part, name);
+    const asWhat = file.path.endsWith(`/${graded}`) ? '' : ` as ${graded}`;
     if (taken.some((each) => each.file === file)) findings.mark(file, 'used', `It is graded${asWhat}.`);
     else if (rivals.some(({ path }) => path === candidate.path))
       findings.mark(file, 'ambiguous', `There are several versions of ${part}.`);

@@ -5,7 +5,7 @@ import type { FileAccount, RepositoryCommit } from './hand-in';
 /** A file that may be graded. */
 export interface SourceFile {
   readonly file: TreeFile;
-  /** Its path in the part's folder. */
+  /** Its path from the part's folder. For a helper, it begins with `../`. */
   readonly name: string;
   readonly bytes: Uint8Array;
   /** Equal for two files that differ only in their encoding and their line ends. */

@@ -50,7 +50,7 @@ export interface RepositoryCommit {
 }
 
 export interface HandIn {
-  /** The files to grade, keyed and sorted by paths such as `lab1/raw-api.ts`. Empty if there is a problem. */
+  /** The files to grade, keyed and sorted by paths such as `lab1/raw-api.ts` or `util.ts`. Empty after a problem. */
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** Remarks for the instructor, in sentences. */
   readonly notes: readonly string[];

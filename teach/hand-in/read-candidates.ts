@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 
 import { isStub } from '#grader/next/find-stub';
 import { findName, folded } from '#harness/workers/loader/find-file';
+import { importedPaths, isHelperPath } from '#harness/workers/loader/helper-files';
 import { isForeign } from '#harness/workers/loader/similar-names';
 
 import { type TreeFile, type TreeFolder, type TreeNode, below, filesOf, foldersOf } from './file-tree';
@@ -22,8 +23,16 @@ export function hasStandardFile(folder: TreeFolder, part: string): boolean {
   return filesOf(folder).some(({ name }) => standardFiles(part).some((wanted) => standsFor(name, wanted)));
 }
 
-/** Reads the TypeScript files below the folder of a part. */
-export async function readPartFolder(folder: TreeFolder, origin: Origin, findings: Findings): Promise<void> {
+/**
+ * Reads the TypeScript files below the folder of a part, and the helpers that they import.
+ * @param home the folder that contains `folder`
+ */
+export async function readPartFolder(
+  folder: TreeFolder,
+  home: TreeFolder,
+  origin: Origin,
+  findings: Findings,
+): Promise<void> {
   const sources = new Map(sourcesBelow(folder, '', findings));
   const rivals: [TreeFile, string, string | undefined][] = [];
   const notes =
@@ -43,6 +52,10 @@ export async function readPartFolder(folder: TreeFolder, origin: Origin, finding
       rivals.push([other, wanted, exact === undefined || other.name === exact.name ? undefined : exact.path]);
     }
   }
+  // The loop also visits the helpers that it adds.
+  for (const [importer, name] of sources)
+    for (const path of await helpersImported(importer, name))
+      for (const [file, found] of filesAt(home, path.split('/').slice(1))) sources.set(file, `../${found}`);
   const seen = new Set<string>();
   for (const [file, name] of sources) {
     if (seen.has(name) && sources.delete(file)) rivals.push([file, name, undefined]);
@@ -98,8 +111,41 @@ export async function readLooseFiles(folder: TreeFolder, origin: Origin, finding
   }
 }
 
-/** Reads the loose files that a folder of a part imports: the student has corrected them, or had forgotten them. */
-export async function readLooseHelpers(files: readonly TreeFile[], findings: Findings): Promise<void> {
+/** Reads the loose files that a part imports: the student has corrected them, or had forgotten them. */
+export async function readLooseHelpers(looseFiles: readonly TreeFile[], findings: Findings): Promise<void> {
+  const { candidates } = findings;
+  const inFolders = candidates.filter(({ isLoose }) => !isLoose).flatMap(({ files }) => files);
+  const helpers = new Set(inFolders.filter(({ name }) => isHelperPath(name)).map(({ file }) => file));
+  // A helper such as `labs/log.ts` is no version of `lab2a/log.ts`.
+  const others = candidates.filter(({ isLoose, files }) => !isLoose || !helpers.has(files[0]!.file));
+  candidates.splice(0, Infinity, ...others);
+  const files = looseFiles.filter((file) => !helpers.has(file));
+  await readLooseFilesOfFolders(files, findings);
+  await readLooseSharedHelpers(files, findings);
+}
+
+/** Finds helpers by their file names, because a student who uploads single files cannot upload their folders. */
+async function readLooseSharedHelpers(looseFiles: readonly TreeFile[], findings: Findings): Promise<void> {
+  const taken = new Set(findings.candidates.flatMap(({ files }) => files.map(({ file }) => file)));
+  const free = looseFiles.filter((file) => !taken.has(file));
+  const seen = new Set<string>();
+  // The loop also visits the candidates that it adds.
+  for (const { part, files, shadowedBy } of free.length === 0 ? [] : findings.candidates) {
+    if (shadowedBy !== undefined) continue;
+    for (const path of (await Promise.all(files.map(({ file, name }) => helpersImported(file, name)))).flat()) {
+      if (seen.has(`${part}/${path}`)) continue;
+      seen.add(`${part}/${path}`);
+      // Every import can mean an `index.ts`, so that name alone proves nothing.
+      const isMeant = (file: TreeFile): boolean =>
+        path.endsWith('/index.ts')
+          ? `/${file.path}`.endsWith(path.slice(2))
+          : standsFor(file.name, posix.basename(path));
+      for (const file of free.filter(isMeant)) await addLoose(part, file, path, findings);
+    }
+  }
+}
+
+async function readLooseFilesOfFolders(files: readonly TreeFile[], findings: Findings): Promise<void> {
   const folders = findings.candidates.filter(({ isLoose, shadowedBy }) => !isLoose && shadowedBy === undefined);
   for (const { part, files: sources } of files.length === 0 ? [] : folders) {
     const imports = new Set((await Promise.all(sources.map(({ file, name }) => importsOf(file, name)))).flat());
@@ -108,10 +154,14 @@ export async function readLooseHelpers(files: readonly TreeFile[], findings: Fin
       const path = helpers.find((each) => standsFor(file.name, posix.basename(each)));
       // Every import can mean an `index.ts`, so that name alone proves nothing.
       if (path === undefined || (path.endsWith('/index.ts') && !sources.some(({ name }) => name === path))) continue;
-      const about = { part, path: file.path, isLoose: true, shadowedBy: undefined, repository: undefined, notes: [] };
-      await add(about, new Map([[file, path]]), file, findings);
+      await addLoose(part, file, path, findings);
     }
   }
+}
+
+function addLoose(part: string, file: TreeFile, name: string, findings: Findings): Promise<void> {
+  const about = { part, path: file.path, isLoose: true, shadowedBy: undefined, repository: undefined, notes: [] };
+  return add(about, new Map([[file, name]]), file, findings);
 }
 
 function renamed(file: TreeFile, name: string): string {
@@ -127,11 +177,21 @@ function sourcesBelow(folder: TreeFolder, path: string, findings: Findings): [Tr
   });
 }
 
-/** The paths that the relative imports of a file can mean, if the file has the path `name`. */
+/** The paths that the imports of a file can mean, if the file has the path `name`. */
 async function importsOf(file: TreeFile, name: string): Promise<readonly string[]> {
-  const found = [...(await textIn(file)).matchAll(/\b(?:from|import|require)[\s(]*['"](\.\.?\/[^'"\n]+)['"]/g)];
-  const paths = found.map(([, path]) => posix.join(posix.dirname(name), path!).replace(/\.[jt]s$/, ''));
-  return paths.flatMap((path) => [`${path}.ts`, `${path}/index.ts`]);
+  return importedPaths(name, await textIn(file));
+}
+
+/** The paths of helpers that the imports of a file can mean. A test has none, because no grade loads it. */
+async function helpersImported(file: TreeFile, name: string): Promise<readonly string[]> {
+  return /\.test\.ts$/i.test(name) ? [] : (await importsOf(file, name)).filter(isHelperPath);
+}
+
+/** The files that the loader would find at a path, each with its own spelling of it. An archive can have several. */
+function filesAt(folder: TreeFolder, [name, ...rest]: readonly string[]): (readonly [TreeFile, string])[] {
+  const found = findName<TreeNode>(rest.length === 0 ? filesOf(folder) : foldersOf(folder), name!);
+  if (found?.kind === 'folder') return filesAt(found, rest).map(([file, path]) => [file, below(found.name, path)]);
+  return filesOf(folder).flatMap((file) => (file.name === found?.name ? [[file, file.name] as const] : []));
 }
 
 /** Whether one of the files imports the file `name`, or something in the folder `name`. */

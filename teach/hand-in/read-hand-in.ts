@@ -3,7 +3,7 @@
  * `choose-files.ts` decides between them. Every input file ends as used, ignored with a reason, or ambiguous.
  */
 import { existsSync } from 'node:fs';
-import { basename, dirname, isAbsolute } from 'node:path';
+import { basename, dirname, isAbsolute, posix } from 'node:path';
 
 import { PART_FOLDERS } from '#kit/parts';
 
@@ -112,7 +112,7 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
   const obstacles = findings.obstacles.filter((obstacle) => use === undefined || isMeant(obstacle));
   const parts = options.parts.map((part) => ({ part, ...choosePart(part, findings, chosen) }));
   const taken = parts.flatMap(({ part, taken: files }) =>
-    files.map((file) => ({ ...file, key: `${part}/${file.name}` })),
+    files.map((file) => ({ ...file, key: posix.join(part, file.name) })),
   );
   const repository = taken.find((file) => file.candidate.repository)?.candidate.repository;
   for (const { node, reason } of findings.obstacles) findings.mark(node, 'ignored', reason);
@@ -139,6 +139,12 @@ function decide(findings: Findings, options: HandInOptions, items: readonly Hand
   const open = parts.filter(({ rivals }) => rivals.length > 0);
   if (open.length > 0)
     return refuse('ambiguous', ...open.slice(0, 3).map(({ part, rivals }) => describeRivals(part, rivals)));
+  // Parts from different places can bring different versions of one helper.
+  const helper = taken.find(({ key, text }) => taken.some((other) => other.key === key && other.text !== text));
+  if (helper !== undefined) {
+    const versions = new Set(taken.filter(({ key }) => key === helper.key).map(({ file }) => file.path));
+    return refuse('ambiguous', `There are different versions of ${helper.key}: ${list([...versions])}.`);
+  }
   const lacksWork = parts.some(({ taken: files }) => !files.some(({ isWork }) => isWork));
   const branches = findings.laterBranches.length === 0 ? undefined : list(findings.laterBranches);
   // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.

@@ -117,7 +117,7 @@ export class HandInSearch {
     const exact = findName(foldersOf(parent), part);
     const isCopy = exact !== undefined && exact.name !== folder.name;
     const shadowedBy = ofParts.shadowedBy ?? (isCopy ? exact.path : undefined);
-    await readPartFolder(folder, originOf(part, { ...ofParts, shadowedBy }), this.findings);
+    await readPartFolder(folder, parent, originOf(part, { ...ofParts, shadowedBy }), this.findings);
   }
 
   private async searchFile(file: TreeFile, scope: Scope): Promise<void> {
@@ -265,7 +265,7 @@ export class HandInSearch {
   }
 }
 
-function originOf(part: string, { shadowedBy, repository }: Scope): Parameters<typeof readPartFolder>[1] {
+function originOf(part: string, { shadowedBy, repository }: Scope): Parameters<typeof readPartFolder>[2] {
   return { part, shadowedBy, repository };
 }
 

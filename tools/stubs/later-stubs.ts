@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type { MadeFolders } from '#cli/checkout';
 import { PROJECT_ROOT } from '#grader/root';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
+import { findHelpers } from '#harness/workers/loader/helper-files';
 import { PARTS, type Part } from '#kit/parts';
 
 import { generateStubs } from './generate-stubs';
@@ -21,8 +22,9 @@ export async function withLaterStubs(
 ): Promise<MadeFolders> {
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
   const home = mkdtempSync(join(tmpdir(), 'typekv-later-stubs-'));
-  for (const [folder, path] of Object.entries(foldersFor(solution, parts, assumed))) {
-    cpSync(path, join(home, folder), { recursive: true });
+  const folders = foldersFor(solution, parts, assumed);
+  for (const [name, path] of [...Object.entries(folders), ...findHelpers(Object.values(folders))]) {
+    cpSync(path, join(home, name), { recursive: true });
   }
   const { files } = await generateStubs({ root: PROJECT_ROOT, check: true });
   for (const [name, text] of files) {

@@ -5,6 +5,7 @@ import { prepareWorker } from '#browser/worker/prepare-worker';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { loaderFor, onStart } from '#grader/worker/run-task';
+import { withHelpers } from '#harness/workers/loader/helper-files';
 
 import { Session } from './session';
 
@@ -49,5 +50,6 @@ function answer(question: number, asked: Question): Promise<Answer> {
 function sessionFor({ testId, seed, variation, folders, files }: DebuggedRun): Session {
   writeFiles(files);
   const test = testById(testId) as SimulatedTest;
-  return new Session({ test, code: loaderFor(folders), seed, variation, solution: Object.values(folders), onStart });
+  const solution = withHelpers(Object.values(folders));
+  return new Session({ test, code: loaderFor(folders), seed, variation, solution, onStart });
 }

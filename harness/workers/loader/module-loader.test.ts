@@ -343,3 +343,56 @@ describe('a missing file', () => {
     expect(errorOfLoading(name, files)).toMatchObject({ name: 'SolutionError' });
   });
 });
+
+describe('a helper beside the parts', () => {
+  test('is one module under each of its names, and is new in each instance', () => {
+    const { instance } = tree({
+      'parts/util.ts': "export { next } from './shared/counter';",
+      'parts/shared/counter.ts': "import '#kit/bytes';\nlet count = 0;\nexport const next = (): number => ++count;",
+      'parts/lab1/one.ts': "import { next } from '../util';\nexport const one = next();",
+      'parts/lab2/deep/two.ts':
+        "import '#labs/lab1/one';\nimport { next } from '#labs/util';\n" +
+        "import * as counter from '../../shared/counter.js';\nexport const rest = [next(), counter.next()];",
+    });
+    for (const scope of [instance(), instance()]) expect(scope.load('#labs/lab2/deep/two')).toEqual({ rest: [2, 3] });
+  });
+
+  test.each([
+    ["Node's modules", "import 'node:fs';", "imports Node's module 'node:fs'"],
+    ['given code', "import '#cluster/host';", "imports '#cluster/host'. A solution may import"],
+    ['forbidden globals', 'process.exit();', 'process is not available'],
+    ['a later part by its path', "import './lab3a/later';", "Import other parts by name, '#labs/lab3a/later'."],
+    ['a later part in another case', "import '#labs/LAB3A/later';", 'outside of its part'],
+    ['files outside of the solution', "import '../cluster/host';", 'Put a shared helper beside'],
+    ['packages by their path', "import './node_modules/package';", 'outside of its part'],
+    ['a helper whose name is computed', "require('./o' + 'ther');", 'other.ts indirectly'],
+    ['a missing file', "import '#labs/gone';", "parts/gone.ts is missing ('#labs/gone' is imported by "],
+    ['a link', "import './link/later';", 'is in a folder that is a link'],
+  ])('cannot use %s', (_, text, message) => {
+    const empty = ['cluster/host', 'parts/lab3a/later', 'parts/node_modules/package', 'parts/other'];
+    const { instance, root } = tree({
+      ...Object.fromEntries(empty.map((name) => [`${name}.ts`, ''])),
+      'parts/lab1/main.ts': "import '../util';",
+      'parts/util.ts': text,
+    });
+    symlinkSync(join(root, 'parts/lab3a'), join(root, 'parts/link'));
+    expect(() => instance().load('#labs/lab1/main')).toThrow(message);
+  });
+
+  test('finds only unwritten functions in a later part', () => {
+    const { instance } = tree({
+      'parts/lab1/main.ts': "import '../util';",
+      'parts/util.ts': "import { later } from '#labs/lab3a/later';\nlater();",
+      'parts/lab3a/later.ts': 'export function later(): void {}',
+    });
+    expect(() => instance().load('#labs/lab1/main')).toThrow('not implemented yet: lab3a: later');
+  });
+
+  test('is no file of TypeKV, even if TypeKV is in the folder of the solution', () => {
+    const { root } = tree({ 'lab1/main.ts': "import '../typekv/reference/x';", 'typekv/reference/x.ts': '' });
+    const parts = new Map([['lab1', join(root, 'lab1')]]);
+    const loader = new ModuleLoader({ root: join(root, 'typekv'), parts, requireShared: () => ({}) });
+    const scope = loader.instance({ forbidden: () => undefined, output: () => undefined });
+    expect(() => scope.load('#labs/lab1/main')).toThrow('outside of its part');
+  });
+});

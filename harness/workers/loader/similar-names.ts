@@ -36,7 +36,8 @@ export function similarFiles(path: string, folders: readonly string[]): readonly
   return folders.flatMap(filesBelow).filter((file) => isSimilar(basename(file), basename(path)));
 }
 
-function filesBelow(folder: string): readonly string[] {
+/** The files below a folder, except foreign ones; none if the folder does not exist. */
+export function filesBelow(folder: string): readonly string[] {
   return entriesOf(folder).flatMap((entry) => {
     if (isForeign(entry.name)) return [];
     const path = join(folder, entry.name);

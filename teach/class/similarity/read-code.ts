@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { findHelpers } from '#harness/workers/loader/helper-files';
 import { NotText, decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
@@ -9,7 +10,7 @@ import { treeFiles } from '#server/system/tree-files';
 import type { CodeFiles } from './normalize';
 
 /**
- * Reads the source files of some parts of the course, without the tests.
+ * Reads the source files of some parts of the course and the helpers that they import, without the tests.
  *
  * @param folder contains one folder per part. Missing folders and files are skipped
  * @param parts the names of the parts, such as `lab1` or `lab2aa`
@@ -21,7 +22,8 @@ export function readCode(folder: string, parts: readonly string[]): CodeFiles {
       (name) => isSource(name) && (part.files?.includes(name.slice(part.folder.length + 1)) ?? true),
     );
   });
-  return new Map(names.map((name) => [name, textOf(join(folder, name))]));
+  const helpers = [...findHelpers(graded.map((part) => join(folder, part.folder))).keys()].filter(isSource);
+  return new Map([...names, ...helpers].map((name) => [name, textOf(join(folder, name))]));
 }
 
 function isSource(name: string): boolean {

@@ -1,0 +1,51 @@
+/** Which names a solution may import, and the messages about imports. */
+import { isBuiltin } from 'node:module';
+
+import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { showPath } from '#harness/workers/loader/show-path';
+
+/**
+ * Whether a solution may import this shared module. Engines and `make-folder` are excluded because they reach the real
+ * disk, and names with `..` because they could lead anywhere.
+ */
+export function isForSolutions(name: string): boolean {
+  const [folder, ...path] = name.split('/');
+  if (path.length === 0 || path.some((step) => step === '..' || step === '.' || step === '')) return false;
+  return folder === '#labs' || (folder === '#kit' && !/^(?:engines$|make-folder)/i.test(path[0]!));
+}
+
+/**
+ * Checks that the argument of `require` is a string. A solution can call `require` directly, and an object could
+ * convert to a different name on each use.
+ */
+export function checkName(name: unknown, importer: string): string {
+  if (typeof name === 'string') return name;
+  throw new ForbiddenCall(
+    `${show(importer)} imports a module by a value of type ${typeof name}. Name the module by a string.`,
+  );
+}
+
+export function refusedImport(name: string, importer: string | undefined): string {
+  const what = isBuiltin(name) ? `Node's module '${name}'` : `'${name}'`;
+  return (
+    `${show(importer)} imports ${what}. A solution may import '#kit/…' without its engines, parts such as ` +
+    `'#labs/lab1/…', and its own files.`
+  );
+}
+
+export function refusedPath(name: string, importer: string | undefined): string {
+  const [meant] = /\blab\d\w*\/[\w/-]+/i.exec(name) ?? [];
+  const advice =
+    meant === undefined
+      ? 'Put a shared helper beside the folders of the parts, as labs/util.ts.'
+      : `Import other parts by name, '#labs/${meant.toLowerCase()}'.`;
+  return `${show(importer)} imports '${name}', which is outside of its part. ${advice}`;
+}
+
+export function importedBy(name: string, importer: string | undefined): string {
+  return importer === undefined ? '' : ` ('${name}' is imported by ${show(importer)})`;
+}
+
+export function show(file: string | undefined): string {
+  return file === undefined ? 'the host' : showPath(file);
+}
