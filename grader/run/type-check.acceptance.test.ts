@@ -48,3 +48,13 @@ test('a solution with a long path inside of the checkout is checked', async () =
     rmSync(submissions, { recursive: true });
   }
 });
+
+test('the type errors of helpers are found, under both of their names', async () => {
+  const labs = join(home, 'with-helpers');
+  mkdirSync(join(labs, 'lab1'), { recursive: true });
+  writeFileSync(join(labs, 'lab1', 'main.ts'), "export { one } from '../one';\nexport { two } from '#labs/two';\n");
+  for (const name of ['one', 'two']) writeFileSync(join(labs, `${name}.ts`), `export const ${name}: string = 1;\n`);
+  expect(await startTypeCheck({ lab1: join(labs, 'lab1') }, [PARTS[0]!]).errors()).toEqual(
+    ['one', 'two'].map((name) => expect.stringContaining(`${join(labs, name)}.ts(1,14): error TS2322`) as string),
+  );
+});

@@ -7,6 +7,7 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
+import { findHelpers, withHelpers } from '#harness/workers/loader/helper-files';
 import { showPath } from '#harness/workers/loader/show-path';
 import { workerEnvironment } from '#harness/workers/pool/worker-environment';
 import type { Part } from '#kit/parts';
@@ -35,7 +36,7 @@ export function startTypeCheck(folders: PartFolders, graded: readonly Part[]): T
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   beNice(child);
-  const errors = readErrors(child, gradedFolders).finally(project.discard);
+  const errors = readErrors(child, withHelpers(gradedFolders)).finally(project.discard);
   return { errors: () => errors, hasSucceeded: () => child.exitCode === 0, cancel: () => void child.kill('SIGKILL') };
 }
 
@@ -71,6 +72,8 @@ function writeProject(folders: PartFolders, graded: readonly string[], name: str
   const paths = Object.fromEntries(
     Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*.ts`]])),
   );
+  for (const [path, file] of findHelpers(Object.values(folders)))
+    paths[`#labs/${path.replace(/(?:\.d)?\.ts$/, '')}`] = [file];
   const released = isOfFirstRelease(Object.values(folders))
     ? [join(PROJECT_ROOT, 'releases', '09afe4b', 'types.ts')]
     : [];
@@ -115,7 +118,8 @@ function beNice(child: ChildProcess): void {
 }
 
 /**
- * Reads the compiler's errors. Only those in `folders` are returned, because the others are not in the student's code.
+ * Reads the compiler's errors. Only those in `folders`, which include the files of helpers, are returned, because the
+ * others are not in the student's code.
  */
 async function readErrors(child: ChildProcess, folders: readonly string[]): Promise<readonly string[]> {
   let output = '';
@@ -123,7 +127,7 @@ async function readErrors(child: ChildProcess, folders: readonly string[]): Prom
   child.stdout!.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
   await new Promise((resolve) => child.on('close', resolve).on('error', resolve));
   return errorsIn(output, PROJECT_ROOT).flatMap(({ path, text }) =>
-    folders.some((folder) => path.startsWith(folder + sep)) ? [`${showPath(path)}${text}`] : [],
+    folders.some((folder) => (path + sep).startsWith(folder + sep)) ? [`${showPath(path)}${text}`] : [],
   );
 }
 
