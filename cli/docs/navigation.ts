@@ -23,7 +23,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   { title: 'Start', files: ['docs/index.md', 'docs/playground.md', 'docs/course.md', 'docs/start.md'] },
   { title: 'The labs', files: LAB_PAGES },
   { title: 'Optional labs', files: OPTIONAL_PAGES },
-  { title: 'While you work', files: ['docs/kit.md', 'docs/debugging.md'] },
+  { title: 'While you work', files: ['docs/kit.md', 'docs/debugging.md', 'docs/javascript.md'] },
   {
     title: 'Run the database',
     files: [

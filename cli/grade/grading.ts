@@ -27,6 +27,7 @@ import { runTests } from '#grader/run/run-tests';
 import { SavedGrades } from '#grader/run/saved-grades';
 import type { TestRun } from '#grader/run/test-run';
 import { type TypeCheck, startTypeCheck } from '#grader/run/type-check';
+import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
@@ -92,6 +93,8 @@ class Grading {
    * process, too.
    */
   private types: TypeCheck | undefined;
+  /** `undefined` in the same cases as `types`. */
+  private readonly slips: SlipCheck | undefined;
   private readonly progress: GradeProgress;
   private readonly finished: TestRun[] = [];
   private readonly reports: Reports;
@@ -109,6 +112,7 @@ class Grading {
     private readonly pool: GradePool,
   ) {
     this.folders = foldersFor(solution, selection.parts, selection.assumed);
+    if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
     this.known = new KnownResults(solution, this.folders, selection, flags);
     this.saved = new SavedGrades(solution, selection.assumed);
     this.reports = new Reports(flags.report, { solution, assumed: selection.assumed });
@@ -161,6 +165,7 @@ class Grading {
 
   private testFinished(run: TestRun): void {
     this.finished.push(run);
+    this.slips?.testFinished(run);
     this.progress.finished(run);
     if (this.printsRuns) process.stdout.write(printRun(run));
   }
@@ -179,6 +184,7 @@ class Grading {
    */
   private interrupt(): void {
     this.types?.cancel();
+    this.slips?.cancel();
     this.reportsEndAt = Math.min(this.reportsEndAt, performance.now() + REPORTS_AFTER_INTERRUPT_MS);
     if (this.state !== 'running') return;
     this.state = 'interrupted';
@@ -191,9 +197,10 @@ class Grading {
     await this.reports.writeAll([...this.finished], () => performance.now() > this.reportsEndAt);
     const results = this.results();
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
+    const slips = results.interrupted ? [] : await this.slips?.slips();
     process.stdout.write(printMissingParts(results, styleFor(process.stdout).columns));
     process.stdout.write(
-      printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }),
+      printResults(results, { typeErrors, slips, remembered: this.known.ids, ...styleFor(process.stdout) }),
     );
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))

@@ -1,5 +1,6 @@
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
+import type { Slip } from '#grader/slips/slip';
 import { PARTS } from '#kit/parts';
 
 import { printResults } from './print-results';
@@ -25,7 +26,12 @@ function failed(id: string, failure: Partial<TestFailure> = {}): TestResult {
   return { ...passed(id), earned: 0, verdict: 'violation', failure: { ...about, ...found, ...failure } };
 }
 
-function print(tests: readonly TestResult[], columns = COLUMNS, remembered: readonly string[] = []): string {
+function print(
+  tests: readonly TestResult[],
+  columns = COLUMNS,
+  remembered: readonly string[] = [],
+  slips: readonly Slip[] = [],
+): string {
   const parts = PARTS.map(({ name }) => ({
     part: name,
     assumed: false,
@@ -42,7 +48,7 @@ function print(tests: readonly TestResult[], columns = COLUMNS, remembered: read
     interrupted: false,
     parts: parts.filter((part) => part.tests.length > 0).map((part) => ({ ...part, ...sums })),
   };
-  return printResults(results, { typeErrors: [], color: false, columns, remembered: new Set(remembered) });
+  return printResults(results, { typeErrors: [], slips, color: false, columns, remembered: new Set(remembered) });
 }
 
 const reported = (id: string, eventsShrunk: number): TestResult =>
@@ -167,4 +173,16 @@ test('a flood of messages is not called a loop', () => {
 test('a message that names a log entry is followed by the meaning of index@term', () => {
   expect(print([failed('lab1/delete', { message: 'Expected 3@2.' })])).toContain('written as index@term');
   expect(print([failed('lab1/delete')])).not.toContain('index@term');
+});
+
+test('the first three slips stand before the failure, with their lines, and say that they cost no points', () => {
+  const message = 'Nothing waits for this promise, so the code continues before it is done. Write `await`.';
+  const slips = [1, 2, 3, 4].map((line) => ({ file: 'a.ts', line, message, anchor: `kind-${line}` }));
+  const lines = print([failed('lab1/delete')], COLUMNS, [], slips).split('\n');
+  expect(lines.slice(0, 3)).toEqual([
+    '4 slips of JavaScript (they cost no points, but may be the cause of a failure):',
+    '    a.ts:1: Nothing waits for this promise, so the code continues before it is',
+    '    done. Write `await`.',
+  ]);
+  expect(lines.slice(7, 9)).toEqual(['    … and 1 more', '    read: docs/javascript.md#kind-1']);
 });

@@ -4,6 +4,7 @@ import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import type { TextStyle } from '#grader/output/terminal';
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
+import type { Slip } from '#grader/slips/slip';
 import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
@@ -11,11 +12,13 @@ import { visibleText, visibleTexts } from '#kit/visible-text';
 import { printFigures } from './print-figures';
 import { printReasons } from './print-reasons';
 import { printTable } from './print-table';
-import { firstTypeErrors } from './type-errors';
+import { type Findings, firstSlips, firstTypeErrors } from './type-errors';
 
 export interface PrintOptions extends TextStyle {
   /** The compiler's errors, one line each: `labs/lab1/raw-api.ts(3,1): error TS…`. */
   readonly typeErrors: readonly string[];
+  /** The slips of JavaScript, the most relevant first. Default: none. */
+  readonly slips?: readonly Slip[];
   /** Ids of tests that did not run, because they passed before with the same inputs. Default: none. */
   readonly remembered?: ReadonlySet<string>;
 }
@@ -40,11 +43,11 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   const colors = pc.createColors(options.color);
   const paint = { ...options, colors, remembered: options.remembered ?? new Set<string>() };
   const failed = results.parts.flatMap((part) => part.tests.filter((test) => test.failure !== undefined));
-  // Type errors come first, because they give the exact line of a mistake.
-  const typeErrors = printTypeErrors(options.typeErrors.map(visibleText), paint);
-  const reasons = printReasons(failed, FAILURE_LINES_MAX - typeErrors.length, paint);
+  // Type errors and slips come first, because they give the exact line of a mistake.
+  const findings = printFindings(options, paint);
+  const reasons = printReasons(failed, FAILURE_LINES_MAX - findings.length, paint);
   return [
-    ...typeErrors,
+    ...findings,
     ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : reasons),
     ...printSum(results, failed, paint),
     '',
@@ -53,11 +56,16 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
 
 const INDENT = '    ';
 
-function printTypeErrors(errors: readonly string[], { colors, columns }: Paint): string[] {
-  if (errors.length === 0) return [];
-  const { title, lines } = firstTypeErrors(errors);
-  const shown = lines.flatMap((error) => wrap(error, columns - INDENT.length).map((line) => `${INDENT}${line}`));
-  return [...wrap(title, columns).map((line) => colors.yellow(line)), ...shown, ''];
+function printFindings({ typeErrors, slips = [] }: PrintOptions, { colors, columns }: Paint): string[] {
+  const print = ({ title, lines }: Findings): string[] => [
+    ...wrap(title, columns).map((line) => colors.yellow(line)),
+    ...lines.flatMap((text) => wrap(visibleText(text), columns - INDENT.length)).map((line) => `${INDENT}${line}`),
+    '',
+  ];
+  return [
+    ...(slips.length === 0 ? [] : print(firstSlips(slips))),
+    ...(typeErrors.length === 0 ? [] : print(firstTypeErrors(typeErrors))),
+  ];
 }
 
 const REMEMBERED = 'remembered: passed before with the same code; --fresh runs all tests';

@@ -1,16 +1,36 @@
+import type { Slip } from '#grader/slips/slip';
+import { showPath } from '#harness/workers/loader/show-path';
 import { quantity } from '#kit/quantity';
+
+import { pagePaths } from './page-path';
 
 const SHOWN_MAX = 3;
 
-/** Returns the number of type errors and the first few. The terminal and the page of a submission both use it. */
-export function firstTypeErrors(errors: readonly string[]): {
+/** Findings in the code that cost no points: their number, and the first few. */
+export interface Findings {
   readonly title: string;
   readonly lines: readonly string[];
-} {
-  const costs = errors.length === 1 ? 'it costs' : 'they cost';
-  const more = errors.length > SHOWN_MAX ? [`… and ${errors.length - SHOWN_MAX} more`] : [];
+}
+
+/** Returns the number of type errors and the first few. The terminal and the page of a submission both use it. */
+export function firstTypeErrors(errors: readonly string[]): Findings {
+  return firstFindings(quantity(errors.length, 'type error'), errors);
+}
+
+/** Returns the number of slips, the first few, and the section that explains the first one. `slips` is not empty. */
+export function firstSlips(slips: readonly Slip[]): Findings {
+  const { title, lines } = firstFindings(
+    `${quantity(slips.length, 'slip')} of JavaScript`,
+    slips.map(({ file, line, message }) => `${showPath(file)}:${line}: ${message}`),
+  );
+  return { title, lines: [...lines, `read: ${pagePaths(`docs/javascript.md#${slips[0]!.anchor}`)}`] };
+}
+
+function firstFindings(count: string, findings: readonly string[]): Findings {
+  const costs = findings.length === 1 ? 'it costs' : 'they cost';
+  const more = findings.length > SHOWN_MAX ? [`… and ${findings.length - SHOWN_MAX} more`] : [];
   return {
-    title: `${quantity(errors.length, 'type error')} (${costs} no points, but may be the cause of a failure):`,
-    lines: [...errors.slice(0, SHOWN_MAX), ...more],
+    title: `${count} (${costs} no points, but may be the cause of a failure):`,
+    lines: [...findings.slice(0, SHOWN_MAX), ...more],
   };
 }

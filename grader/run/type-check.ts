@@ -63,9 +63,19 @@ function projectFor(folders: PartFolders, graded: readonly string[]): Project {
   };
 }
 
-/** Writes a project file that maps the parts as the grader's module loader does. */
 function writeProject(folders: PartFolders, graded: readonly string[], name: string): string {
-  const cache = cacheFolder('type-check');
+  const file = join(cacheFolder('type-check'), `${name}.json`);
+  const config = projectConfig(folders, graded, { tsBuildInfoFile: `./${name}.tsbuildinfo` });
+  writeFileSync(file, JSON.stringify(config, null, 2));
+  return file;
+}
+
+/**
+ * The content of a project file that maps the parts as the grader's module loader does.
+ * @param graded the folders whose files the project includes
+ * @param options further compiler options
+ */
+export function projectConfig(folders: PartFolders, graded: readonly string[], options: object = {}): object {
   // Include the import alias that the first release used for parts.
   const names = (part: string): string[] => [`#labs/${part}/*`, `#${part}/*`];
   const paths = Object.fromEntries(
@@ -74,16 +84,13 @@ function writeProject(folders: PartFolders, graded: readonly string[], name: str
   const released = isOfFirstRelease(Object.values(folders))
     ? [join(PROJECT_ROOT, 'releases', '09afe4b', 'types.ts')]
     : [];
-  const config = {
+  return {
     extends: join(PROJECT_ROOT, 'tsconfig.json'),
-    compilerOptions: { ...optionsForSolutions(paths), tsBuildInfoFile: `./${name}.tsbuildinfo` },
+    compilerOptions: { ...optionsForSolutions(paths), ...options },
     include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
     // Skip the student's own tests.
     exclude: graded.map((folder) => `${folder}/**/*.test.ts`),
   };
-  const file = join(cache, `${name}.json`);
-  writeFileSync(file, JSON.stringify(config, null, 2));
-  return file;
 }
 
 /**

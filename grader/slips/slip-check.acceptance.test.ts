@@ -1,0 +1,55 @@
+/**
+ * Goal: the search for slips starts only after a failure, and cannot disturb a grade.
+ * Method: tell a check about finished tests of a solution that has a slip in each of two parts.
+ */
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { CATALOGUE } from '#grader/catalogue/catalogue';
+import type { Failure } from '#harness/scenario/verdict';
+
+import { SlipCheck } from './slip-check';
+
+const home = mkdtempSync(join(tmpdir(), 'typekv-slips-'));
+const folders = { lab1: join(home, 'lab1'), lab2a: join(home, 'lab2a') };
+const marker = join(home, 'has-run');
+const VIOLATION: Failure = { verdict: 'violation', property: 'election', message: 'Two leaders.' };
+
+beforeAll(() => {
+  for (const folder of Object.values(folders)) {
+    mkdirSync(folder);
+    const code = `require('node:fs').writeFileSync(${JSON.stringify(marker)}, '');\n[10, 9].sort();\n`;
+    writeFileSync(join(folder, 'main.ts'), code);
+  }
+});
+afterAll(() => rmSync(home, { recursive: true }));
+
+function checkAfter(failure: Failure | undefined): SlipCheck {
+  const check = new SlipCheck(home, folders);
+  const test = CATALOGUE.find(({ part }) => part === 'lab2ab')!;
+  check.testFinished({ test, smallestFailure: failure && { seed: 1, failure } });
+  return check;
+}
+
+test('after a failure, the slips of the failing part come first, and the solution does not run', async () => {
+  expect(await checkAfter(VIOLATION).slips()).toMatchObject([
+    { file: join(folders.lab2a, 'main.ts'), line: 2 },
+    { file: join(folders.lab1, 'main.ts'), line: 2 },
+  ]);
+  expect(existsSync(marker)).toBe(false);
+});
+
+test.each<[string, Failure | undefined]>([
+  ['a pass', undefined],
+  ['a call of a stub', { verdict: 'crash', property: 'exception', message: 'not implemented yet: lab2a: step' }],
+  ['an internal error', { ...VIOLATION, verdict: 'unknown' }],
+])('%s starts no search', async (_, failure) => {
+  expect(await checkAfter(failure).slips()).toEqual([]);
+});
+
+test('a search whose process is ended finds nothing', async () => {
+  const check = checkAfter(VIOLATION);
+  check.cancel();
+  expect(await check.slips()).toEqual([]);
+});
