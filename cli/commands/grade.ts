@@ -26,7 +26,7 @@ export function define(command: Command): Action {
     .option('--gradescope <file>', 'write the results in the format of Gradescope')
     .option('--report <dir>', 'folder for the reports of failures', 'reports')
     .option('--fresh', 'run all tests, also those that passed before with the same code')
-    .option('--no-type-check', 'do not type-check the solution')
+    .option('--no-type-check', 'do not look for type errors and slips of JavaScript')
     .option('--watch', 'grade again when a file of the solution is saved')
     .option('--in-process', 'run one seed in this process, for a debugger; needs --seed or --replay')
     .addOption(workersOption());

@@ -18,19 +18,26 @@ import { TIMESTAMP_RULES } from './timestamps';
 const RULES = [...PROMISE_RULES, ...BYTES_RULES, ...COLLECTION_RULES, ...TIMESTAMP_RULES, ...SHARING_RULES];
 
 /** Returns the slips in the order of files and lines, at most one per line. */
-export function findSlips({ project, home }: SlipSearch): Slip[] {
-  const { fileNames, options } = ts.parseJsonConfigFileContent(project, ts.sys, home);
-  // A solution cannot use Node, and reading Node's types would double the time.
-  const withoutNode = { ...options, types: [] };
-  const host = { ...ts.createCompilerHost(withoutNode, true), jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
-  const program = ts.createProgram(fileNames, withoutNode, host);
+export function findSlips(search: SlipSearch): Slip[] {
+  const program = createProgram(search);
   const files = program
     .getSourceFiles()
     // After a syntax error, the tree is only the parser's guess.
-    .filter((file) => isInSolution(file.fileName, home) && program.getSyntacticDiagnostics(file).length === 0)
+    .filter((file) => isInSolution(file.fileName, search.home) && program.getSyntacticDiagnostics(file).length === 0)
     .sort((left, right) => (left.fileName < right.fileName ? -1 : 1));
   const code = new Code(program, files);
   return files.flatMap((file) => slipsInFile(file, code));
+}
+
+/** Parsing takes most of the time, so the program omits the types of Node and protobuf, which no rule needs. */
+function createProgram({ project, home }: SlipSearch): ts.Program {
+  const config = ts.parseJsonConfigFileContent(project, ts.sys, home);
+  const options = { ...config.options, types: [] };
+  return ts.createProgram(config.fileNames, options, {
+    ...ts.createCompilerHost(options, true),
+    fileExists: (path) => !path.includes('/node_modules/@bufbuild/') && ts.sys.fileExists(path),
+    jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
+  });
 }
 
 function isInSolution(file: string, home: string): boolean {

@@ -14,6 +14,9 @@ import type { Slip, SlipSearch } from './slip';
 /** The search needs about a second. After this time, the grade is shown without it. */
 const TIMEOUT_MS = 15_000;
 
+/** The process is short: optimizing its code and collecting its garbage often would cost more than they save. */
+const NODE_FLAGS = ['--no-opt', '--min-semi-space-size=32'];
+
 /**
  * Looks for slips of JavaScript during one grade. The search starts with the first failure, so a passing grade pays
  * nothing. It has its own process, so it runs while failures are shrunk. If it fails, it finds nothing.
@@ -51,7 +54,7 @@ export class SlipCheck {
   }
 
   private async search(): Promise<readonly Slip[]> {
-    const words = ['-r', TYPESCRIPT_HOOK, join(__dirname, 'slip-process.ts')];
+    const words = [...NODE_FLAGS, '-r', TYPESCRIPT_HOOK, join(__dirname, 'slip-process.ts')];
     const search = JSON.stringify(slipSearch(this.home, this.folders));
     const options = { env: workerEnvironment(), timeout: TIMEOUT_MS, signal: this.abort.signal };
     const { stdout } = await promisify(execFile)(process.execPath, [...words, search], options);
