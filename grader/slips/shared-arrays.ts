@@ -138,7 +138,8 @@ function isEmptyStart(node: ts.Node, { value }: Store, code: Code): boolean {
   const initial = code.definition(value);
   if (!/^(\[\]|new (Array|Map|Set)(<.*>)?\(\))$/.test(initial.getText()) || isGlobal(initial.parent, node))
     return false;
-  const fields = ts.isObjectLiteralElementLike(node) ? fieldDeclarations(node.parent, node.name!.getText(), code) : [];
+  const isField = ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node);
+  const fields = isField ? fieldDeclarations(node.parent, node.name.getText(), code) : [];
   if (fields.some((field) => field.getSourceFile().fileName.includes('/kit/wire/'))) return false;
   const isReadonly = (type?: ts.Type): boolean => type?.getSymbol()?.name.startsWith('Readonly') === true;
   if (isReadonly(code.type(value)) || isReadonly(code.checker.getContextualType(value))) return false;
