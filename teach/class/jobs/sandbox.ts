@@ -42,7 +42,9 @@ const OWN = [
     (name) => `releases/${name}.ts`,
   ),
   ...['compiled', 'bytecode'].map((name) => `.cache/${name}`),
-  ...['cache-folder', 'edition', 'file-error', 'root', 'usage-error', 'version'].map((name) => `grader/${name}.ts`),
+  ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
+    (name) => `grader/${name}.ts`,
+  ),
   ...['catalogue', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map(
     (name) => `grader/${name}`,
   ),
