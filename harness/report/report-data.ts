@@ -1,5 +1,7 @@
 import type { Anomaly } from '#harness/checkers/snapshot-isolation/explain/anomaly';
 import type { Verdict } from '#harness/scenario/verdict';
+import type { Clue } from '#harness/story/clue';
+import type { Story } from '#harness/story/story';
 
 /**
  * The data of the report of a failing run. Plain JSON: the page contains it unchanged.
@@ -17,6 +19,12 @@ export interface FailureReport {
   readonly property: string;
   /** Describes the failure, in several lines. May contain text of the solution. */
   readonly message: string;
+  /** The steps that lead to the failure. */
+  readonly story?: Story;
+  /** The lines of the solution that the failure points to: at most one fact, and then at most one guess. */
+  readonly clues?: readonly Clue[];
+  /** The first hint for the failure, and the number of all its hints. */
+  readonly hint?: { readonly text: string; readonly count: number };
   /** Literature about the property: a paper and its section. */
   readonly references: string;
   /** The page of the course and its anchor: `docs/lab2b.md#reads`. */

@@ -1,0 +1,29 @@
+/** A line of the solution that a failure points to. */
+export interface Clue {
+  /** A `fact` was recorded in the run: this line did what `claim` says. A `guess` can be wrong. */
+  readonly kind: 'fact' | 'guess';
+  /** One sentence: `This line made the write that was lost.` */
+  readonly claim: string;
+  /** The number of the story's step in which the line ran, from 1. */
+  readonly step?: number;
+  readonly place: Place;
+  /** The line that called the function of `place`, if it belongs to the solution. */
+  readonly caller?: Place;
+  /** The lines around `place`. Missing if the source cannot be read. */
+  readonly excerpt?: Excerpt;
+}
+
+export interface Place {
+  /** The path from the project's root: `labs/lab1/raw-api.ts`. */
+  readonly file: string;
+  /** From 1. */
+  readonly line: number;
+  /** The innermost named function or method around the line, without its class: `rawPut`. Empty if there is none. */
+  readonly function: string;
+}
+
+export interface Excerpt {
+  /** The number of the first of `lines`. */
+  readonly firstLine: number;
+  readonly lines: readonly string[];
+}
