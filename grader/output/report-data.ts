@@ -7,6 +7,7 @@ import type { ExplainedFailure } from '#grader/worker/task';
 import type { FailureReport } from '#harness/report/report-data';
 import { actorsOf, reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
+import { explainRun } from '#harness/report/story/explain-run';
 
 /**
  * Builds the data that the report of a failure shows.
@@ -20,7 +21,7 @@ export function reportData(
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
-  return {
+  const report = {
     title: test.title,
     testId: test.id,
     seed: smallestFailure!.seed,
@@ -49,5 +50,6 @@ export function reportData(
     illegalOperations: operations ?? [],
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
-  };
+  } satisfies FailureReport;
+  return { ...report, ...explainRun(report) };
 }

@@ -1,0 +1,107 @@
+import { isClientActor } from '#harness/report/model/event-data';
+import type { ReportEvent } from '#harness/report/report-data';
+import type { ActorState, Cell } from '#harness/story/story';
+
+import { STATE_KINDS } from './episodes';
+import { KeyRecords } from './key-records';
+import { clipped } from './sentences';
+import { type Subject, isField } from './subject';
+
+const ROWS_MAX = 3;
+const TEXT_MAX = 48;
+
+/** The fields that stand beside the name of an actor. */
+const STANDING = ['role', 'term'];
+
+/** Follows one actor through a run, and describes the part of its state that the violation is about. */
+export class ActorStates {
+  private condition = '';
+  private fields = new Map<string, string>();
+  private readonly records: KeyRecords | undefined;
+  private call: Cell | undefined;
+
+  /**
+   * @param place see `KeyRecords`
+   * @param options.region the only region to follow, on a store that has several
+   */
+  constructor(
+    private readonly actor: string,
+    private readonly subject: Subject,
+    private readonly options: {
+      readonly place: string | undefined;
+      readonly showsSync: boolean;
+      readonly region: unknown;
+    },
+  ) {
+    if (subject.key !== undefined) this.records = new KeyRecords(subject.key, options.place ?? subject.key);
+  }
+
+  add(event: ReportEvent): void {
+    const { kind, data } = event;
+    this.records?.add(event);
+    if (kind === 'invoke') this.call = { text: 'waits', is: 'pending' };
+    if (kind === 'return')
+      this.call = {
+        text:
+          data['outcome'] === 'unknown'
+            ? 'no answer'
+            : `got ${clipped(String(data['result'] || data['outcome']), TEXT_MAX / 2)}`,
+      };
+    if (kind === 'crash') this.condition = 'down';
+    if (kind === 'pause') this.condition = 'paused';
+    if (kind === 'resume') this.condition = '';
+    if (kind === 'start')
+      [this.condition, this.fields] = [
+        Number(data['incarnation']) > 1 ? 'restarted' : '',
+        new Map([...this.fields].filter(([name]) => !STANDING.includes(name))),
+      ];
+    const { region, ...fields } = data;
+    if (STATE_KINDS.has(kind) && (region === undefined || region === this.options.region))
+      for (const [name, value] of Object.entries(fields)) this.fields.set(name, String(value));
+  }
+
+  describe(): ActorState {
+    if (isClientActor(this.actor)) return { rows: { '': this.call === undefined ? [] : [this.call] } };
+    const isOff = this.condition === 'down' || this.condition === 'paused';
+    const [role, term] = STANDING.map((name) => this.fields.get(name));
+    const standing =
+      isOff || role === undefined ? this.condition : `${role}${term === undefined ? '' : `, term ${term}`}`;
+    const records = this.records?.rows(this.options.showsSync) ?? {};
+    return {
+      standing,
+      isOff,
+      rows: { ...records, ...Object.fromEntries(this.rows().slice(0, ROWS_MAX - Object.keys(records).length)) },
+    };
+  }
+
+  private rows(): (readonly [string, readonly Cell[]])[] {
+    const { fields, actors, verdict } = this.subject;
+    const names = [...this.fields.keys()];
+    const isWanted = (name: string): boolean =>
+      !isField(name, 'progress') || actors.length < 2 || actors.includes(name);
+    const shown = new Set([
+      // The scheduler's fields are its stores and regions.
+      ...names.filter((name) => role(this.fields) === undefined && verdict.includes(`${name}`)),
+      ...fields.flatMap((field) => names.filter((name) => isField(name, field) && isWanted(name)).slice(0, 2)),
+    ]);
+    return [...shown].filter((name) => !STANDING.includes(name)).map((name) => [name, this.cells(name)] as const);
+  }
+
+  private cells(name: string): readonly Cell[] {
+    const value = this.fields.get(name)!;
+    if (value === '' || value === 'none') return [];
+    if (name !== 'log') return [{ text: clipped(value, TEXT_MAX) }];
+    const [entries = '', snapshot] = value.split(', after ');
+    const commit = Number(this.fields.get('commit') ?? 0);
+    return [
+      ...(snapshot === undefined ? [] : [{ text: snapshot, note: 'snapshot', is: 'safe' as const }]),
+      ...(entries.match(/\d+@\d+/g) ?? [])
+        .slice(-4)
+        .map((text): Cell => ({ text, is: parseInt(text) <= commit ? 'safe' : 'pending' })),
+    ];
+  }
+}
+
+function role(fields: ReadonlyMap<string, string>): string | undefined {
+  return fields.get('role');
+}

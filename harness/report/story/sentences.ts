@@ -1,0 +1,210 @@
+/** Tells an episode in one sentence: its cause, and the one or two effects that matter for the violation. */
+import { dropReason, shortLabel, withoutType } from '#harness/report/model/messages';
+import { quantity } from '#kit/quantity';
+
+import { type Episode, type IndexedEvent, eventsOfKind } from './episodes';
+import { type Subject, capitalized, isField, namesKey } from './subject';
+
+/** The maximum number of characters of a quotation from the trace. */
+const QUOTED_MAX = 56;
+const EFFECTS_MAX = 2;
+
+/** @param ticks the number of ticks that the actor has had since the previous step */
+export function sentenceFor(episode: Episode, subject: Subject, ticks: number): string {
+  const effects = effectsIn(episode, subject).slice(0, EFFECTS_MAX);
+  const { cause, actor, origin, events } = episode;
+  const { data } = events[0]!;
+  switch (cause) {
+    case 'request':
+      return tellRequest(episode, subject);
+    case 'call':
+      return tellCall(episode, subject, effects, ticks);
+    case 'delivery':
+      return joined(
+        `${actor} receives ${origin === undefined ? 'a message' : `${quotedMessage(origin.send, subject)} from ${origin.send.actor}`}`,
+        effects,
+      );
+    case 'unprompted':
+      return episode.changes.size + eventsOfKind(episode, 'send', 'attempt').length === 0
+        ? joined(`${actor} has ${quotedBatch(ownWrite(episode, subject) ?? events[0]!, subject)} on its disk`, [])
+        : joined(actor, effects, ' ');
+    case 'loss':
+      return `A message from ${origin?.send.actor} is lost (${dropReason(String(data['why']))}).`;
+    case 'crash':
+      return tellCrash(episode);
+    case 'restart':
+      return joined(`${actor} starts again`, effects);
+    case 'pause':
+      return joined(`${actor} is paused`, []);
+    case 'fault':
+      return joined(String(data['what']), []);
+  }
+}
+
+function joined(cause: string, effects: readonly string[], before = ', and '): string {
+  const text =
+    effects.length === 0
+      ? cause
+      : `${cause}${effects.length > 1 && before === ', and ' ? ', ' : before}${effects.join(' and ')}`;
+  return `${capitalized(text)}.`;
+}
+
+function tellRequest(episode: Episode, subject: Subject): string {
+  const [answer] = eventsOfKind(episode, 'return');
+  const { outcome, result } = answer?.data ?? {};
+  const call = `${episode.actor} calls ${quoted(episode.events[0]!.data['what'])}`;
+  const response = eventsOfKind(episode, 'send').findLast(({ data }) => data['to'] === episode.actor);
+  if (answer === undefined && response === undefined) return joined(call, ['waits']);
+  if (answer === undefined) return joined(call, [`${response!.actor} answers ${quoted(labelFor(response!))}`]);
+  if (outcome === 'unknown') return joined(call, ['gets no answer']);
+  const got = `gets ${quoted(result || outcome, subject.key)}`;
+  const write = ownWrite(episode, subject);
+  const isUnsynced = write?.data['sync'] === false && subject.fields.length === 0;
+  return joined(call, [isUnsynced ? `${got} after a write without sync` : got]);
+}
+
+/** The last write of the key in an episode. */
+export function ownWrite(episode: Episode, { key }: Subject): IndexedEvent | undefined {
+  return eventsOfKind(episode, 'write').findLast(
+    ({ data }) => key === undefined || namesKey(String(data['operations']), key),
+  );
+}
+
+/** The test's description of a message that it gives to a node. */
+const FAKE_MESSAGE = /^step with a fake message: (.*?) (\d+)→\d+ (.*)$/;
+
+export function fakeMessageIn({ cause, events }: Episode): { type: string; from: string; content: string } | undefined {
+  const [, type, from, content] = (cause === 'call' && FAKE_MESSAGE.exec(String(events[0]!.data['what']))) || [];
+  return type === undefined ? undefined : { type, from: `node ${from}`, content: content! };
+}
+
+function tellCall(episode: Episode, subject: Subject, effects: readonly string[], ticks: number): string {
+  const { actor, events } = episode;
+  const what = events[0]!.data['what'];
+  const fake = fakeMessageIn(episode);
+  if (fake !== undefined)
+    return joined(`${actor} receives ${quotedContent(fake.type, fake.content, subject)} from ${fake.from}`, effects);
+  if (what === 'tick')
+    return joined(
+      `${ticks > 1 ? `after ${ticks} more ticks` : 'at a tick'}, ${actor}`,
+      effects.length === 0 ? ['does nothing'] : effects,
+      ' ',
+    );
+  return joined(`the test calls ${quoted(what)}${actor.startsWith('node') ? ` of ${actor}` : ''}`, effects, ', which ');
+}
+
+function tellCrash({ actor, events }: Episode): string {
+  const { lost = 0, keepsPower } = events[0]!.data;
+  if (keepsPower === true) return joined(`the process of ${actor} ends`, []);
+  return joined(`${actor} loses power`, lost === 0 ? [] : [`loses ${quantity(Number(lost), 'unsynced write')}`]);
+}
+
+/** The effects of an episode as predicates, the most relevant first. */
+function effectsIn(episode: Episode, subject: Subject): readonly string[] {
+  const [broken] = eventsOfKind(episode, 'broken');
+  const byDeed = {
+    change: tellChanges(episode, subject),
+    message: tellMessage(episode, subject),
+    write: tellWrite(episode, subject),
+    answer: tellResults(episode, subject),
+    read: [],
+  };
+  const deeds = new Set([...subject.deeds, 'answer', 'message', 'change', 'write'] as const);
+  return [
+    ...(broken === undefined ? [] : [`breaks an invariant: ${String(broken.data['what']).replace(/\.$/, '')}`]),
+    ...[...deeds].flatMap((deed) => byDeed[deed].slice(0, 1)),
+  ];
+}
+
+function tellChanges(episode: Episode, { fields }: Subject): readonly string[] {
+  const { changes } = episode;
+  // A peer with a fake Raft node reports what the solution has done. Its other changes are those of the test.
+  if (episode.cause === 'call' && /^region/.test(episode.actor)) return [];
+  const term = changes.has('term') ? ` in term ${changes.get('term')}` : '';
+  const standing = changes.has('role') ? [`becomes ${changes.get('role')}${term}`] : [];
+  const others = fields
+    .filter((field) => !['role', 'timer'].includes(field))
+    .flatMap((field) => [...changes].filter(([name]) => isField(name, field)))
+    .map(
+      ([name, value]) => `sets ${/\d$/.test(name) ? `the progress of ${name}` : name} to ${quoted(value || 'none')}`,
+    );
+  return fields.slice(0, 2).includes('role') ? [...standing, ...others] : [...others, ...standing];
+}
+
+function tellMessage(episode: Episode, subject: Subject): readonly string[] {
+  const send = chosenMessage(episode, subject);
+  if (send === undefined) return [];
+  const isReply =
+    send.data['to'] === (fakeMessageIn(episode)?.from ?? episode.origin?.send.actor) &&
+    / response$/.test(String(send.data['type']));
+  return [
+    isReply
+      ? `answers ${quotedMessage(send, subject).replace(/^`[a-z -]+ response[,:] /, '`')}`
+      : `sends ${quotedMessage(send, subject)} to ${send.data['to']}`,
+  ];
+}
+
+/** The last message of an episode that goes to an actor that the violation is about, or else its last message. */
+export function chosenMessage(episode: Episode, { actors }: Subject): IndexedEvent | undefined {
+  const sends = eventsOfKind(episode, 'send', 'attempt');
+  return sends.findLast(({ kind, data }) => kind === 'attempt' || actors.includes(String(data['to']))) ?? sends.at(-1);
+}
+
+function tellWrite(episode: Episode, subject: Subject): readonly string[] {
+  const write = ownWrite(episode, subject);
+  if (write === undefined) return [];
+  return [`writes ${quotedBatch(write, subject)}${write.data['sync'] === true ? '' : ' without sync'}`];
+}
+
+/** A `result` note that begins with a verb is a predicate already: `returns 3@2`, `answers "The put": done`. */
+const PREDICATE = /^(returns|throws|answers|sends|adds to the batch):? (.+)$/s;
+
+function tellResults(episode: Episode, { key }: Subject): readonly string[] {
+  return eventsOfKind(episode, 'result')
+    .flatMap(({ data }) => {
+      const [, verb, object] = PREDICATE.exec(String(data['what'])) ?? [];
+      return verb === undefined ? [] : [`${verb} ${quoted(withoutEmptyItems(object!), key)}`];
+    })
+    .reverse();
+}
+
+/** Shortens a list such as `hard state: none; entries to apply: 3@1`. */
+function withoutEmptyItems(list: string): string {
+  return (
+    list
+      .split('; ')
+      .filter((item) => !item.endsWith(': none'))
+      .join('; ') || 'nothing'
+  );
+}
+
+function quotedMessage({ data: { type, summary = '' } }: IndexedEvent, subject: Subject): string {
+  return quotedContent(String(type), withoutType(String(type), String(summary)), subject);
+}
+
+/** The term of a message is left out unless the violation is about terms. */
+function quotedContent(type: string, content: string, { fields, verdict }: Subject): string {
+  const needsTerm = fields.includes('term') || /\bterm\b/.test(verdict);
+  const rest = needsTerm ? content : content.replace(/^term \d+(: | |$)/, '');
+  return quoted(rest === '' ? type : `${type}${needsTerm ? ',' : ':'} ${rest}`);
+}
+
+/** The label of a message's arrow. */
+export function labelFor({ data: { type, summary = '' } }: IndexedEvent): string {
+  return shortLabel({ type: String(type), summary: String(summary) });
+}
+
+function quotedBatch({ data }: IndexedEvent, { key }: Subject): string {
+  return quoted(data['operations'] || 'nothing', key);
+}
+
+/** Quotes a text of the trace. Of a long list, the items that name `key` are kept. */
+function quoted(value: unknown, key?: string): string {
+  const text = String(value).replaceAll('`', "'");
+  const items = text.split('; ').filter((item) => key !== undefined && namesKey(item, key));
+  return `\`${clipped(text.length > QUOTED_MAX && items.length > 0 ? items.join('; ') : text, QUOTED_MAX)}\``;
+}
+
+export function clipped(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1).trimEnd()}…`;
+}

@@ -1,0 +1,192 @@
+import { isClientActor } from '#harness/report/model/event-data';
+import type { ReportFault } from '#harness/report/report-data';
+import { ACTORS_MAX, type ActorState, STEPS_MAX, type Step, type Story, type StoryMessage } from '#harness/story/story';
+
+import { ActorStates } from './actor-states';
+import { type Episode, type IndexedEvent, endIndex, eventsOfKind } from './episodes';
+import type { FailedRun } from './failed-run';
+import { chosenMessage, clipped, fakeMessageIn, labelFor, sentenceFor } from './sentences';
+import { type Subject, capitalized } from './subject';
+import type { Witness } from './witness';
+
+const VERDICT_MAX = 200;
+const LABEL_MAX = 28;
+
+/** The actor that stands for a scripted test, when it calls the solution. */
+const TEST = 'test';
+
+/** A step before its state is known. */
+interface Draft extends Omit<Step, 'state'> {
+  /** The step shows the state after the event at this position. */
+  readonly until: number;
+  readonly episode?: Episode;
+}
+
+export interface ToldStory {
+  readonly story: Story;
+  /** The episode of each step, if it has one. */
+  readonly episodes: readonly (Episode | undefined)[];
+}
+
+export function tellStory(run: FailedRun, subject: Subject, witness: Witness, all: readonly Episode[]): ToldStory {
+  const told = witness.episodes.map((episode, i) =>
+    draft(episode, subject, ticksBetween(witness.episodes[i - 1], episode, all)),
+  );
+  const faults = networkFaults(run, witness).slice(0, STEPS_MAX - 1 - told.length);
+  const last = run.events.length - 1;
+  const until = run.illegalOperations.length > 0 && witness.culprit !== undefined ? endIndex(witness.culprit) : last;
+  const drafts: Draft[] = [
+    ...[...told, ...faults].sort((left, right) => left.until - right.until),
+    { say: clipped(subject.verdict, VERDICT_MAX), isBroken: true, event: Math.max(0, until), until },
+  ];
+  const names = castFor(run, subject, witness, drafts);
+  const [before, ...after] = statesAt(
+    [(witness.episodes[0]?.events[0]!.index ?? last) - 1, ...drafts.map((each) => each.until)],
+    names,
+    run,
+    subject,
+    witness,
+  );
+  const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
+  return {
+    story: {
+      actors: names.map((name) => ({
+        name,
+        kind: name === TEST || isClientActor(name) ? 'client' : 'machine',
+        state: before![name] ?? {},
+      })),
+      steps: drafts.map(({ until: _, episode: __, messages = [], ...step }, i) => ({
+        ...step,
+        state: changesBetween(i === 0 ? before! : after[i - 1]!, after[i]!),
+        messages: messages.filter(isCast),
+      })),
+    },
+    episodes: drafts.map(({ episode }) => episode),
+  };
+}
+
+const FAULT_LABELS: Readonly<Record<string, string>> = { crash: 'power fails', pause: 'paused', fault: 'fault' };
+
+function draft(episode: Episode, subject: Subject, ticks: number): Draft {
+  const fault = FAULT_LABELS[episode.cause];
+  return {
+    say: sentenceFor(episode, subject, ticks),
+    messages: messagesIn(episode, subject),
+    ...(fault !== undefined && { fault }),
+    event: episode.events[0]!.index,
+    until: endIndex(episode),
+    episode,
+  };
+}
+
+/** The number of ticks that the actor of `episode` has had after `previous`, up to and including `episode`. */
+function ticksBetween(previous: Episode | undefined, episode: Episode, all: readonly Episode[]): number {
+  const between = previous === undefined ? [] : all.slice(all.indexOf(previous) + 1, all.indexOf(episode) + 1);
+  return between.filter(({ actor, events }) => actor === episode.actor && events[0]!.data['what'] === 'tick').length;
+}
+
+/** The message that causes an episode, and one that it sends. */
+function messagesIn(episode: Episode, subject: Subject): StoryMessage[] {
+  const { cause, actor, origin, events } = episode;
+  const label = (text: unknown): string => clipped(String(text), LABEL_MAX);
+  const arrow = (send: IndexedEvent): StoryMessage => ({
+    from: send.actor,
+    to: String(send.data['to']),
+    label: label(labelFor(send)),
+    ...(/\b(rejected|refused)\b/.test(String(send.data['summary'])) && { is: 'refused' }),
+  });
+  if (cause === 'request') {
+    const sends = eventsOfKind(episode, 'send');
+    const both = [sends.findLast((send) => send.actor === actor), sends.findLast(({ data }) => data['to'] === actor)];
+    return both.flatMap((send) => (send === undefined ? [] : [arrow(send)]));
+  }
+  const fake = fakeMessageIn(episode);
+  const called =
+    cause === 'call'
+      ? [
+          {
+            from: fake?.from ?? TEST,
+            to: actor,
+            label: label(fake?.type ?? /^[^ :(]*/.exec(String(events[0]!.data['what']))![0]),
+          },
+        ]
+      : [];
+  const received =
+    origin === undefined ? [] : [{ ...arrow(origin.send), ...(cause === 'loss' && { is: 'lost' as const }) }];
+  const sent = chosenMessage(episode, subject);
+  return [
+    ...called.filter((message) => message.label !== 'tick'),
+    ...received,
+    ...(sent === undefined ? [] : [arrow(sent)]),
+  ];
+}
+
+/** The faults of the network that hold during the witness. The trace has no event for their beginning. */
+function networkFaults({ faults, events }: FailedRun, { episodes }: Witness): Draft[] {
+  const [first] = episodes;
+  const matters = ({ kind, toMicros }: ReportFault): boolean =>
+    /partition/.test(kind) && (toMicros ?? Infinity) > first!.events[0]!.at;
+  return (first === undefined ? [] : faults.filter(matters))
+    .flatMap(({ label, fromMicros }) => {
+      const event = events.findIndex(({ at }) => at >= fromMicros);
+      return event < 0 ? [] : [{ say: `${capitalized(label)}.`, fault: 'partition', event, until: event - 1 }];
+    })
+    .slice(-1);
+}
+
+/** The actors of a story: first those that the violation is about, then those of the steps, the last step first. */
+function castFor({ events }: FailedRun, subject: Subject, { culprit }: Witness, drafts: readonly Draft[]): string[] {
+  const acting = drafts
+    .toReversed()
+    .flatMap(({ episode, messages = [] }) => [
+      ...(episode === undefined ? [] : [episode.actor]),
+      ...messages.flatMap(({ from, to }) => [from, to]),
+    ]);
+  const disks =
+    subject.key === undefined || culprit === undefined
+      ? []
+      : eventsOfKind(culprit, 'write', 'get', 'next').map(({ actor }) => actor);
+  const names = new Set(
+    [...acting.slice(0, 3), ...subject.actors, ...acting, ...disks].filter((name) => name !== 'world'),
+  );
+  return [...names].slice(0, ACTORS_MAX).sort((left, right) => left.localeCompare(right, 'en', { numeric: true }));
+}
+
+type States = Readonly<Record<string, ActorState>>;
+
+/** The states of the actors after the events at the given positions. */
+function statesAt(
+  positions: readonly number[],
+  names: readonly string[],
+  { events, property }: FailedRun,
+  subject: Subject,
+  { episodes, culprit }: Witness,
+): States[] {
+  const options = {
+    place: placeInBatches(subject.key, episodes),
+    showsSync: property === 'durability' || episodes.some(({ cause }) => cause === 'crash'),
+    region: (culprit?.events ?? []).concat(events as IndexedEvent[]).find(({ data }) => data['region'] !== undefined)
+      ?.data['region'],
+  };
+  const actors = new Map(names.map((name) => [name, new ActorStates(name, subject, options)]));
+  let next = 0;
+  return positions.map((position) => {
+    for (; next <= position; next++) actors.get(events[next]!.actor)?.add(events[next]!);
+    return Object.fromEntries([...actors].map(([name, states]) => [name, states.describe()]));
+  });
+}
+
+/** The key with its column family, as the last write or read of the witness names it. */
+function placeInBatches(key: string | undefined, episodes: readonly Episode[]): string | undefined {
+  const texts = episodes
+    .flatMap(({ events }) => events)
+    .map(({ data }) => String(data['operations'] ?? data['record'] ?? ''));
+  const text = texts.findLast((each) => each.includes(`/${key}`));
+  return text === undefined ? undefined : `${/\w*$/.exec(text.slice(0, text.lastIndexOf(`/${key}`)))![0]}/${key}`;
+}
+
+function changesBetween(before: States, after: States): States {
+  return Object.fromEntries(
+    Object.entries(after).filter(([name, state]) => JSON.stringify(state) !== JSON.stringify(before[name])),
+  );
+}

@@ -1,0 +1,214 @@
+/**
+ * Finds the witness of a violation: the few episodes that prove it. The search starts at the episode in which the
+ * violation shows, and goes back to those that produced what the violation is about.
+ */
+import { isClientActor } from '#harness/report/model/event-data';
+import { STEPS_MAX } from '#harness/story/story';
+
+import { type Episode, endIndex, eventsOfKind } from './episodes';
+import type { FailedRun } from './failed-run';
+import { type Subject, isField, literalsIn, namesKey } from './subject';
+
+/** The last step of a story is the verdict. */
+const EPISODES_MAX = STEPS_MAX - 1;
+
+/** Further episodes are added as context only up to this number, because a short story is easier to read. */
+const WITH_CONTEXT = 4;
+
+/** A test may make a few calls at once, and then check their results. */
+const CHECKED_TOGETHER = 4;
+
+export interface Witness {
+  /** In the order in which they ended. */
+  readonly episodes: readonly Episode[];
+  /** The episode in which the violation shows. `undefined` if the run has no episode. */
+  readonly culprit: Episode | undefined;
+}
+
+interface Search {
+  readonly run: FailedRun;
+  readonly subject: Subject;
+  readonly culprit: Episode;
+  /** The episodes that began before the culprit ended, the latest first. */
+  readonly past: readonly Episode[];
+}
+
+/** Finds episodes of one kind of evidence, the most important first. */
+type Rule = (search: Search) => readonly (Episode | undefined)[];
+
+export function findWitness(run: FailedRun, subject: Subject, all: readonly Episode[]): Witness {
+  const episodes = all.filter(isWorthTelling);
+  const culprit = findCulprit(run, subject, episodes);
+  if (culprit === undefined) return { episodes: [], culprit };
+  const past = episodes.filter((each) => each !== culprit && each.events[0]!.index < endIndex(culprit)).reverse();
+  const search = { run, subject, culprit, past };
+  const chosen = new Set([culprit]);
+  const take = (rules: readonly Rule[], limit: number): void => {
+    for (const episode of rules.flatMap((rule) => rule(search))) {
+      if (episode !== undefined && chosen.size < limit && isWorthTelling(episode)) chosen.add(episode);
+    }
+  };
+  take(evidenceFor(search), EPISODES_MAX);
+  take(subject.key === undefined || chosen.size === 1 ? [lastInputs] : [], WITH_CONTEXT);
+  const since = Math.min(...[...chosen].map(endIndex));
+  take([({ past: before }) => lastFaults(before.filter((each) => endIndex(each) > since))], EPISODES_MAX);
+  return { episodes: [...chosen].sort((left, right) => endIndex(left) - endIndex(right)), culprit };
+}
+
+function evidenceFor({ run, subject, culprit }: Search): readonly Rule[] {
+  if (run.verdict === 'stuck') return [brokenInvariant, waitingClients, lastElection, ({ past }) => lastFaults(past)];
+  if (subject.key !== undefined) return [brokenInvariant, namedRequests, lastWrites, concurrentRequests];
+  return [brokenInvariant, senders, lastChanges, ...(culprit.cause === 'request' ? [concurrentRequests] : [])];
+}
+
+/** Polls and acknowledgements of a ready, and ticks that only advance a timer, would fill every story. */
+function isWorthTelling(episode: Episode): boolean {
+  const { cause, events } = episode;
+  if (cause === 'unprompted') return events.some(({ kind }) => ['send', 'attempt', 'write', 'broken'].includes(kind));
+  if (cause === 'request')
+    return !eventsOfKind(episode, 'return').some(({ data }) => data['outcome'] === 'refused' && data['result'] === '');
+  return true;
+}
+
+function findCulprit(
+  { illegalOperations, verdict }: FailedRun,
+  subject: Subject,
+  episodes: readonly Episode[],
+): Episode | undefined {
+  const [illegal] = illegalOperations;
+  const named = episodes.find(
+    ({ actor, events: [first] }) => actor === illegal?.actor && first!.data['operation'] === illegal.operation,
+  );
+  if (named !== undefined) return named;
+  const acts = episodes.filter((each) => !isFault(each)).sort((left, right) => endIndex(left) - endIndex(right));
+  if (verdict === 'crash') return acts.at(-1);
+  // The checks of a simulation run after every event. A scripted test may run on before it looks.
+  const isScripted = acts.some(({ cause }) => cause === 'call');
+  const ofSubject = acts.filter((each) => subject.actors.length === 0 || takesPart(each, subject.actors));
+  const withKey =
+    subject.key === undefined
+      ? undefined
+      : ofSubject.slice(-CHECKED_TOGETHER).findLast((each) => hasKey(each, subject.key!));
+  const isTelling = (each: Episode): boolean =>
+    !isScripted || !isRoutine(each, subject) || (subject.fields[0] === 'timer' && each.cause === 'call');
+  return withKey ?? ofSubject.findLast(isTelling) ?? acts.at(-1);
+}
+
+function hasKey({ events }: Episode, key: string): boolean {
+  return events.some(({ data }) => namesKey(String(data['what'] ?? data['operations'] ?? ''), key));
+}
+
+/** Whether an episode only keeps a node going, and has no part in the violation. */
+function isRoutine(episode: Episode, { fields, verdict }: Subject): boolean {
+  const what = String(
+    (episode.origin?.send ?? episode.events[0]!).data[episode.origin === undefined ? 'what' : 'type'],
+  );
+  const sends = eventsOfKind(episode, 'send', 'attempt').map(({ data }) => String(data['type']));
+  if (
+    changesFields(
+      episode,
+      fields.filter((field) => field !== 'timer'),
+    ) ||
+    eventsOfKind(episode, 'broken').length > 0
+  )
+    return false;
+  if (/^(hasReady|ready|advance)$/.test(what))
+    return !/ready|To (apply|persist)/i.test(verdict) && fields[0] !== 'stable';
+  const isHeartbeat = (type: string): boolean => type.includes('heartbeat') && !/heartbeat|respon/.test(verdict);
+  return (what === 'tick' || (isHeartbeat(what) && !what.includes('Region'))) && sends.every(isHeartbeat);
+}
+
+function takesPart({ actor, origin, events }: Episode, actors: readonly string[]): boolean {
+  return (
+    actors.includes(actor) ||
+    events.some((event) => actors.includes(event.actor) || actors.includes(String(event.data['to']))) ||
+    actors.includes(origin?.send.actor ?? '')
+  );
+}
+
+function isFault({ cause }: Episode): boolean {
+  return cause === 'loss' || cause === 'crash' || cause === 'pause' || cause === 'fault';
+}
+
+function changesFields(episode: Episode, fields: readonly string[]): boolean {
+  return [...episode.changes.keys()].some((name) => fields.some((field) => isField(name, field)));
+}
+
+const brokenInvariant: Rule = ({ past }) => [past.findLast((each) => eventsOfKind(each, 'broken').length > 0)];
+
+/** The requests that the message names by key and value, as a proof that a history is not linearizable does. */
+const namedRequests: Rule = ({ past, subject }) =>
+  past
+    .filter(({ cause, events: [first] }) => {
+      const literals = cause === 'request' ? literalsIn(String(first!.data['what'])) : [];
+      return literals.length > 1 && literals.every((literal) => subject.literals.has(literal));
+    })
+    .slice(0, 2);
+
+/** The last writes of the key: of clients if there are any, and of the disk otherwise. */
+const lastWrites: Rule = ({ past, subject: { key } }) => {
+  const writes = past.filter((each) =>
+    eventsOfKind(each, 'write').some(({ data }) => namesKey(String(data['operations']), key!)),
+  );
+  const requests = past.filter(({ cause, events: [first] }) => {
+    const what = String(first!.data['what']);
+    return (cause === 'request' || cause === 'call') && namesKey(what, key!) && !/^(raw|kv)?(get|scan)/i.test(what);
+  });
+  const isReplicated = writes.some(({ cause }) => cause === 'delivery') && requests.length > 0;
+  return isReplicated
+    ? requests.slice(0, 2)
+    : past.filter((each) => writes.includes(each) || requests.includes(each)).slice(0, 2);
+};
+
+/** A request of another client, for the same key, that ran at the same time as the culprit. */
+const concurrentRequests: Rule = ({ past, culprit, subject: { key } }) => [
+  past.find(
+    (each) =>
+      each.cause === 'request' &&
+      endIndex(each) > culprit.events[0]!.index &&
+      (key === undefined || namesKey(String(each.events[0]!.data['what']), key)),
+  ),
+];
+
+/** The episode that sent the culprit's message, and the one before it. */
+const senders: Rule = ({ culprit }) => [culprit.origin?.episode];
+
+/** The last change of each field that matters, at the actors that the violation is about. */
+const lastChanges: Rule = ({ past, culprit, subject }) => {
+  const actors = subject.actors.length > 0 ? subject.actors : [culprit.actor];
+  const changesAt = (actor: string, field: string): Episode[] =>
+    past.filter((each) => each.actor === actor && field !== 'timer' && changesFields(each, [field]));
+  return subject.fields.slice(0, 2).flatMap((field) => actors.slice(0, 2).map((actor) => changesAt(actor, field)[0]));
+};
+
+/** What the test gave to the solution before the culprit. Of inputs that differ only in numbers, the last two. */
+const lastInputs: Rule = ({ past, culprit, subject }) => {
+  const seen = new Map<string, number>();
+  return past.filter((each) => {
+    if (isFault(each) || isRoutine(each, subject) || (each.cause !== 'call' && each.actor !== culprit.actor))
+      return false;
+    const { data } = each.origin?.send ?? each.events[0]!;
+    const shape = String(data['what'] ?? data['summary']).replace(/\d+/g, '');
+    seen.set(shape, (seen.get(shape) ?? 0) + 1);
+    return seen.get(shape)! <= 2;
+  });
+};
+
+/** The last crash, or else the last pause or other fault that the trace records. */
+function lastFaults(past: readonly Episode[]): readonly (Episode | undefined)[] {
+  return [
+    past.find(({ cause }) => cause === 'crash') ?? past.find(({ cause }) => cause === 'pause' || cause === 'fault'),
+  ];
+}
+
+const waitingClients: Rule = ({ past }) =>
+  past
+    .filter(
+      (each) => each.cause === 'request' && isClientActor(each.actor) && eventsOfKind(each, 'return').length === 0,
+    )
+    .slice(0, 2);
+
+const lastElection: Rule = ({ past }) => {
+  const elections = past.filter((each) => each.changes.has('role'));
+  return [elections.find((each) => each.changes.get('role') === 'leader'), elections[0]];
+};
