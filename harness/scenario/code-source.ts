@@ -1,9 +1,23 @@
+import type { Frame } from '#harness/simulation/caller';
+
 /** The source of the stores' code. */
 export interface CodeSource {
   /** Creates fresh instances of all modules for one store. They share nothing with any other store or run. */
   instance(watcher: CodeWatcher): ModuleScope;
   /** Whether the code has the part in this folder, such as `lab5b`. Default: it has every part. */
   hasPart?(folder: string): boolean;
+  /** The source line of a stack frame in `file`; `undefined` if the file is not the solution's. Default: none is. */
+  locate?(file: string, frame: Frame): SourceLine | undefined;
+  /** The first line of a function; `undefined` if it is not the solution's. Default: none is. */
+  locateFunction?(defined: (...args: never[]) => unknown): SourceLine | undefined;
+}
+
+export interface SourceLine {
+  /** Relative to the current folder if the file is in it, and otherwise absolute. */
+  readonly file: string;
+  readonly line: number;
+  /** The innermost named function or method around the line, without its class. Empty if there is none. */
+  readonly by: string;
 }
 
 export interface ModuleScope {

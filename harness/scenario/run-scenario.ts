@@ -110,6 +110,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   const simulation = new Simulation({
     choices: options.variation?.minimalLatency === true ? withMinimalLatency(seeded) : seeded,
     trace,
+    code: options.code,
     maxEvents: maxEventsOf(scenario),
     maxMilliseconds: scenario.maxMilliseconds ?? 60_000,
     beats: options.beats,

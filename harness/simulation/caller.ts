@@ -1,4 +1,6 @@
+import type { CodeSource, SourceLine } from '#harness/scenario/code-source';
 import { textOf } from '#harness/simulation/failure-from';
+import type { LineFields } from '#harness/trace/vocabulary';
 
 /** The maximum number of stack frames in the description of a caller. */
 const NAMED_MAX = 2;
@@ -24,11 +26,54 @@ function nameOf(frame: string): string {
   return place === '' ? '' : `${name} (${place})`;
 }
 
+/** The innermost line of the solution on the current stack, and its caller. Empty if the stack has no such line. */
+export function runningLine(code: Pick<CodeSource, 'locate'>): LineFields {
+  if (code.locate === undefined) return {};
+  let inner: SourceLine | undefined;
+  for (const frame of currentFrames()) {
+    const file = frame.getScriptNameOrSourceURL();
+    const found = file ? code.locate(file, frame) : undefined;
+    if (found === undefined) continue;
+    inner ??= found;
+    if (found.by !== inner.by || found.file !== inner.file)
+      return { ...lineFields(inner), callerLine: `${found.file}:${found.line}`, callerBy: found.by };
+  }
+  return lineFields(inner);
+}
+
+export function lineFields(found: SourceLine | undefined): LineFields {
+  return found === undefined ? {} : { line: `${found.file}:${found.line}`, by: found.by };
+}
+
+/** A stack frame, as V8's stack trace API gives it. Lines and columns count from 1, in the compiled code. */
+export interface Frame {
+  getScriptNameOrSourceURL(): string | null | undefined;
+  getLineNumber(): number | null;
+  getColumnNumber(): number | null;
+}
+
+const keepFrames = (_: Error, frames: readonly Frame[]): readonly Frame[] => frames;
+
 /**
- * The innermost source line of the solution on the current stack: `{ line: 'labs/lab2a/replicate.ts:40' }`. Empty if
- * the stack has no frame of the solution.
+ * The frames of the current stack, innermost first, with the functions that await it. V8 returns them unformatted,
+ * which is many times faster than the text of a stack with source maps. Other engines have only the text.
  */
-export function lineOfSolution(): { readonly line?: string } {
-  const [line] = /(?:labs|reference)\/lab\w+\/[^\s():]+\.ts:\d+/.exec(textOf(new Error('to see the stack'))) ?? [];
-  return line === undefined ? {} : { line };
+function currentFrames(): readonly Frame[] {
+  const before: unknown = Reflect.get(Error, 'prepareStackTrace');
+  Reflect.set(Error, 'prepareStackTrace', keepFrames);
+  try {
+    const stack: unknown = new Error().stack;
+    return Array.isArray(stack) ? (stack as Frame[]) : String(stack).split('\n').flatMap(parseFrame);
+  } finally {
+    Reflect.set(Error, 'prepareStackTrace', before);
+  }
+}
+
+/** Parses a frame of Firefox (`write@/labs/lab1/storage.ts:54:7`) or of V8 (`at write (/labs/lab1/storage.ts:54:7)`). */
+function parseFrame(text: string): Frame[] {
+  const [, file, line, column] = /[@( ](\/[^@()]+):(\d+):(\d+)\)?$/.exec(text) ?? [];
+  if (file === undefined) return [];
+  return [
+    { getScriptNameOrSourceURL: () => file, getLineNumber: () => Number(line), getColumnNumber: () => Number(column) },
+  ];
 }

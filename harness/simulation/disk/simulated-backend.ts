@@ -30,7 +30,7 @@ export class SimulatedBackend implements EngineBackend {
     const { number } = begun;
     this.record('write', { number, sync, digest: digestBatch(begun.batch) }, () => ({
       operations: describeBatch(begun.batch),
-      ...this.incarnation.simulation.lineOfSolution(),
+      ...this.incarnation.simulation.runningLine(),
     }));
     const completed = this.incarnation.simulation.earlyAnswers?.write(this.incarnation.actor);
     const complete = (): void => {
@@ -55,6 +55,7 @@ export class SimulatedBackend implements EngineBackend {
     const value = tree.get(cf, key);
     this.record('get', { cf, key: copyBytes(key), found: value !== undefined }, () => ({
       record: value === undefined ? `${describeKey(cf, key)}: nothing` : describeRecord(cf, key, value),
+      ...this.incarnation.simulation.runningLine(),
     }));
     return this.read(value);
   }
@@ -65,6 +66,7 @@ export class SimulatedBackend implements EngineBackend {
       const entry = cursor.next();
       this.record('next', { cf, key: entry === undefined ? '(end)' : copyBytes(entry.key) }, () => ({
         record: entry === undefined ? `${cf}: no more` : describeRecord(cf, entry.key, entry.value),
+        ...this.incarnation.simulation.runningLine(),
       }));
       return this.read(entry);
     };

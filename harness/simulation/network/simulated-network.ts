@@ -128,7 +128,7 @@ export class SimulatedNetwork {
     const shown = begun === undefined ? data : { ...data, with: begun.messages[0]!.number! };
     this.simulation.record(actorName(from), 'send', shown, () => ({
       summary: summary?.(body) ?? '',
-      ...this.simulation.lineOfSolution(),
+      ...this.simulation.runningLine(),
     }));
     if (begun !== undefined) return this.join(begun, copy);
     if (link.recent.add(this.simulation.now)) throw this.simulation.flood();
@@ -147,7 +147,7 @@ export class SimulatedNetwork {
       type,
       summary: summary?.(body) ?? '',
       region,
-      ...this.simulation.lineOfSolution(),
+      ...this.simulation.runningLine(),
     }));
   }
 
