@@ -93,6 +93,8 @@ test.each([
   'bench --only cluster --histories a',
   'stubs --check --force',
   'zoo --rebase --workers 2',
+  'zoo --half tuning',
+  'zoo --explanations --solution labs',
 ])('%s is refused by name', async (line) => {
   await expect(parse(line)).rejects.toThrow(`${line.match(/--\S+/g)!.at(-1)} has no effect `);
 });

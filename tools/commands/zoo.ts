@@ -6,16 +6,20 @@ import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
-import { repeatable, workersOption } from '#cli/options';
+import { positiveInteger, repeatable, workersOption } from '#cli/options';
 import { printError } from '#cli/print';
 import { SUITES, type Suite } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
-import { makePool } from '#grader/run/make-pool';
+import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { type KnownKills, readKnownKills, writeKnownKills } from '#grader/zoo/known-kills';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
+import { COURSE_PARTS } from '#kit/parts';
+import { HALVES, type Half, evenSample, halfWith, readMutants } from '#tools/zoo/explanations/choose-mutants';
+import { measureExplanations } from '#tools/zoo/explanations/measure-explanations';
+import { printExplanation, printExplanations } from '#tools/zoo/explanations/print-explanations';
 import type { ZooResult } from '#tools/zoo/kill-mutant';
 import { killMutants } from '#tools/zoo/kill-mutants';
 import { printShrinking, printUse, printZoo, printZooResult } from '#tools/zoo/print-zoo';
@@ -33,6 +37,11 @@ interface ZooFlags {
   readonly base?: string;
   readonly rename?: readonly Rename[];
   readonly resolved?: boolean;
+  readonly explanations?: boolean;
+  readonly half?: Half;
+  readonly sample?: number;
+  readonly patches?: string;
+  readonly solution?: string;
 }
 
 export function define(command: Command): Action {
@@ -65,13 +74,31 @@ export function define(command: Command): Action {
     .addOption(
       repeatable('--rename <old=new>', 'with --rebase: an identifier that was renamed in the reference', addRename),
     )
-    .option('--resolved', 'with --rebase: make the patch of the mutant named by --bug from the file that you edited');
+    .option('--resolved', 'with --rebase: make the patch of the mutant named by --bug from the file that you edited')
+    .addOption(
+      new Option('--explanations', 'measure how well the first failure of each mutant is explained').conflicts([
+        'quick',
+        'update',
+        'all',
+        'shrink',
+        'rebase',
+      ]),
+    )
+    .addOption(new Option('--half <name>', 'with --explanations: only this half of the mutants').choices(HALVES))
+    .option('--sample <n>', 'with --explanations: only this many mutants, evenly drawn', positiveInteger)
+    .option('--patches <folder>', 'with --explanations: the mutants in this folder instead of the zoo')
+    .option('--solution <PATH>', 'with --patches: the correct solution that they change (default: reference)');
   return (parts: readonly string[], flags: ZooFlags) =>
-    flags.rebase === true ? rebase(parts, flags) : zoo(parts, flags);
+    (flags.rebase === true ? rebase : flags.explanations === true ? explain : zoo)(parts, flags);
 }
 
 export const optionRules: OptionRules<ZooFlags> = {
-  ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'rebase'),
+  ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'rebase', 'explanations'),
+  ...sameRule(
+    ['half', 'sample', 'patches'],
+    ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations',
+  ),
+  solution: ({ patches }) => patches === undefined && 'without --patches',
   ...sameRule(
     ['base', 'rename', 'resolved'],
     ({ rebase: isRebase }: ZooFlags) => isRebase !== true && 'without --rebase',
@@ -112,33 +139,59 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
   return results.every((result) => result.caught) ? EXIT.pass : EXIT.failed;
 }
 
+/** Measures the explanations of the mutants of labs 1 to 4. The exit codes are those of `zoo`. */
+async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
+  const { bug, half, sample, patches, solution = 'reference' } = flags;
+  checkWritable(flags);
+  const other = parts.find((part) => selectSuites([part]).some((suite) => !COURSE_PARTS.includes(suite)));
+  if (other !== undefined) throw new UsageError(`--explanations measures only labs 1 to 4, not ${other}.`);
+  const names = parts.length > 0 ? parts : COURSE_PARTS.map(({ name }) => name);
+  const selected = selectMutants(names, bug, patches === undefined ? findMutants() : readMutants(patches));
+  const inHalf = selected.filter((mutant) => half === undefined || halfWith(mutant) === half);
+  const results = await printAll(flags, printExplanation, (pool, folder) =>
+    measureExplanations(evenSample(inHalf, sample), { pool, folder, solution, isZoo: patches === undefined }),
+  );
+  process.stdout.write(printExplanations(results));
+  const problems = writeFile('json', flags.json, () => asJson(results));
+  for (const problem of problems) printError(problem);
+  if (problems.length > 0 || results.some((result) => result.broken !== undefined)) return EXIT.internalError;
+  return results.every((result) => result.test !== null) ? EXIT.pass : EXIT.failed;
+}
+
 function testIds(parts: readonly string[]): readonly string[] {
   return selectSuites(parts)
     .flatMap(testsOf)
     .map(({ id }) => id);
 }
 
-async function grade(
-  mutants: readonly Mutant[],
-  { quick, all, shrink, workers }: ZooFlags,
-): Promise<readonly ZooResult[]> {
+function grade(mutants: readonly Mutant[], flags: ZooFlags): Promise<readonly ZooResult[]> {
+  const { quick, all, shrink } = flags;
+  const known = quick === true ? readKnownKills() : undefined;
+  return printAll(flags, printZooResult, (pool, folder) =>
+    killMutants(mutants, { pool, folder, known, all: all === true, shrink: shrink === true }),
+  );
+}
+
+/** Gives `run` a pool and a temporary folder, and prints each of its results as soon as it is known. */
+async function printAll<Result>(
+  { workers }: ZooFlags,
+  print: (result: Result) => string,
+  run: (pool: GradePool, folder: string) => AsyncIterable<Result>,
+): Promise<readonly Result[]> {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-zoo-'));
   const tidy = (): void => rmSync(folder, { recursive: true, force: true });
   const interrupt = (): void => void endCommand(EXIT.interrupted);
   process.once('exit', tidy).once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const pool = makePool(workers);
-  const results: ZooResult[] = [];
-  for await (const result of killMutants(mutants, {
-    pool,
-    folder,
-    known: quick === true ? readKnownKills() : undefined,
-    all: all === true,
-    shrink: shrink === true,
-  })) {
-    results.push(result);
-    process.stdout.write(printZooResult(result));
+  const results: Result[] = [];
+  try {
+    for await (const result of run(pool, folder)) {
+      results.push(result);
+      process.stdout.write(print(result));
+    }
+  } finally {
+    pool.close();
   }
-  pool.close();
   return results;
 }
 
@@ -192,13 +245,14 @@ function selectSuites(names: readonly string[]): readonly Suite[] {
  *
  * @throws UsageError if there is no such mutant
  */
-function selectMutants(parts: readonly string[], text: string | undefined): readonly Mutant[] {
+function selectMutants(parts: readonly string[], text: string | undefined, all = findMutants()): readonly Mutant[] {
   const folders = selectSuites(parts).map((part) => part.folder);
-  const inParts = findMutants().filter((mutant) => folders.includes(mutant.part));
+  const inParts = all.filter((mutant) => folders.includes(mutant.part));
   const exact = inParts.filter((mutant) => mutant.name === text || mutant.id === text);
   const mutants =
     exact.length > 0 ? exact : inParts.filter((mutant) => text === undefined || mutant.name.includes(text));
   if (mutants.length > 0) return mutants;
+  if (text === undefined) throw new UsageError('There is no mutant of these parts.');
   throw new UsageError(
     `No mutant matches '${text}'. Available mutants:\n${inParts.map((mutant) => `  ${mutant.id}`).join('\n')}`,
   );

@@ -1,0 +1,133 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { GradePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { runTests } from '#grader/run/run-tests';
+import type { KnownKills } from '#grader/zoo/known-kills';
+import type { Mutant } from '#grader/zoo/mutants';
+import { type Files, PatchRefused, applyPatch, writeFiles } from '#grader/zoo/patch';
+import type { Clue } from '#harness/story/clue';
+import { decodeText } from '#kit/decode-text';
+import { COURSE_PARTS } from '#kit/parts';
+
+import { type Half, changedPaths, halfWith, patchedPart } from './choose-mutants';
+import { findFirstFailure } from './first-failure';
+import { mutatedFunctions } from './mutated-functions';
+
+/** What a student sees of the first failure of one mutant, in the format of `--json`. */
+export interface Explanation {
+  readonly id: string;
+  readonly half: Half;
+  /** Such as `lab1/raw-api.ts rawPut`. */
+  readonly mutatedFunctions: readonly string[];
+  /** The test, seed and property of the failure that is printed first. `null` if no test fails. */
+  readonly test: string | null;
+  readonly seed: number | null;
+  readonly property: string | null;
+  /** The number of steps of the story; `null` without a story. */
+  readonly steps: number | null;
+  readonly fact: JudgedClue | null;
+  readonly guess: JudgedClue | null;
+  /** CPU time of confirming and shrinking the failure. */
+  readonly explainSeconds: number;
+  /** CPU time of the guess, which runs at the same time in another process. */
+  readonly guessSeconds: number;
+  /** Why the mutant could not be measured. */
+  readonly broken?: string;
+}
+
+export interface JudgedClue {
+  readonly claim: string;
+  /** In the format of `mutatedFunctions`. */
+  readonly function: string;
+  readonly line: number;
+  readonly isMutated: boolean;
+}
+
+export interface ExplainOptions {
+  readonly pool: GradePool;
+  /** The folder of the correct solution. */
+  readonly solution: string;
+  /** Its files, with paths such as `lab1/raw-api.ts`. */
+  readonly files: Files;
+  /** Where the mutated copies are written. The caller removes it. */
+  readonly folder: string;
+  readonly known: KnownKills;
+}
+
+/** Grades a mutant from its part to the end of lab4, and judges the explanation of the first failure. */
+export async function explainMutant(mutant: Mutant, options: ExplainOptions): Promise<Explanation> {
+  const { pool, files, solution, known } = options;
+  const nothing = unexplained(mutant);
+  const mutated = mutate(decodeText(readFileSync(mutant.file)), files);
+  if (typeof mutated === 'string') return { ...nothing, broken: `The patch does not apply: ${mutated}` };
+  const changed = [...mutated].filter(([path, text]) => text !== files.get(path));
+  const functions = changed.flatMap(([path, text]) =>
+    mutatedFunctions(files.get(path) ?? '', text).map((name) => `${path} ${name}`),
+  );
+  const home = join(options.folder, 'mutants', mutant.id);
+  writeFiles(home, mutated);
+  // A worker reuses compiled and optimized code only for files with the same path.
+  const isChanged = (part: string): boolean => changed.some(([path]) => path.startsWith(`${part}/`));
+  const folders = Object.fromEntries(
+    COURSE_PARTS.map(({ folder }) => [folder, join(isChanged(folder) ? home : solution, folder)]),
+  );
+  const parts = COURSE_PARTS.slice(COURSE_PARTS.findIndex(({ folder }) => folder === mutant.part));
+  const { tests } = select({ parts: parts.map(({ name }) => name) });
+  const first = await findFirstFailure(pool, folders, tests, known[mutant.id]?.test);
+  if (first === undefined) return { ...nothing, mutatedFunctions: functions };
+  const [run] = await runTests(pool, folders, [first.plan]);
+  const { seed, failure } = run!.smallestFailure ?? {};
+  return {
+    ...nothing,
+    mutatedFunctions: functions,
+    test: first.testId,
+    seed: seed ?? null,
+    property: failure?.property ?? null,
+    steps: run!.explanation?.story?.steps.length ?? null,
+    fact: judge(run!.explanation?.fact, functions),
+    guess: judge(run!.guess, functions),
+    explainSeconds: run!.explainSeconds,
+    guessSeconds: run!.guessSeconds,
+    ...(failure?.verdict === 'unknown' && { broken: failure.message }),
+  };
+}
+
+function unexplained(mutant: Mutant): Explanation {
+  return {
+    id: mutant.id,
+    half: halfWith(mutant),
+    mutatedFunctions: [],
+    test: null,
+    seed: null,
+    property: null,
+    steps: null,
+    fact: null,
+    guess: null,
+    explainSeconds: 0,
+    guessSeconds: 0,
+  };
+}
+
+/** @returns all files of the mutated solution, or why the patch does not apply */
+function mutate(patch: string, files: Files): Files | string {
+  const prefix = patchedPart(patch)?.prefix ?? '';
+  const created = changedPaths(patch).map((path) => [path, ''] as const);
+  const existing = [...files].map(([path, text]) => [prefix + path, text] as const);
+  try {
+    const after = applyPatch(patch, new Map([...created, ...existing]));
+    return new Map([...after].map(([path, text]) => [path.slice(prefix.length), text]));
+  } catch (error) {
+    if (error instanceof PatchRefused) return error.message;
+    throw error;
+  }
+}
+
+function judge(clue: Clue | undefined, functions: readonly string[]): JudgedClue | null {
+  if (clue === undefined) return null;
+  const { file, line, function: name } = clue.place;
+  const mutated = functions.find((each) => `/${file} ${name}`.endsWith(`/${each}`));
+  const shown = mutated ?? `${file.split('/').slice(-2).join('/')} ${name}`;
+  return { claim: clue.claim, function: shown, line, isMutated: mutated !== undefined };
+}

@@ -1,0 +1,47 @@
+import { readFileSync, readdirSync } from 'node:fs';
+import { join, sep } from 'node:path';
+
+import type { GradePool } from '#grader/run/make-pool';
+import { findSolution } from '#grader/run/plan/solution';
+import { readKnownKills } from '#grader/zoo/known-kills';
+import type { Mutant } from '#grader/zoo/mutants';
+import { type Files, writeFiles } from '#grader/zoo/patch';
+import { decodeText } from '#kit/decode-text';
+
+import { type Explanation, explainMutant } from './explain-mutant';
+
+export interface MeasureOptions {
+  readonly pool: GradePool;
+  /** Where the copies of the solution are written. The caller removes it. */
+  readonly folder: string;
+  /** The correct solution, as `--solution` names it. */
+  readonly solution: string;
+  /** Whether the mutants are those of the zoo, for which the killing tests are recorded. */
+  readonly isZoo: boolean;
+}
+
+/** The number of mutants that are measured concurrently. Each has at most two tasks in the pool. */
+const MUTANTS_IN_FLIGHT_MAX = 4;
+
+/** Measures the explanation of each mutant. The results come in the order of `mutants`. */
+export async function* measureExplanations(
+  mutants: readonly Mutant[],
+  { pool, folder, solution: name, isZoo }: MeasureOptions,
+): AsyncGenerator<Explanation> {
+  const files = readSources(findSolution(name).folder);
+  // Work on a copy, so that an edit during the run does not mix two versions.
+  const solution = join(folder, 'solution');
+  writeFiles(solution, files);
+  const options = { pool, folder, solution, files, known: isZoo ? readKnownKills() : {} };
+  const inFlight: Promise<Explanation>[] = [];
+  for (const mutant of mutants) {
+    inFlight.push(explainMutant(mutant, options));
+    if (inFlight.length >= MUTANTS_IN_FLIGHT_MAX) yield await inFlight.shift()!;
+  }
+  for (const result of inFlight) yield await result;
+}
+
+function readSources(folder: string): Files {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
+  return new Map(paths.map((path) => [path.replaceAll(sep, '/'), decodeText(readFileSync(join(folder, path)))]));
+}
