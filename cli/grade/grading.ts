@@ -199,7 +199,13 @@ class Grading {
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
     const slips = results.interrupted ? [] : await this.slips?.slips();
     const omitsReasons = this.isWhole && !results.interrupted && hasOnlyStubFailures(results);
-    const options = { typeErrors, slips, remembered: this.known.ids, omitsReasons };
+    const options = {
+      typeErrors,
+      slips,
+      remembered: this.known.ids,
+      omitsReasons,
+      explanations: this.reports.explanations,
+    };
     process.stdout.write(printResults(results, { ...options, ...styleFor(process.stdout) }));
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))

@@ -9,6 +9,7 @@ import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
+import type { Explanation } from './print-failure';
 import { printFigures } from './print-figures';
 import { printReasons } from './print-reasons';
 import { printTable } from './print-table';
@@ -21,6 +22,8 @@ export interface PrintOptions extends TextStyle {
   readonly slips?: readonly Slip[];
   /** Ids of tests that did not run, because they passed before with the same inputs. Default: none. */
   readonly remembered?: ReadonlySet<string>;
+  /** The stories and clues of the failures, by test. Default: none. */
+  readonly explanations?: ReadonlyMap<string, Explanation>;
   /** Whether to leave out why tests failed. Default: false. */
   readonly omitsReasons?: boolean;
 }
@@ -30,11 +33,8 @@ interface Paint extends TextStyle {
   readonly remembered: ReadonlySet<string>;
 }
 
-/**
- * The line limit for type errors and failures. With the progress lines (see `GradeProgress`), the total and the
- * comparison with the best grade, they fit on a screen of 40 lines.
- */
-const FAILURE_LINES_MAX = 27;
+/** The line limit for type errors and failures. With the total and what follows it, they fit on a screen of 40 lines. */
+const REASON_LINES_MAX = 32;
 
 /**
  * Formats the results for the terminal: the reasons of the failures, or a table of all tests if none failed. The total
@@ -47,7 +47,10 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   const failed = results.parts.flatMap((part) => part.tests.filter((test) => test.failure !== undefined));
   // Type errors and slips come first, because they give the exact line of a mistake.
   const findings = printFindings(options, paint);
-  const reasons = options.omitsReasons === true ? [] : printReasons(failed, FAILURE_LINES_MAX - findings.length, paint);
+  const reasons =
+    options.omitsReasons === true
+      ? []
+      : printReasons(failed, options.explanations, REASON_LINES_MAX - findings.length, paint);
   return [
     ...findings,
     ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : reasons),

@@ -1,5 +1,6 @@
 import { isExtraTest, isInEdition } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
 import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
@@ -12,11 +13,13 @@ import { explainRun } from '#harness/report/story/explain-run';
 /**
  * Builds the data that the report of a failure shows.
  * @param replay the command that repeats the run
+ * @param folder the folder of the solution
  */
 export function reportData(
-  { test, smallestFailure }: TestRun,
+  { test, smallestFailure, guess }: TestRun,
   explained: ExplainedFailure,
   replay: string,
+  folder: string,
 ): FailureReport {
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
@@ -51,5 +54,10 @@ export function reportData(
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies FailureReport;
-  return { ...report, ...explainRun(report) };
+  const { story, clues } = explainRun(report);
+  return {
+    ...report,
+    story,
+    clues: [...clues, ...(guess === undefined ? [] : [guess])].map((clue) => withExcerpt(clue, folder)),
+  };
 }

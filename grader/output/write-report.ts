@@ -11,6 +11,7 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
 
 import { htmlBundle } from './html-bundle';
+import type { Explanation } from './print-failure';
 import { type ReportSource, reportSource } from './report-source';
 
 /** The file name suffixes of a report. */
@@ -31,6 +32,8 @@ export function writeReport({ base, replay, report }: ReportSource): void {
 export class Reports {
   /** The paths of the pages, by test. */
   private readonly written = new Map<string, string>();
+  /** What the terminal shows of each report, by test, also if the report could not be written. */
+  readonly explanations = new Map<string, Explanation>();
   /** Why reports are missing, in one sentence; empty if none is. */
   readonly problems: string[] = [];
 
@@ -42,6 +45,8 @@ export class Reports {
   write(run: TestRun): void {
     const source = reportSource(this.folder, run, this.code);
     if (source === undefined) return;
+    const { story, clues, hint, events } = source.report;
+    this.explanations.set(run.test.id, visibleTexts({ story, clues, hint, events: events.length }));
     try {
       writeReport(source);
       this.written.set(run.test.id, `${source.base}.html`);

@@ -5,13 +5,12 @@ import { whatToRead } from '#harness/report/what-to-read';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import { type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
-import { SIMILAR_MAX } from '#harness/report/model/first-view';
 import { historyTitle } from '#harness/report/model/event-data';
-import { printAnomaly } from '#harness/report/text/anomaly-table';
+import { clueLines, storyTable } from '#harness/report/text/story-table';
 import { describeField, describeStoreStatus } from '#harness/report/model/describe-event';
 import type { TimelineSpan } from '#harness/report/model/actor-timelines';
 import { splitState, statesAt } from '#harness/report/model/state-at';
-import { printLastEvents, printTable } from '#harness/report/text/table';
+import { printTable } from '#harness/report/text/table';
 import { powerFailuresOf } from '#harness/report/model/files';
 import { printPowerFailures } from '#harness/report/text/files-table';
 import { wrap, wrapText } from '#harness/report/text/wrap';
@@ -21,29 +20,32 @@ import { visibleText } from '#kit/visible-text';
 /** The default width of the report, in characters: that of a standard terminal. */
 const DEFAULT_WIDTH = 80;
 
-/** If the table of events has more lines than this, the report begins with its last events. */
-const SHORT_TABLE_LINES = 100;
+/** The number of lines of the source before a marked line. */
+const LINES_BEFORE = 3;
 
 /** The width of the labels of the commands, such as `Reproduce: `. */
 const LABEL_WIDTH = 11;
 
 /**
- * A failing run as text: the failure and the events that led to it, the faults, the history of the clients, a table of
+ * A failing run as text: the failure with its story, the faults, the history of the clients, a table of
  * all events, the final states, and the commands that repeat the run.
  * @param options.width the maximum length of a line, except for commands: they stay on one line, so that they can be
  *   copied into any shell
  */
 export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { width?: number } = {}): string {
   const run = runModelOf(report);
-  const { title, testId, seed, verdict, property, anomaly } = report;
+  const { title, testId, seed, verdict, property } = report;
   const table = printTable(run, width);
-  const isLong = anomaly === undefined && table.split('\n').length > SHORT_TABLE_LINES;
   const message = report.message.split('\n').flatMap((line) => wrap(line, width - 2));
   const sections = [
     indent(message.join('\n')),
-    ...(anomaly === undefined ? [] : [printAnomaly(anomaly, width)]),
+    storyTable(report.story!, width).steps.flat().join('\n'),
+    ...report.clues!.map((clue) =>
+      Object.values(clueLines(clue, width, LINES_BEFORE))
+        .flat()
+        .join('\n'),
+    ),
     ...printPowerFailures(powerFailuresOf(report.events)),
-    ...(isLong ? [`The last events, at most ${SIMILAR_MAX} of a kind:\n${printLastEvents(run, width)}`] : []),
     `Faults:\n${inOrder(report.faults).map(printFault).join('\n') || '  none'}`,
     ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),
     ...regions(report),

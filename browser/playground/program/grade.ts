@@ -107,7 +107,8 @@ function describeFailures(
     group.map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;
       const same = group.filter((test) => test !== failed).map(({ id }) => id);
-      const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedCommand(run, code)));
+      const report =
+        run.explanation && visibleTexts(reportData(run, run.explanation, seedCommand(run, code), code.solution.folder));
       return [failed.id, { same, help: helpFor(failed, code), report, run: failedRun(run) }];
     }),
   );

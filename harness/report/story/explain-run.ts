@@ -1,17 +1,19 @@
-import type { Story } from '#harness/story/story';
+import type { FailureReport } from '#harness/report/report-data';
 
 import { anomalyStory } from './anomaly-story';
 import { episodesIn } from './episodes';
+import { findFact } from './fact';
 import type { FailedRun } from './failed-run';
 import { subjectIn } from './subject';
 import { tellStory } from './tell-story';
 import { findWitness } from './witness';
 
-/** Derives the story of a failure from its run. */
-export function explainRun(run: FailedRun): { readonly story: Story } {
-  if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly) };
+/** Derives the story of a failure from its run, and the fact to show with it, if there is one. */
+export function explainRun(run: FailedRun): Required<Pick<FailureReport, 'story' | 'clues'>> {
+  if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly), clues: [] };
   const subject = subjectIn(run);
-  const episodes = episodesIn(run.events);
-  const { story } = tellStory(run, subject, findWitness(run, subject, episodes), episodes);
-  return { story };
+  const all = episodesIn(run.events);
+  const { story, episodes } = tellStory(run, subject, findWitness(run, subject, all), all);
+  const fact = findFact(run, subject, episodes, all);
+  return { story, clues: fact === undefined ? [] : [fact] };
 }

@@ -1,7 +1,6 @@
 import { quantity } from '#kit/quantity';
 import { describeEvent } from '#harness/report/model/describe-event';
 import { changesFiles, powerFailuresOf } from '#harness/report/model/files';
-import { changesDisk, lastEvents } from '#harness/report/model/first-view';
 import { FEW_EVENTS, type Routine, routineEvents } from '#harness/report/model/interesting-events';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportEvent, ReportFault } from '#harness/report/report-data';
@@ -55,19 +54,6 @@ export function rowsOf(run: RunModel): Row[] {
   });
   unfold();
   return foldRepetitions(rows);
-}
-
-/** One row for each of the last `count` events that tell what led to the failure. */
-export function lastRowsOf(run: RunModel, count: number): Row[] {
-  const [routine, hidden] = [routineEvents(run), shownRoutine(run)];
-  const { events } = run.report;
-  const shows = (index: number): boolean => hidden[index] === undefined || changesDisk(run, index);
-  return lastEvents(run, routine, { count, shows }).map((index) => ({
-    at: events[index]!.at,
-    step: run.steps[index]! + 1,
-    folded: false,
-    cells: [{ actor: events[index]!.actor, text: describeEvent(run, index) }],
-  }));
 }
 
 /**

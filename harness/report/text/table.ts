@@ -2,7 +2,7 @@ import { actorLabel } from '#harness/report/model/event-data';
 import type { RunModel } from '#harness/report/model/run-model';
 
 import type { Cell, Row } from './row';
-import { faultRows, lastRowsOf, rowsOf } from './rows';
+import { faultRows, rowsOf } from './rows';
 import { wrapCell } from './wrap';
 
 /** The width of the time column in characters. It fits `123456.789 `, in milliseconds. */
@@ -14,11 +14,8 @@ const COLUMN_WIDTH_MIN = 25;
 /** The text of one event is truncated after about this many characters. */
 const EVENT_CHARACTERS_MAX = 600;
 
-/** The number of events that `printLastEvents` shows. */
-const LAST_EVENTS = 15;
-
 /**
- * Prints all events as a table, with their time or step on the left. The table has one column per actor if they fit
+ * Prints all events as a table, with their time or number on the left. The table has one column per actor if they fit
  * into `width` characters. Otherwise it is a list, in which each event follows the name of its actor.
  */
 export function printTable(run: RunModel, width: number): string {
@@ -26,13 +23,6 @@ export function printTable(run: RunModel, width: number): string {
   const noted = new Set(run.report.events.flatMap(({ at, kind }) => (kind === 'fault' ? [at] : [])));
   const faults = faultRows(run.report.faults).filter(({ at }) => at <= run.endOfRun && !noted.has(at));
   return printRows(run, withFaults(rowsOf(run), faults), run.report.actors, width);
-}
-
-/** Prints the last events before the failure, like `printTable`. */
-export function printLastEvents(run: RunModel, width: number): string {
-  const last = lastRowsOf(run, LAST_EVENTS);
-  const actors = run.report.actors.filter((actor) => last.some((row) => cellsOf(row, actor).length > 0));
-  return printRows(run, last, actors, width);
 }
 
 /**
@@ -62,7 +52,7 @@ function printRows({ report }: RunModel, rows: readonly Row[], actors: readonly 
   const line = (place: string, texts: readonly string[]): string =>
     [place.padStart(TIME_WIDTH - 1), ...texts.map((text, i) => text.padEnd(widths[i]!))].join(' ').trimEnd();
   const printRow = (row: Row): string[] => {
-    const place = report.axis === 'step' ? String(row.step) : (row.at / 1000).toFixed(3);
+    const place = report.axis === 'step' ? String(row.event) : (row.at / 1000).toFixed(3);
     // Events of the simulation and of faults have no column. They span the whole width.
     const spanning = row.cells
       .filter(({ actor }) => !actors.includes(actor))
@@ -71,7 +61,7 @@ function printRows({ report }: RunModel, rows: readonly Row[], actors: readonly 
   };
   const rules = widths.map((one) => '-'.repeat(one));
   return [
-    line(report.axis === 'step' ? 'step' : 'time/ms', titles),
+    line(report.axis === 'step' ? 'event' : 'time/ms', titles),
     line('-'.repeat(TIME_WIDTH - 1), rules),
     ...rows.flatMap(printRow),
   ].join('\n');

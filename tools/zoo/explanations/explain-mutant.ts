@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { reportData } from '#grader/output/report-data';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -79,14 +80,18 @@ export async function explainMutant(mutant: Mutant, options: ExplainOptions): Pr
   if (first === undefined) return { ...nothing, mutatedFunctions: functions };
   const [run] = await runTests(pool, folders, [first.plan]);
   const { seed, failure } = run!.smallestFailure ?? {};
+  const report = run!.explanation && reportData(run!, run!.explanation, '', home);
   return {
     ...nothing,
     mutatedFunctions: functions,
     test: first.testId,
     seed: seed ?? null,
     property: failure?.property ?? null,
-    steps: run!.explanation?.story?.steps.length ?? null,
-    fact: judge(run!.explanation?.fact, functions),
+    steps: report?.story?.steps.length ?? null,
+    fact: judge(
+      report?.clues?.find(({ kind }) => kind === 'fact'),
+      functions,
+    ),
     guess: judge(run!.guess, functions),
     explainSeconds: run!.explainSeconds,
     guessSeconds: run!.guessSeconds,

@@ -1,0 +1,150 @@
+import type { createColors } from 'picocolors';
+
+import { isInEdition } from '#grader/catalogue/extra-tests';
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import type { TestResult } from '#grader/run/results';
+import { breakCommand } from '#grader/shell-command';
+import { entryNotation } from '#harness/report/entry-notation';
+import { hintCommand } from '#harness/report/hint-command';
+import { type FailureReport, NO_REPLAY } from '#harness/report/report-data';
+import { NUMBER_WIDTH, clueLines, numbered, storyTable } from '#harness/report/text/story-table';
+import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
+import { quantity } from '#kit/quantity';
+
+import { aboutFailure } from './about-failure';
+import { pagePaths } from './page-path';
+
+export interface FailureStyle {
+  readonly colors: ReturnType<typeof createColors>;
+  /** The maximum length of a line. */
+  readonly columns: number;
+}
+
+/** What the terminal shows of a report. */
+export type Explanation = Pick<FailureReport, 'story' | 'clues' | 'hint'> & { readonly events: number };
+
+/** A failure fits on the screen of a standard terminal. */
+export const FAILURE_LINES_MAX = 24;
+
+/** The width of the labels `FAILED`, `Repeat` and so on. */
+const LABEL_WIDTH = 8;
+
+/** The message keeps this many lines, even if steps must be left out for them. */
+const MESSAGE_LINES_MIN = 5;
+
+/** What is left out, in this order, to make room for the steps and the message. */
+const EXTRAS = ['notation', 'code before', 'reading', 'first hint', 'empty lines'] as const;
+
+type Extras = ReadonlySet<(typeof EXTRAS)[number]>;
+
+/** Prints a failure: the violated property, the story, the lines of the solution, and the commands that help. */
+export function printFailure(test: TestResult, explanation: Explanation | undefined, style: FailureStyle): string[] {
+  const title = printTitle(test, style);
+  const around = (extras: Extras): string[] => {
+    const gap = extras.has('empty lines') ? [''] : [];
+    const clues = printClues(explanation, extras, style);
+    const notation = extras.has('notation')
+      ? entryNotation(test.failure!.message).flatMap((note) =>
+          numbered(undefined, wrap(note, style.columns - NUMBER_WIDTH)),
+        )
+      : [];
+    return [
+      ...notation.map(style.colors.dim),
+      ...(clues.length === 0 ? [] : [...gap, ...clues]),
+      ...gap,
+      ...printCommands(test, explanation, extras, style),
+    ];
+  };
+  const story = (room: number): string[] => printStory(test, explanation, room, style);
+  const wanted = title.length + story(Infinity).length;
+  const choices = EXTRAS.map((_, i) => around(new Set(EXTRAS.slice(i))));
+  const rest = choices.find((lines) => wanted + lines.length <= FAILURE_LINES_MAX) ?? choices.at(-1)!;
+  return [...title, ...story(FAILURE_LINES_MAX - title.length - rest.length), ...rest];
+}
+
+function printTitle(test: TestResult, { colors, columns }: FailureStyle): string[] {
+  const { seed } = test.failure!;
+  const about = [
+    test.id,
+    ...(seed === null ? [] : [`seed ${seed}`]),
+    ...(isWithoutPoints(partOf(test.id)) ? [] : [`0 of ${quantity(test.points, 'point')}`]),
+  ];
+  const room = columns - LABEL_WIDTH;
+  const lines = [
+    ...wrap(aboutFailure(test).title, room).map(colors.bold),
+    ...wrap(about.join(', '), room).map(colors.dim),
+  ];
+  return labelled(colors.red(colors.bold('FAILED'.padEnd(LABEL_WIDTH))), lines);
+}
+
+/** Prints the steps in at most `room` lines. The last step is the whole message, which has the exact values. */
+function printStory(
+  { verdict, failure }: TestResult,
+  explanation: Explanation | undefined,
+  room: number,
+  { colors, columns }: FailureStyle,
+): string[] {
+  const { header, steps } =
+    explanation === undefined ? { header: '', steps: [] } : storyTable(explanation.story, columns);
+  const rule = `${verdict}: ${failure!.rule}`;
+  const top = `${colors.red(rule)}${header.slice(0, rule.length + 1).trim() === '' ? colors.dim(header.slice(rule.length)) : ''}`;
+  const message = wrapText(failure!.message, columns - NUMBER_WIDTH).split('\n');
+  const told = lastSteps(steps.slice(0, -1), room - 1 - Math.min(message.length, MESSAGE_LINES_MIN));
+  const kept = Math.max(2, room - 1 - told.length);
+  const where = failure!.report === null ? 'with --json' : 'in the report';
+  const shown =
+    message.length <= kept
+      ? message
+      : [...message.slice(0, kept - 1), `… ${message.length - kept + 1} more lines ${where}`];
+  return [top, ...told, ...numbered(steps.length || undefined, shown).map(colors.red)];
+}
+
+/** The last steps that fit into `room` lines. Their numbers show that the report has more. */
+function lastSteps(steps: readonly (readonly string[])[], room: number): string[] {
+  const first = steps.findIndex((_, i) => steps.slice(i).flat().length <= room);
+  return first < 0 ? [] : steps.slice(first).flat();
+}
+
+function printClues(explanation: Explanation | undefined, extras: Extras, { colors, columns }: FailureStyle): string[] {
+  return (explanation?.clues ?? []).flatMap((clue) => {
+    const { place, code, claim } = clueLines(clue, columns, extras.has('code before') ? 1 : 0);
+    return [...place.map(colors.cyan), ...code, ...claim.map(colors.yellow)];
+  });
+}
+
+function printCommands(
+  test: TestResult,
+  explanation: Explanation | undefined,
+  extras: Extras,
+  { colors, columns }: FailureStyle,
+): string[] {
+  const { replay, report } = test.failure!;
+  const { read } = aboutFailure(test);
+  const room = columns - LABEL_WIDTH;
+  const under = (label: string, lines: readonly string[]): string[] =>
+    labelled(colors.bold(label.padEnd(LABEL_WIDTH)), lines);
+  const hasHints = read !== undefined && !isWithoutPoints(partOf(test.id)) && isInEdition(test.id);
+  const hint =
+    extras.has('first hint') && explanation?.hint !== undefined
+      ? wrapCell(explanation.hint.text.replaceAll('`', ''), room, 3)
+      : [];
+  const events = explanation === undefined ? '' : `All ${quantity(explanation.events, 'event')}: `;
+  return [
+    ...under('Repeat', replay === '' ? wrap(NO_REPLAY, room) : breakCommand(replay, room)),
+    ...under('Hint', hasHints ? [...hint, ...breakCommand(hintCommand(test.id, replay), room)] : []),
+    // Without a report, the terminal is the only place that says what to read.
+    ...under(
+      'Read',
+      read !== undefined && (extras.has('reading') || report === null) ? wrap(pagePaths(read), room) : [],
+    ),
+    ...under('Report', report === null ? [] : [`${events}${report}`.length <= room ? `${events}${report}` : report]),
+  ];
+}
+
+function labelled(label: string, lines: readonly string[]): string[] {
+  return lines.map((line, i) => `${i === 0 ? label : ' '.repeat(LABEL_WIDTH)}${line}`);
+}
+
+export function partOf(id: string): string {
+  return id.split('/')[0]!;
+}
