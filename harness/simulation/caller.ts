@@ -52,20 +52,38 @@ export interface Frame {
   getColumnNumber(): number | null;
 }
 
-const keepFrames = (_: Error, frames: readonly Frame[]): readonly Frame[] => frames;
+type FormatStack = (error: Error, frames: readonly Frame[]) => unknown;
+
+/** V8 formats stacks with `Error.prepareStackTrace`. */
+const formats = Error as { prepareStackTrace?: FormatStack };
+
+let wantsFrames = false;
 
 /**
- * The frames of the current stack, innermost first, with the functions that await it. V8 returns them unformatted,
- * which is many times faster than the text of a stack with source maps. Other engines have only the text.
+ * Lets `runningLine` skip the formatting of stacks after `Error` is frozen. Call it before that. A browser has no
+ * formatter to wrap, and its stacks are parsed as text.
+ */
+export function exposeFrames(): void {
+  const format = formats.prepareStackTrace;
+  if (format !== undefined)
+    formats.prepareStackTrace = (error, frames) => (wantsFrames ? frames : format(error, frames));
+}
+
+/**
+ * The frames of the current stack, innermost first, with the functions that await it. Unformatted frames are many times
+ * faster than the text of a stack with source maps.
  */
 function currentFrames(): readonly Frame[] {
-  const before: unknown = Reflect.get(Error, 'prepareStackTrace');
-  Reflect.set(Error, 'prepareStackTrace', keepFrames);
+  const format = formats.prepareStackTrace;
+  const isFrozen = !Object.isExtensible(Error);
+  if (!isFrozen) formats.prepareStackTrace = (_, frames) => frames;
+  wantsFrames = true;
   try {
     const stack: unknown = new Error().stack;
     return Array.isArray(stack) ? (stack as Frame[]) : String(stack).split('\n').flatMap(parseFrame);
   } finally {
-    Reflect.set(Error, 'prepareStackTrace', before);
+    wantsFrames = false;
+    if (!isFrozen) formats.prepareStackTrace = format;
   }
 }
 
