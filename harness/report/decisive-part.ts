@@ -33,12 +33,14 @@ interface Range {
  * Selects the events that explain a run's failure. A short run is kept whole. Of a long run, it keeps the last events,
  * and those around the first illegal operation or around the start of a final flood.
  *
- * Each gap is replaced by an `omitted` event, preceded by the events of the gap that later events refer to.
+ * Each gap is replaced by an `omitted` event, preceded by the events of the gap that later events refer to. The
+ * `change` notes are left out.
  */
 export function decisivePart(
-  events: readonly TraceEvent[],
+  all: readonly TraceEvent[],
   illegal: readonly ClientOperation[] = [],
 ): readonly TraceEvent[] {
+  const events = all.filter(({ kind }) => kind !== 'change');
   const sizes = events.map(sizeOf);
   const whole = { events: EVENTS_MAX, characters: CHARACTERS_MAX };
   if (startOf(sizes, whole) === 0) return events;

@@ -33,4 +33,9 @@ export interface CodeWatcher {
   output(line: string): void;
   /** If this returns false, the console neither formats the next line nor calls `output`. Default: true. */
   wantsOutput?(): boolean;
+  /**
+   * Returns the exports that the code gets for a module that is not the solution's. It is called once per module and
+   * instance. The result may contain watched objects; see `harness/simulation/changes/watch.ts`. Default: `exports`.
+   */
+  replaceModule?: ((name: string, exports: object) => object) | undefined;
 }

@@ -20,6 +20,8 @@ export interface RunOptions {
   readonly code: CodeSource;
   /** Keep the events of the run for a report. */
   readonly keepEvents: boolean;
+  /** Whether the kept events name the solution's lines, and include `change` and `broken` notes. Default: true. */
+  readonly namesLines?: boolean;
   /**
    * Called at the start with a function that fails the run. The caller uses it for errors that surface outside the run,
    * such as unhandled rejections.
@@ -110,7 +112,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   const simulation = new Simulation({
     choices: options.variation?.minimalLatency === true ? withMinimalLatency(seeded) : seeded,
     trace,
-    code: options.code,
+    code: options.namesLines === false ? undefined : options.code,
     maxEvents: maxEventsOf(scenario),
     maxMilliseconds: scenario.maxMilliseconds ?? 60_000,
     beats: options.beats,
@@ -159,7 +161,9 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
 }
 
 function instanceOf(code: CodeSource, simulation: Simulation, actor: string): ModuleScope {
+  const { changes } = simulation;
   return code.instance({
+    replaceModule: changes && ((name, exports) => changes.replaceModule(actor, name, exports)),
     forbidden: (message) => simulation.fail(crash('forbidden call', message)),
     output: simulation.output.writer((line) => simulation.record(actor, 'output', { line })),
     wantsOutput: () => !simulation.output.isCut,

@@ -16,6 +16,7 @@ export class SubjectNotes {
     name: string,
   ) {
     simulation.note(actor, 'subject', () => ({ name }));
+    if (simulation.changes !== undefined) simulation.changes.subject = actor;
     this.states = new StateNotes(simulation, actor);
   }
 

@@ -12,7 +12,7 @@ import { StateNotes } from '#harness/scenario/state-notes';
 import { tracedCall } from '#harness/scenario/traced-calls';
 import { violation } from '#harness/scenario/verdict';
 import { describeTraffic } from '#harness/trace/traffic';
-import type { EventData, EventKind } from '#harness/trace/vocabulary';
+import type { EventData, EventKind, MessageLines } from '#harness/trace/vocabulary';
 import { printBytes } from '#kit/bytes';
 import { describeConfState } from '#kit/raft/conf-state';
 import { describeMessage, messageName } from '#kit/raft/message';
@@ -93,10 +93,12 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   }
 
   protected handleOutput(id: number, driver: RaftDriver): void {
+    const { simulation } = this.context;
     for (const sent of this.busy.has(id) ? [] : this.takeMessages(driver)) {
       const { number, message } = this.addInFlight(sent);
       const [type, summary] = [messageName(message.msgType), describeMessage(message)];
-      this.record(id, 'send', { message: number, to: this.actor(message.to), type, summary });
+      const lines = (): MessageLines => simulation.messageLines(this.actor(id), message);
+      simulation.record(this.actor(id), 'send', { message: number, to: this.actor(message.to), type, summary }, lines);
     }
     this.show(id);
   }

@@ -27,7 +27,10 @@ export class ScriptedStoreNotes {
   /** Records that `proposeCommand`, or another function that proposes a command, is about to be called. */
   proposes(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback, name = 'proposeCommand'): void {
     const lane = this.laneOf(peer);
-    callback.onRecorded = (answer) => lane.result(() => `answers "${callback.what}": ${answer}`);
+    callback.onRecorded = (answer) => {
+      this.simulation.changes?.change(lane.actor, 'answer', () => `${callback.what}: ${answer}`);
+      lane.result(() => `answers "${callback.what}": ${answer}`);
+    };
     this.showAll();
     const { term = 0 } = command.header ?? {};
     lane.call(() => `${name} ${describeCommand(encodeCommand(command))}${term === 0 ? '' : `, for term ${term}`}`);

@@ -30,6 +30,7 @@ export class ScriptedTransaction {
   ) {
     this.transaction = region.transaction(startTimestamp);
     const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`);
+    notes.simulation.changes?.watchBatch(notes.actor, this.transaction.batch);
     const state = (): { batch: string } => ({
       batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
     });

@@ -3,6 +3,7 @@
  * other than what the solution uses. Checked objects are sealed, so that no getter can replace a field later.
  */
 import { type RunFailed, violation } from '#harness/scenario/verdict';
+import { isDataField } from '#harness/simulation/changes/watch';
 import type { LogState } from '#kit/raft/state';
 import type { ConfStateV2 } from '#kit/wire/raft';
 
@@ -42,7 +43,7 @@ function checkPlain(object: object, fields: readonly string[], what: string): vo
   for (const field of fields) {
     const descriptor = Object.getOwnPropertyDescriptor(object, field);
     if (descriptor === undefined) throw notPlain(`${field} of ${what}`, 'is not a field of the object itself');
-    if (!('value' in descriptor)) throw notPlain(`${field} of ${what}`, 'is an accessor (a getter or setter)');
+    if (!isDataField(descriptor)) throw notPlain(`${field} of ${what}`, 'is an accessor (a getter or setter)');
   }
   // Sealing is faster than making each property non-configurable, because sealed objects keep sharing their V8 hidden
   // class.

@@ -69,7 +69,7 @@ function describePreVotes({ role, leader, preVoteRound, preVotes }: Readonly<Raf
  * Describes the reads that are queued, are being confirmed, or have their read index: `wait: "b"; round "3" for "a",
  * index 7, answered by 1; at index 5: "c"`.
  */
-function describeReads({ waiting, confirming, round, index, answered, confirmed }: Reads): string {
+export function describeReads({ waiting, confirming, round, index, answered, confirmed }: Reads): string {
   const names = (reads: readonly { readonly context: Uint8Array }[]): string =>
     reads.map(({ context }) => printBytes(context)).join(', ');
   const parts = [

@@ -36,6 +36,7 @@ export class IncarnationObserver implements StoreObserver {
   }
 
   private recordStatus(peer: ObservedPeer): void {
+    this.simulation.changes?.setRegion(peer.inspect(), this.nameRegion(peer).region);
     this.notes.show(() => ({ ...this.nameRegion(peer), ...describePeer(peer) }));
     const status = peer.raft.status();
     const before = this.recorded.get(peer.regionId);

@@ -28,11 +28,12 @@ export class SimulatedBackend implements EngineBackend {
     for (const { cf } of own) columnFamilyIndex(cf);
     const begun = this.disk.begin(own);
     const { number } = begun;
+    const { simulation } = this.incarnation;
     this.record('write', { number, sync, digest: digestBatch(begun.batch) }, () => ({
       operations: describeBatch(begun.batch),
-      ...this.incarnation.simulation.runningLine(),
+      ...(simulation.changes?.batchLines(batch) ?? simulation.runningLine()),
     }));
-    const completed = this.incarnation.simulation.earlyAnswers?.write(this.incarnation.actor);
+    const completed = simulation.earlyAnswers?.write(this.incarnation.actor);
     const complete = (): void => {
       completed?.();
       this.disk.complete(begun, sync);

@@ -113,7 +113,7 @@ export class SimulatedNetwork {
     try {
       sending?.(body);
     } catch (error) {
-      this.noteAttempt(from, to, { ...message, body });
+      this.noteAttempt(from, to, message, body);
       throw error;
     }
     const number = ++this.messages;
@@ -128,7 +128,7 @@ export class SimulatedNetwork {
     const shown = begun === undefined ? data : { ...data, with: begun.messages[0]!.number! };
     this.simulation.record(actorName(from), 'send', shown, () => ({
       summary: summary?.(body) ?? '',
-      ...this.simulation.runningLine(),
+      ...this.simulation.messageLines(actorName(from), message.body),
     }));
     if (begun !== undefined) return this.join(begun, copy);
     if (link.recent.add(this.simulation.now)) throw this.simulation.flood();
@@ -141,13 +141,18 @@ export class SimulatedNetwork {
    * Records in the trace a message that was not sent because it violates an invariant. The report shows the message,
    * because it explains why the run ended.
    */
-  private noteAttempt(from: Address, to: Address, { type, body, summary, region }: Message): void {
+  private noteAttempt(
+    from: Address,
+    to: Address,
+    { type, body: original, summary, region }: Message,
+    body: unknown,
+  ): void {
     this.simulation.note(actorName(from), 'attempt', () => ({
       to: actorName(to),
       type,
       summary: summary?.(body) ?? '',
       region,
-      ...this.simulation.runningLine(),
+      ...this.simulation.messageLines(actorName(from), original),
     }));
   }
 

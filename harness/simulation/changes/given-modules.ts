@@ -1,0 +1,110 @@
+/** Versions of the given code's modules that report to `ChangeNotes`, and otherwise behave as the originals do. */
+import type { RaftNode } from '#cluster/raft-node';
+import type { WatchedCallback } from '#cluster/store/watched-callback';
+import type { LatchedStore } from '#cluster/transactions/latched-store';
+import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import type { newRaftState } from '#kit/raft/new-state';
+import type { Proposal } from '#kit/store/store-peer';
+
+import type { ChangeNotes } from './change-notes';
+
+/** Returns the exports that replace those of the same name. */
+type Replace = (exports: never, notes: ChangeNotes, actor: string) => object;
+
+export const GIVEN_MODULES: ReadonlyMap<string, Replace> = new Map<string, Replace>([
+  ['#kit/raft/new-state', watchingState],
+  ['#kit/store/records', notingOperations],
+  ['#kit/store/initial-peer', notingOperations],
+  ['#cluster/raft-node', checkingCalls],
+  ['#cluster/store/watched-callback', notingAnswers],
+  ['#cluster/transactions/latched-store', watchingBatches],
+]);
+
+function watchingState(given: { newRaftState: typeof newRaftState }, notes: ChangeNotes, actor: string): typeof given {
+  return { newRaftState: (config, storage) => notes.watchState(actor, given.newRaftState(config, storage)) };
+}
+
+type AnyFunction = (...args: unknown[]) => unknown;
+
+/** A solution creates the batches of lab2b itself. So the notes come from the functions that create the operations. */
+function notingOperations(given: Record<string, AnyFunction>, notes: ChangeNotes, actor: string): typeof given {
+  const noting =
+    (create: AnyFunction): AnyFunction =>
+    (...args) => {
+      const created = create(...args);
+      notes.operations(actor, [created].flat());
+      return created;
+    };
+  const creators = Object.entries(given).filter(([name]) => /^(put|delete)[A-Z]/.test(name));
+  return Object.fromEntries(creators.map(([name, create]) => [name, noting(create)]));
+}
+
+/** The methods of a node that let the solution change its state. */
+const CHANGING = [
+  ...(['tick', 'tickWithoutCampaign', 'campaign', 'step', 'stepExpedited', 'transferLeader', 'readIndex'] as const),
+  ...(['propose', 'proposeConfChange', 'proposeConfChangeV2', 'applyConfChange', 'applyConfChangeV2'] as const),
+  ...(['ready', 'advance', 'compact'] as const),
+];
+
+function checkingCalls(given: { RaftNode: typeof RaftNode }, notes: ChangeNotes): typeof given {
+  const Node = class RaftNode extends given.RaftNode {};
+  for (const name of CHANGING) {
+    const method = given.RaftNode.prototype[name] as AnyFunction;
+    Object.defineProperty(Node.prototype, name, {
+      value(this: RaftNode, ...args: unknown[]): unknown {
+        return notes.checkAfter(this.inspect(), () => method.apply(this, args));
+      },
+    });
+  }
+  Object.freeze(Node.prototype);
+  return { RaftNode: Node };
+}
+
+function notingAnswers(
+  given: { WatchedCallback: typeof WatchedCallback },
+  notes: ChangeNotes,
+  actor: string,
+): typeof given {
+  class Noting extends given.WatchedCallback {
+    #entry = '';
+
+    override belongsTo(proposal: Proposal | undefined): void {
+      if (proposal !== undefined) this.#entry ||= `${proposal.index}@${proposal.term}: `;
+      super.belongsTo(proposal);
+    }
+
+    override answer(...args: Parameters<WatchedCallback['answer']>): void {
+      notes.change(actor, 'answer', () => `${this.#entry}${args[0].header?.error?.message ?? 'done'}`);
+      super.answer(...args);
+    }
+
+    override outcomeUnknown(): void {
+      notes.change(actor, 'answer', () => `${this.#entry}outcome unknown`);
+      super.outcomeUnknown();
+    }
+  }
+  Object.freeze(Noting.prototype);
+  return { WatchedCallback: Noting };
+}
+
+function watchingBatches(
+  given: { LatchedStore: typeof LatchedStore },
+  notes: ChangeNotes,
+  actor: string,
+): typeof given {
+  class Watching extends given.LatchedStore implements MvccStore {
+    override update<Response>(
+      startTimestamp: bigint,
+      keys: readonly Uint8Array[],
+      request: (transaction: MvccTransaction) => Promise<Response>,
+    ): Promise<Response> {
+      const asked = notes.runningLine();
+      return super.update(startTimestamp, keys, (transaction) => {
+        notes.watchBatch(actor, transaction.batch, asked);
+        return request(transaction);
+      });
+    }
+  }
+  Object.freeze(Watching.prototype);
+  return { LatchedStore: Watching };
+}
