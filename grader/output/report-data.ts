@@ -23,7 +23,8 @@ export function reportData(
 ): FailureReport {
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
-  const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
+  const recorded = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
+  const events = recorded.filter(({ kind }) => kind !== 'change');
   const report = {
     title: test.title,
     testId: test.id,
@@ -54,7 +55,7 @@ export function reportData(
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies FailureReport;
-  const { story, clues } = explainRun(report);
+  const { story, clues } = explainRun({ ...report, events: recorded });
   return {
     ...report,
     story,

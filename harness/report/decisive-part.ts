@@ -52,6 +52,24 @@ export function decisivePart(
   return withoutGaps(events, [{ from, to: Math.min(last.from, endOf(sizes, from, half)) }, last]);
 }
 
+/** The maximum number of `change` notes that a story can use. */
+const CHANGES_MAX = 5_000;
+
+/** Adds the last `change` notes of the run `all` to the events that `decisivePart` has selected from it. */
+export function withChanges(shown: readonly TraceEvent[], all: readonly TraceEvent[]): TraceEvent[] {
+  const following = new Map(shown.map((event) => [event, [] as TraceEvent[]]));
+  let pending: TraceEvent[] = [];
+  for (let i = all.length - 1, left = CHANGES_MAX; i >= 0 && left > 0; i--) {
+    const event = all[i]!;
+    if (event.kind === 'change') pending.push(event);
+    else {
+      if (following.has(event)) left -= following.set(event, pending.slice(0, left).reverse()).get(event)!.length;
+      pending = [];
+    }
+  }
+  return shown.flatMap((event) => [event, ...following.get(event)!]);
+}
+
 /** The number of events that `decisivePart` has left out. */
 export function omittedEvents(events: readonly { readonly kind: string; readonly data: TraceData }[]): number {
   return events.reduce((sum, { kind, data }) => (kind === 'omitted' ? sum + Number(data['events']) : sum), 0);

@@ -40,7 +40,7 @@ export function withoutIdle(events: readonly ReportEvent[]): ReportEvent[] {
   return events.filter(({ actor }) => busy.has(actor));
 }
 
-const PASSIVE: ReadonlySet<string> = new Set(['start', 'status', 'state']);
+const PASSIVE: ReadonlySet<string> = new Set(['start', 'status', 'state', 'change']);
 
 function laneRank(actor: string): number {
   if (actor === SIMULATION_ACTOR) return -1;

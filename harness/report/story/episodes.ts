@@ -24,7 +24,7 @@ export interface Episode {
 }
 
 export interface IndexedEvent extends ReportEvent {
-  /** The position in the run. */
+  /** The position in the run. A `change` note has that of the event before it. */
   readonly index: number;
 }
 
@@ -44,10 +44,12 @@ const WAITS: ReadonlySet<string> = new Set(['get', 'next', 'write', 'file', 'sta
 /** Groups the events of a run into episodes, in the order of their causes. */
 export function episodesIn(events: readonly ReportEvent[]): readonly Episode[] {
   const grouping = new Grouping();
-  events.forEach((event, index) => {
+  let index = -1;
+  for (const event of events) {
+    if (event.kind !== 'change') index++;
     const isOfSimulation = isSimulation(event.actor) && event.kind !== 'fault';
     if (!IGNORED.has(event.kind) && !isOfSimulation) grouping.add({ ...event, index });
-  });
+  }
   return grouping.episodes;
 }
 

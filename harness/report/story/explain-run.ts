@@ -8,11 +8,15 @@ import { subjectIn } from './subject';
 import { tellStory } from './tell-story';
 import { findWitness } from './witness';
 
-/** Derives the story of a failure from its run, and the fact to show with it, if there is one. */
-export function explainRun(run: FailedRun): Required<Pick<FailureReport, 'story' | 'clues'>> {
+/**
+ * Derives the story of a failure from its run, and the fact to show with it, if there is one.
+ * @param recorded its events may include `change` notes. A report does not list them, so `Step.event` does not count them
+ */
+export function explainRun(recorded: FailedRun): Required<Pick<FailureReport, 'story' | 'clues'>> {
+  const run = { ...recorded, events: recorded.events.filter(({ kind }) => kind !== 'change') };
   if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly), clues: [] };
   const subject = subjectIn(run);
-  const all = episodesIn(run.events);
+  const all = episodesIn(recorded.events);
   const { story, episodes } = tellStory(run, subject, findWitness(run, subject, all), all);
   const fact = findFact(run, subject, episodes, all);
   return { story, clues: fact === undefined ? [] : [fact] };

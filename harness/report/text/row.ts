@@ -1,8 +1,8 @@
 /** One row of the table: a step of the run, or a summary of several steps. */
 export interface Row {
   readonly at: number;
-  /** The number of the row's step, counted from 1; see `stepsOf`. */
-  readonly step: number;
+  /** The number of the row's first event, counted from 1. */
+  readonly event: number;
   /** Whether the row stands for all routine events from `at` to the next row. */
   readonly folded: boolean;
   readonly cells: readonly Cell[];

@@ -26,14 +26,14 @@ export function rowsOf(run: RunModel): Row[] {
   const rows: Row[] = [];
   const shows = shownRoutine(run);
   let folded: { actor: string; what: Routine }[] = [];
-  let foldedAt = { at: 0, step: 0 };
+  let foldedAt = { at: 0, event: 0 };
   const unfold = (): void => {
     const cells = countByActor(folded);
     if (cells.length > 0) rows.push({ ...foldedAt, folded: true, cells });
     folded = [];
   };
   run.report.events.forEach((event, index) => {
-    const place = { at: event.at, step: run.steps[index]! + 1 };
+    const place = { at: event.at, event: index + 1 };
     const what = shows[index];
     if (what !== undefined) {
       if (folded.length === 0) foldedAt = place;
@@ -49,7 +49,8 @@ export function rowsOf(run: RunModel): Row[] {
     if (cell.text === '') return;
     const last = rows.at(-1);
     // Append in place instead of copying, because a step can have many events.
-    if (last?.step === place.step && !last.folded) (last.cells as Cell[]).push(cell);
+    if (last !== undefined && run.steps[last.event - 1] === run.steps[index] && !last.folded)
+      (last.cells as Cell[]).push(cell);
     else rows.push({ ...place, folded: false, cells: [cell] });
   });
   unfold();
@@ -134,7 +135,7 @@ function printCounts(counts: readonly (readonly [Routine, number])[]): string {
 
 /** The start and the end of each fault, as rows across all columns. */
 export function faultRows(faults: readonly ReportFault[]): Row[] {
-  const row = (at: number, text: string): Row => ({ at, step: 0, folded: false, cells: [{ actor: 'fault', text }] });
+  const row = (at: number, text: string): Row => ({ at, event: 0, folded: false, cells: [{ actor: 'fault', text }] });
   return faults.flatMap(({ label, kind, fromMicros, toMicros }) => [
     row(fromMicros, label),
     ...(toMicros === null || toMicros === fromMicros ? [] : [row(toMicros, `${kind} ends`)]),
