@@ -3,13 +3,24 @@ import { MICROSECONDS_PER_MILLISECOND } from './picture/moving-picture';
 /** A script starts this many seconds before its first button press, so that the reader sees the state before it. */
 export const LEAD_SECONDS = 2;
 
-/** The virtual clock of a figure. It follows real time in slow motion, and can be paused. */
+/**
+ * The clock is at most this many seconds ahead of the drawn picture, at the scene's normal speed. A picture shows a
+ * longer time than this, so every event is drawn.
+ */
+const AHEAD_SECONDS_MAX = 1;
+
+/**
+ * The virtual clock of a figure. It follows real time in slow motion, and can be paused. It waits for the page to draw,
+ * so a figure on a busy machine runs more slowly instead of skipping events.
+ */
 export class FigureClock {
   private isPlaying = true;
   private factor = 1;
   /** The virtual time, in microseconds, at the real time `since`. */
   private base = 0;
   private since = performance.now();
+  /** The virtual time up to which the page has drawn, in microseconds. */
+  private drawn = 0;
   private mayStep = false;
   private wake: () => void = () => undefined;
 
@@ -18,7 +29,17 @@ export class FigureClock {
 
   /** The current virtual time, in microseconds. */
   get now(): number {
-    return this.isPlaying ? this.base + (performance.now() - this.since) * this.perMillisecond : this.base;
+    if (!this.isPlaying) return this.base;
+    return Math.min(this.limit, this.base + (performance.now() - this.since) * this.perMillisecond);
+  }
+
+  get isPaused(): boolean {
+    return !this.isPlaying;
+  }
+
+  /** The virtual time at which the clock waits for the page to draw. */
+  private get limit(): number {
+    return Math.max(this.base, this.drawn + AHEAD_SECONDS_MAX * this.speed * MICROSECONDS_PER_MILLISECOND);
   }
 
   /** Virtual microseconds per real millisecond. */
@@ -33,6 +54,11 @@ export class FigureClock {
   /** Sets the virtual time. */
   set(now: number): void {
     this.change(() => (this.base = now));
+  }
+
+  /** Records that the page has drawn up to this virtual time. */
+  setDrawn(drawn: number): void {
+    this.change(() => (this.drawn = drawn));
   }
 
   /** Stops this clock, and returns a new one that starts at `now`. */
@@ -89,7 +115,8 @@ export class FigureClock {
     const left = nextAt - this.now;
     if (left <= 0) return undefined;
     return new Promise((resolve) => {
-      const timer = this.isPlaying && left < Infinity ? setTimeout(resolve, left / this.perMillisecond) : undefined;
+      const timer =
+        this.isPlaying && nextAt <= this.limit ? setTimeout(resolve, left / this.perMillisecond) : undefined;
       this.wake = () => {
         clearTimeout(timer);
         resolve();

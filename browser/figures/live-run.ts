@@ -77,7 +77,8 @@ export class LiveRun implements Stage {
   press(id: string, at: number): void {
     const button = this.buttons.find((candidate) => candidate.id === id);
     if (button === undefined) return;
-    this.simulation.schedule(Math.max(0, Math.round(at) - this.simulation.now), () => {
+    // Round down, so that the press is also due in a figure that is paused at this time.
+    this.simulation.schedule(Math.max(0, Math.floor(at) - this.simulation.now), () => {
       if (button.canPress?.() === false) return;
       this.presses.push({ at: this.simulation.now, button: id, actor: button.actor, label: button.label() });
       button.press();

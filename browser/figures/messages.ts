@@ -44,6 +44,8 @@ export type ToFigure =
   /** With `isScripted`, a live run presses the buttons of the scene's first recording by itself. */
   | { readonly kind: 'start'; readonly scene: string; readonly isScripted: boolean }
   | { readonly kind: 'press'; readonly button: string }
+  /** The page has drawn the run up to the virtual time `now`. See `FigureClock`. */
+  | { readonly kind: 'drawn'; readonly now: number }
   | { readonly kind: 'pause' }
   | { readonly kind: 'play' }
   /** Runs the next event, and pauses. */

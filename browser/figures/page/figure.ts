@@ -1,8 +1,10 @@
 import type { Frame, FrameButton, ToFigure } from '#browser/figures/messages';
 import { drawPicture } from '#browser/figures/picture/draw';
 import { MovingPicture } from '#browser/figures/picture/moving-picture';
-import { button, element } from '#browser/report/element';
+import { element } from '#browser/report/element';
 import { oncePerFrame } from '#browser/report/once-per-frame';
+
+import { type Control, type ControlRow, Controls } from './controls';
 
 /** A run that a figure shows: in a worker, or recorded. */
 export interface FigureRun {
@@ -21,7 +23,7 @@ const SPEEDS = [0.25, 0.5, 1, 2, 4] as const;
  */
 export class Figure {
   private readonly still: HTMLElement;
-  private readonly controls = element('div', { class: 'controls' });
+  private readonly controls = new Controls();
   /** Shows a message's text while the run is paused. With a mouse, the same text is available on the message's line. */
   private readonly message = element('p', { class: 'message-text', 'aria-live': 'polite' });
   private readonly title: string;
@@ -33,9 +35,8 @@ export class Figure {
   /** Whether the run has paused itself. Then each of the scene's buttons resumes it. */
   private isHeld = false;
   private speed = SPEEDS.indexOf(1);
-  private shownButtons = '';
-  /** The id of the button that had the focus before the controls were cleared. */
-  private focusBefore: string | undefined;
+  /** The button that had the focus before the controls were cleared. */
+  private focusBefore: HTMLElement | null = null;
   private isVisible = true;
   /** The width at which the picture was last drawn, in pixels. */
   private width: number;
@@ -52,8 +53,10 @@ export class Figure {
     this.still = root.querySelector<HTMLElement>('.picture')!;
     this.width = this.still.clientWidth;
     this.title = root.dataset['title'] ?? '';
-    this.still.after(this.controls);
-    this.controls.append(control('▶ Run it', () => void this.start(), 'pause'));
+    this.still.after(this.controls.root);
+    this.controls.show([
+      { id: 'playback', controls: [{ id: 'pause', label: '▶ Run it', press: () => void this.start() }] },
+    ]);
     new IntersectionObserver((entries) => this.changeVisibility(entries.at(-1)!.isIntersecting)).observe(root);
     addEventListener('resize', () => this.picture && this.drawSoon());
     const mayMove = !matchMedia('(prefers-reduced-motion: reduce)').matches;
@@ -63,13 +66,12 @@ export class Figure {
   private async start(isScripted = false): Promise<void> {
     const scene = this.root.dataset['simulation']!;
     this.run?.end();
-    this.shownButtons = '';
-    this.focusBefore = this.focusedButton();
+    this.focusBefore = this.controls.root.querySelector(':focus');
     this.root.classList.add('live');
     this.still.after(this.message);
     this.oldPicture = this.picture;
     this.still.setAttribute('aria-busy', 'true');
-    this.controls.textContent = 'Starting …';
+    this.controls.show([{ id: 'playback', controls: [], note: 'Starting …' }]);
     this.run = await this.open(scene, (frame) => this.show(frame));
     this.isPlaying = true;
     this.isHeld = false;
@@ -90,10 +92,9 @@ export class Figure {
     picture.add(frame);
     this.message.textContent = this.isPlaying || this.isHeld ? '' : picture.lastMessage;
     if (hasNews) this.drawSoon();
-    const buttons = JSON.stringify([frame.buttons, frame.end, this.isPlaying, this.speed]);
-    if (buttons === this.shownButtons) return;
-    this.shownButtons = buttons;
-    this.showControls(frame);
+    this.controls.show(this.rows(frame));
+    this.focusBefore?.focus();
+    this.focusBefore = null;
   }
 
   private draw(): void {
@@ -103,70 +104,39 @@ export class Figure {
     style.minHeight = clientWidth === this.width ? `${clientHeight}px` : '';
     this.width = clientWidth;
     this.still.innerHTML = drawPicture(this.picture!, Math.max(280, clientWidth), this.title);
+    this.send({ kind: 'drawn', now: this.picture!.now });
   }
 
-  private showControls({ buttons, end }: Frame): void {
-    const focused = this.focusBefore ?? this.focusedButton();
-    this.focusBefore = undefined;
-    const own = buttons.filter(({ actor }) => actor === undefined);
+  private rows({ buttons, end }: Frame): readonly ControlRow[] {
+    const controlsFor = (actor: string | undefined): readonly Control[] =>
+      buttons.filter((one) => one.actor === actor).map((one) => ({ ...one, press: () => this.press(one) }));
     const actors = [...new Set(buttons.flatMap(({ actor }) => actor ?? []))];
-    this.controls.replaceChildren(
-      row('', [
-        ...this.playing(),
-        control('Start again', () => void this.start(), 'again'),
-        document.createTextNode(end ?? ''),
-      ]),
-      ...(own.length === 0
-        ? []
-        : [
-            row(
-              '',
-              own.map((one) => this.buttonOf(one)),
-            ),
-          ]),
-      ...actors.map((actor) =>
-        row(
-          actor,
-          buttons.filter((one) => one.actor === actor).map((one) => this.buttonOf(one)),
-        ),
-      ),
-    );
-    // The buttons were recreated, so restore the focus.
-    if (focused !== undefined) this.controls.querySelector<HTMLElement>(`[data-id="${CSS.escape(focused)}"]`)?.focus();
+    return [
+      { id: 'playback', controls: this.playback(), note: end },
+      { id: 'scene', controls: controlsFor(undefined) },
+      ...actors.map((actor) => ({ id: actor, name: actor, controls: controlsFor(actor) })),
+    ].filter(({ controls }) => controls.length > 0);
   }
 
-  /** The id of the focused element, if it is a button of this figure. */
-  private focusedButton(): string | undefined {
-    const focused = this.controls.querySelector<HTMLElement>(':focus');
-    return focused?.dataset['id'];
-  }
-
-  private playing(): readonly Node[] {
+  private playback(): readonly Control[] {
     const speed = (change: number): void => {
       this.speed = Math.min(SPEEDS.length - 1, Math.max(0, this.speed + change));
       this.send({ kind: 'speed', factor: SPEEDS[this.speed]! });
     };
     return [
-      control(this.isPlaying ? 'Pause' : 'Continue', () => this.setPlaying(!this.isPlaying), 'pause'),
-      control('Back', () => this.send({ kind: 'back' }), 'back'),
-      control('One event', () => this.step(), 'step'),
-      control('Slower', () => speed(-1), 'slower'),
-      control('Faster', () => speed(1), 'faster'),
+      { id: 'pause', label: this.isPlaying ? 'Pause' : 'Continue', press: () => this.setPlaying(!this.isPlaying) },
+      { id: 'back', label: 'Back', press: () => this.send({ kind: 'back' }) },
+      { id: 'step', label: 'One event', press: () => this.step() },
+      { id: 'slower', label: 'Slower', press: () => speed(-1) },
+      { id: 'faster', label: 'Faster', press: () => speed(1) },
+      { id: 'again', label: 'Start again', press: () => void this.start() },
     ];
   }
 
-  /** Creates a button. An unavailable button is not `disabled`, because it would lose the keyboard focus. */
-  private buttonOf({ id, label, canPress, isOn }: FrameButton): HTMLElement {
-    const press = (): void => {
-      if (!canPress) return;
-      this.send({ kind: 'press', button: id });
-      // Selecting a recording also starts playing it.
-      if (isOn !== undefined || this.isHeld) this.setPlaying(true);
-    };
-    const made = control(label, press, id);
-    if (!canPress) made.setAttribute('aria-disabled', 'true');
-    if (isOn !== undefined) made.setAttribute('aria-pressed', `${isOn}`);
-    return made;
+  private press({ id, isOn }: FrameButton): void {
+    this.send({ kind: 'press', button: id });
+    // Selecting a recording also starts playing it.
+    if (isOn !== undefined || this.isHeld) this.setPlaying(true);
   }
 
   private setPlaying(isPlaying: boolean): void {
@@ -187,18 +157,4 @@ export class Figure {
     this.isVisible = isVisible;
     if (this.isPlaying) this.send({ kind: isVisible ? 'play' : 'pause' });
   }
-}
-
-function row(name: string, content: readonly Node[]): HTMLElement {
-  if (name === '') return element('div', {}, ...content);
-  return element('div', { role: 'group', 'aria-label': name }, element('span', {}, name), ...content);
-}
-
-/**
- * Creates a button for the figure's controls.
- * @param id stays the same when the controls are recreated, so that the focus can be restored to the corresponding new
- *   button
- */
-function control(label: string, press: () => void, id: string): HTMLButtonElement {
-  return button(label, { 'data-id': id }, press);
 }

@@ -25,6 +25,7 @@ export class RecordedRun {
     if (message.kind === 'start') this.select(this.run);
     else if (message.kind === 'press') this.select(Number(message.button));
     else if (message.kind === 'speed') this.clock.setSpeed(message.factor);
+    else if (message.kind === 'drawn') this.clock.setDrawn(message.now);
     else if (message.kind === 'back') this.continueFrom(this.clock.before(this.now));
     else if (message.kind === 'step') this.step();
     else this.clock[message.kind]();

@@ -13,7 +13,8 @@ const FRAME_MS = 33;
 
 let clock: FigureClock;
 let run: LiveRun;
-let frames: ReturnType<typeof setInterval>;
+/** Schedules a frame of the current run. A paused run sends no frames unless this is called. */
+let showSoon: () => void;
 let scene: Scene;
 let seed: number;
 /** Whether to pause after the next event that the picture shows. */
@@ -23,11 +24,13 @@ addEventListener('message', ({ data }: MessageEvent<ToFigure>) => {
   if (data.kind === 'start') start(data.scene, data.isScripted);
   else if (data.kind === 'press') press(data.button);
   else if (data.kind === 'speed') clock.setSpeed(data.factor);
+  else if (data.kind === 'drawn') clock.setDrawn(data.now);
   else if (data.kind === 'back') goBack();
   else {
     isStepping = data.kind === 'step';
     clock[data.kind]();
   }
+  showSoon();
 });
 
 function start(name: string, isScripted: boolean): void {
@@ -46,7 +49,6 @@ function start(name: string, isScripted: boolean): void {
  * earlier moment.
  */
 function goBack(): void {
-  clearInterval(frames);
   const at = clock.before(clock.now);
   const presses = run.pressesUntil(at);
   clock = clock.replaceAt(at);
@@ -58,11 +60,16 @@ function begin(presses: readonly PlannedPress[]): void {
   let isFirst = true;
   let hasCaughtUp = false;
   let isHeld = false;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  /** The simulation has run all events before this virtual time. On a busy machine, it is behind the clock. */
+  let reached = 0;
   const beginsAt = itsClock.now;
   const pressAgain = pressOnTime(() => itsRun, presses);
   const pace = (nextAt = Infinity): Promise<void> | undefined => {
     const wait = pressAgain(nextAt) ?? itsClock.pace(nextAt);
     hasCaughtUp ||= wait !== undefined && nextAt > itsClock.now;
+    reached = nextAt;
+    showSoon();
     return wait;
   };
   const onHold = (): void => {
@@ -75,19 +82,20 @@ function begin(presses: readonly PlannedPress[]): void {
   const itsRun = new LiveRun({ scene, code: bundledCode, seed, pace, onHold });
   run = itsRun;
   const show = (): void => {
-    if (!hasCaughtUp) return;
-    const frame: Frame = { ...itsRun.frame(itsClock.now), isFirst, isHeld };
+    timer = undefined;
+    if (run !== itsRun || !hasCaughtUp) return;
+    const frame: Frame = { ...itsRun.frame(Math.min(itsClock.now, reached)), isFirst, isHeld };
     postMessage(frame);
     [isFirst, isHeld] = [false, false];
     isStepping &&= !frame.events.some(({ kind }) => isShownKind(kind));
     if (isStepping) itsClock.step();
+    if (!itsClock.isPaused) showSoon();
   };
-  frames = setInterval(show, FRAME_MS);
-  const timer = frames;
+  showSoon = () => void (timer ??= setTimeout(show, FRAME_MS));
   void itsRun.run().finally(() => {
-    clearInterval(timer);
+    itsClock.pause();
     hasCaughtUp = true;
-    show();
+    showSoon();
   });
 }
 
