@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
@@ -20,6 +20,11 @@ const MISTAKE = "throw new Error('a <b>mistake</b>');";
 
 /** An empty script in the place of the compiler, which takes long to load. A missing one is an error in the console. */
 const NO_TYPES = ['assets/playground/types.js', ''] as const;
+
+/** Clicks in one step. A grade that ends replaces the buttons of its results, so it can lose a click of the mouse. */
+function clickDuringGrade(button: Locator): Promise<void> {
+  return button.dispatchEvent('click');
+}
 
 describeInBrowser('the playground', () => {
   let site: PlaygroundSite;
@@ -84,7 +89,7 @@ describeInBrowser('the playground', () => {
     await paste(page, 'standalone-storage.ts', SOLUTION['standalone-storage.ts']!);
     await paste(page, 'raw-api.ts', SOLUTION['raw-api.ts']!.replace(/(function rawGet\(.*\{\n)/, `$1${MISTAKE}\n`));
     await page.keyboard.press('Control+Enter');
-    await page.getByRole('button', { name: GRADED_TEST }).click();
+    await clickDuringGrade(page.getByRole('button', { name: GRADED_TEST }));
     const opened = page.waitForEvent('popup');
     await page.getByRole('button', { name: 'Debug the run' }).click();
     const debugged = await opened;
@@ -99,14 +104,14 @@ describeInBrowser('the playground', () => {
 
     await page.keyboard.press('Control+Enter');
     const card = page.getByRole('region', { name: 'Test', exact: true });
-    await page.getByRole('button', { name: GRADED_TEST }).click();
+    await clickDuringGrade(page.getByRole('button', { name: GRADED_TEST }));
     expect(await card.textContent()).toContain('Error: a <b>mistake</b>');
-    await card.getByRole('button', { name: 'labs/lab1/raw-api.ts' }).click();
+    await clickDuringGrade(card.getByRole('button', { name: 'labs/lab1/raw-api.ts' }));
     await page.keyboard.press('Home');
     await page.keyboard.press('Shift+End');
     await page.keyboard.press('Delete');
 
-    await card.getByRole('button', { name: 'Run only this test' }).click();
+    await clickDuringGrade(card.getByRole('button', { name: 'Run only this test' }));
     await page.getByText('3 of 3 points').waitFor();
     expect(site.complaints).toEqual([]);
 

@@ -113,6 +113,8 @@ describeInBrowser('written code in the playground', () => {
 
   test('tabs that edit different files at once keep both, also after one is closed and the other reloads', async () => {
     const [one, other] = await Promise.all([openTab(), openTab()]);
+    // Open the file before any edit: an edit in the other tab rebuilds the row of files, which can lose a click.
+    await showRequests(one);
     await Promise.all([paste(one, 'raw-api.ts', '// '), paste(other, 'standalone-storage.ts', '// ')]);
     await Promise.all([one.keyboard.type('the first tab'), other.keyboard.type('the second tab')]);
     await one.close();
