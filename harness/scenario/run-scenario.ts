@@ -20,8 +20,8 @@ export interface RunOptions {
   readonly code: CodeSource;
   /** Keep the events of the run for a report. */
   readonly keepEvents: boolean;
-  /** Whether the kept events name the solution's lines, and include `change` and `broken` notes. Default: true. */
-  readonly namesLines?: boolean;
+  /** See `SimulationOptions.linesFrom`, and `traceWithLines`. */
+  readonly linesFrom?: number;
   /**
    * Called at the start with a function that fails the run. The caller uses it for errors that surface outside the run,
    * such as unhandled rejections.
@@ -112,7 +112,8 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   const simulation = new Simulation({
     choices: options.variation?.minimalLatency === true ? withMinimalLatency(seeded) : seeded,
     trace,
-    code: options.namesLines === false ? undefined : options.code,
+    code: options.code,
+    linesFrom: options.linesFrom,
     maxEvents: maxEventsOf(scenario),
     maxMilliseconds: scenario.maxMilliseconds ?? 60_000,
     beats: options.beats,

@@ -13,6 +13,9 @@ import { watchMethods } from './watch';
 /** The maximum length of the value in a note. */
 const VALUE_LENGTH_MAX = 100;
 
+/** The maximum numbers of stacks that are read before `linesFrom`, and in a whole run. Each takes about 0.1 ms. */
+const STACKS_MAX = { atStart: 1_000, inRun: 6_000 };
+
 /** Where the notes about a Raft node belong. */
 interface NodeHome {
   readonly actor: string;
@@ -32,8 +35,24 @@ export class ChangeNotes {
   /** The lines of messages by `messageKey`, because a host may send a copy of a message. */
   private readonly latestOrigins = new Map<string, LineFields>();
   private isBroken = false;
+  private changes = 0;
+  private stacks = 0;
+  /** Whether the last call of `mayReadStack` has returned false. */
+  private isSkipping = false;
 
-  constructor(private readonly simulation: Simulation) {}
+  /** @param linesFrom see `SimulationOptions.linesFrom` */
+  constructor(
+    private readonly simulation: Simulation,
+    private readonly linesFrom: number,
+  ) {}
+
+  /** Whether the run can afford to read the current stack. If so, counts it. */
+  mayReadStack(): boolean {
+    const isAtEnd = this.simulation.trace.recorded - this.changes >= this.linesFrom;
+    this.isSkipping = this.stacks >= (isAtEnd ? STACKS_MAX.inRun : STACKS_MAX.atStart);
+    if (!this.isSkipping) this.stacks++;
+    return !this.isSkipping;
+  }
 
   /** The exports that the code of `actor` gets for a module of the given code. */
   replaceModule(actor: string, name: string, exports: object): object {
@@ -46,9 +65,13 @@ export class ChangeNotes {
     return this.simulation.runningLine();
   }
 
-  /** Records a change, if a line of the solution is running. */
+  /**
+   * Records a change, if a line of the solution is running. If the stack was not read, it records the change without a
+   * line, so that nobody takes an earlier change for the last one.
+   */
   change(actor: string, field: string, value: () => unknown, region?: number, lines = this.runningLine()): void {
-    if (lines.line === undefined) return;
+    if (lines.line === undefined && !this.isSkipping) return;
+    this.changes++;
     const text = attempt(() => String(value())) ?? 'an invalid value';
     const shown = text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX)}…` : text;
     this.simulation.note(actor, 'change', () => ({ field, value: shown, ...(region && { region }), ...lines }));
@@ -58,7 +81,10 @@ export class ChangeNotes {
   watchState(store: string, fresh: RaftState): RaftState {
     const home: NodeHome = { actor: this.subject.startsWith(`${store}, `) ? this.subject : store };
     const { state } = new RaftChanges(fresh, {
-      changed: (field, value) => this.change(home.actor, field, value, home.region),
+      changed: (...changes) => {
+        const lines = this.runningLine();
+        for (const [field, value] of changes) this.change(home.actor, field, value, home.region, lines);
+      },
       queued: (messages) => attempt(() => this.queued(store, messages as Message[])),
     });
     this.homes.set(state, home);

@@ -5,9 +5,12 @@ import type { LogState, Progress, RaftState } from '#kit/raft/state';
 
 import { watchFields, watchMethods, watchedCopy } from './watch';
 
+/** `value` describes the new value. It may throw, because the solution may have stored anything. */
+type Change = readonly [field: string, value: () => unknown];
+
 export interface RaftListener {
-  /** @param value describes the new value. It may throw, because the solution may have stored anything */
-  changed(field: string, value: () => unknown): void;
+  /** The running line has made these changes. */
+  changed(...changes: readonly Change[]): void;
   /** These values were put into `state.messages`. Some may have been there before. */
   queued(messages: readonly unknown[]): void;
 }
@@ -120,13 +123,14 @@ export class RaftChanges {
   private followMember(id: number, progress: Progress): void {
     if (this.progress.get(id) === progress) return;
     this.progress.set(id, progress);
-    const report = (name: string): void => this.report(PROGRESS, progress, name, `progress ${id} `);
-    const assigned = (name: string): void => {
-      if (name === 'inflight') this.followArray(progress, name, () => report(name));
-      report(name);
+    const report = (...names: string[]): void =>
+      this.listener.changed(...names.flatMap((name) => describe(PROGRESS, progress, name, `progress ${id} `)));
+    const assigned = (...names: string[]): void => {
+      if (names.includes('inflight')) this.followArray(progress, 'inflight', () => report('inflight'));
+      report(...names);
     };
-    watchFields(progress, assigned, Object.keys(PROGRESS));
-    for (const name of Object.keys(PROGRESS)) assigned(name);
+    watchFields(progress, (name) => assigned(name), Object.keys(PROGRESS));
+    assigned(...Object.keys(PROGRESS));
   }
 
   private followReads(): void {
@@ -134,7 +138,7 @@ export class RaftChanges {
     const report = (): void => this.report(STATE, this.state, 'reads');
     watchFields(reads, (name, value) => {
       watchMethods(value, report);
-      if (LEASE.has(name)) this.listener.changed('lease', () => `${name} ${String(value)}`);
+      if (LEASE.has(name)) this.listener.changed(['lease', () => `${name} ${String(value)}`]);
       else report();
     });
     for (const value of Object.values(reads ?? {})) watchMethods(value, report);
@@ -145,8 +149,13 @@ export class RaftChanges {
     watchMethods(array, () => owner[name] === array && changed());
   }
 
-  private report<Fields>(described: Described<Fields>, fields: Fields, name: string, prefix = ''): void {
-    const [field, value] = described[name as keyof Fields] ?? [];
-    if (value !== undefined) this.listener.changed(`${prefix}${field}`, () => value(fields));
+  private report<Fields>(described: Described<Fields>, fields: Fields, name: string): void {
+    for (const change of describe(described, fields, name)) this.listener.changed(change);
   }
+}
+
+/** The change of the field `name`; none if that field has no notes. */
+function describe<Fields>(described: Described<Fields>, fields: Fields, name: string, prefix = ''): Change[] {
+  const [field, value] = described[name as keyof Fields] ?? [];
+  return value === undefined ? [] : [[`${prefix}${field}`, () => value(fields)]];
 }
