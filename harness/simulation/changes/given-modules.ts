@@ -2,8 +2,9 @@
 import type { RaftNode } from '#cluster/raft-node';
 import type { WatchedCallback } from '#cluster/store/watched-callback';
 import type { LatchedStore } from '#cluster/transactions/latched-store';
-import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { newRaftState } from '#kit/raft/new-state';
+import type { Callback } from '#kit/store/callback';
 import type { Proposal } from '#kit/store/store-peer';
 
 import type { ChangeNotes } from './change-notes';
@@ -65,7 +66,7 @@ function notingAnswers(
   notes: ChangeNotes,
   actor: string,
 ): typeof given {
-  class Noting extends given.WatchedCallback {
+  const Noting = class WatchedCallback extends given.WatchedCallback {
     #entry = '';
 
     override belongsTo(proposal: Proposal | undefined): void {
@@ -73,7 +74,7 @@ function notingAnswers(
       super.belongsTo(proposal);
     }
 
-    override answer(...args: Parameters<WatchedCallback['answer']>): void {
+    override answer(...args: Parameters<Callback['answer']>): void {
       notes.change(actor, 'answer', () => `${this.#entry}${args[0].header?.error?.message ?? 'done'}`);
       super.answer(...args);
     }
@@ -82,7 +83,7 @@ function notingAnswers(
       notes.change(actor, 'answer', () => `${this.#entry}outcome unknown`);
       super.outcomeUnknown();
     }
-  }
+  };
   Object.freeze(Noting.prototype);
   return { WatchedCallback: Noting };
 }
@@ -92,7 +93,7 @@ function watchingBatches(
   notes: ChangeNotes,
   actor: string,
 ): typeof given {
-  class Watching extends given.LatchedStore implements MvccStore {
+  const Watching = class LatchedStore extends given.LatchedStore {
     override update<Response>(
       startTimestamp: bigint,
       keys: readonly Uint8Array[],
@@ -104,7 +105,7 @@ function watchingBatches(
         return request(transaction);
       });
     }
-  }
+  };
   Object.freeze(Watching.prototype);
   return { LatchedStore: Watching };
 }

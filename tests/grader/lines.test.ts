@@ -1,0 +1,130 @@
+/**
+ * The run that explains a failure names the lines of the solution. These tests run real graded tests with the reference
+ * solution, or with a copy that has one change, and read the notes.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { testById } from '#grader/catalogue/suites';
+import { PROJECT_ROOT } from '#grader/root';
+import { loaderFor } from '#grader/worker/run-task';
+import { referenceFiles } from '#grader/zoo/inject-mutant';
+import { writeFiles } from '#grader/zoo/patch';
+import type { CodeSource } from '#harness/scenario/code-source';
+import { runScenario } from '#harness/scenario/run-scenario';
+import { traceWithLines } from '#harness/scenario/trace-with-lines';
+import type { TraceData, TraceEvent } from '#harness/trace/trace';
+import { lengthenStacks } from '#harness/workers/lockdown';
+import { PART_FOLDERS } from '#kit/parts';
+
+const home = mkdtempSync(join(tmpdir(), 'typekv-lines-'));
+beforeAll(lengthenStacks);
+afterAll(() => rmSync(home, { recursive: true }));
+
+const FOLDERS = Object.fromEntries(PART_FOLDERS.map((part) => [part, join(PROJECT_ROOT, 'reference', part)]));
+const REFERENCE = loaderFor(FOLDERS);
+
+/** A solution with its own copy of lab2a, in which `from` is replaced with `to`. The other parts are the reference's. */
+function changedElection(from: string, to: string, helper = ''): CodeSource {
+  const folder = mkdtempSync(join(home, 'solution-'));
+  const files = new Map([...referenceFiles()].filter(([path]) => path.startsWith('reference/lab2a/')));
+  const election = files.get('reference/lab2a/election.ts')!;
+  expect(election).toContain(from);
+  files.set('reference/lab2a/election.ts', election.replace(from, to)).set('reference/helper.ts', helper);
+  writeFiles(folder, files);
+  return loaderFor({ ...FOLDERS, lab2a: join(folder, 'reference', 'lab2a') });
+}
+
+/** The trace with lines. Expects that the run has the same verdict and hash without kept events. */
+async function watchedTrace(id: string, code: CodeSource = REFERENCE): Promise<readonly TraceEvent[]> {
+  const graded = testById(id) as SimulatedTest;
+  const bare = await runScenario(graded, { seed: 1, code, keepEvents: false });
+  const { traceHash, failure, trace } = await runScenario(graded, {
+    seed: 1,
+    code,
+    keepEvents: true,
+    linesFrom: Infinity,
+  });
+  expect([traceHash, failure?.property]).toEqual([bare.traceHash, bare.failure?.property]);
+  return trace;
+}
+
+function first(trace: readonly TraceEvent[], kind: string, fields: TraceData = {}): TraceData | undefined {
+  const matches = ({ data }: TraceEvent): boolean => Object.keys(fields).every((name) => data[name] === fields[name]);
+  return trace.find((event) => event.kind === kind && matches(event))?.data;
+}
+
+// The other tests run labs 1, 2aa, 2b, 4a and 4b.
+test.each([
+  ...['lab2ab/proposals', 'lab2ac/ready-holds-what-is-new', 'lab2c/snapshot-restores', 'lab3a/add-member'],
+  ...['lab3b/transfer-command', 'lab3c/same-epoch', 'lab4c/scan-locks', 'lab5a/ask-first', 'lab5b/read-after-round'],
+  ...['lab5c/majorities', 'lab6a/numbers-in-keys', 'lab6b/order-of-states', 'lab6c/few-reads'],
+  ...['lab7a/simple-crashes', 'lab7c/commits'],
+])('the reference solution runs %s the same when it is watched, and breaks no invariant', async (id) => {
+  expect(first(await watchedTrace(id), 'broken')).toBeUndefined();
+});
+
+test('a write names its line, and a read in an anonymous function names the function around it', async () => {
+  const trace = await watchedTrace('lab1/put-then-get');
+  const { line, by, callerBy } = first(trace, 'write')!;
+  const [file, number] = String(line).split(':');
+  expect(referenceFiles().get(file!)!.split('\n')[Number(number) - 1]).toContain('sync: true');
+  expect([by, callerBy]).toEqual(['write', 'rawPut']);
+  expect(first(trace, 'get')).toMatchObject({ by: 'rawGet' });
+});
+
+test('in a store, messages, changes, operations and answers name the functions that made them', async () => {
+  const trace = await watchedTrace('lab2b/follower-refuses');
+  expect(first(trace, 'send', { type: 'vote' })).toMatchObject({ by: 'campaign', sentBy: 'handleReadies' });
+  expect(first(trace, 'send', { type: 'append' })).toMatchObject({ by: 'sendAppend' });
+  expect(first(trace, 'change', { field: 'commit' })).toMatchObject({ by: 'commitTo', callerBy: 'maybeCommit' });
+  expect(first(trace, 'change', { field: 'apply state' })).toMatchObject({ value: 'applied 1', by: 'applyEntries' });
+  expect(first(trace, 'change', { field: 'answer', by: 'answer' })?.['value']).toMatch(/^\d+@\d+: done$/);
+});
+
+test('the batch of a request names the line of each operation, and its write the line that asked for it', async () => {
+  const trace = await watchedTrace('lab4b/prewrite-locks');
+  expect(first(trace, 'change', { by: 'putLock', callerBy: 'lockKey' })?.['field']).toMatch(/^lock of "/);
+  expect(first(trace, 'write', { by: 'kvPrewrite' })).toBeDefined();
+});
+
+test('a direct call names the function that the test has called', async () => {
+  expect(first(await watchedTrace('lab4a/locks'), 'call', { by: 'getLock' })?.['line']).toMatch(/lab4a\/mvcc\.ts:\d+$/);
+});
+
+test('a new leader whose match indexes are not 0 breaks an invariant, and the change names becomeLeader', async () => {
+  const trace = await watchedTrace('lab2aa/election-timer', changedElection('member === id ? last : 0', 'last'));
+  const broken = trace.findIndex(({ kind }) => kind === 'broken');
+  const { what, field } = trace[broken]!.data;
+  expect(what).toMatch(/^The new leader has `match` [1-9]/);
+  expect(first(trace.slice(0, broken).reverse(), 'change', { field })).toMatchObject({ by: 'becomeLeader' });
+});
+
+test('a helper file is named, and a part of the reference that the solution only assumes is not', async () => {
+  const code = changedElection(
+    '  state.term = term;\n',
+    "  setTerm(state, term);\n}\nimport { setTerm } from '../helper';\nfunction unused(state: RaftState) {\n",
+    'export const setTerm = (state: { term: number }, term: number) => {\n  state.term = term;\n};',
+  );
+  const trace = await watchedTrace('lab2b/one-store', code);
+  expect(first(trace, 'change', { field: 'term', by: 'setTerm' })?.['line']).toMatch(/\/helper\.ts:2$/);
+  expect(trace.filter(({ data }) => String(data['line']).startsWith('reference/'))).toEqual([]);
+});
+
+test('a solution that prints, clones and spreads its state sees the same when it is watched', async () => {
+  const printing = `
+    console.log(state, { ...state.log }, structuredClone([state.log, state.progress]), Object.keys(state.messages));
+    console.log('%o %j', [state.progress, state.votes], state.log);`;
+  const trace = await watchedTrace('lab2aa/one-vote', changedElection('  state.votes.clear();', `${printing}$&`));
+  expect(first(trace, 'output')?.['line']).toContain('term: 0');
+});
+
+test('a solution that notices the watchers keeps the trace of its unwatched run', async () => {
+  const noticing = "console.log('value' in Object.getOwnPropertyDescriptor(state, 'term')!);";
+  const code = changedElection('  state.votes.clear();', `${noticing}$&`);
+  const graded = testById('lab2aa/starts-as-follower') as SimulatedTest;
+  const run = await runScenario(graded, { seed: 1, code, keepEvents: true });
+  expect(await traceWithLines(graded, run, { code })).toBe(run.trace);
+});
