@@ -55,7 +55,7 @@ export interface Frame {
 type FormatStack = (error: Error, frames: readonly Frame[]) => unknown;
 
 /** V8 formats stacks with `Error.prepareStackTrace`. */
-const formats = Error as { prepareStackTrace?: FormatStack };
+const formats = Error as unknown as { prepareStackTrace?: FormatStack };
 
 let wantsFrames = false;
 
@@ -87,7 +87,7 @@ function currentFrames(): readonly Frame[] {
   }
 }
 
-/** Parses a frame of Firefox (`write@/labs/lab1/storage.ts:54:7`) or of V8 (`at write (/labs/lab1/storage.ts:54:7)`). */
+/** Parses a frame of Firefox (`write@/labs/lab1/raw.ts:54:7`) or of V8 (`at write (/labs/lab1/raw.ts:54:7)`). */
 function parseFrame(text: string): Frame[] {
   const [, file, line, column] = /[@( ](\/[^@()]+):(\d+):(\d+)\)?$/.exec(text) ?? [];
   if (file === undefined) return [];

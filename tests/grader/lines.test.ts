@@ -26,7 +26,7 @@ afterAll(() => rmSync(home, { recursive: true }));
 const FOLDERS = Object.fromEntries(PART_FOLDERS.map((part) => [part, join(PROJECT_ROOT, 'reference', part)]));
 const REFERENCE = loaderFor(FOLDERS);
 
-/** A solution with its own copy of lab2a, in which `from` is replaced with `to`. The other parts are the reference's. */
+/** A solution with a copy of lab2a, in which `from` is replaced with `to`. Its other parts are the reference's. */
 function changedElection(from: string, to: string, helper = ''): CodeSource {
   const folder = mkdtempSync(join(home, 'solution-'));
   const files = new Map([...referenceFiles()].filter(([path]) => path.startsWith('reference/lab2a/')));

@@ -234,7 +234,9 @@ function requestsIn({ decided }: SteppedRun): readonly string[] {
 
 function linesOf(events: readonly TraceEvent[]): readonly ActingLine[] {
   return events.flatMap(({ actor, kind, data }): ActingLine[] => {
-    const line = String((kind === 'reader' ? data['by'] : data['line']) ?? '');
+    const recorded = String((kind === 'reader' ? data['by'] : data['line']) ?? '');
+    // The page names a file from its solution's folder on, wherever that folder is.
+    const line = recorded.replace(/^.*\/(?=(labs|reference)\/lab)/, '');
     if (line === '') return [];
     if (kind === 'send') return [{ actor, message: Number(data['message']), line }];
     if (kind === 'attempt') return [{ actor, line }];

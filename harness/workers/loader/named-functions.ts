@@ -31,7 +31,7 @@ function definedName(node: AnyNode | undefined): string | undefined {
     node?.type === 'FunctionExpression'
   )
     return node.id?.type === 'Identifier' ? node.id.name : undefined;
-  if (node === undefined || !('key' in node) || node.computed) return undefined;
+  if (node === undefined || !('key' in node && 'computed' in node) || node.computed) return undefined;
   if (node.key.type === 'PrivateIdentifier') return `#${node.key.name}`;
   return node.key.type === 'Identifier' ? node.key.name : undefined;
 }
