@@ -1,9 +1,10 @@
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { ChoiceStream } from '#harness/scenario/inputs';
 import type { Purpose } from '#harness/simulation/choices/choices';
 
 /** A sequential stream of random choices for one test. */
-export class Draws {
-  private count = 0;
+export class Draws implements ChoiceStream {
+  position = 0;
 
   /** @param actor gives each of several concurrent users an independent stream */
   constructor(
@@ -14,7 +15,7 @@ export class Draws {
 
   /** An integer in [0, `bound`). */
   below(bound: number): number {
-    return this.context.simulation.choices.choose(this.purpose, this.actor, this.count++, bound);
+    return this.context.simulation.choices.choose(this.purpose, this.actor, this.position++, bound);
   }
 
   /** An integer in [`min`, `max`]. */

@@ -4,6 +4,7 @@ import { DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { CodeSource, ModuleScope } from '#harness/scenario/code-source';
 import { type RunVariation, ScenarioContext, type Timetable } from '#harness/scenario/context';
+import type { InputValues } from '#harness/scenario/inputs';
 import type { Scenario } from '#harness/scenario/scenario';
 import { Trace, type TraceEvent } from '#harness/trace/trace';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
@@ -63,6 +64,8 @@ export interface RunResult {
   readonly trace: readonly TraceEvent[];
   /** The operations that clients executed, with their start times, in the order in which they started. */
   readonly operations: Timetable;
+  /** See `Inputs.used`. */
+  readonly inputs: Required<InputValues>;
   /** The number of stores. */
   readonly stores: number;
   /**
@@ -150,6 +153,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     description: failure === undefined ? '' : context.describe(),
     trace: trace.events(),
     operations: context.operations,
+    inputs: context.inputs.used,
     stores: context.storesMade,
     refused: failure === undefined ? [] : ((await simulation.recentCalls?.refused()) ?? []),
     lastCalls:

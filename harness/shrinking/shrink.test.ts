@@ -155,3 +155,47 @@ test('a run without end is shrunk only if the budget suffices for several such r
   await shrunkOf(endless, 10_000);
   expect(runs).toBeGreaterThan(3);
 });
+
+test('a size becomes small, but not so small that the failure moves to a later large input', async () => {
+  const scenario: Scenario = {
+    id: 'fails with three keys or three values',
+    faults: [],
+    async run({ inputs }) {
+      inputs.size('passes', 1_000);
+      for (const name of ['keys', 'values']) if (inputs.size(name, 1_000) >= 3) throw violation('never both', name);
+    },
+  };
+  const { run, variation } = await shrunkOf(scenario, 100_000);
+  expect([run.failure?.message, variation.sizes]).toEqual(['keys', { passes: 1, keys: 4 }]);
+});
+
+test('only the steps that the failure needs are left, and they draw the same choices as before', async () => {
+  const scenario: Scenario = {
+    id: 'fails after two choices',
+    faults: [],
+    async run({ inputs }) {
+      const stream = { position: 0 };
+      const drawn: number[] = [];
+      for (const _ of inputs.steps('calls', 200, stream)) {
+        drawn.push(stream.position);
+        stream.position += 3;
+        if (drawn.includes(30) && drawn.includes(150)) throw violation('never both', drawn.join());
+      }
+    },
+  };
+  const { run, variation } = await shrunkOf(scenario, 100_000);
+  expect([run.failure?.message, variation.steps]).toEqual(['30,150', { calls: { 10: 30, 50: 150 } }]);
+});
+
+test('a request is removed even if the failure is then noticed after more events', async () => {
+  const scenario: Scenario = {
+    id: 'fails in its last request, or in the end',
+    faults: [],
+    async run(context) {
+      const ran = [1, 2, 3, 4, 5, 6].filter((i) => context.shouldRun(1, i));
+      if (ran.length < 6) for (let i = 0; i < 50; i++) await context.simulation.sleep(1);
+      if (ran.includes(5)) throw violation('nothing happens', 'operation 5 was made');
+    },
+  };
+  expect(Object.keys((await shrunkOf(scenario, 100_000)).run.operations)).toEqual(['1.5']);
+});

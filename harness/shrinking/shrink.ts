@@ -1,7 +1,9 @@
 import type { CodeSource } from '#harness/scenario/code-source';
 import type { RunVariation, Timetable } from '#harness/scenario/context';
+import type { InputValues } from '#harness/scenario/inputs';
 import { type RunOptions, type RunResult, maxEventsOf, runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
+import type { Fault } from '#harness/simulation/faults/kinds';
 
 import { countEvents } from './count-events';
 import { minimize } from './minimize';
@@ -72,9 +74,25 @@ const SEEDS_PER_CANDIDATE = 2;
  */
 const PIECES_OF_FIRST_PASS = 8;
 
+/** The values that are tried for a size that the scenario declares. A larger input is too long to read anyway. */
+const SMALL_SIZES = [1, 2, 4, 8, 32] as const;
+
 /**
- * Searches for a smaller run that violates the same property: fewer faults, fewer stores, fewer operations, minimal
- * latency.
+ * The share of the budget that may be spent on a scenario's inputs, and its maximum: at most 100 runs. A scripted test
+ * has few events, so the whole budget would allow thousands of its runs.
+ */
+const INPUTS_SHARE = 1 / 4;
+const INPUTS_EVENTS_MAX = 20_000;
+
+/**
+ * A run from which something was removed may have this many events, even if the best run has fewer. Without a request,
+ * a client may notice the failure only later, for example in its last read.
+ */
+const EVENTS_ALLOWED_MIN = 500;
+
+/**
+ * Searches for a smaller run that violates the same property: smaller inputs, fewer faults, fewer stores, fewer
+ * operations, minimal latency.
  *
  * The search first tries small runs with a few seeds, because most bugs need only a few operations. Then it removes
  * unnecessary faults and operations from the best run. Every random choice has its own identity, so a removal leaves
@@ -84,6 +102,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(options);
   if (isTooLong(options)) return search.result();
   await search.leaveOutParts();
+  await search.reduceSizes();
   await search.findSmall();
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const before = search.size();
@@ -106,11 +125,21 @@ function isTooLong({ run, scenario, maxEvents }: ShrinkOptions): boolean {
   );
 }
 
+function countSteps({ inputs }: RunResult): number {
+  return Object.values(inputs.steps).reduce((sum, steps) => sum + Object.keys(steps).length, 0);
+}
+
+/** Whether a run has passed the place at which `best` fails, and has reached another large input. */
+function hasOtherSizes(run: RunResult, best: RunResult): boolean {
+  return Object.keys(run.inputs.sizes).some((name) => !(name in best.inputs.sizes));
+}
+
 class Search {
   private best: RunResult;
   private variation: RunVariation;
   private runs = 0;
   private spent = 0;
+  private spentOnInputs = 0;
 
   constructor(private readonly options: ShrinkOptions) {
     this.best = options.run;
@@ -119,7 +148,8 @@ class Search {
 
   size(): number {
     const { faults, operations, stores } = this.best;
-    return faults.length + namesOf(operations).length + stores + (this.variation.minimalLatency === true ? 0 : 1);
+    const latency = this.variation.minimalLatency === true ? 0 : 1;
+    return faults.length + namesOf(operations).length + countSteps(this.best) + stores + latency;
   }
 
   /**
@@ -128,6 +158,14 @@ class Search {
   async leaveOutParts(): Promise<void> {
     const { part } = this.best;
     if (part > 1) await this.tries({ part });
+  }
+
+  /** Gives each size that the scenario declares the first of `SMALL_SIZES` with which the run still fails. */
+  async reduceSizes(): Promise<void> {
+    for (const [name, usual] of Object.entries(this.best.inputs.sizes)) {
+      for (const size of SMALL_SIZES.filter((small) => small < usual))
+        if (await this.tryInputs({ sizes: { ...this.variation.sizes, [name]: size } })) break;
+    }
   }
 
   /**
@@ -156,6 +194,7 @@ class Search {
         if (this.spent > maxEvents * SMALL_SHARE) return false;
         const variation = {
           part: this.variation.part,
+          sizes: this.variation.sizes,
           minimalLatency: true,
           stores: 1,
           operations,
@@ -174,7 +213,35 @@ class Search {
     await this.leaveOutOperations(PIECES_OF_FIRST_PASS);
     await minimize(this.best.faults, (faults) => this.tries({ faults }));
     for (let stores = this.best.stores - 1; stores > 0; stores--) if (!(await this.tries({ stores }))) break;
+    await this.leaveOutSteps();
+    await this.crashAtOnce();
     await this.leaveOutOperations();
+  }
+
+  /** Removes the steps that the failure does not need from each sequence that the scenario declares. */
+  private async leaveOutSteps(): Promise<void> {
+    for (const name of Object.keys(this.best.inputs.steps)) {
+      await minimize(Object.entries(this.best.inputs.steps[name] ?? {}), (kept) =>
+        this.tryInputs({ steps: { ...this.variation.steps, [name]: Object.fromEntries(kept) } }),
+      );
+    }
+  }
+
+  /** A crash that waits for some calls of the store needs requests that make these calls. Tries it without the wait. */
+  private async crashAtOnce(): Promise<void> {
+    const waits = (fault: Fault): fault is Extract<Fault, { kind: 'crash' }> =>
+      fault.kind === 'crash' && fault.afterCalls > 0;
+    const { faults } = this.best;
+    if (!faults.some(waits)) return;
+    await this.tries({ faults: faults.map((fault) => (waits(fault) ? { ...fault, afterCalls: 0 } : fault)) }, 1);
+  }
+
+  private async tryInputs(change: InputValues): Promise<boolean> {
+    if (this.spentOnInputs >= Math.min(INPUTS_EVENTS_MAX, this.options.maxEvents * INPUTS_SHARE)) return false;
+    const before = this.spent;
+    const fails = await this.tries(change, 1);
+    this.spentOnInputs += this.spent - before;
+    return fails;
   }
 
   private async leaveOutClients(): Promise<void> {
@@ -200,7 +267,7 @@ class Search {
 
   private async tries(change: RunVariation, seeds = SEEDS_PER_CANDIDATE): Promise<boolean> {
     const variation = { ...this.variation, ...change };
-    if (await this.tryRun(this.best.seed, variation)) return true;
+    if (await this.tryRun(this.best.seed, variation, EVENTS_ALLOWED_MIN)) return true;
     for (let i = 1; i < seeds; i++) {
       const other =
         variation.operations === undefined ? variation : { ...variation, operations: untimed(variation.operations) };
@@ -214,17 +281,20 @@ class Search {
     return this.options.maxEvents - this.spent - RUN_COST;
   }
 
-  /** Runs a candidate, and returns whether it violates the property. If so, the candidate becomes the best run. */
-  private async tryRun(seed: number, variation: RunVariation): Promise<boolean> {
+  /**
+   * Runs a candidate, and returns whether it violates the property. If so, the candidate becomes the best run.
+   *
+   * @param eventsAllowed the candidate may have this many events, or as many as the best run so far. At least 1,
+   *   because a test that only calls functions has no events
+   */
+  private async tryRun(seed: number, variation: RunVariation, eventsAllowed = 1): Promise<boolean> {
     const left = this.eventsLeft();
     if (left <= 0) return false;
-    // A candidate may have as many events as the best run so far. Allow at least one, because a test that only calls
-    // functions has no events.
-    const maxEvents = Math.min(Math.max(1, this.best.events), left);
+    const maxEvents = Math.min(Math.max(eventsAllowed, this.best.events), left);
     const run = await this.run(seed, variation, { keepEvents: false, maxEvents });
     this.runs++;
-    this.spent += run.events + RUN_COST;
-    if (!isSameFailure(run.failure, this.options.run.failure)) return false;
+    this.spent += run.events + countSteps(run) + RUN_COST;
+    if (!isSameFailure(run.failure, this.options.run.failure) || hasOtherSizes(run, this.best)) return false;
     this.best = run;
     // Pin the list of operations. Otherwise a later candidate that runs for longer would execute more operations.
     this.variation = { ...variation, faults: run.faults, operations: run.operations };

@@ -22,6 +22,8 @@ const decisions = [CHOSEN, { step: 12, do: 'crash', store: 1, unsynced: 'lost' }
 const VARIATION = {
   faults: [CRASH, PARTITION],
   operations: { '1.1': 250 },
+  sizes: { keys: 2 },
+  steps: { calls: { 0: 0, 7: 31 } },
   part: 2,
   stores: 1,
   minimalLatency: true,
@@ -83,6 +85,9 @@ test.each([
   ['a fault without a time', { ...FILE, variation: { faults: [{ kind: 'crash', store: 1 }] } }, '"faults"'],
   ['operations in a list of numbers', { ...FILE, variation: { operations: [1.1] } }, '"operations"'],
   ['an operation whose time is text', { ...FILE, variation: { operations: { '1.1': '250' } } }, '"operations"'],
+  ['a size of 0', { ...FILE, variation: { sizes: { keys: 0 } } }, '"sizes"'],
+  ['steps in a list', { ...FILE, variation: { steps: { calls: [1, 2] } } }, '"steps"'],
+  ['a step without a number', { ...FILE, variation: { steps: { calls: { first: 0 } } } }, '"steps"'],
   ['no stores', { ...FILE, variation: { stores: 0 } }, '"stores"'],
   ['a part before the first', { ...FILE, variation: { part: 0 } }, '"part"'],
   ['a decision without its event', { ...FILE, variation: { decisions: [{ step: 1, do: 'run' }] } }, '"decisions"'],

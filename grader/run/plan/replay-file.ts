@@ -59,10 +59,10 @@ function problemOf(content: unknown): string | undefined {
 /** The validator for each field of a variation. */
 const FIELDS: Readonly<Record<keyof RunVariation, (value: unknown) => boolean>> = {
   faults: (value) => Array.isArray(value) && value.every(isFault),
-  operations: (value) =>
-    isRecord(value) &&
-    !Array.isArray(value) &&
-    Object.values(value).every((time) => typeof time === 'number' && time >= 0),
+  operations: (value) => isTable(value, (time) => typeof time === 'number' && time >= 0),
+  sizes: (value) => isTable(value, (size) => isCount(size) && size >= 1),
+  steps: (value) =>
+    isTable(value, (steps) => isTable(steps, (position, step) => /^(?:0|[1-9]\d*)$/.test(step) && isCount(position))),
   part: (value) => isCount(value) && value >= 1,
   stores: (value) => isCount(value) && value >= 1,
   minimalLatency: (value) => typeof value === 'boolean',
@@ -91,6 +91,11 @@ function isValue(value: unknown): boolean {
     typeof value === 'boolean' ||
     (isRecord(value) && Object.values(value).every((inner) => typeof inner === 'string' || isValue(inner)))
   );
+}
+
+/** Whether a value is an object whose entries are all valid. */
+function isTable(value: unknown, isValid: (entry: unknown, key: string) => boolean): boolean {
+  return isRecord(value) && !Array.isArray(value) && Object.entries(value).every(([key, entry]) => isValid(entry, key));
 }
 
 function isCount(value: unknown): value is number {

@@ -1,3 +1,4 @@
+import type { ScenarioContext } from '#harness/scenario/context';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { printDistinctly, similarKeysUpTo, sortedDistinct } from '#grader/scenarios/awkward-data';
@@ -43,7 +44,7 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
       ['twice', 'last'],
     ]);
     await changesSimilarKeys(node, client);
-    await changesManyKeys(node, client);
+    await changesManyKeys(context, node, client);
   },
 });
 
@@ -69,11 +70,12 @@ async function changesSimilarKeys({ storage }: RawNode, client: AnsweredClient):
 /** Enough keys to exceed any batch size limit that a solution is likely to have. */
 const MANY = Array.from({ length: 1_100 }, (_, i) => `key ${i + 1} of many`);
 
-async function changesManyKeys({ storage }: RawNode, client: AnsweredClient): Promise<void> {
-  await storage.write(MANY.map((key) => put(key, 'of a large batch')));
-  await client.expectGet(MANY.at(-1)!, 'of a large batch');
-  await storage.write(MANY.map((key) => remove(key)));
-  await client.expectGet(MANY.at(-1)!, undefined);
+async function changesManyKeys(context: ScenarioContext, { storage }: RawNode, client: AnsweredClient): Promise<void> {
+  const keys = context.inputs.first('keys', MANY);
+  await storage.write(keys.map((key) => put(key, 'of a large batch')));
+  await client.expectGet(keys.at(-1)!, 'of a large batch');
+  await storage.write(keys.map((key) => remove(key)));
+  await client.expectGet(keys.at(-1)!, undefined);
 }
 
 /**

@@ -71,7 +71,7 @@ class SingleWriter {
       if (this.context.shouldRun(this.client.id, this.requests)) await this.request(what);
       await this.context.simulation.sleep(chooseBetween(choices, PAUSE, this.client.id, this.requests, 0, 3));
     }
-    await this.get();
+    for (const _ of this.context.inputs.steps(`last get of ${this.key}`, 1)) await this.get();
   }
 
   private request(what: number): Promise<void> {

@@ -43,7 +43,7 @@ export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing
       key: bytesOf('k'),
     });
     await refuse('KeyTooLarge', 'a batch whose last key is too large', overwrite, put('default', long));
-    const many = Array.from({ length: 1_100 }, () => overwrite);
+    const many = Array.from({ length: context.inputs.size('operations', 1_100) }, () => overwrite);
     await refuse(
       'KeyTooLarge',
       `a batch of ${many.length + 1} operations whose last key is too large`,

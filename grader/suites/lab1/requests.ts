@@ -72,7 +72,7 @@ export const binaryData = gradedTest('lab1', 'binary-data', {
   async run(context) {
     const client = await answeredClient(context, 'binary data');
     const everyByte = Uint8Array.from({ length: 256 }, (_, byte) => byte);
-    const entries = awkwardEntries();
+    const entries = context.inputs.some('similar keys', awkwardEntries());
     for (const { key, value } of entries) await client.put(key, value);
     for (const { key, value } of entries) await client.expectGet(key, value);
     const pairs = entries.map(({ key, value }) => [key, value] as const);

@@ -35,7 +35,7 @@ export const scanBounds = gradedTest('lab1', 'scan-bounds', {
     await client.expectScan('a', 6, entries.slice(3));
     await client.expectScan(Uint8Array.of(0xff), 100, []);
     await client.expectScan('', entries.length, entries);
-    await expectWholeScan(client);
+    await expectWholeScan(client, context.inputs.size('keys', MANY));
   },
 });
 
@@ -43,11 +43,11 @@ export const scanBounds = gradedTest('lab1', 'scan-bounds', {
 const MANY = 1_100;
 
 /** Checks that a scan has no hidden limit: only the request's limit may end it before the last key. */
-async function expectWholeScan(client: AnsweredClient): Promise<void> {
-  const keys = Array.from({ length: MANY }, (_, i) => `key ${String(i).padStart(4, '0')}`);
+async function expectWholeScan(client: AnsweredClient, count: number): Promise<void> {
+  const keys = Array.from({ length: count }, (_, i) => `key ${String(i).padStart(4, '0')}`);
   await client.store.service!.storage.write(
     keys.map((key) => ({ type: 'put', cf: 'lock', key: bytesOf(key), value: bytesOf('v') })),
   );
   const expected = keys.map((key) => [key, 'v'] as const);
-  await client.expectScan('', 2 * MANY, expected, 'lock');
+  await client.expectScan('', 2 * count, expected, 'lock');
 }

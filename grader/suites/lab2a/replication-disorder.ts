@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { Draws } from '#grader/scenarios/draws';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
@@ -25,7 +26,7 @@ export const disorder = gradedTest('lab2ab', 'disorder', {
     const size = 3 + 2 * context.simulation.choices.choose(DISORDER, 1, 0, 2);
     const run = new Disorder(context, await ScriptedGroup.start(context, { size, maxInflightAppends: 3 }));
     await run.group.elect(1);
-    for (let step = 0; step < STEPS; step++) await run.step(step);
+    for (const step of context.inputs.steps('steps', STEPS, run.draws)) await run.step(step);
     await run.converge();
     await run.compareLogs();
   },
@@ -42,15 +43,17 @@ class Disorder {
   private readonly committed = new Set<Proposal>();
   private readonly leaders = new Map<number, number>();
   private readonly marks = new Map<number, { term: number; commit: number }>();
-  private draws = 0;
+  readonly draws: Draws;
 
   constructor(
     private readonly context: ScenarioContext,
     readonly group: ScriptedGroup,
-  ) {}
+  ) {
+    this.draws = new Draws(context, DISORDER);
+  }
 
   private draw(bound: number): number {
-    return this.context.simulation.choices.choose(DISORDER, 0, this.draws++, bound);
+    return this.draws.below(bound);
   }
 
   private anyNode(): number {

@@ -55,8 +55,9 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
   docsAnchor: 'applying',
   async run(context) {
     // Many entries in one ready, then entries one by one, then two by two.
-    await applyInSteps(await ScriptedStore.start(context), MANY, MANY.length);
-    await applyInSteps(await ScriptedStore.start(context), [LARGE], 1);
+    const many = context.inputs.first('entries', MANY);
+    await applyInSteps(await ScriptedStore.start(context), many, many.length);
+    await applyInSteps(await ScriptedStore.start(context), [context.inputs.first('operations', LARGE)], 1);
     for (const step of [1, 2]) await applyInSteps(await ScriptedStore.start(context), COMMANDS, step);
     await appliesAnyBytes(await ScriptedStore.start(context));
     await answersWhenApplied(await ScriptedStore.start(context));

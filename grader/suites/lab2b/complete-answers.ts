@@ -2,6 +2,8 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
+import type { WriteOperation } from '#kit/engine';
+import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
 import { AdminCmdType, CmdType, type RaftCmdRequest, type RaftCmdResponse } from '#kit/wire/raft-command';
 import { adminCommand } from '#kit/store/command';
@@ -35,7 +37,9 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
       );
       return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
     };
-    const commands = COMMANDS.map((command) => new Command(store, peer, command));
+    const commands = [...COMMANDS, puts(context.inputs.first('operations', MANY)), LAST].map(
+      (command) => new Command(store, peer, command),
+    );
     // Handle the ready, so that these entries are sent. A later read then cannot share one of them.
     await store.handle(peer);
     // Propose one more read. A leader of a later term overwrites its entry before the entries are applied.
@@ -91,9 +95,18 @@ const COMMANDS: readonly CommandUnderTest[] = [
     }),
     types: [],
   },
-  { what: 'A command with 1,100 puts', request: writeRequest(...MANY), types: MANY.map(() => CmdType.Put) },
-  { what: 'A delete', request: writeRequest(deleteOperation('b')), types: [CmdType.Delete] },
 ];
+
+const LAST: CommandUnderTest = {
+  what: 'A delete',
+  request: writeRequest(deleteOperation('b')),
+  types: [CmdType.Delete],
+};
+
+function puts(operations: readonly WriteOperation[]): CommandUnderTest {
+  const what = `A command with ${quantity(operations.length, 'put')}`;
+  return { what, request: writeRequest(...operations), types: operations.map(() => CmdType.Put) };
+}
 
 class Command {
   private readonly callback: FakeCallback;

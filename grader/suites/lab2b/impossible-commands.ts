@@ -5,6 +5,7 @@ import { check, checkRefused } from '#harness/scenario/check';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
+import { quantity } from '#kit/quantity';
 
 import { deleteOperation, putOperation, writeRequest } from '#grader/scenarios/store/commands';
 import { LeaderClient } from './leader-client';
@@ -74,11 +75,12 @@ export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
       fine,
       putOperation(TOO_LONG, 'v', 'lock'),
     );
+    const valid = context.inputs.first('operations', MANY);
     await refuse(
       store,
       'UnknownColumnFamily',
-      `a command with ${MANY.length} valid puts and a put to the family "raft"`,
-      ...MANY,
+      `a command with ${quantity(valid.length, 'valid put')} and a put to the family "raft"`,
+      ...valid,
       putOperation('k', 'v', 'raft'),
     );
     for (const operation of LONGEST) await accept(store, operation);

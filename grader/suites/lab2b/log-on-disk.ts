@@ -30,7 +30,7 @@ export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
     const [peer, other] = [new FakePeer(7), new FakePeer(8)];
     other.raft.follow(other.on(3), 9, entriesOf(9, 1, 6));
     await store.handle(other);
-    for (const { what, change } of STEPS) {
+    for (const { what, change } of [...STEPS, ...longLogSteps(6 + context.inputs.size('entries', MANY))]) {
       change(peer);
       await store.handle(peer);
       expectOnDisk(store, peer, what);
@@ -42,7 +42,7 @@ export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
 });
 
 /** Enough entries to exceed any limit that a solution is likely to have for persisting or deleting them. */
-const LONG_LOG = 1_110;
+const MANY = 1_104;
 
 interface Step {
   readonly what: string;
@@ -88,12 +88,16 @@ const STEPS: readonly Step[] = [
   },
   { what: 'all entries were committed', change: ({ raft }) => raft.commit() },
   { what: 'this peer became leader and proposed an entry', change: ({ raft }) => raft.lead(12) },
+];
+
+/** @param last the last index of the long log: at least 7 */
+const longLogSteps = (last: number): readonly Step[] => [
   {
-    what: `entries 6 to ${LONG_LOG} of term 13 arrived together`,
-    change: (peer) => peer.raft.follow(peer.on(2), 13, entriesOf(13, 6, LONG_LOG)),
+    what: `entries 6 to ${last} of term 13 arrived together`,
+    change: (peer) => peer.raft.follow(peer.on(2), 13, entriesOf(13, 6, last)),
   },
   {
-    what: `entry 7 of term 14 replaced entries 7 to ${LONG_LOG}`,
+    what: `entry 7 of term 14 replaced entries 7 to ${last}`,
     change: (peer) => peer.raft.follow(peer.on(3), 14, entriesOf(14, 7, 7)),
   },
   {

@@ -49,7 +49,7 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
     expectWrites(store, before);
     for (const one of all) expectAnswers(store, one);
     await proposeDuringWrites(await ScriptedStore.start(context));
-    await handleMany(await ScriptedStore.start(context));
+    await handleMany(await ScriptedStore.start(context), context.inputs.size('regions', MANY));
   },
 });
 
@@ -116,18 +116,18 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
  * One call of `handleReadies` must handle all readies completely, because the next ready does not repeat their content.
  * The last region has many messages; the others have one each.
  */
-async function handleMany(store: ScriptedStore): Promise<void> {
-  const peers = Array.from({ length: MANY }, (_, i) => new FakePeer(i + 1));
+async function handleMany(store: ScriptedStore, count: number): Promise<void> {
+  const peers = Array.from({ length: count }, (_, i) => new FakePeer(i + 1));
   for (const peer of peers) {
     const { raft, regionId, self } = peer;
     raft.append();
     raft.commit();
     const message = (): Message => makeMessage(MessageType.MsgHeartbeat, peer.on(2), { from: self.id, term: 1 });
-    raft.queue(...Array.from({ length: regionId === MANY ? MANY : 1 }, message));
+    raft.queue(...Array.from({ length: regionId === count ? count : 1 }, message));
   }
   await store.handle(...peers);
   const { length: writes } = store.engine.writes.filter(({ batch }) => batch.length > 0);
-  const what = `${MANY} regions had an entry that was committed, and messages`;
+  const what = `${quantity(count, 'region')} had an entry that was committed, and messages`;
   check(writes <= 2, PROPERTY, () => `${what}. Expected at most two writes, found ${writes}.`);
   for (const { regionId, raft, sent } of peers) {
     const { appliedIndex } = readRegion(store.disk.tree, regionId).applyState;

@@ -30,7 +30,7 @@ export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
     const store = await ScriptedStore.start(context);
     await overwrittenByAnotherLeader(store);
     await overwrittenBeforeNextTerm(store);
-    await manyOverwritten(store);
+    await manyOverwritten(store, context.inputs.size('commands', 1_100));
     refusesEarlierTerm(store);
   },
 });
@@ -145,9 +145,9 @@ async function overwrittenBeforeNextTerm(store: ScriptedStore): Promise<void> {
 }
 
 /** One entry of another leader invalidates very many pending commands. All of them must be answered. */
-async function manyOverwritten(store: ScriptedStore): Promise<void> {
+async function manyOverwritten(store: ScriptedStore, count: number): Promise<void> {
   const peer = new FakePeer(4);
-  const lost = Array.from({ length: 1_100 }, () => proposeAt(store, peer));
+  const lost = Array.from({ length: count }, () => proposeAt(store, peer));
   peer.raft.follow(peer.on(2), 2, [otherEntry(2, 1)]);
   peer.raft.commit();
   await store.handle(peer);

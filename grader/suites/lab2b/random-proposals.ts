@@ -31,7 +31,7 @@ interface Proposed {
  */
 export async function answerLikeTheModel(context: ScenarioContext): Promise<void> {
   const run = new RandomProposals(context, await ScriptedStore.start(context));
-  for (let step = 1; step <= STEPS; step++) await run.step(step);
+  for (const step of context.inputs.steps('random steps', STEPS)) await run.step(step + 1);
   await run.finish();
 }
 

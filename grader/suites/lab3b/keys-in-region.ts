@@ -7,6 +7,7 @@ import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf, compareBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
+import { quantity } from '#kit/quantity';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
@@ -110,9 +111,10 @@ function expectInOrder(
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
-  const inside = Array.from({ length: MANY }, (_, i) => putOperation(`e${i}`, ''));
+  const count = context.inputs.size('keys', MANY);
+  const inside = Array.from({ length: count }, (_, i) => putOperation(`e${i}`, ''));
   const command = writeFor(region, ...inside, putOperation('x', ''));
-  const what = `command with ${MANY} puts of keys in the region, and then one of "x"`;
+  const what = `command with ${quantity(count, 'put')} of keys in the region, and then one of "x"`;
   expectRefused(store, region, 'x', describe(region, undefined, what), command);
 }
 

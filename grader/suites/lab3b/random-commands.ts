@@ -57,7 +57,7 @@ export const randomCommands = gradedTest('lab3b', 'random-commands', {
   async run(context) {
     const run = new RandomCommands(context, await RegionStore.start(context));
     await run.start();
-    for (let step = 1; step <= STEPS; step++) await run.step(step);
+    for (const step of context.inputs.steps('commands', STEPS)) await run.step(step + 1);
     await run.finish();
   },
 });

@@ -15,22 +15,24 @@ const MANY = 1_200;
 
 /** Each input has exactly one allowed move, which comes after many forbidden ones. */
 export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> {
+  const count = context.inputs.size('regions', MANY);
   const decisions = await BalanceDecisions.start(context);
   const expect = (input: BalanceInput, expected: RegionMove, why: string): void => {
     const [wanted, found] = [describeMove(expected), describeMove(decisions.decide(input))];
     check(wanted === found, 'source and target', () => `${why}. Expected ${wanted}, found ${found}.`);
   };
-  const large = Array.from({ length: MANY }, (_, i) => ({ id: i + 1, stores: [2, 1, 3], size: 60 }));
+  const large = Array.from({ length: count }, (_, i) => ({ id: i + 1, stores: [2, 1, 3], size: 60 }));
   expect(
-    inputOf(storesOf([100, 10, 10, 0]), ...large, { id: MANY + 1, stores: [2, 1, 3], size: 1 }),
-    moveOf(MANY + 1, 1, 4),
-    `Store 1 is the fullest store and has ${MANY + 1} regions. All but the last one in the input are too large to move`,
+    inputOf(storesOf([100, 10, 10, 0]), ...large, { id: count + 1, stores: [2, 1, 3], size: 1 }),
+    moveOf(count + 1, 1, 4),
+    `Store 1 is the fullest store and has ${count + 1} regions. ` +
+      'All but the last one in the input are too large to move',
   );
-  const full = Array.from({ length: MANY }, () => 100);
+  const full = Array.from({ length: count }, () => 100);
   expect(
-    inputOf(storesOf([...full, 50, 40, 40, 0]), { id: 7, stores: [MANY + 1, MANY + 2, MANY + 3] }),
-    moveOf(7, MANY + 1, MANY + 4),
-    `The ${MANY} fullest stores have no region`,
+    inputOf(storesOf([...full, 50, 40, 40, 0]), { id: 7, stores: [count + 1, count + 2, count + 3] }),
+    moveOf(7, count + 1, count + 4),
+    `The ${count} fullest stores have no region`,
   );
   const replicas = Array.from({ length: 50 }, (_, i) => i + 1);
   expect(
@@ -47,16 +49,17 @@ export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> 
  * One heartbeat overlaps all known regions. Only the last of them has a newer epoch, which makes the heartbeat stale.
  */
 export async function manyReplaced(context: ScenarioContext): Promise<void> {
+  const count = context.inputs.size('regions', MANY);
   const bound = (position: number): string =>
-    position === 0 || position === MANY ? '' : String(position).padStart(5, '0');
-  const known = Array.from({ length: MANY }, (_, i) =>
-    sampleInfo({ id: i + 1, range: [bound(i), bound(i + 1)], version: i === MANY - 1 ? 3 : 1 }),
+    position === 0 || position === count ? '' : String(position).padStart(5, '0');
+  const known = Array.from({ length: count }, (_, i) =>
+    sampleInfo({ id: i + 1, range: [bound(i), bound(i + 1)], version: i === count - 1 ? 3 : 1 }),
   );
   const cluster = await ReportedCluster.start(context);
   cluster.preload(known);
-  const heartbeat = { id: MANY + 1, stores: [1, 2, 3, 4, 5, 6, 7, 8, 9] };
+  const heartbeat = { id: count + 1, stores: [1, 2, 3, 4, 5, 6, 7, 8, 9] };
   const what =
-    `The scheduler knows ${MANY} regions. The last one has version 3, and all others have version 1. ` +
+    `The scheduler knows ${count} regions. The last one has version 3, and all others have version 1. ` +
     'A heartbeat of a region with all keys';
   const old = cluster.report(sampleInfo({ ...heartbeat, version: 2 }));
   check(

@@ -41,7 +41,7 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
       if (info.term < newest.term) context.cover('a heartbeat of a deposed leader');
       report(cluster, model, info);
     };
-    for (let step = 0; step < STEPS; step++) {
+    for (const _ of context.inputs.steps('changes', STEPS, draws)) {
       inFlight.push(...regions.change());
       while (inFlight.length > 0 && draws.oneIn(2)) {
         const position = draws.below(inFlight.length);

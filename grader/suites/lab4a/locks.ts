@@ -48,7 +48,7 @@ const LOCKS: readonly (readonly [Data, Lock])[] = [
 
 /** Checks locks on binary keys. Each key is locked by a different transaction. */
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const all = awkwardUserKeys().map((key, i): Lock => ({
+  const all = context.inputs.some('similar keys', awkwardUserKeys()).map((key, i): Lock => ({
     primary: key,
     startTimestamp: BigInt(i + 1),
     ttlMs: 3000,

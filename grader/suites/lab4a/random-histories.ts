@@ -6,6 +6,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { percolator } from '#grader/suites/references';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
@@ -54,16 +55,17 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
     const draws = new Draws(context, HISTORY);
     const base = draws.oneIn(2) ? 0n : LARGE;
     if (base > 0n) context.cover('timestamps beyond 2^53');
-    const { model, end } = randomRegion(draws, base);
+    const { model, end } = randomRegion(context, draws, base);
     for (const kinds of KEYS.map((key) => writesOf(model, key).map(({ kind }) => kind))) {
       if (kinds.slice(1, -1).includes(WriteKind.Rollback)) context.cover('a rollback between two commits');
       if (kinds.length >= 5) context.cover('a key with five versions');
     }
     const region = await MvccRegion.start(context, recordsOf(model));
-    for (let reader = 0; reader < READERS; reader++) {
+    const keys = context.inputs.some('keys', KEYS);
+    for (const _ of context.inputs.steps('readers', READERS, draws)) {
       const startTimestamp = base + BigInt(draws.below(Number(end - base)));
       const transaction = new ScriptedTransaction(region, startTimestamp);
-      for (const key of KEYS) {
+      for (const key of keys) {
         await transaction.expectLock(key, lockOf(model, key));
         await transaction.expectValue(key, valueAt(model, key, startTimestamp));
         await transaction.expectCurrentWrite(key, writeOf(model, key, startTimestamp));
@@ -78,7 +80,7 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
  * Builds a region from overlapping transactions. Each commits or rolls back after later ones have begun, or keeps its
  * locks.
  */
-function randomRegion(draws: Draws, base: bigint): { model: RegionModel; end: bigint } {
+function randomRegion(context: ScenarioContext, draws: Draws, base: bigint): { model: RegionModel; end: bigint } {
   let model = EMPTY_REGION;
   let now = base;
   const open: { keys: Uint8Array[]; startTimestamp: bigint }[] = [];
@@ -88,7 +90,7 @@ function randomRegion(draws: Draws, base: bigint): { model: RegionModel; end: bi
     if (committed === undefined || draws.oneIn(4)) for (const key of keys) model = rollback(model, key, startTimestamp);
     else model = committed;
   };
-  for (let i = 0; i < TRANSACTIONS; i++) {
+  for (const i of context.inputs.steps('transactions', TRANSACTIONS, draws)) {
     const keys = draws.some(KEYS, draws.between(1, 3));
     const startTimestamp = ++now;
     const mutations = keys.map((key) => ({

@@ -77,7 +77,9 @@ async function similarKeysApart(
 
 /** The key has many newer records, so the transaction's own record is the last one that a search reaches. */
 async function manyNewer(context: ScenarioContext): Promise<void> {
-  const newer = Array.from({ length: MANY }, (_, i) => rolledBack('k', BigInt(100 + i)));
+  const newer = Array.from({ length: context.inputs.size('records', MANY) }, (_, i) =>
+    rolledBack('k', BigInt(100 + i)),
+  );
   const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...newer]);
   const transaction = new ScriptedTransaction(region, 3n);
   await transaction.expectCurrentWrite('k', { kind: WriteKind.Put, startTimestamp: 3n, commitTimestamp: 5n });

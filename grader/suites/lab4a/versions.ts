@@ -129,7 +129,9 @@ export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
     const deleted = [...committedPut('k', 'v', 1n, 2n), committed('k', WriteKind.Delete, 3n, 5n)];
     await context.part(() => expectValues(context, [...deleted, ...unchanged], [[12n, undefined]]));
     await context.part(() => expectValues(context, [...unchanged, leftOver], [[12n, undefined]]));
-    const many = Array.from({ length: MANY }, (_, i) => rolledBack('k', BigInt(100 + i)));
+    const many = Array.from({ length: context.inputs.size('records', MANY) }, (_, i) =>
+      rolledBack('k', BigInt(100 + i)),
+    );
     await context.part(() => expectValues(context, [...committedPut('k', 'v', 3n, 5n), ...many], [[LARGE, 'v']]));
   },
 });

@@ -101,7 +101,7 @@ export class Bank {
   /** Adds up all accounts at one timestamp, while transfers are in flight. */
   async auditRepeatedly(): Promise<void> {
     const requests = this.region.client();
-    for (let i = 0; i < AUDITS; i++) {
+    for (const _ of this.context.inputs.steps('audits', AUDITS)) {
       const timestamp = ++this.now;
       const balances = await this.balances(requests, timestamp);
       const total = balances.reduce((sum, balance) => sum + balance);

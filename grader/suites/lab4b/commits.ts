@@ -60,18 +60,19 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
       await region.expectGet(commit - 1n, 'b', 'old', 'commit of a transaction');
       await region.expectGet(commit, 'b', undefined, 'commit of a transaction');
     }
+    const names = context.inputs.first('keys', MANY_KEYS);
     const many = await CheckedRegion.start(
       context,
-      MANY_KEYS.map((key) => lockedBy(key, 7n)),
+      names.map((key) => lockedBy(key, 7n)),
     );
-    const writes = MANY_KEYS.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
-    await many.expectCommit(commitOf(7n, 9n, ...MANY_KEYS), writes);
+    const writes = names.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
+    await many.expectCommit(commitOf(7n, 9n, ...names), writes);
     await context.part(() => anyBytes(context));
   },
 });
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const entries = awkwardEntries();
+  const entries = context.inputs.some('similar keys', awkwardEntries());
   const region = await CheckedRegion.start(
     context,
     entries.flatMap(({ key, value }) => [lockedBy(key, 7n), storedValue(key, value, 7n)]),

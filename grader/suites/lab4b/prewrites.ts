@@ -52,7 +52,7 @@ export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
 });
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const entries = awkwardEntries();
+  const entries = context.inputs.some('similar keys', awkwardEntries());
   const primary = entries.at(-1)!.key;
   const region = await CheckedRegion.start(context);
   const mutations = entries.map(({ key, value }) => put(key, value));
@@ -62,10 +62,11 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const region = await CheckedRegion.start(context);
-  const request = prewriteOf(7n, MANY_KEYS.map(remove), { primary: 'p' });
+  const names = context.inputs.first('keys', MANY_KEYS);
+  const request = prewriteOf(7n, names.map(remove), { primary: 'p' });
   await region.expectPrewrite(
     request,
-    MANY_KEYS.map((key) => lockedBy(key, 7n, { primary: 'p', kind: WriteKind.Delete })),
+    names.map((key) => lockedBy(key, 7n, { primary: 'p', kind: WriteKind.Delete })),
   );
 }
 
@@ -165,14 +166,15 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
     await region.expectPrewriteRefused(prewriteOf(7n, [...all].reverse()), [...errors].reverse(), 'all or nothing');
     await region.expectPrewriteRefused(prewriteOf(7n, all.slice(0, 2)), errors.slice(0, 1), 'all or nothing');
     await region.expectPrewriteRefused(prewriteOf(7n, all.slice(3)), errors.slice(1), 'all or nothing');
+    const names = context.inputs.first('keys', MANY_KEYS);
     const many = await CheckedRegion.start(
       context,
-      MANY_KEYS.map((key) => rolledBack(key, 9n)),
+      names.map((key) => rolledBack(key, 9n)),
     );
-    const conflicts = MANY_KEYS.map((key) => conflict(key, 7n, 9n));
-    await many.expectPrewriteRefused(prewriteOf(7n, MANY_KEYS.map(remove)), conflicts, 'all or nothing');
+    const conflicts = names.map((key) => conflict(key, 7n, 9n));
+    await many.expectPrewriteRefused(prewriteOf(7n, names.map(remove)), conflicts, 'all or nothing');
     // Each key conflicts at a different timestamp, so a failure message shows which key's error is missing.
-    const keys = awkwardUserKeys();
+    const keys = context.inputs.some('similar keys', awkwardUserKeys());
     const similar = await CheckedRegion.start(
       context,
       keys.map((key, i) => rolledBack(key, BigInt(10 + i))),

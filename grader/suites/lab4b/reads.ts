@@ -24,7 +24,7 @@ export const getVersions = gradedTest('lab4b', 'get-versions', {
 });
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const entries = awkwardEntries();
+  const entries = context.inputs.some('similar keys', awkwardEntries());
   const region = await CheckedRegion.start(
     context,
     entries.flatMap(({ key, value }) => committedPut(key, value, 2n, 4n)),

@@ -61,7 +61,7 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
 
 /** Checks binary keys. Each is the primary key of a different transaction. */
 async function anyPrimaryKey(context: ScenarioContext): Promise<void> {
-  const keys = awkwardUserKeys();
+  const keys = context.inputs.some('similar keys', awkwardUserKeys());
   const region = await CheckedRegion.start(
     context,
     keys.map((key, i) => committed(key, WriteKind.Delete, BigInt(20 + i), BigInt(100 + i))),

@@ -28,11 +28,9 @@ export const randomScans = gradedTest('lab4c', 'random-scans', {
   docsAnchor: 'keys-of-a-scan',
   async run(context) {
     const draws = new Draws(context, SCANS);
-    const region = await CheckedRegion.start(
-      context,
-      KEYS.flatMap((key) => randomHistory(draws, key)),
-    );
-    for (let i = 0; i < 10; i++) await compareScan(context, region, draws);
+    const histories = KEYS.map((key) => randomHistory(draws, key));
+    const region = await CheckedRegion.start(context, context.inputs.some('keys', histories).flat());
+    for (const _ of context.inputs.steps('scans', 10, draws)) await compareScan(context, region, draws);
   },
 });
 

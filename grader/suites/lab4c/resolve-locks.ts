@@ -107,15 +107,16 @@ async function rollsBack(context: ScenarioContext): Promise<void> {
 /** Resolves many locks that are interleaved with the locks of another transaction. */
 async function manyLocks(context: ScenarioContext): Promise<void> {
   const kind = WriteKind.Delete;
-  const others = MANY_KEYS.map((key) => lockedBy(`${key}, another`, 30n));
-  const locks = MANY_KEYS.map((key) => lockedBy(key, 20n, { primary: 'f', kind }));
-  const why = `All ${MANY_KEYS.length} locks of transaction 20 must be resolved, however many there are.`;
-  const commits = MANY_KEYS.map((key) => committed(key, kind, 20n, 25n));
+  const names = context.inputs.first('keys', MANY_KEYS);
+  const others = names.map((key) => lockedBy(`${key}, another`, 30n));
+  const locks = names.map((key) => lockedBy(key, 20n, { primary: 'f', kind }));
+  const why = `All ${names.length} locks of transaction 20 must be resolved, however many there are.`;
+  const commits = names.map((key) => committed(key, kind, 20n, 25n));
   await expectResolved(context, [...others, ...locks], 25n, [...others, ...commits], why);
 }
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const entries = awkwardEntries();
+  const entries = context.inputs.some('similar keys', awkwardEntries());
   const before = entries.flatMap(({ key, value }) => [
     lockedBy(key, 20n, { primary: 'a' }),
     storedValue(key, value, 20n),

@@ -96,18 +96,19 @@ async function severalKeys(context: ScenarioContext): Promise<void> {
 }
 
 async function manyKeys(context: ScenarioContext): Promise<void> {
-  const before = MANY_KEYS.map((key) => lockedBy(key, 20n, { kind: WriteKind.Delete }));
-  const after = MANY_KEYS.map((key) => rolledBack(key, 20n));
+  const names = context.inputs.first('keys', MANY_KEYS);
+  const before = names.map((key) => lockedBy(key, 20n, { kind: WriteKind.Delete }));
+  const after = names.map((key) => rolledBack(key, 20n));
   await expectRollback(context, {
     before,
-    keys: MANY_KEYS,
+    keys: names,
     after,
-    why: `All ${MANY_KEYS.length} keys of the request must be rolled back.`,
+    why: `All ${names.length} keys of the request must be rolled back.`,
   });
 }
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const entries = awkwardEntries();
+  const entries = context.inputs.some('similar keys', awkwardEntries());
   const keys = entries.map(({ key }) => key);
   const before = entries.flatMap(({ key, value }) => [lockedBy(key, 20n), storedValue(key, value, 20n)]);
   const why =

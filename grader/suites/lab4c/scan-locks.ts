@@ -102,17 +102,17 @@ export const scanLocks = gradedTest('lab4c', 'scan-locks', {
  * so the scan has to merge two column families in key order.
  */
 async function similarKeysInOrder(context: ScenarioContext, parity: number): Promise<void> {
-  const keys = awkwardUserKeys();
-  const isLocked = (i: number): boolean => i % 2 === parity;
-  const records = keys.flatMap((key, i) =>
-    isLocked(i) ? [lockedBy(key, 10n, { primary: 'p' })] : committedPut(key, 'v', 1n, 2n),
+  const all = awkwardUserKeys().map((key, i) => ({ key, isLocked: i % 2 === parity }));
+  const keys = context.inputs.some(`similar keys ${parity}`, all);
+  const records = keys.flatMap(({ key, isLocked }) =>
+    isLocked ? [lockedBy(key, 10n, { primary: 'p' })] : committedPut(key, 'v', 1n, 2n),
   );
   const pairs = keys.map(
-    (key, i) =>
-      `${printBytes(key)}${isLocked(i) ? ' is locked by transaction 10, primary key "p", TTL 3000 ms' : '="v"'}`,
+    ({ key, isLocked }) =>
+      `${printBytes(key)}${isLocked ? ' is locked by transaction 10, primary key "p", TTL 3000 ms' : '="v"'}`,
   );
   const why =
-    'Locked keys and keys with a value alternate. The scan must return all of them, in the order of their bytes.';
+    'Some keys are locked, and the others have a value. The scan must return all of them, in the order of their bytes.';
   const request = { startKey: bytesOf(''), limit: 100, version: 25n };
   const region = await CheckedRegion.start(context, records);
   await expectRequest(region, 'kvScan', request, { property: 'locks in a scan', response: pairs.join('; '), why });

@@ -39,20 +39,21 @@ async function starts(context: ScenarioContext): Promise<void> {
 
 /** Scans many existing keys that are preceded by as many deleted keys. */
 async function manyKeys(context: ScenarioContext): Promise<void> {
-  const deleted = MANY_KEYS.map((key) => committed(`deleted ${key}`, WriteKind.Delete, 10n, 11n));
+  const names = context.inputs.first('keys', MANY_KEYS);
+  const deleted = names.map((key) => committed(`deleted ${key}`, WriteKind.Delete, 10n, 11n));
   const region = await CheckedRegion.start(context, [
     ...deleted,
-    ...MANY_KEYS.flatMap((key) => committedPut(key, 'v', 10n, 11n)),
+    ...names.flatMap((key) => committedPut(key, 'v', 10n, 11n)),
   ]);
   await expectRequest(
     region,
     'kvScan',
-    { startKey: EMPTY_BYTES, limit: 2 * MANY_KEYS.length, version: 20n },
+    { startKey: EMPTY_BYTES, limit: 2 * names.length, version: 20n },
     {
       property: 'keys of a scan',
-      response: MANY_KEYS.map((key) => `"${key}"="v"`).join('; '),
+      response: names.map((key) => `"${key}"="v"`).join('; '),
       why:
-        `The region has ${MANY_KEYS.length} deleted keys, and after them ${MANY_KEYS.length} keys that exist. ` +
+        `The region has ${names.length} deleted keys, and after them ${names.length} keys that exist. ` +
         'The limit is greater.',
     },
   );
