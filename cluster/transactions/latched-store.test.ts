@@ -91,6 +91,7 @@ test('a write without the latch of its key is refused, and the message names the
   await expect(store.update(1n, [a], write)).rejects.toThrow(
     'a request writes lock/"b" without the latch of this key: it must be among the keys given to update()',
   );
+  await expect(store.update(1n, [], write)).rejects.toThrow('it must be among the keys given to update()');
   await expect(store.read(1n, write)).rejects.toThrow(
     'a request writes lock/"a" without the latch of this key: read() is for requests that only read',
   );

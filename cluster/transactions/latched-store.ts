@@ -51,7 +51,10 @@ export class LatchedStore implements MvccStore {
     const region = await this.#open('read');
     // The leadership is confirmed after the snapshot was taken, so success proves that the snapshot was current. The
     // read can run in parallel with the confirmation.
-    const [{ response }] = await Promise.all([this.#run(region, startTimestamp, [], request), region.confirm?.()]);
+    const [{ response }] = await Promise.all([
+      this.#run(region, startTimestamp, undefined, request),
+      region.confirm?.(),
+    ]);
     return response;
   }
 
@@ -75,7 +78,7 @@ export class LatchedStore implements MvccStore {
   async #run<Response>(
     region: OpenRegion,
     startTimestamp: bigint,
-    keys: readonly Uint8Array[],
+    keys: readonly Uint8Array[] | undefined,
     request: (transaction: MvccTransaction) => Promise<Response>,
   ): Promise<{ response: Response; batch: WriteBatch }> {
     try {
@@ -92,15 +95,16 @@ export class LatchedStore implements MvccStore {
 /**
  * Checks that the request holds the latch of every key in its batch. Without the latch, it could race with another
  * request.
+ * @param keys `undefined` for a request of `read`
  * @throws TypeKVError `InvalidArgument`
  */
-function checkLatched(batch: WriteBatch, keys: readonly Uint8Array[]): void {
-  const latched = new Set(keys.map(keyId));
+function checkLatched(batch: WriteBatch, keys: readonly Uint8Array[] | undefined): void {
+  const latched = new Set(keys?.map(keyId));
   for (const { cf, key } of batch) {
     const userKey = decodeUserKey(key);
     if (latched.has(keyId(userKey))) continue;
     const advice =
-      keys.length === 0 ? 'read() is for requests that only read' : 'it must be among the keys given to update()';
+      keys === undefined ? 'read() is for requests that only read' : 'it must be among the keys given to update()';
     throw new TypeKVError(
       'InvalidArgument',
       `a request writes ${cf}/${printBytes(userKey)} without the latch of this key: ${advice}`,
