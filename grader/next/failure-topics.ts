@@ -3,7 +3,7 @@ import type { TestFailure } from '#grader/run/results';
 /** Maps patterns in failure messages to the topics by which groups of hints are labelled. */
 const TOPICS: readonly (readonly [message: RegExp, topic: string])[] = [
   [/found the error undefined/, 'answers'],
-  [/ was answered before its write had completed\. /, 'early answers'],
+  [/ before its write had completed\. /, 'early answers'],
   // A request handler threw a TypeKVError instead of returning it in its response.
   [
     /found that the request throws (?:it|the error)|was thrown, and nothing caught it\.[^]*\n\s+at (?:async )?raw[A-Z]/,

@@ -106,7 +106,8 @@ function loopsAround(frames: readonly string[]): string[] {
 function missingAwait(early: EarlyAnswer | undefined, solution: readonly string[]): string[] | undefined {
   const frames = early?.stack.split('\n').filter((line) => isFrameOf(line, solution)) ?? [];
   if (early === undefined || frames.length === 0) return undefined;
-  const answered = `${early.request} was answered before its write had completed.`;
+  const isFunction = /^\w+$/.test(early.request);
+  const answered = `${early.request} ${isFunction ? 'returned' : 'was answered'} before its write had completed.`;
   const dropped = frames.find((frame) => callInSource(frame)?.isDropped === true);
   if (dropped !== undefined) return [`${answered} Nothing awaits this call:`, dropped];
   return [`${answered} Is an await missing? This call was still running:`, ...frames.slice(0, FRAMES_MAX)];

@@ -3,7 +3,7 @@ import type { NodeCall } from '#harness/simulation/node-call';
 
 /** A request that was answered while a write that it had started was still in progress: an `await` is missing. */
 export interface EarlyAnswer {
-  /** The description of the request: `put "a"="1"`. */
+  /** The description of the request, or the name of a function that a test has called: `put "a"="1"`. */
   readonly request: string;
   /** The stack of the write, with one frame per line, innermost first. */
   readonly stack: string;

@@ -51,7 +51,7 @@ const OPEN_READER = 'A reader was opened here and not closed:';
 const MISSPELLED = /^Did you mean \w+ instead of \w+ /m;
 
 /** All failures from a missing `await` share a reason, whatever the wrong result is. */
-const EARLY_ANSWER = / was answered before its write had completed\. /;
+const EARLY_ANSWER = / before its write had completed\. /;
 
 /** Matches the message about a malformed response: `get "a": expected a response with …, found …` */
 const FORM_OF_RESPONSE = /: expected (a response .*?), found/;

@@ -17,6 +17,8 @@ import { ScriptedStoreNotes } from './scripted-store-notes';
 export class ScriptedStore {
   readonly disk: SimulatedDisk;
   readonly notes: ScriptedStoreNotes;
+  private readonly simulation: Simulation;
+  private readonly actor: string;
 
   private constructor(
     /** The modules of the solution. */
@@ -25,6 +27,8 @@ export class ScriptedStore {
     { simulation, actor, disk }: { simulation: Simulation; actor: string; disk: SimulatedDisk },
   ) {
     this.disk = disk;
+    this.simulation = simulation;
+    this.actor = actor;
     this.notes = new ScriptedStoreNotes(simulation, actor);
   }
 
@@ -61,10 +65,17 @@ export class ScriptedStore {
   async handle(...peers: readonly FakePeer[]): Promise<void> {
     const busy = peers.filter(({ raft }) => raft.hasReady());
     this.notes.handles(busy);
-    await this.code.load<{ handleReadies: typeof handleReadies }>('#labs/lab2b/handle-readies').handleReadies(
-      this.engine.view(),
-      busy.map(({ view }) => view),
-    );
+    const ended = this.simulation.earlyAnswers?.handle(this.actor, { name: 'handleReadies', method: 'handleReadies' });
+    try {
+      await this.code.load<{ handleReadies: typeof handleReadies }>('#labs/lab2b/handle-readies').handleReadies(
+        this.engine.view(),
+        busy.map(({ view }) => view),
+      );
+    } catch (error) {
+      ended?.(false);
+      throw error;
+    }
+    ended?.(true);
     this.notes.returned(busy, 'handleReadies');
   }
 
