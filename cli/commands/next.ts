@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 
+import { hintsOfPart } from '#grader/next/hints-of-part';
 import { nextStep } from '#grader/next/next-step';
 import { styleFor } from '#grader/output/terminal';
 import { type TestTexts, select } from '#grader/run/plan/plan';
@@ -12,7 +13,6 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { findNext } from '#cli/next/find-next';
-import { hintsOfPart } from '#cli/next/hints-of-part';
 import { printHint } from '#cli/next/print-hint';
 import { type NextTest, printAllPass, printNext } from '#cli/next/print-next';
 import { ShownHints } from '#cli/next/shown-hints';

@@ -1,16 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { fromCheckout } from '#cli/checkout';
 import { withoutHints } from '#grader/next/hint-tag';
+import { packedGuidedStubs } from '#grader/next/hints-of-part';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 /** The text of each stub by its path: `labs/lab1/raw-api.ts`. */
 export type Stubs = ReadonlyMap<string, string>;
-
-/** The file in the package's `dist/` that has the guided stubs. An edition without the reference has it too. */
-export const GUIDED_STUBS = 'guided-stubs.json';
 
 /** The stubs whose comments have only the contract. */
 export async function stubTexts(): Promise<Stubs> {
@@ -27,10 +21,4 @@ export function guidedStubs(): Promise<Stubs> {
 async function readOrGenerate(): Promise<Stubs> {
   if (IS_INSTALLED) return packedGuidedStubs();
   return (await fromCheckout('generateStubs')({ check: true, root: PROJECT_ROOT })).guided;
-}
-
-/** The guided stubs of an installed package. */
-export function packedGuidedStubs(): Stubs {
-  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'dist', GUIDED_STUBS)));
-  return new Map(Object.entries(JSON.parse(text) as Record<string, string>));
 }

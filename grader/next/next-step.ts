@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { missingExport } from '#grader/output/about-failure';
 import { PROJECT_ROOT } from '#grader/root';
-import type { TestResult } from '#grader/run/results';
+import type { TestFailure, TestResult } from '#grader/run/results';
 import { decodeText } from '#kit/decode-text';
 
 import { commentHints } from './comment-hints';
@@ -14,6 +14,11 @@ import type { CommentHint } from './hint-tag';
 import { type PageSection, anchorAbout, findSection } from './page-section';
 import { slug } from './slug';
 import { findTask } from './task-section';
+
+/** The fields of a test's result by which its hints are selected. */
+export interface FailedResult extends Pick<TestResult, 'id' | 'verdict'> {
+  readonly failure?: Pick<TestFailure, 'docs' | 'message' | 'rule'> | undefined;
+}
 
 /** The help that `typekv next` shows for a failing test. */
 export interface NextStep {
@@ -37,7 +42,7 @@ export interface NextStep {
  * @param ofComments the hints in the doc comments of the test's part
  */
 export function nextStep(
-  { id, verdict, failure }: TestResult,
+  { id, verdict, failure }: FailedResult,
   folders: readonly string[],
   ofComments: readonly CommentHint[] = [],
 ): NextStep {

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { BUILT } from '#cli/debug/programs';
-import { GUIDED_STUBS, guidedStubs } from '#cli/pack/stub-texts';
+import { guidedStubs } from '#cli/pack/stub-texts';
+import { GUIDED_STUBS } from '#grader/next/hints-of-part';
 import type { Edition } from '#grader/edition';
 import { buildSite } from '#tools/site/build-site';
 

@@ -1,12 +1,21 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-import { packedGuidedStubs } from '#cli/pack/stub-texts';
-import { type CommentHint, hintsIn } from '#grader/next/hint-tag';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part } from '#kit/parts';
-import { treeFiles } from '#server/system/tree-files';
+
+import { type CommentHint, hintsIn } from './hint-tag';
+
+/** The file in the package's `dist/` that has the guided stubs. An edition without the reference has it too. */
+export const GUIDED_STUBS = 'guided-stubs.json';
+
+/** The guided stubs of an installed package, by their paths. Empty in a browser, which does not have the file. */
+export function packedGuidedStubs(): ReadonlyMap<string, string> {
+  const file = join(PROJECT_ROOT, 'dist', GUIDED_STUBS);
+  if (!existsSync(file)) return new Map();
+  return new Map(Object.entries(JSON.parse(decodeText(readFileSync(file))) as Record<string, string>));
+}
 
 /** The hints in the doc comments of a part, and of the earlier parts that share its folder. */
 export function hintsOfPart(part: Part): readonly CommentHint[] {
@@ -19,8 +28,7 @@ export function hintsOfPart(part: Part): readonly CommentHint[] {
 /** A checkout reads the comments from the reference, because generating the guided stubs takes seconds. */
 function sourcesOf(folder: string): readonly (readonly [path: string, text: string])[] {
   if (IS_INSTALLED) return [...packedGuidedStubs()].filter(([path]) => path.startsWith(`labs/${folder}/`));
-  return treeFiles(PROJECT_ROOT, `reference/${folder}`).map((path) => [
-    path,
-    decodeText(readFileSync(join(PROJECT_ROOT, path))),
-  ]);
+  const reference = join(PROJECT_ROOT, 'reference', folder);
+  const names = existsSync(reference) ? readdirSync(reference).filter((name) => /^\w.*\.ts$/.test(name)) : [];
+  return names.sort().map((name) => [name, decodeText(readFileSync(join(reference, name)))]);
 }

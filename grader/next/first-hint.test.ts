@@ -1,0 +1,22 @@
+import { type FirstHint, firstHint } from './first-hint';
+
+function hintFor(rule: string, message: string, id = 'lab2b/log-on-disk'): FirstHint | undefined {
+  return firstHint({ id, verdict: 'violation', failure: { docs: 'docs/lab2b.md#disk-layout', rule, message } });
+}
+
+test('the first hint is the question of the page, and the count includes the hints of doc comments', () => {
+  const hint = hintFor('log on disk', 'Found: no entries.');
+  expect(hint?.text).toMatch(/^The disk has entries 1 to 9\./);
+  expect(hint?.count).toBeGreaterThan(3);
+});
+
+test('the hint is about a missing await, whichever property it violates', () => {
+  const message =
+    'Found: no entries.\nhandleReadies returned before its write had completed. Nothing awaits this call:';
+  expect(hintFor('log on disk', message)?.text).toMatch(/which of your calls to the engine are still in progress/);
+});
+
+test('there is no hint for an unwritten function, or for a test without points', () => {
+  expect(hintFor('not implemented', 'not implemented yet: lab2b: handleReadies')).toBeUndefined();
+  expect(hintFor('log on disk', 'Found: no entries.', 'production/everything')).toBeUndefined();
+});

@@ -1,0 +1,32 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { isInEdition } from '#grader/catalogue/extra-tests';
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import { PROJECT_ROOT } from '#grader/root';
+import { PARTS } from '#kit/parts';
+
+import { hintsOfPart } from './hints-of-part';
+import { type FailedResult, nextStep } from './next-step';
+
+export interface FirstHint {
+  readonly text: string;
+  /** The number of hints that `typekv next --more` shows for the failure, including this one. */
+  readonly count: number;
+}
+
+/**
+ * The first hint of the page for a failure: a question that does not give the solution away.
+ *
+ * @returns `undefined` if the page has no hint, if the code is not written yet, or if students do not have the test
+ */
+export function firstHint(result: FailedResult): FirstHint | undefined {
+  const { id, verdict, failure } = result;
+  const part = PARTS.find(({ name }) => id.startsWith(`${name}/`));
+  if (failure === undefined || verdict === 'unknown' || failure.rule === 'not implemented') return undefined;
+  if (part === undefined || isWithoutPoints(part.name) || !isInEdition(id)) return undefined;
+  // A browser may not have the pages.
+  if (!existsSync(join(PROJECT_ROOT, failure.docs.split('#')[0]!))) return undefined;
+  const { section, hints } = nextStep(result, [], hintsOfPart(part));
+  return section?.hint === undefined ? undefined : { text: section.hint, count: hints.length };
+}
