@@ -75,10 +75,9 @@ export class SimulatedClient {
     told: ToldOperation = {},
   ): Promise<CallResult<Response>> {
     const operation = ++this.operations;
-    this.simulation.record(this.actor, 'invoke', { operation, to: at, what: name }, () => ({
-      what: told.what?.() ?? name,
-    }));
-    const arrived = this.simulation.await(() => `${this.actor}: ${name}${at === undefined ? '' : ` on ${at}`}`);
+    const what = (): string => told.what?.() ?? name;
+    this.simulation.record(this.actor, 'invoke', { operation, to: at, what: name }, () => ({ what: what() }));
+    const arrived = this.simulation.await(() => `${this.actor}: ${what()}${at === undefined ? '' : ` on ${at}`}`);
     const outcome = await run();
     arrived();
     this.simulation.record(this.actor, 'return', { operation, outcome: outcome.kind }, () => ({

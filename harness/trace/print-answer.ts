@@ -1,5 +1,6 @@
 import { printBytes } from '#kit/bytes';
 import { describeKeyError } from '#kit/mvcc/describe-requests';
+import { printTimestamp } from '#kit/timestamp';
 import type { KeyError } from '#kit/wire/kvrpc';
 
 const MAX_LENGTH = 80;
@@ -39,5 +40,12 @@ function printFields(message: object): string {
   const isSet = (value: unknown): boolean =>
     value !== undefined && value !== '' && value !== false && !(value instanceof Uint8Array && value.length === 0);
   const fields = Object.entries(message).filter(([, value]) => isSet(value));
-  return fields.map(([name, value]) => (value === true ? name : `${name} ${print(value)}`)).join(', ');
+  return fields.map(([name, value]) => (value === true ? name : `${name} ${printField(name, value)}`)).join(', ');
+}
+
+/** Matches the names of the fields that hold a timestamp: `commitTs`, `lockVersion`. */
+const TIMESTAMP_FIELD = /(?:Ts|[vV]ersion|[tT]imestamp)$/;
+
+function printField(name: string, value: unknown): string {
+  return typeof value === 'bigint' && TIMESTAMP_FIELD.test(name) ? printTimestamp(value) : print(value);
 }

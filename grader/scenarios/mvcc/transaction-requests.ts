@@ -61,16 +61,9 @@ export function describeRequest<Name extends RequestName>(
   return describe(name, request as never, print);
 }
 
-/**
- * Builds a `TransactionRequests` whose methods all call `send`.
- * @param what names the request in the trace. It is part of the trace hash, and prints timestamps as plain numbers
- */
-export function makeRequests(
-  send: (name: RequestName, request: never, what: string) => Promise<unknown>,
-): TransactionRequests {
-  const entries = NAMES.map(
-    (name) => [name, (request: never) => send(name, request, describeRequest(name, request, String))] as const,
-  );
+/** Builds a `TransactionRequests` whose methods all call `send`. */
+export function makeRequests(send: (name: RequestName, request: never) => Promise<unknown>): TransactionRequests {
+  const entries = NAMES.map((name) => [name, (request: never) => send(name, request)] as const);
   return Object.fromEntries(entries) as unknown as TransactionRequests;
 }
 

@@ -4,6 +4,7 @@ import { bytesOf } from '#kit/bytes';
 import type { EngineIterator, KeyRange } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { WriteKind } from '#kit/mvcc/write';
+import { printTimestamp } from '#kit/timestamp';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import { committed, committedPut, rolledBack } from '#grader/scenarios/mvcc/records';
@@ -30,7 +31,7 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
         for (const key of ['put', 'delete', 'rollback', 'missing']) {
           await functions[name](transaction, bytesOf(key));
           const { snapshots, iterators } = region.store.openHandles();
-          const call = `${name} "${key}" in transaction ${transaction.startTimestamp}`;
+          const call = `${name} "${key}" in transaction ${printTimestamp(transaction.startTimestamp)}`;
           check(
             iterators === 0,
             'open iterators',

@@ -84,7 +84,7 @@ async function longFeed(context: ScenarioContext): Promise<void> {
       'copied once',
       () =>
         `copyChanges got ${found.transactions.length} transactions, and the resolved timestamp ` +
-        `${found.resolved}. Expected this position, found ${target.position}.`,
+        `${printTimestamp(found.resolved)}. Expected this position, found ${printTimestamp(target.position)}.`,
     );
   }
 }

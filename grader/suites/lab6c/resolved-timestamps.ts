@@ -17,6 +17,7 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { spanner } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { WriteKind } from '#kit/mvcc/write';
+import { printTimestamp } from '#kit/timestamp';
 
 import { locksOfTwoRegions } from './several-feeds';
 
@@ -117,10 +118,13 @@ async function lateLock(context: ScenarioContext): Promise<void> {
   await region.apply(storedValue('a', '1', 70n), lockedBy('a', 70n));
   await feed.expectResolved(
     resolved,
-    `After the resolved timestamp ${resolved}, a slow client has locked "a" for transaction 70.`,
+    `After the resolved timestamp ${printTimestamp(resolved)}, a slow client has locked "a" for transaction 70.`,
   );
   const other = region.feed({ from: resolved });
-  await other.expectResolved(resolved, `Another feed begins at ${resolved}. The region has a lock of transaction 70.`);
+  await other.expectResolved(
+    resolved,
+    `Another feed begins at ${printTimestamp(resolved)}. The region has a lock of transaction 70.`,
+  );
 }
 
 /** A lock that is newer than the timestamp of one call must still hold back the later calls. */
@@ -138,7 +142,8 @@ async function lockDuringCall(context: ScenarioContext): Promise<void> {
     await region.endPlan();
     await feed.expectResolved(
       start,
-      `Transaction ${start} has started and locked "a" during the ${call} call of next(). Its lock is still there.`,
+      `Transaction ${printTimestamp(start)} has started and locked "a" during the ${call} call of next(). ` +
+        'Its lock is still there.',
     );
   }
 }

@@ -66,5 +66,5 @@ function ownersIn(path: readonly Step[]): OwnerOf {
   for (const step of path)
     if (step.kind === 'call' && step.call.method === 'timestamp' && ![...owners.values()].includes(step.actor))
       owners.set(step.response, step.actor);
-  return (startTimestamp) => owners.get(startTimestamp) ?? `transaction ${startTimestamp}`;
+  return (startTimestamp) => owners.get(startTimestamp) ?? `transaction ${printTimestamp(startTimestamp)}`;
 }
