@@ -12,8 +12,8 @@ import { docsOf } from './docs-of';
  * 2. While a part still has stubs, its failures follow the order of the tasks on its page.
  * 3. Tests on real sockets come last, because they have no report.
  * 4. More basic failures come first (see `levelOf`).
- * 5. A test whose title is about the violated property comes first.
- * 6. The order of the catalogue breaks ties.
+ * 5. A test that violates a property in passing comes after the failing test whose title is about that property.
+ * 6. The order of the catalogue breaks ties: it lists simple cases before special ones.
  *
  * Messages and run sizes are ignored, because they depend on what else was graded.
  */
@@ -22,7 +22,8 @@ export function inOrderOfWork<Failed>(
   kindOf: (failed: Failed) => FailureKind,
 ): readonly Failed[] {
   const unfinished = new Set(failed.map(kindOf).filter(isMissing).map(partOf));
-  const placed = failed.map((each) => ({ each, place: placeOf(kindOf(each), unfinished) }));
+  const shown = new Set(failed.map(kindOf).filter(isAboutTitle).map(violatedSection));
+  const placed = failed.map((each) => ({ each, place: placeOf(kindOf(each), unfinished, shown) }));
   return placed.sort((left, right) => compare(left.place, right.place)).map(({ each }) => each);
 }
 
@@ -38,22 +39,34 @@ function partOf({ testId }: FailureKind): string {
   return testById(testId).part;
 }
 
+function violatedSection({ testId, property }: FailureKind): string {
+  return docsOf(testById(testId), property);
+}
+
+/** Whether the test has found a violation of the property in its title. */
+function isAboutTitle(failure: FailureKind): boolean {
+  return (
+    failure.verdict === 'violation' && violatedSection(failure).endsWith(`#${testById(failure.testId).docsAnchor}`)
+  );
+}
+
 /** A sort key, compared lexicographically. */
 type Place = readonly number[];
 
-function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>): Place {
+/** @param shown the sections of the properties that were violated in the tests that are about them */
+function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>, shown: ReadonlySet<string>): Place {
   const test = testById(failure.testId);
   const part = SUITES.findIndex(({ name }) => name === test.part);
-  // Whether the failure is about the property in the test's title. A failure that is not a violation, such as an
-  // exception, has no property of its own, and always counts as such.
-  const isAbout = failure.verdict !== 'violation' || docsOf(test, failure.property).endsWith(`#${test.docsAnchor}`);
+  // A failure that is not a violation, such as an exception, has no property that another test could show better.
+  const isShownBetter =
+    failure.verdict === 'violation' && !isAboutTitle(failure) && shown.has(violatedSection(failure));
   const task = unfinished.has(test.part) ? taskOfTest(test.id) : 0;
   return [
     part,
     task,
     test.kind === 'real' ? 1 : 0,
     levelOf(failure),
-    isAbout ? 0 : 1,
+    isShownBetter ? 1 : 0,
     testsOf(SUITES[part]!).indexOf(test),
   ];
 }

@@ -161,3 +161,12 @@ test('a broken invariant comes before a measurement, and so does a run that does
   ];
   expect(idsOf(failures).flat()).toEqual(['lab5d/steady', 'lab5d/one-client', 'lab5d/few-messages', 'lab5d/few-syncs']);
 });
+
+test('a simple case comes before a special one, unless a failing test is about the property that it violates', () => {
+  const simple = failure('lab4c/resolve-locks', 'rollback', 'a record is missing');
+  const special = failure('lab4c/resolve-meanwhile', 'reading and latching', 'found an error');
+  expect(idsOf([special, simple]).flat()).toEqual(['lab4c/resolve-locks', 'lab4c/resolve-meanwhile']);
+  const inPassing = failure('lab2ab/conflicts', 'backtracking', 'entries are missing');
+  const about = failure('lab2ab/backtracking', 'backtracking', 'the follower is behind');
+  expect(idsOf([inPassing, about]).flat()).toEqual(['lab2ab/backtracking', 'lab2ab/conflicts']);
+});
