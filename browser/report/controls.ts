@@ -1,5 +1,13 @@
 import { byId } from './element';
 
+/** Calls `show` with the index of an event when the reader asks for a step of a story in the trace. */
+export function onStoryEvent(parent: HTMLElement, show: (index: number) => void): void {
+  parent.addEventListener('click', ({ target }) => {
+    const index = (target as HTMLElement).dataset['event'];
+    if (index !== undefined) show(Number(index));
+  });
+}
+
 /** The button that copies the replay command. */
 export function enableCopy(): void {
   const command = byId('replay');

@@ -80,9 +80,9 @@ function drawAxis(frame: Frame): void {
     context.globalAlpha = 0.6;
     context.fillRect(at, AXIS_HEIGHT - 4, 1, layout.height - AXIS_HEIGHT + 4);
     context.globalAlpha = 1;
-    // On the step axis, label only whole numbers.
-    if (view.axis === 'step' && !Number.isInteger(tick)) continue;
-    const label = view.axis === 'step' ? `step ${tick}` : `${format(tick)} ms`;
+    // On the step axis, only the whole numbers from 1 to the end of the run have events.
+    if (view.axis === 'step' && (!Number.isInteger(tick) || tick < 1 || tick * 1000 > view.run.endOfRun)) continue;
+    const label = view.axis === 'step' ? `event ${view.firstNumberAt(tick * 1000)}` : `${format(tick)} ms`;
     const right = at + 8 + context.measureText(label).width;
     if (right > width || (right > flag.left && at < flag.left + flag.width)) continue;
     context.fillStyle = palette.color('muted');

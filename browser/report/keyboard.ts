@@ -31,11 +31,10 @@ export class Keyboard {
 
   private handle(event: KeyboardEvent): void {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
+    // While the trace is closed, the keys scroll the page.
+    if (!byId<HTMLDetailsElement>('trace').open) return;
     // In these elements the arrow keys have another meaning.
-    if (
-      event.target instanceof Element &&
-      event.target.closest('[role="tab"], [role="tabpanel"][tabindex], .message') !== null
-    )
+    if (event.target instanceof Element && event.target.closest('[role="tab"], [role="tabpanel"][tabindex]') !== null)
       return;
     const action = this.actions[event.key];
     if (action === undefined) return;

@@ -1,6 +1,6 @@
 import { DATA_ID, type FailureReport } from '#harness/report/report-data';
 
-import { enableCopy, enableTabs, enableTheme } from './controls';
+import { enableCopy, enableTabs, enableTheme, onStoryEvent } from './controls';
 import { byId } from './element';
 import { Keyboard } from './keyboard';
 import { Overview } from './overview';
@@ -10,8 +10,35 @@ import { Picture } from './picture';
 import { fillToolbar } from './toolbar';
 import { View } from './view';
 
-/** The entry point of the page's script. */
+/** The entry point of the page's script. The story needs no script, and the trace is built when the reader opens it. */
 function main(): void {
+  const details = byId<HTMLDetailsElement>('trace');
+  let trace: Trace | undefined;
+  const open = (): Trace => {
+    details.open = true;
+    trace ??= buildTrace();
+    details.scrollIntoView();
+    return trace;
+  };
+  details.querySelector('summary')!.addEventListener('click', (event) => {
+    if (details.open) return;
+    event.preventDefault();
+    open();
+  });
+  // The browser itself opens the trace if a search finds text in it.
+  details.addEventListener('toggle', () => details.open && (trace ??= buildTrace()));
+  onStoryEvent(document.body, (index) => open().show(index));
+  enableCopy();
+  enableTheme(() => trace?.changeTheme());
+}
+
+interface Trace {
+  /** Selects the event with this index, and gives the focus to the diagram. */
+  show(index: number): void;
+  changeTheme(): void;
+}
+
+function buildTrace(): Trace {
   const report = JSON.parse(byId(DATA_ID).textContent ?? '') as FailureReport;
   const view = new View(report, innerWidth);
   const palette = new Palette();
@@ -21,11 +48,16 @@ function main(): void {
   new Panel(view, (index) => keyboard.select(index));
   fillToolbar(view, picture.zoom, () => keyboard.showEnd());
   enableTabs();
-  enableCopy();
-  enableTheme(() => {
-    palette.forget();
-    view.changed('theme');
-  });
+  return {
+    show(index) {
+      keyboard.select(index);
+      byId('lanes').focus({ preventScroll: true });
+    },
+    changeTheme() {
+      palette.forget();
+      view.changed('theme');
+    },
+  };
 }
 
 main();

@@ -123,8 +123,8 @@ export class Overview {
     context.fillStyle = this.palette.color('muted');
     context.font = font(11);
     context.fillText('Whole run', 12, 24);
-    const length = (this.view.run.endOfRun / 1000).toFixed(0);
-    context.fillText(`${length} ${this.view.axis === 'step' ? 'steps' : 'ms'}`, 12, 38);
+    const { axis, events, run } = this.view;
+    context.fillText(axis === 'step' ? `${events.length} events` : `${(run.endOfRun / 1000).toFixed(0)} ms`, 12, 38);
     return background;
   }
 

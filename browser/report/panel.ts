@@ -1,5 +1,4 @@
 import { actorLabel, isSimulation } from '#harness/report/model/event-data';
-import { SIMILAR_MAX, lastEvents } from '#harness/report/model/first-view';
 import { dropReason } from '#harness/report/model/messages';
 import { describeOperation } from '#harness/report/model/operations';
 import { describeEvent } from '#harness/report/model/describe-event';
@@ -14,9 +13,6 @@ import type { View } from './view';
 
 /** The number of listed events before and after the selected one. */
 const AROUND = 7;
-
-/** The number of listed events if none is selected. */
-const LAST_EVENTS = 10;
 
 /** The maximum number of status fields that get a table column. The list of events shows all fields. */
 const COLUMNS_MAX = 5;
@@ -43,10 +39,7 @@ export class Panel {
   private fill(): void {
     const index = this.view.selected ?? this.view.events.length - 1;
     if (index < 0) return this.panel.replaceChildren(element('p', {}, 'This run has no events.'));
-    // The page opens with what happened last. While the reader steps through the run, the states stay in one place.
-    const [states, events] = [this.states(index), this.around(index)];
-    const details = this.view.selected === undefined ? [...events, ...states] : [...states, ...events];
-    this.panel.replaceChildren(this.stepper(index), this.now(index), ...details);
+    this.panel.replaceChildren(this.stepper(index), this.now(index), ...this.states(index), ...this.around(index));
     if (this.view.selected === undefined) return;
     const { actor } = this.view.events[index]!;
     const description = describeEvent(this.view.run, index);
@@ -57,7 +50,7 @@ export class Panel {
     const go = (direction: 1 | -1) => (): void => this.select(this.view.step(index, direction) ?? index);
     return element(
       'div',
-      { class: 'step' },
+      { class: 'stepper' },
       button('← Back', { 'aria-label': 'Back to the previous event' }, go(-1)),
       element('span', { class: 'time' }, `event ${index + 1} of ${this.view.events.length}`),
       button('Next →', { 'aria-label': 'Next event' }, go(1)),
@@ -116,24 +109,19 @@ export class Panel {
   }
 
   private around(index: number): HTMLElement[] {
-    const { selected, run, routine } = this.view;
-    const indexes =
-      selected === undefined
-        ? lastEvents(run, routine, { count: LAST_EVENTS, shows: (i) => this.view.showsEvent(i) }).reverse()
-        : [...this.towards(index, -1).reverse(), index, ...this.towards(index, 1)];
+    const indexes = [...this.towards(index, -1).reverse(), index, ...this.towards(index, 1)];
     const items = indexes.map((i) => {
       const { actor } = this.view.events[i]!;
       const text = describeEvent(this.view.run, i);
       const made = button('', { 'aria-current': String(i === this.view.selected), title: text }, () => this.select(i));
       made.append(
-        element('span', { class: 'time' }, this.view.place(this.view.events[i]!.at).replace(' ms', '')),
+        element('span', { class: 'time' }, this.view.placeOf(i).replace(/ ms|event /, '')),
         element('span', {}, actorLabel(actor)),
         element('span', {}, text),
       );
       return element('li', {}, made);
     });
-    const title = selected === undefined ? `Before that, at most ${SIMILAR_MAX} of a kind` : 'Events around it';
-    return [element('h2', {}, title), element('ol', { class: 'around' }, ...items)];
+    return [element('h2', {}, 'Events around it'), element('ol', { class: 'around' }, ...items)];
   }
 
   private towards(index: number, direction: 1 | -1): number[] {

@@ -49,11 +49,11 @@ function swatch(color: string): HTMLElement {
   return made;
 }
 
-/** The button that switches the axis between virtual time and step numbers. */
+/** The button that switches the axis between virtual time and even spacing. */
 function axisSwitch(view: View): HTMLButtonElement {
-  const title = 'One step after the other, without idle time; or in virtual time';
+  const title = 'One event after the other, without idle time; or in virtual time';
   const made = button(
-    'by step',
+    'evenly spaced',
     { 'aria-pressed': String(view.axis === 'step'), class: 'option', id: 'axis', title },
     () => {
       view.setAxis(view.axis === 'step' ? 'time' : 'step');

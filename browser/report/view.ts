@@ -1,13 +1,15 @@
 import { causalPast } from '#harness/report/model/causal-past';
 import { dataOf, isSimulation } from '#harness/report/model/event-data';
 import { type FirstView, firstView } from '#harness/report/model/first-view';
+import { lowerBound } from '#harness/report/model/interval-index';
 import { type Routine, routineEvents } from '#harness/report/model/interesting-events';
 import { type SentMessage, messageGroup } from '#harness/report/model/messages';
 import { operationKey } from '#harness/report/model/operations';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
-import { STEP_LENGTH, onStepAxis } from '#harness/report/model/step-axis';
+import { onStepAxis } from '#harness/report/model/step-axis';
 import type { FailureReport, ReportAxis, ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
+import { quantity } from '#kit/quantity';
 
 /** The kinds of changes of the view. */
 export type ViewChange = 'window' | 'selection' | 'filters' | 'axis' | 'theme';
@@ -34,6 +36,8 @@ export class View {
   /** The index of the selected event. */
   selected: number | undefined;
   private readonly first: FirstView;
+  /** The position of each event on the step axis. */
+  private readonly positions: readonly number[];
   private pastOfSelected: Uint8Array | undefined;
   private readonly listeners: ((change: ViewChange) => void)[] = [];
 
@@ -45,6 +49,7 @@ export class View {
     const timed = runModelOf(report);
     this.routine = routineEvents(timed);
     this.first = firstView(timed, this.routine, width);
+    this.positions = onStepAxis(report).events.map(({ at }) => at);
     this.axis = this.first.axis;
     this.showsDisk = this.first.showsDisk;
     this.hiddenActors = new Set(report.actors.filter((actor) => !this.first.actors.includes(actor)));
@@ -74,27 +79,28 @@ export class View {
     this.changed('axis');
   }
 
-  /** Formats a position on the axis for display: `12.300 ms`, or `step 7`. */
+  /** The number of the first event at or after a position on the step axis, from 1. */
+  firstNumberAt(at: number): number {
+    return Math.min(lowerBound(this.positions, at) + 1, this.positions.length);
+  }
+
+  /** Formats a position on the axis for display: `12.300 ms`, `event 7`, or `events 7–9` if they share it. */
   place(at: number): string {
-    return this.axis === 'step' ? `step ${Math.round(at / STEP_LENGTH)}` : time(at);
+    if (this.axis === 'time') return time(at);
+    const [first, last] = [this.firstNumberAt(at), lowerBound(this.positions, at + 1)];
+    return last > first ? `events ${first}–${last}` : `event ${first}`;
   }
 
-  /** The distance of two positions: `0.300 ms`, or `3 steps`. */
+  /** The distance of two positions: `0.300 ms`, or `3 events`. */
   distance(from: number, to: number): string {
-    if (this.axis === 'time') return time(to - from);
-    const steps = Math.round((to - from) / STEP_LENGTH);
-    return steps === 1 ? '1 step' : `${steps} steps`;
+    return this.axis === 'time'
+      ? time(to - from)
+      : quantity(this.firstNumberAt(to) - this.firstNumberAt(from), 'event');
   }
 
-  /**
-   * Formats an event's position on the axis. On the step axis, the virtual time is appended, except for a scripted
-   * test, where virtual time is of little use.
-   */
+  /** Formats the virtual time of an event. In a scripted test, time is of little use, so the event's number is shown. */
   placeOf(index: number): string {
-    const place = this.place(this.events[index]!.at);
-    return this.axis === 'step' && this.report.axis === 'time'
-      ? `${place} · ${time(this.report.events[index]!.at)}`
-      : place;
+    return this.report.axis === 'time' ? time(this.report.events[index]!.at) : `event ${index + 1}`;
   }
 
   get events(): readonly ReportEvent[] {

@@ -1,7 +1,9 @@
 import type { ReportEvent } from '#harness/report/report-data';
-import type { ClientOperation, Verdict } from '#harness/scenario/verdict';
+import type { Verdict } from '#harness/scenario/verdict';
 import type { RunVariation } from '#harness/scenario/context';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
+import type { Clue } from '#harness/story/clue';
+import type { Story } from '#harness/story/story';
 
 /**
  * What the debugger shows: a run of a graded test. The command writes it into the page, and the page sends it to the
@@ -47,6 +49,8 @@ export type Question =
       readonly decisions: readonly DecisionAt[];
       readonly maxRuns: number;
     }
+  /** Tells the story of the run with these decisions, which must fail. Answer: `explained`. */
+  | { readonly kind: 'explain'; readonly decisions: readonly DecisionAt[] }
   /** Creates the files that reproduce the run with these decisions. Answer: `saved`. */
   | { readonly kind: 'save'; readonly decisions: readonly DecisionAt[] };
 
@@ -82,6 +86,7 @@ export type Answer =
    * the runs of a search.
    */
   | { readonly kind: 'working'; readonly done: number }
+  | Explained
   | Searched
   | Saved
   | Refused;
@@ -111,8 +116,6 @@ export interface End {
   /** The violated property: `election safety`. Empty if the run passed. */
   readonly property: string;
   readonly message: string;
-  /** The client operations that violate the property, if they are known. */
-  readonly operations?: readonly ClientOperation[];
 }
 
 /** The state between two events. */
@@ -262,6 +265,13 @@ export interface KeyState {
   readonly lock?: string;
   /** The versions of the key, newest first. */
   readonly versions: readonly { readonly timestamp: string; readonly text: string }[];
+}
+
+export interface Explained {
+  readonly kind: 'explained';
+  /** In this story, `event` is the position in the run to which `show` can go. */
+  readonly story: Story;
+  readonly clues: readonly Clue[];
 }
 
 export interface Searched {

@@ -1,4 +1,4 @@
-import type { End, StepEvent } from '#cli/debug/messages';
+import type { End, Explained, StepEvent } from '#cli/debug/messages';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 
 /**
@@ -14,4 +14,6 @@ export interface Branch {
   steps: number;
   /** How the branch ends, once that is known. */
   end: End | undefined;
+  /** The story of its failure, once the branch has failed. */
+  explained?: Explained;
 }

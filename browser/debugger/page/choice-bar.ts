@@ -131,7 +131,7 @@ export class ChoiceBar {
 
   private atEnd(): HTMLElement[] {
     const { end } = this.session.moment;
-    const main = button('Go one step back ', { class: 'main' }, () => this.session.back());
+    const main = button('Go back ', { class: 'main' }, () => this.session.back());
     main.append(element('kbd', {}, '⌫'));
     const text =
       end === undefined

@@ -17,6 +17,7 @@ interface Answers {
   readonly show: 'moment';
   readonly until: 'moment';
   readonly election: 'moment';
+  readonly explain: 'explained';
   readonly search: 'searched';
   readonly save: 'saved';
 }
@@ -30,10 +31,10 @@ export class Connection {
   private settle: { answer: (answer: Answer) => void; fail: (error: Error) => void } | undefined;
   private working: (done: number) => void = () => undefined;
 
-  /** @param repeating called during a slow request, with the number of events that were replayed so far */
+  /** @param repeating called during a slow request, while the worker replays the run */
   constructor(
     private readonly thread: DebuggerThread,
-    private readonly repeating: (steps: number) => void = () => undefined,
+    private readonly repeating: () => void = () => undefined,
   ) {
     thread.listen(
       (message) => this.receive(message),

@@ -77,18 +77,18 @@ class History {
 
   private axis(): string {
     const { column, height } = this.geometry;
-    const { steps } = this.recent;
+    const { steps, times } = this.recent;
     const last = this.x(steps.length * STEP_LENGTH);
     const current =
       steps.length === 0
         ? ''
         : `<rect class="current" x="${last - column / 2}" y="18" width="${column}" height="${height - 18}"/>`;
-    const numbers = steps.map((step, i) =>
-      (steps.length - 1 - i) % 2 === 0
-        ? `<text x="${this.x((i + 1) * STEP_LENGTH)}" y="14" text-anchor="middle">${step}</text>`
+    const labels = times.map((time, i) =>
+      (steps.length - 1 - i) % 3 === 0
+        ? `<text x="${this.x((i + 1) * STEP_LENGTH)}" y="14" text-anchor="middle">${time}</text>`
         : '',
     );
-    return current + numbers.join('');
+    return current + labels.join('');
   }
 
   /** Draws the band that shows a store's role. With several regions, each region has a thin row. */

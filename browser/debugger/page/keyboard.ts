@@ -1,5 +1,5 @@
 import type { ChoiceBar } from './choice-bar';
-import type { Mark } from './mark';
+import type { Mark } from './marks';
 import type { Picture } from './picture';
 import type { Session } from './session';
 
@@ -34,6 +34,8 @@ export class Keyboard {
 
   private handle(event: KeyboardEvent): void {
     if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog[open]') !== null) return;
+    // The story hides the run, so a key must not change the run.
+    if (!document.getElementById('story')!.hidden) return;
     const { target, key } = event;
     const isControl =
       target instanceof Element && target.closest('input, summary, [role="tab"], [role="tabpanel"]') !== null;

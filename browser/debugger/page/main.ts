@@ -8,8 +8,8 @@ import { ChoiceBar } from './choice-bar';
 import { Connection, type DebuggerThread } from './connection';
 import { withDescriptions } from './described';
 import { Keyboard } from './keyboard';
-import { Marks } from './marks';
-import { openingStep } from './opening';
+import { type Mark, Marks, storyMarks } from './marks';
+import { openingPosition } from './opening';
 import { diskPanel, filePanel } from './panels/disks';
 import { KeptOpen } from './panels/kept-open';
 import { keyPanel } from './panels/keys';
@@ -18,6 +18,7 @@ import { statePanel } from './panels/state';
 import { stepPanel } from './panels/steps';
 import { Picture } from './picture';
 import { Session } from './session';
+import { StoryView } from './story-view';
 import { Travel } from './travel';
 import type { Recent } from './window';
 
@@ -27,7 +28,7 @@ const OPEN_END = 'This branch has not ended yet. To see how the test ends from h
 
 class Page {
   private readonly session = new Session(
-    new Connection(startWorker(), (steps) => (byId('place').textContent = `repeating: step ${steps} …`)),
+    new Connection(startWorker(), () => (byId('place').textContent = 'repeating the run …')),
     {
       changed: () => this.draw(),
       say: (message) => this.say(message),
@@ -36,6 +37,7 @@ class Page {
   private readonly picture = new Picture(byId('scene'), this.session);
   private readonly bar = new ChoiceBar(byId('choice'), this.session);
   private readonly travel = new Travel(this.session);
+  private readonly story = new StoryView(this.session);
   private readonly keptOpen = new KeptOpen(document.querySelector('aside')!);
   private marks = new Marks();
   private hide: ReturnType<typeof setTimeout> | undefined;
@@ -49,14 +51,16 @@ class Page {
     );
     // Only the visible panel is rendered, so render again when the tab changes.
     for (const tab of document.querySelectorAll('[role="tab"]')) tab.addEventListener('click', () => this.fillPanel());
-    new Keyboard(this.session, this.bar, this.picture, () => this.marks.all);
+    new Keyboard(this.session, this.bar, this.picture, () => this.allMarks);
     const run = (JSON.parse(byId(START_ID).textContent ?? '') as DebuggedRun | null) ?? (await runFromOpener());
     byId('test').textContent = `${run.testId} · seed ${run.seed}`;
     try {
-      await this.session.open(run, ({ title, end, trace, steps }) => {
+      await this.session.open(run, ({ title, trace, steps }, explained) => {
         byId('title').textContent = title;
-        this.marks.read(trace, end.operations);
-        return openingStep(end, this.marks, steps);
+        this.story.show(explained !== undefined);
+        this.marks.read(trace);
+        // A passing run opens where its stores are ready.
+        return explained === undefined ? (this.marks.all[0]?.step ?? 0) : openingPosition(explained, steps);
       });
     } catch (error) {
       byId('title').textContent = 'The run cannot be shown';
@@ -68,16 +72,22 @@ class Page {
 
   private recent: Recent | undefined;
 
+  /** The notable points of the branch and the steps of its story, in the order of the run. */
+  private get allMarks(): readonly Mark[] {
+    return [...this.marks.all, ...storyMarks(this.session.branch.explained)].sort((a, b) => a.step - b.step);
+  }
+
   private draw(): void {
     const { branch, moment } = this.session;
     // There is nothing to draw yet if a key was pressed before the worker sent the first state.
     if (moment === undefined) return;
     if (!this.marks.continuesIn(branch.trace)) this.marks = new Marks();
-    this.marks.read(branch.trace, branch.end?.operations);
+    this.marks.read(branch.trace);
     this.showEnd();
+    this.story.draw();
     this.recent = this.picture.draw();
     this.bar.draw();
-    this.travel.draw(this.marks.all);
+    this.travel.draw(this.allMarks);
     this.fillPanel();
   }
 
@@ -110,14 +120,14 @@ class Page {
           before: withDescriptions(before, this.session.branch.trace, moment.step - 1),
           end,
           lines,
-          causes: this.marks.causesAt(this.session.step),
+          story: storyMarks(this.session.branch.explained),
           session: this.session,
         }),
       'log-panel': () => logPanel(stores, before),
       'disk-panel': () =>
         filePanel(this.session.branch.trace.filter(({ step }) => step <= moment.step)) ?? diskPanel(stores, before),
       'keys-panel': () => keyPanel(stores),
-      'steps-panel': () => stepPanel(this.session, this.marks.all),
+      'steps-panel': () => stepPanel(this.session, this.allMarks),
     };
     open.replaceChildren(...content[open.id]!());
     this.keptOpen.restore(open);

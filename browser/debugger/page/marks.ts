@@ -1,16 +1,26 @@
-import type { StepEvent } from '#cli/debug/messages';
+import type { Explained, StepEvent } from '#cli/debug/messages';
 import { describeOperation } from '#harness/report/model/operations';
-import type { ClientOperation } from '#harness/scenario/verdict';
 import { END_KINDS, SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
-import { causesOf } from './causes';
-import type { Mark } from './mark';
+/** A notable point of a run, to which the user can jump. */
+export interface Mark {
+  readonly step: number;
+  readonly actor: string;
+  readonly text: string;
+  /** `story` marks a step of the failure's story. */
+  readonly kind: 'leader' | 'fault' | 'answer' | 'story' | 'end';
+}
 
-const NEAR = 10;
+/** The steps of a story that tell of an event. Each has its number in the place of an actor. */
+export function storyMarks(explained: Explained | undefined): Mark[] {
+  return (explained?.story.steps ?? []).flatMap(({ say, event }, i) =>
+    event === undefined ? [] : [{ step: event, actor: `Step ${i + 1}`, text: say.replaceAll('`', ''), kind: 'story' }],
+  );
+}
 
 /**
- * The notable steps of a run: faults, new leaders, answers to clients, the end, and its probable causes. They are
- * collected incrementally as the trace grows.
+ * The notable points of a run: faults, new leaders, answers to clients, and the end. They are collected incrementally
+ * as the trace grows.
  */
 export class Marks {
   readonly all: Mark[] = [];
@@ -25,46 +35,18 @@ export class Marks {
     return this.length === 0 || trace[this.length - 1] === this.last;
   }
 
-  /**
-   * Reads the new events of the trace.
-   * @param operations the client calls that violate the property
-   */
-  read(trace: readonly StepEvent[], operations: readonly ClientOperation[] = []): void {
-    for (; this.length < trace.length; this.length++) {
-      const event = trace[this.length]!;
-      this.add(event);
-      if (isEnd(event)) this.addCauses(causesOf(trace.slice(0, this.length + 1), operations));
-    }
+  /** Reads the new events of the trace. */
+  read(trace: readonly StepEvent[]): void {
+    for (; this.length < trace.length; this.length++) this.add(trace[this.length]!);
     this.last = trace.at(-1);
   }
 
-  /** The last step that is a probable cause of the failure. */
-  get cause(): Mark | undefined {
-    return this.all.findLast(({ kind }) => kind === 'cause');
-  }
-
-  /**
-   * The steps that probably caused the failure, to be shown while the user is at `step`: those near `step`, or all of
-   * them if `step` is the end of the run.
-   */
-  causesAt(step: number): readonly Mark[] {
-    const isAtEnd = this.all.at(-1)?.kind === 'end' && this.all.at(-1)!.step === step;
-    return this.all.filter((mark) => mark.kind === 'cause' && (isAtEnd || Math.abs(mark.step - step) <= NEAR));
-  }
-
   private add(event: StepEvent): void {
-    const { step, at, actor, kind, data } = event;
+    const { step, actor, kind, data } = event;
     const hasRole = kind === 'status' || kind === 'description';
     const found = hasRole ? this.leader(event) : kind === 'return' ? this.answer(event) : otherMark(event);
     if (kind === 'invoke') this.calls.set(`${actor} ${data['operation']}`, String(data['what']));
-    if (found !== undefined) this.all.push({ step, at, actor, ...found });
-  }
-
-  private addCauses(causes: readonly Mark[]): void {
-    for (const cause of causes) {
-      const later = this.all.findIndex((mark) => mark.step > cause.step || mark.kind === 'end');
-      this.all.splice(later === -1 ? this.all.length : later, 0, cause);
-    }
+    if (found !== undefined) this.all.push({ step, actor, ...found });
   }
 
   private leader({ actor, data: { region, role, term } }: StepEvent): Found | undefined {

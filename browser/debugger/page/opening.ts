@@ -1,17 +1,13 @@
-import type { End } from '#cli/debug/messages';
-
-import type { Marks } from './marks';
+import type { Explained } from '#cli/debug/messages';
 
 /**
- * The step that the debugger shows first:
+ * The position at which the debugger opens a failing run: the step of the story in which the marked line ran, or else
+ * its last step that tells of an event. The end of the run often shows only idle timers and heartbeats.
  *
- * - for a violation, the step that reveals the violation;
- * - for a stuck run, the step at which progress stopped, because the end shows nothing;
- * - for a passing run, the step at which the stores are ready.
- *
- * @param last the last step of the run
+ * @param last the last position of the run
  */
-export function openingStep({ verdict, property }: End, marks: Marks, last: number): number {
-  if (verdict === 'pass') return marks.all[0]?.step ?? 0;
-  return property === 'liveness' ? (marks.cause?.step ?? last) : last;
+export function openingPosition({ story, clues }: Explained, last: number): number {
+  const positions = story.steps.map(({ event }) => event);
+  const ofClue = positions[(clues[0]?.step ?? 0) - 1];
+  return ofClue ?? positions.findLast((position) => position !== undefined) ?? last;
 }

@@ -43,7 +43,10 @@ test('the last step of a run has its trace and the state before it, also after a
     session.go(() => run!.steps - 5);
     session.search(() => undefined);
     await session.settled;
-    expect([session.branch.name, shown()]).toEqual([`Found from step ${run!.steps - 5}: one vote per term`, last]);
+    expect([session.branch.name, shown()]).toEqual([
+      expect.stringMatching(/^Found from [\d.]+ ms: one vote per term$/),
+      last,
+    ]);
     session.go(() => run!.steps + 5);
     await session.settled;
     expect(shown()).toEqual(last);

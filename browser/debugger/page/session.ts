@@ -1,6 +1,7 @@
 import type {
   DebuggedRun,
   ElectedRole,
+  Explained,
   Goal,
   Moment,
   Offer,
@@ -15,7 +16,7 @@ import { quantity } from '#kit/quantity';
 import type { Branch } from './branch';
 import { type Connection, Refused } from './connection';
 import { Moments, stepBefore } from './moments';
-import { firstAfter } from './window';
+import { firstAfter, milliseconds } from './window';
 
 /** A pending event or a store, by its id or name. */
 export type Choice = { readonly kind: 'event' | 'store'; readonly id: string };
@@ -52,12 +53,20 @@ export class Session {
    * Opens a run by replaying it.
    * @param begin chooses the step that is shown first
    */
-  async open(run: DebuggedRun, begin: (opened: Opened) => number): Promise<void> {
+  async open(run: DebuggedRun, begin: (opened: Opened, explained: Explained | undefined) => number): Promise<void> {
     const opened = await this.connection.ask({ kind: 'open', run });
     const { decisions, end, trace, steps } = opened;
     this.branch = { name: 'The run as it was', decisions, trace, steps, end };
     this.branches = [this.branch];
-    await this.show(this.branch, begin(opened));
+    await this.explain(this.branch);
+    await this.show(this.branch, begin(opened, this.branch.explained));
+  }
+
+  /** Asks for the story of a branch that has failed, unless the branch has it already. */
+  private async explain(branch: Branch): Promise<void> {
+    if (branch.end === undefined || branch.end.verdict === 'pass' || branch.explained !== undefined) return;
+    branch.explained = await this.connection.ask({ kind: 'explain', decisions: branch.decisions });
+    this.view.changed();
   }
 
   get step(): number {
@@ -147,7 +156,11 @@ export class Session {
     };
     const isLonger = branch !== this.branches[0] && step >= branch.steps;
     if (isLonger) return { name: branch.name, from: branch.from, ...known };
-    return { name: `Branch ${this.branches.length}, from step ${step}`, from: branch.name, ...known };
+    return {
+      name: `Branch ${this.branches.length}, from ${milliseconds(this.moment.at)}`,
+      from: branch.name,
+      ...known,
+    };
   }
 
   until(goal: Goal): void {
@@ -203,7 +216,7 @@ export class Session {
           `No violation was found: ${tried}. All runs with ` +
             `${depth === 1 ? 'one more decision' : `${depth} more decisions`} are among them.`,
         );
-      const name = `Found from step ${step}: ${found.end.property}`;
+      const name = `Found from ${milliseconds(this.moment.at)}: ${found.end.property}`;
       await this.show({ ...this.fork(found.decisions, step), name }, found.step);
       this.view.say(`A violation was found: ${tried}. This branch is the shortest way to it.`);
     });
@@ -258,6 +271,7 @@ export class Session {
     this.waiting++;
     this.work = this.work
       .then(work)
+      .then(() => this.explain(this.branch))
       .catch((error: unknown) => {
         this.view.changed();
         this.view.say(error instanceof Refused ? error.message : String(error));

@@ -1,13 +1,14 @@
 import { button, byId } from '#browser/report/element';
 
-import type { Mark } from './mark';
+import type { Mark } from './marks';
 import type { Session } from './session';
+import { milliseconds } from './window';
 
 const COLORS: Readonly<Record<Mark['kind'], string>> = {
   leader: 'leader',
   fault: 'crash',
   answer: 'operations',
-  cause: 'bad',
+  story: 'bad',
   end: 'bad',
 };
 
@@ -53,7 +54,10 @@ export class Travel {
     const { branch, moment } = this.session;
     this.slider.max = String(branch.steps);
     if (!this.isDragged) this.slider.value = String(moment.step);
-    byId('place').textContent = `step ${moment.step} of ${branch.steps} · ${(moment.at / 1000).toFixed(1)} ms`;
+    const told = marks.findLast(({ kind, step }) => kind === 'story' && step === moment.step);
+    const place = `${told === undefined ? '' : `${told.actor} · `}${milliseconds(moment.at)}`;
+    byId('place').textContent = place;
+    this.slider.setAttribute('aria-valuetext', place);
     this.drawMarks(marks, branch.steps);
   }
 

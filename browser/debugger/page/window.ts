@@ -39,6 +39,8 @@ export interface Recent {
   readonly run: RunModel;
   /** The step number that each column of the diagram shows, from left to right. */
   readonly steps: readonly number[];
+  /** The virtual time of each column, for display. */
+  readonly times: readonly string[];
   /** The events of the last step, as indexes into `run.report.events`. */
   readonly lastStep: readonly number[];
 }
@@ -65,7 +67,8 @@ export function recentSteps(
   const before = stillTrue(trace, begin).map((event) => ({ ...event, at: 0 }));
   const events = [...before, ...placed];
   const lastStep = events.flatMap((event, index) => (event.step === step ? [index] : []));
-  return { run: runModelOf({ ...NO_REPORT, actors, events }), steps, lastStep };
+  const times = steps.map((one) => timeAfter(trace, one));
+  return { run: runModelOf({ ...NO_REPORT, actors, events }), steps, times, lastStep };
 }
 
 /** The index of the first event after `step`. It uses binary search, because a trace can have 100,000 events. */
@@ -77,6 +80,15 @@ export function firstAfter(trace: readonly StepEvent[], step: number): number {
     else high = middle;
   }
   return low;
+}
+
+/** The virtual time after `step`, for display: `12.3 ms`. */
+export function timeAfter(trace: readonly StepEvent[], step: number): string {
+  return milliseconds(trace[firstAfter(trace, step) - 1]?.at ?? 0);
+}
+
+export function milliseconds(micros: number): string {
+  return `${(micros / 1000).toFixed(1)} ms`;
 }
 
 /**

@@ -16,7 +16,7 @@ export function pendingEvents(decided: DecidedEvents): readonly PendingEvent[] {
 }
 
 function testStep({ at }: ScheduledEvent): PendingEvent {
-  const whyNot = 'The test acts when its time has come. It is next now, so step forward.';
+  const whyNot = 'The test acts when its time has come. It is next now, so click Next.';
   return {
     id: 'test',
     kind: 'test',

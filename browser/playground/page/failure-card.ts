@@ -1,7 +1,10 @@
+import { onStoryEvent } from '#browser/report/controls';
 import { button, element } from '#browser/report/element';
 import { aboutFailure } from '#grader/output/about-failure';
 import type { TestResult } from '#grader/run/results';
 import type { FailureReport } from '#harness/report/report-data';
+import { renderStory } from '#harness/story/html/render-story';
+import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 
 import type { FailedRun, FailureDetails, FailureHelp } from '../program/interface';
@@ -10,8 +13,11 @@ import { type Place, linkedText } from './linked-text';
 export interface FailureActions {
   /** Shows a source location of the solution in the editor. */
   show(place: Place): void;
-  /** Shows the failing run. */
-  showReport(report: FailureReport): void;
+  /**
+   * Shows the trace of the failing run.
+   * @param event the index of the event to select
+   */
+  showTrace(report: FailureReport, event?: number): void;
   /** Opens the failing run in the debugger. */
   debug(run: FailedRun): void;
   /**
@@ -37,11 +43,13 @@ export function failureCard(
     { class: `card ${verdict === 'pass' ? 'passed' : 'failed'}`, 'aria-label': 'Test' },
     element('h2', {}, titleOf(test)),
     element('p', { class: 'verdict' }, failure === undefined ? verdict : `${verdict}: ${failure.rule}`),
+    // A function that is not written yet needs no story.
+    details?.help.stub === undefined ? report && story(report, actions) : undefined,
     ...(failure === undefined ? [] : [message(failure.message, actions)]),
     ...(details === undefined ? [] : [help(details.help, actions)]),
-    report && button('Show the run', { class: 'main' }, () => actions.showReport(report)),
+    report && button(`Raw trace: all ${quantity(report.events.length, 'event')}`, {}, () => actions.showTrace(report)),
     run &&
-      button('Debug the run', { title: 'Go through it step by step, and decide what happens next' }, () =>
+      button('Debug the run', { title: 'Go through its events, and decide what happens next' }, () =>
         actions.debug(run),
       ),
     button('Run only this test', { title: id }, () => actions.run(id)),
@@ -65,6 +73,16 @@ export function loopCard(place: string, { show }: FailureActions): HTMLElement {
     element('h2', {}, 'The code may be in an endless loop'),
     element('p', {}, 'A test has run for seconds without a pause, at ', ...linkedText(place, show), '.'),
   );
+}
+
+/** The story of a failure. A click on the place of a clue shows that line in the editor. */
+function story(report: FailureReport, actions: FailureActions): HTMLElement {
+  const made = element('div');
+  made.innerHTML = renderStory(report.story!, report.clues);
+  for (const place of made.querySelectorAll('.story-place'))
+    place.replaceChildren(...linkedText(place.textContent ?? '', actions.show));
+  onStoryEvent(made, (event) => actions.showTrace(report, event));
+  return made;
 }
 
 function message(text: string, { show }: FailureActions): HTMLElement {

@@ -38,7 +38,7 @@ export class Grading {
   private readonly results = new ResultView(byId('outcome'), {
     show: (place) => this.options.show(place),
     run: (test) => this.start([test]),
-    showReport: (report) => this.report.open(report),
+    showTrace: (report, event) => this.report.open(report, event),
     debug: (run) => this.debug(run),
   });
 

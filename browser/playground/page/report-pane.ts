@@ -1,16 +1,17 @@
 import { button, element } from '#browser/report/element';
 import type { FailureReport } from '#harness/report/report-data';
 
-/** Shows the report of a failure in the place of the results. */
+/** Shows the report of a failure in the place of the results, with its trace open. */
 export class ReportPane {
   constructor(
     private readonly pane: HTMLElement,
     private readonly results: HTMLElement,
   ) {}
 
-  open(report: FailureReport): void {
+  /** @param event the index of the event to select */
+  open(report: FailureReport, event: number | undefined): void {
     const back = button('Back to the results', {}, () => this.close());
-    this.pane.replaceChildren(back, reportFrame(report));
+    this.pane.replaceChildren(back, reportFrame(report, event));
     this.pane.hidden = false;
     this.results.hidden = true;
     back.focus();
@@ -26,12 +27,12 @@ export class ReportPane {
 }
 
 /** An iframe with the report of a failure. The report has its own style sheet and keyboard shortcuts. */
-function reportFrame(report: FailureReport): HTMLElement {
+function reportFrame(report: FailureReport, event: number | undefined): HTMLElement {
   const frame = element('iframe', { src: 'assets/playground/report.html', title: 'The shrunk run' });
   const send = ({ source }: MessageEvent): void => {
     if (source !== frame.contentWindow) return;
     removeEventListener('message', send);
-    frame.contentWindow!.postMessage({ report, theme: document.documentElement.dataset['theme'] }, '*');
+    frame.contentWindow!.postMessage({ report, event, theme: document.documentElement.dataset['theme'] }, '*');
   };
   addEventListener('message', send);
   return frame;

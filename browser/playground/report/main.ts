@@ -4,6 +4,8 @@ import type { FailureReport } from '#harness/report/report-data';
 
 export interface ShownReport {
   readonly report: FailureReport;
+  /** The index of the event to select in the trace. */
+  readonly event: number | undefined;
   /** The colour theme: `dark` or `light`; `undefined` for the system's theme. */
   readonly theme: string | undefined;
 }
@@ -15,7 +17,11 @@ addEventListener('message', ({ data }: MessageEvent<ShownReport>) => {
   if (data.theme !== undefined) document.documentElement.dataset['theme'] = data.theme;
   document.body.innerHTML = reportBody(data.report, undefined, SITE);
   // Import the report's script only now, because it reads the page when it loads.
-  void import('#browser/report/main');
+  void import('#browser/report/main').then(() => {
+    // The playground has shown the story already, so the reader comes here for the trace.
+    const opener = data.event === undefined ? '#trace > summary' : `[data-event="${data.event}"]`;
+    document.querySelector<HTMLElement>(opener)!.click();
+  });
 });
 // A page that was opened from disk has an opaque origin, so the target origin must be `*`.
 parent.postMessage('ready', '*');

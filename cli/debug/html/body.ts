@@ -16,10 +16,10 @@ links. You can always go back and try something else: the run that you leave is 
 <dt><kbd>e</kbd> <kbd>E</kbd></dt><dd>the chosen store starts an election, or becomes leader, before the others try</dd>
 <dt><kbd>u</kbd></dt><dd>continue until the chosen store acts</dd>
 <dt><kbd>h</kbd></dt><dd>heal: all faults end</dd>
-<dt><kbd>Backspace</kbd> <kbd>n</kbd></dt><dd>one step back; the next step of this branch</dd>
-<dt><kbd>[</kbd> <kbd>]</kbd></dt><dd>the important step before, and after</dd>
-<dt><kbd>Home</kbd> <kbd>End</kbd></dt><dd>the first step, the last step</dd>
-<dt><kbd>1</kbd> … <kbd>5</kbd></dt><dd>state, logs, disks, keys, steps</dd>
+<dt><kbd>Backspace</kbd> <kbd>n</kbd></dt><dd>the previous event, and the next event of this branch</dd>
+<dt><kbd>[</kbd> <kbd>]</kbd></dt><dd>the previous and the next important event</dd>
+<dt><kbd>Home</kbd> <kbd>End</kbd></dt><dd>the start and the end of the run</dd>
+<dt><kbd>1</kbd> … <kbd>5</kbd></dt><dd>state, logs, disks, keys, events</dd>
 <dt><kbd>s</kbd></dt><dd>save the run, to grade it again</dd>
 <dt><kbd>?</kbd></dt><dd>this help</dd>
 </dl>`;
@@ -33,27 +33,33 @@ export const BODY = `<header>
     <details><summary id="why-line"></summary><pre id="why-all"></pre></details>
   </div>
   <div class="tools">
+    <button type="button" id="to-story" hidden>Story</button>
     <button type="button" id="save" title="s">Save this run</button>
     <button type="button" id="help" title="?">Help</button>
     <button type="button" id="theme" aria-label="Switch between light and dark"></button>
   </div>
 </header>
-<nav id="travel" aria-label="The steps of the run">
+<section id="story" aria-label="The story of the failure" hidden>
+  <p><button type="button" id="to-run">Open the run</button> \
+Go through its events, look at the state of each store, and decide what happens next.</p>
+  <div id="story-steps"></div>
+</section>
+<nav id="travel" aria-label="The position in the run">
   <button type="button" id="back" title="Backspace">← Back</button>
   <button type="button" id="next" title="n: the next event of this branch">Next →</button>
   <div class="slider"><canvas id="marks" height="10" aria-hidden="true"></canvas>\
-<input type="range" id="step" min="0" max="0" value="0" aria-label="Step"></div>
+<input type="range" id="step" min="0" max="0" value="0" aria-label="Position"></div>
   <output id="place" for="step"></output>
   <span id="until" role="group" aria-label="Continue until"></span>
 </nav>
 <main>
-  <section id="picture" aria-label="The last steps, and what can happen next">
+  <section id="picture" aria-label="The last events, and what can happen next">
     <div id="scene"></div>
   </section>
   <aside>
     <div class="tabs" role="tablist" aria-label="Details">
       ${tab('state', 'State', true)}${tab('log', 'Logs')}${tab('disk', 'Disks')}\
-${tab('keys', 'Keys')}${tab('steps', 'Steps')}
+${tab('keys', 'Keys')}${tab('steps', 'Events')}
     </div>
     ${panel('state')}${panel('log')}${panel('disk')}${panel('keys')}${panel('steps')}
   </aside>

@@ -1,7 +1,8 @@
 import { COLORS } from '#harness/report/html/style';
+import { STORY_STYLE } from '#harness/story/html/style';
 
 /** The style sheet of the debugger. Its colours are those of the reports. */
-export const STYLE = `${COLORS}
+export const STYLE = `${COLORS}${STORY_STYLE}
 * { box-sizing: border-box; }
 [hidden] { display: none !important; }
 html, body { height: 100%; }
@@ -36,6 +37,13 @@ h1 { margin: 2px 0; font-size: 18px; line-height: 1.25; font-weight: 650; letter
 /* The message of a failure is the first thing to read. */
 .bad .what summary { max-height: 2.9em; white-space: normal; }
 .what pre { max-height: 30vh; margin: 6px 0 0; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; }
+
+#story { display: grid; flex: none; grid-template-columns: minmax(0, 1fr); gap: 14px; width: 100%; max-width: 1280px;
+  margin: 0 auto; padding: 14px 20px 24px; }
+#story > p { color: var(--muted); }
+#to-run { margin-right: 8px; padding: 6px 16px; border-color: var(--accent); background: var(--accent);
+  color: var(--surface); font-weight: 600; }
+#story:not([hidden]) ~ :is(#travel, main, #choice), body:has(#story:not([hidden])) #to-story { display: none; }
 
 #travel { display: flex; gap: 6px; align-items: center; padding: 6px 20px; border-bottom: 1px solid var(--line); }
 .slider { position: relative; flex: 1; min-width: 120px; }
@@ -144,7 +152,7 @@ td:first-child { white-space: nowrap; }
 .key-line .event { align-items: center; padding: 0 5px; overflow: hidden; font-size: 12px; white-space: nowrap; }
 .key-line { position: relative; height: 24px; margin: 3px 0; border-radius: 4px; background: var(--down); }
 .marks { padding: 0; list-style: none; }
-.marks button { display: grid; grid-template-columns: 44px 66px 1fr; gap: 6px; width: 100%; padding: 2px 4px; border: 0;
+.marks button { display: grid; grid-template-columns: 68px 58px 1fr; gap: 6px; width: 100%; padding: 2px 4px; border: 0;
   border-radius: 4px; background: none; font-size: 12px; text-align: left; }
 .marks button:hover { background: var(--page); }
 .marks button[aria-current='true'] { background: var(--accent-soft); }
@@ -178,6 +186,7 @@ dialog h2 { margin-bottom: 6px; font-size: 17px; }
 @media (max-width: 900px) {
   html, body { height: auto; }
   header { padding: 8px 12px; flex-direction: column; gap: 6px; }
+  #story { padding-inline: 12px; }
   #travel { flex-wrap: wrap; padding: 6px 12px; }
   #travel .slider { order: 2; flex-basis: 100%; }
   #until { flex-wrap: wrap; order: 3; }

@@ -14,6 +14,7 @@ import { type BrowserContext, chromium, type Locator, type Page } from 'playwrig
 import type { FailureReport } from '#harness/report/report-data';
 import { hostileReport } from '#harness/report/testing/hostile-report';
 import { largeSampleReport, sampleReport } from '#harness/report/testing/sample-report';
+import { FACT, GUESS, largestStory } from '#harness/report/testing/sample-story';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BUNDLE_OPTIONS, renderReport } from './page';
@@ -39,7 +40,7 @@ describeInBrowser('the report page', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  async function open(report: FailureReport): Promise<Page> {
+  async function openStory(report: FailureReport): Promise<Page> {
     const path = join(folder, 'report.html');
     writeFileSync(path, renderReport(report, bundle));
     complaints = [];
@@ -48,6 +49,13 @@ describeInBrowser('the report page', () => {
     page.on('pageerror', (error) => complaints.push(error.message));
     page.on('request', (request) => complaints.push(...(request.url().startsWith('file:') ? [] : [request.url()])));
     await page.goto(pathToFileURL(path).href);
+    return page;
+  }
+
+  /** Opens the page, and its trace. */
+  async function open(report: FailureReport): Promise<Page> {
+    const page = await openStory(report);
+    await page.getByText('Raw trace', { exact: true }).click();
     await page.locator('#moment-panel > *').first().waitFor();
     return page;
   }
@@ -58,7 +66,7 @@ describeInBrowser('the report page', () => {
   }
 
   const now = (page: Page): Locator => page.locator('#moment-panel .now strong');
-  const counter = (page: Page): Locator => page.locator('.step .time');
+  const counter = (page: Page): Locator => page.locator('.stepper .time');
 
   /** The panel is filled in the frame after a key press. This waits for that frame. */
   async function settle(page: Page): Promise<void> {
@@ -70,23 +78,44 @@ describeInBrowser('the report page', () => {
     await settle(page);
   }
 
-  it('starts with the title, the end of the run, and its last part', async () => {
-    const page = await open(sampleReport());
+  it('opens on the story, and a step leads to its event in the trace', async () => {
+    const page = await openStory(sampleReport());
     expect(await page.locator('h1').textContent()).toBe('A leader without a majority never answers a read');
-    expect(await now(page).textContent()).toBe('The run ends here: violation, linearizability');
-    expect(await page.locator('td.illegal').textContent()).toBe('idle; last get x → old');
+    expect(await page.getByText('This line made the write that was lost.').first().isVisible()).toBe(true);
+    expect(await page.locator('#canvas').isVisible()).toBe(false);
+    await page.getByRole('button', { name: 'Show step 1 in the trace' }).click();
+    await settle(page);
+    expect(await counter(page).textContent()).toBe('event 3 of 783');
     await close(page);
   });
 
-  it('steps through the events with the arrow keys, and shows the states of all actors', async () => {
+  it('shows all steps of the largest story, on a phone too, and its boxes have one size in all steps', async () => {
+    const page = await openStory({ ...sampleReport(), story: largestStory(), clues: [FACT, GUESS] });
+    for (const width of [1280, 390]) {
+      await page.setViewportSize({ width, height: 800 });
+      const { sizes, outside } = await page.evaluate<{ sizes: string[]; outside: number }>(`({
+        sizes: [...document.querySelectorAll('.story-machines')].map((row) => row.offsetHeight + ' ' + row.offsetWidth),
+        outside: [...document.querySelectorAll('.story :is(p, .story-cell)')].filter((part) => {
+          const [inner, outer] = [part, part.closest('li, figure')].map((one) => one.getBoundingClientRect());
+          return inner.left < outer.left || inner.right > Math.min(outer.right, innerWidth);
+        }).length,
+      })`);
+      expect([sizes.length, new Set(sizes).size, outside]).toEqual([7, 1, 0]);
+    }
+    await close(page);
+  });
+
+  it('opens the trace at its end, moves with the arrow keys, and shows the states of all actors', async () => {
     const page = await open(sampleReport());
+    expect(await now(page).textContent()).toBe('The run ends here: violation, linearizability');
+    expect(await page.locator('td.illegal').textContent()).toBe('idle; last get x → old');
     await press(page, 'Home');
     expect(await counter(page).textContent()).toBe('event 1 of 783');
     expect(await now(page).textContent()).toBe('starts');
     await press(page, 'ArrowRight', 'ArrowRight');
     expect(await counter(page).textContent()).toBe('event 3 of 783');
     await press(page, 'End', 'ArrowLeft', 'ArrowLeft');
-    expect(await page.locator('#live').textContent()).toMatch(/^store \d at step \d+ · 8\d\d\.\d{3} ms: /);
+    expect(await page.locator('#live').textContent()).toMatch(/^store \d at 8\d\d\.\d{3} ms: /);
     expect(await page.locator('tr', { hasText: 'store 1' }).textContent()).toContain('leader');
     expect(await page.locator('tr', { hasText: 'store 3' }).textContent()).toContain('leader');
     await press(page, 'Home', 'ArrowDown');
@@ -94,7 +123,7 @@ describeInBrowser('the report page', () => {
     await close(page);
   });
 
-  it('goes from one end of a message to the other', async () => {
+  it('goes from one end of a message to the other, and keeps the selected event if the axis changes', async () => {
     const page = await open(sampleReport());
     await press(page, 'End');
     while (!(await now(page).textContent())?.startsWith('← store 1: get response')) await press(page, 'ArrowLeft');
@@ -103,21 +132,17 @@ describeInBrowser('the report page', () => {
     await page.getByText('Go to the other end').click();
     await settle(page);
     expect(await now(page).textContent()).toMatch(/^← store 1: get response/);
-    await close(page);
-  });
-
-  it('changes the axis between time and steps, and keeps the selected event', async () => {
-    const page = await open(sampleReport());
-    await press(page, 'Home', 'ArrowRight');
-    const place = page.locator('#moment-panel .now .time');
-    const selected = await now(page).textContent();
-    expect(await place.textContent()).toMatch(/^step \d+ · \d+\.\d{3} ms · store \d$/);
-    await press(page, 'a');
-    expect(await place.textContent()).toMatch(/^\d+\.\d{3} ms · store \d$/);
-    expect(await now(page).textContent()).toBe(selected);
-    await page.locator('#axis').click();
-    await settle(page);
-    expect(await place.textContent()).toMatch(/^step \d+ · \d+\.\d{3} ms · store \d$/);
+    const selected = await counter(page).textContent();
+    const details: string[] = [];
+    for (let i = 0; i < 2; i++) {
+      await press(page, 'a');
+      details.push((await page.locator('.now .detail').textContent())!);
+      expect(await counter(page).textContent()).toBe(selected);
+    }
+    expect(details.sort()).toEqual([
+      expect.stringMatching(/^Sent \d+\.\d{3} ms, arrived \d+\.\d{3} ms\.$/),
+      expect.stringMatching(/^Sent events? [\d–]+, arrived events? [\d–]+\.$/),
+    ]);
     await close(page);
   });
 

@@ -6,7 +6,7 @@ import { hostileReport } from '#harness/report/testing/hostile-report';
 import { sampleReport } from '#harness/report/testing/sample-report';
 
 import { codeForScript, escapeMarkup, jsonForScript } from './escape';
-import { renderReport } from './page';
+import { renderReport, reportBody } from './page';
 
 const dataOf = (page: string): string =>
   /<script type="application\/json" id="report-data">(.*?)<\/script>/s.exec(page)![1]!;
@@ -26,15 +26,25 @@ test('the data of the page is the report', () => {
 
 test('a shrunk run of another seed is announced; the heading has the failing seed', () => {
   const page = renderReport({ ...sampleReport(), seed: 18, shownSeed: 19 }, '');
-  expect(page).toContain('· seed 18<');
+  expect(page).toContain(', seed 18,');
   expect(page).toContain('This is a smaller run with the same failure (seed 19).');
   expect(renderReport(sampleReport(), '')).not.toContain('smaller run');
 });
 
-test('commands and references follow the picture', () => {
-  const page = renderReport(sampleReport(), '');
-  for (const later of ['id="replay"', 'class="references"'])
-    expect(page.indexOf(later)).toBeGreaterThan(page.indexOf('id="canvas"'));
+test('the story and the code come first, then the commands, and the trace is closed', () => {
+  const report = { ...sampleReport(), debug: 'npx typekv debug' };
+  const closedTrace = `<details id="trace"><summary><b>Raw trace</b> <span>All ${report.events.length} events`;
+  const parts = ['<h1>', 'It acknowledges', 'Your code', '>Repeat<', '>Debug<', '>Hint 1 of 3<', '>Read<', closedTrace];
+  expect(reportBody(report)).toMatch(new RegExp(parts.join('.*'), 's'));
+});
+
+test.each([
+  ['Error: no key\n    at get (labs/lab1/raw-api.ts:3)', 'Error: no key', '1 more line'],
+  ['Two writes conflict:\nput x\nput y\nput z', 'Two writes conflict: put x', '2 more lines'],
+])('the message %j begins in the subtitle, and its rest is folded', (message, subtitle, rest) => {
+  expect(reportBody({ ...sampleReport(), message })).toContain(
+    `<p class="subtitle">${subtitle}</p><details class="more"><summary>${rest}</summary>`,
+  );
 });
 
 test('a fault without an end has an end of null, since JSON has no Infinity', () => {
@@ -50,7 +60,7 @@ test('the page allows only its own script and style, and no requests', () => {
   const nonce = /script-src 'nonce-(\w+)'/.exec(page)![1]!;
   expect(page).toContain(`<script nonce="${nonce}">run()</script>`);
   expect(page).toContain("default-src 'none'");
-  expect(page).not.toMatch(/(src|href)=/);
+  expect(page).not.toMatch(/(src|href|style)=/);
   expect(renderReport({ ...sampleReport(), seed: 1 }, '')).not.toContain(nonce);
 });
 

@@ -1,6 +1,5 @@
 import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
-import { renderAnomaly } from '#harness/report/html/anomaly-picture';
 import { jsonForScript, escapeMarkup as text } from '#harness/report/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
 import { powerFailuresOf } from '#harness/report/model/files';
@@ -11,6 +10,9 @@ import { shrunkRun } from '#harness/report/shrunk-run';
 import { standalonePage } from '#harness/report/html/standalone-page';
 import { STYLE } from '#harness/report/html/style';
 import { DATA_ID, type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
+import { inline } from '#harness/story/html/markup';
+import { renderStory } from '#harness/story/html/render-story';
+import { quantity } from '#kit/quantity';
 
 /**
  * The page of a failing run. It is one self-contained file that opens from disk and sends no requests.
@@ -32,26 +34,39 @@ export function renderReport(report: FailureReport, bundle: string): string {
  * @param site the URL of the course's pages, if the report can link to them
  */
 export function reportBody(report: FailureReport, data = jsonForScript(report), site?: string): string {
-  return `${header(report)}
-${report.anomaly === undefined ? '' : renderAnomaly(report.anomaly)}
+  return `<main>
+${header(report)}
+${report.story === undefined ? '' : renderStory(report.story, report.clues)}
+${nextActions(report, site)}
+<details id="trace"><summary><b>Raw trace</b> <span>All ${quantity(report.events.length, 'event')}</span></summary>
+${notes(omission(report))}
 ${renderPowerFailures(powerFailuresOf(report.events))}
-${main(report)}
-${footer(report, site)}
+${trace(report)}
+</details>
+</main>
 <script type="application/json" id="${DATA_ID}">${data}</script>`;
 }
 
 function header(report: FailureReport): string {
-  const { title, testId, seed, verdict, property, message } = report;
+  const { title, testId, seed, verdict, property, message, story } = report;
   return `<header>
-  <div class="what">
-    <p class="verdict"><strong class="badge">${text(verdict)}</strong> <span class="property">${text(property)}</span>
-      <span class="test">${text(testId)} · seed ${seed}</span></p>
-    <h1>${text(title)}</h1>
-    <p class="message" tabindex="0" role="group" aria-label="What happened">${text(message)}</p>
-    ${notes(entryNotation(message))}
-  </div>
+  <p class="verdict"><strong class="badge">Failed</strong> ${text(`${testId}, seed ${seed}, ${verdict}: ${property}`)}</p>
   <button type="button" id="theme" aria-label="Switch between light and dark"></button>
+  <h1>${text(title)}</h1>
+  ${failureMessage(message)}
+  ${notes(entryNotation(`${message}\n${JSON.stringify(story)}`))}
 </header>`;
+}
+
+/** The first line of the message is the subtitle. The others are folded, so that the story stays in view. */
+function failureMessage(message: string): string {
+  const lines = message.trim().split('\n');
+  // A line that ends with a colon says little without the next one.
+  const first = lines.splice(0, lines[0]!.endsWith(':') ? 2 : 1);
+  const subtitle = `<p class="subtitle">${text(first.join(' '))}</p>`;
+  if (lines.length === 0) return subtitle;
+  return `${subtitle}<details class="more"><summary>${quantity(lines.length, 'more line')}</summary>\
+<pre>${text(lines.join('\n'))}</pre></details>`;
 }
 
 function eventTexts({ events }: FailureReport): string {
@@ -62,23 +77,30 @@ function notes(sentences: readonly string[]): string {
   return sentences.map((note) => `<p class="note">${text(note)}</p>`).join('');
 }
 
-/** What the reader can do next. It follows the picture. */
-function footer(report: FailureReport, site: string | undefined): string {
-  const { testId, replay, debug, references, docs } = report;
-  return `<footer>
-  ${notes([...omission(report), ...shrunkRun(report)])}
-  <p class="replay"><span class="caption">Reproduce</span> <span><code id="replay">${text(replay || NO_REPLAY)}</code>
-    <button type="button" id="copy" aria-label="Copy the command"${replay === '' ? ' hidden' : ''}>Copy</button>\
-<span id="copied" role="status"></span></span></p>
-  ${debug === undefined ? '' : debugLine(debug)}
-  ${report.hasHints === false ? '' : hints(hintCommand(testId, replay))}
-  <p class="references"><span class="caption">Read</span> \
-<span>${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</span></p>
-</footer>`;
+/** What the reader can do next. */
+function nextActions(report: FailureReport, site: string | undefined): string {
+  const { replay, debug, references, docs } = report;
+  const repeat = `${notes(shrunkRun(report))}<div class="command"><code id="replay">${text(replay || NO_REPLAY)}</code>
+    <span id="copied" role="status"></span>
+    <button type="button" id="copy" aria-label="Copy the command"${replay === '' ? ' hidden' : ''}>Copy</button></div>`;
+  const actions = [
+    action('Repeat', repeat),
+    debug === undefined ? '' : action('Debug', `<code>${text(debug)}</code>`),
+    report.hasHints === false ? '' : hintAction(report),
+    action('Read', [docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')),
+  ];
+  return `<dl class="actions">${actions.join('\n')}</dl>`;
 }
 
-function hints(command: string): string {
-  return `<p class="references"><span class="caption">Hints</span> <code>${text(command)}</code></p>`;
+function action(name: string, markup: string): string {
+  return `<div><dt>${name}</dt><dd>${markup}</dd></div>`;
+}
+
+function hintAction({ hint, testId, replay }: FailureReport): string {
+  const command = `<code>${text(hintCommand(testId, replay))}</code>`;
+  if (hint === undefined) return action('Hints', command);
+  if (hint.count === 1) return action('Hint', inline(hint.text));
+  return action(`Hint 1 of ${hint.count}`, `${inline(hint.text)}<p class="note">The next hint: ${command}</p>`);
 }
 
 /** @param docs `docs/lab1.md#requests` */
@@ -90,18 +112,19 @@ function docsLink(docs: string, site: string | undefined): string {
   );
 }
 
-function main(report: FailureReport): string {
+/** The space-time diagram of all events, and the panels beside it. The script of the page fills them in. */
+function trace(report: FailureReport): string {
   return `<div id="toolbar" role="toolbar" aria-label="What the picture shows">
   <details id="lane-menu"><summary id="lane-count">Lanes</summary>
     <div class="chips" id="actors" role="group" aria-label="Lanes"></div></details>
   <div class="chips" id="groups" role="group" aria-label="Messages and events"></div>
   <div class="chips" id="zoom" role="group" aria-label="Zoom"></div>
 </div>
-<main>
+<div id="diagram">
   <section id="picture" aria-label="Space-time diagram">
     <noscript>The picture needs JavaScript. The text report contains the same information.</noscript>
     <canvas id="overview" role="img" aria-label="The whole run; drag to move the part shown below"></canvas>
-    <div id="lanes" tabindex="0" role="application" aria-label="Space-time diagram. Arrow keys step through the events."
+    <div id="lanes" tabindex="0" role="application" aria-label="Space-time diagram. Arrow keys move through the events."
       aria-describedby="keys-panel"><canvas id="canvas"></canvas></div>
     <div id="tooltip" hidden></div>
   </section>
@@ -118,7 +141,7 @@ ${tab('faults', 'Faults')}${tab('keys', 'Keys')}
     <div id="keys-panel" role="tabpanel" aria-labelledby="keys-tab" tabindex="0">${KEYS}</div>
     ${notes(entryNotation(eventTexts(report)))}
   </aside>
-</main>
+</div>
 <p id="live" class="hidden" aria-live="polite"></p>`;
 }
 
@@ -145,10 +168,6 @@ function regionsPanel({ events }: FailureReport): string {
   );
 }
 
-function debugLine(command: string): string {
-  return `<p class="references"><span class="caption">Debug</span> <code>${text(command)}</code></p>`;
-}
-
 function faultList(faults: readonly ReportFault[]): string {
   if (faults.length === 0) return '<p>This run had no faults.</p>';
   const items = faults.map(
@@ -168,14 +187,14 @@ const KEYS = `<dl class="keys">
 <dt><kbd>Home</kbd> <kbd>End</kbd></dt><dd>the first event, the last event</dd>
 <dt><kbd>m</kbd></dt><dd>the other end of this message or operation</dd>
 <dt><kbd>p</kbd></dt><dd>possible causes: dim the events that cannot have influenced the selected event</dd>
-<dt><kbd>a</kbd></dt><dd>the axis: by step, or by time</dd>
+<dt><kbd>a</kbd></dt><dd>the axis: evenly spaced, or by time</dd>
 <dt><kbd>+</kbd> <kbd>−</kbd> <kbd>0</kbd></dt><dd>zoom in, zoom out, the whole run</dd>
 <dt><kbd>e</kbd></dt><dd>the end of the run, where it failed</dd>
 <dt><kbd>Esc</kbd></dt><dd>clear the selection</dd>
 </dl>
 <p>Wheel: zoom. Drag, or wheel with Shift: move. \
-Time goes from left to right, in virtual milliseconds. By step, an event and
-its direct consequences are one step, all steps have the same distance, and idle time takes no space.</p>
+Time goes from left to right, in virtual milliseconds. If the events are evenly spaced,
+idle time takes no space, and an event shares its place with its direct consequences.</p>
 <p>An event can influence a later event of the same lane, or of another lane through messages. \
 If no such chain leads to the selected event, it is not a possible cause.</p>
 <p>An arrow is a message, from its sending to its arrival; × marks the place of a lost message. \

@@ -1,3 +1,5 @@
+import { STORY_STYLE } from '#harness/story/html/style';
+
 const LIGHT = `
   --page: #f6f7f9; --surface: #ffffff; --lane: #ffffff; --lane-alternate: #f8f9fb; --line: #dfe3e9; --text: #1b2330;
   --muted: #5b6678;
@@ -37,9 +39,9 @@ export const COLORS = `
 :root[data-theme='dark'] { color-scheme: dark; ${DARK} }`;
 
 /** The style sheet of the page. The pictures use the same colour variables. */
-export const STYLE = `${COLORS}
+export const STYLE = `${COLORS}${STORY_STYLE}
 * { box-sizing: border-box; }
-body { margin: 0; display: flex; flex-direction: column; height: 100vh; background: var(--page); color: var(--text);
+body { margin: 0; background: var(--story-paper); color: var(--text);
   font: 14px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
 p, h1, dl, ol { margin: 0; }
 button { font: inherit; color: inherit; cursor: pointer; }
@@ -48,58 +50,43 @@ button { font: inherit; color: inherit; cursor: pointer; }
 code, pre, kbd { font-family: ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace;
   font-size: 12.5px; }
 
-header { display: flex; gap: 28px; padding: 11px 20px 10px; background: var(--surface);
-  border-top: 4px solid var(--bad);
-  border-bottom: 1px solid var(--line); }
-.what { flex: 1; min-width: 0; }
-.verdict { display: flex; gap: 8px; align-items: baseline; flex-wrap: wrap; }
-.badge { padding: 1px 9px; border-radius: 99px; background: var(--bad); color: var(--on-bad); font-size: 12px;
-  letter-spacing: 0.04em;
-  text-transform: uppercase; }
-.property { color: var(--bad); font-weight: 600; }
-.test { color: var(--muted); font-size: 13px; }
-h1 { margin: 3px 0 4px; font-size: 20px; line-height: 1.25; font-weight: 650; letter-spacing: -0.01em; }
-.message { max-height: 11.8em; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; color: var(--text); }
+main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 18px; max-width: 1280px; margin: 0 auto;
+  padding: 22px 32px 32px; }
+header { display: grid; grid-template-columns: minmax(0, 1fr) auto; align-items: center; gap: 6px 12px;
+  overflow-wrap: anywhere; }
+header > :nth-child(n + 3) { grid-column: 1 / -1; }
+.verdict, .subtitle { color: var(--story-soft); }
+.badge { margin-right: 6px; padding: 3px 9px; border-radius: 12px; background: var(--story-red);
+  color: var(--story-on); }
+h1 { font-size: 32px; line-height: 1.15; letter-spacing: -0.02em; }
+.subtitle { font-size: 18px; }
+summary { cursor: pointer; }
+.more summary, .actions a { width: fit-content; color: var(--story-blue); }
+.more pre { margin: 6px 0 0; white-space: pre-wrap; }
 .caption { color: var(--muted); font-size: 11px; letter-spacing: 0.05em; text-transform: uppercase; }
 .note { color: var(--muted); font-size: 13px; }
 aside > .note { padding: 4px 16px; border-top: 1px solid var(--line); font-size: 12px; }
-footer { display: grid; gap: 3px; padding: 8px 20px 10px; border-top: 1px solid var(--line);
-  background: var(--surface); font-size: 13px; overflow-wrap: anywhere; }
-.replay, .references { display: grid; grid-template-columns: 84px minmax(0, 1fr); align-items: baseline; }
-.replay code { padding: 1px 4px; font-size: 12px; border: 1px solid var(--line);
-  border-radius: 5px; background: var(--page);
-  overflow-wrap: anywhere; user-select: all; }
-#copy { padding: 0 8px; margin: 0 0 2px 6px; font-size: 12px; }
-#copied { margin-left: 6px; color: var(--muted); }
-#theme { align-self: flex-start; }
-.references { color: var(--muted); }
-.references a { color: var(--accent); }
 
-#anomaly { padding: 10px 20px 8px; background: var(--surface); border-bottom: 1px solid var(--line); }
-#anomaly h2 { margin: 0 0 6px; font-size: 15px; color: var(--bad); }
-#anomaly svg { display: block; max-width: 100%; height: auto; font-size: 12px; }
-#anomaly .narrow { display: none; }
-#anomaly text { fill: var(--text); stroke: var(--surface); stroke-width: 4px; paint-order: stroke;
-  stroke-linejoin: round; }
-#anomaly text.moment { fill: var(--muted); text-anchor: middle; font-variant-numeric: tabular-nums; }
-#anomaly text.key, #anomaly text.value, #anomaly text.label { fill: var(--muted); }
-#anomaly text.name { font-weight: 600; }
-#anomaly text.wrong { fill: var(--bad); font-weight: 600; }
-#anomaly line.moment { stroke: var(--line); }
-#anomaly line.snapshot { stroke: var(--bad); stroke-dasharray: 4 3; }
-#anomaly .bar { fill: var(--call-line); }
-#anomaly .bar.aborted, #anomaly .bar.indeterminate { fill: var(--refused); stroke: var(--hatch);
-  stroke-dasharray: 3 2; }
-#anomaly .start { fill: var(--surface); stroke: var(--accent); stroke-width: 2; }
-#anomaly .version { fill: var(--accent); }
-#anomaly .arrow { fill: none; stroke: var(--muted); stroke-width: 1.5; }
-#anomaly .arrow.closes { stroke: var(--bad); stroke-width: 2.5; }
-#anomaly marker.normal { fill: var(--muted); }
-#anomaly marker.closes { fill: var(--bad); }
-#anomaly .legend { margin-top: 4px; max-width: 1080px; color: var(--muted); font-size: 12.5px; }
+.actions, #trace { overflow: hidden; border: 1px solid var(--story-line); border-radius: 14px;
+  background: var(--story-card); }
+.actions > div, #trace > summary { display: grid; grid-template-columns: 110px minmax(0, 1fr); align-items: baseline;
+  gap: 2px 16px; padding: 11px 20px; font-size: 15px; overflow-wrap: anywhere; }
+.actions > div + div { border-top: 1px solid var(--story-line); }
+.actions dt { font-weight: 700; }
+.actions dd { margin: 0; }
+.actions dd > code, .command code { font-size: 13px; }
+.command { display: flex; align-items: baseline; gap: 10px; }
+.command code { flex: 1; user-select: all; }
+#copy { flex: none; padding: 4px 14px; border-color: var(--story-edge); border-radius: 9px; font-weight: 700; }
+#copied { color: var(--muted); font-size: 13px; }
+#trace > summary { outline-offset: -2px; border-radius: 13px; }
+#trace > summary span { color: var(--story-blue); }
+#trace > summary span::before { content: '▸ ' / ''; }
+#trace[open] > summary span::before { content: '▾ ' / ''; }
+#trace > .note { padding: 0 20px 8px; }
 
-#files { padding: 6px 20px; background: var(--surface); border-bottom: 1px solid var(--line); font-size: 13px; }
-#files summary { padding: 2px 0; cursor: pointer; }
+#files { padding: 6px 20px; background: var(--surface); border-top: 1px solid var(--line); font-size: 13px; }
+#files summary { padding: 2px 0; }
 #files [open] > summary { font-size: 15px; font-weight: 600; }
 #files .time { font-weight: 400; }
 #files .failure { display: grid; grid-template-columns: minmax(0, 1fr) 336px; gap: 4px 32px; margin-bottom: 6px; }
@@ -118,12 +105,10 @@ footer { display: grid; gap: 3px; padding: 8px 20px 10px; border-top: 1px solid 
 .sector.old { background: var(--candidate); color: var(--on-candidate); }
 .sector.garbage { background: var(--bad); color: var(--on-bad); }
 .sector.cut-off { border: 1px dashed var(--bad); color: var(--bad); }
-/* The picture above takes much of the window, so the page scrolls. */
-#anomaly ~ main, #files ~ main { flex: none; height: 80vh; min-height: 480px; }
 
 button { padding: 2px 9px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface); }
 button:hover { border-color: var(--faint); }
-#toolbar { display: flex; flex-wrap: wrap; gap: 5px 14px; padding: 6px 20px; border-bottom: 1px solid var(--line);
+#toolbar { display: flex; flex-wrap: wrap; gap: 5px 14px; padding: 6px 20px; border-block: 1px solid var(--line);
   background: var(--page); }
 #toolbar { position: relative; align-items: center; }
 #lane-count { padding: 1px 7px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface);
@@ -143,7 +128,7 @@ button:hover { border-color: var(--faint); }
 .swatch { width: 14px; height: 3px; border-radius: 2px; }
 .swatch-dot { width: 9px; height: 9px; border-radius: 3px; }
 
-main { display: flex; flex: 1 0 0; min-height: 540px; }
+#diagram { display: flex; height: calc(100vh - 120px); min-height: 540px; }
 #picture { position: relative; display: flex; flex: 1; flex-direction: column; min-width: 0;
   background: var(--surface); }
 #overview { flex: none; width: 100%; height: 54px; border-bottom: 1px solid var(--line); cursor: grab;
@@ -175,8 +160,8 @@ aside { display: flex; flex: 0 0 372px; flex-direction: column; min-height: 0; b
 kbd { padding: 1px 5px; border: 1px solid var(--line); border-bottom-width: 2px; border-radius: 4px;
   background: var(--page); }
 
-.step { display: flex; align-items: center; gap: 6px; margin-bottom: 8px; }
-.step .time { margin: 0 auto; }
+.stepper { display: flex; align-items: center; gap: 6px; margin-bottom: 8px; }
+.stepper .time { margin: 0 auto; }
 .now { padding: 8px 11px; border-left: 3px solid var(--accent); border-radius: 0 6px 6px 0;
   background: var(--accent-soft); overflow-wrap: anywhere; }
 .now.bad { border-left-color: var(--bad); background: var(--bad-soft); }
@@ -210,24 +195,20 @@ tr.current td { background: var(--accent-soft); }
   -webkit-line-clamp: 3; }
 
 @media (max-width: 700px) {
-  #anomaly { padding: 10px 12px; }
-  #anomaly .wide { display: none; }
-  #anomaly .narrow { display: block; }
+  main { gap: 14px; padding: 12px 12px 20px; }
+  h1 { font-size: 24px; }
+  .subtitle { font-size: 16px; }
+  .actions > div { grid-template-columns: minmax(0, 1fr); }
+  .actions > div, #trace > summary { padding-inline: 14px; }
   #files tr { display: grid; grid-template-columns: minmax(0, 1fr) repeat(3, 66px); }
   #files tr > * { width: auto !important; }
   #files tr > :last-child { grid-column: 1 / -1; padding-top: 0; border-top: 0; }
 }
 @media (max-width: 900px) {
-  body { height: auto; }
-  header { gap: 8px; }
-  header, #toolbar, footer { padding-inline: 12px; }
-  h1 { font-size: 17px; }
-  main { flex: none; flex-direction: column; }
-  .replay, .references { grid-template-columns: minmax(0, 1fr); }
-  .message { max-height: none; }
+  #toolbar { padding-inline: 12px; }
+  #diagram { flex-direction: column; height: auto; }
   #picture { flex: none; }
   #lanes { flex: none; height: 60vh; }
-  #anomaly ~ main, #files ~ main { height: auto; }
   #files { padding-inline: 12px; }
   #files .failure { grid-template-columns: minmax(0, 1fr); }
   aside { flex: none; border-left: 0; border-top: 1px solid var(--line); }

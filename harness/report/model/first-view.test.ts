@@ -1,7 +1,7 @@
-/** Goal: a report opens on the events that led to the failure. Method: compute the first view of sample runs. */
+/** Goal: the trace of a report opens on its end, large enough to read. Method: compute the first view of sample runs. */
 import type { FailureReport, ReportEvent } from '#harness/report/report-data';
-import { largeSampleReport, sampleReport } from '#harness/report/testing/sample-report';
 import { tinyReport } from '#harness/report/testing/tiny-report';
+import type { Story } from '#harness/story/story';
 
 import { type FirstView, firstView } from './first-view';
 import { routineEvents } from './interesting-events';
@@ -20,22 +20,6 @@ function call(at: number, actor = 'store 1'): ReportEvent {
 const calls = (count: number, at: (i: number) => number): ReportEvent[] =>
   Array.from({ length: count }, (_, i) => call(at(i)));
 
-test.each([sampleReport(), largeSampleReport()])(
-  'the first view contains the illegal operation, but not the whole run',
-  (report) => {
-    const illegal = runModelOf(report).operations.filter((operation) => operation.illegal);
-    expect(illegal).toHaveLength(1);
-    expect(viewOf(report).firstIndex).toBeGreaterThan(0);
-    expect(viewOf(report).firstIndex).toBeLessThanOrEqual(illegal[0]!.invokedIndex);
-  },
-);
-
-test('an operation that was in flight since the beginning does not extend the first view to the whole run', () => {
-  const report = largeSampleReport();
-  const illegalOperations = [...report.illegalOperations, { actor: 'client 2', operation: 1 }];
-  expect(viewOf({ ...report, illegalOperations }).firstIndex).toBeGreaterThan(report.events.length / 2);
-});
-
 test('a run opens by step if idle time would squeeze its events together, and otherwise by time', () => {
   expect(viewOf(tinyReport([call(0), ...calls(12, (i) => 800_000 + i * 100)])).axis).toBe('step');
   expect(viewOf(tinyReport(calls(12, (i) => i * 100))).axis).toBe('time');
@@ -46,10 +30,11 @@ test('a phone shows fewer steps', () => {
   expect(viewOf(report, 390).firstIndex).toBeGreaterThan(viewOf(report).firstIndex);
 });
 
-test('of fifty regions, those are shown that the message names or that acted last, with their store', () => {
+test('of fifty regions, those are shown that are in the story or that acted last, with their store', () => {
   const regions = Array.from({ length: 50 }, (_, i) => `region ${i + 1}`);
   const events = regions.map((actor, at) => call(at, actor));
-  const report = tinyReport(events, { actors: [...regions, 'store 1'], message: 'Expected an answer of region 17.' });
+  const story: Story = { actors: [{ name: 'region 17', kind: 'client', state: {} }], steps: [{ say: 'It waits.' }] };
+  const report = tinyReport(events, { actors: [...regions, 'store 1'], story });
   expect(viewOf(report).actors).toEqual(['region 17', 'region 48', 'region 49', 'region 50', 'store 1']);
 });
 

@@ -1,4 +1,4 @@
-/** Chooses what a report shows first: the events that led to the failure, large enough to read. */
+/** Chooses what the trace of a report shows when it is opened: the end of the run, large enough to read. */
 import { describeEvent } from '#harness/report/model/describe-event';
 import { isSimulation } from '#harness/report/model/event-data';
 import { changesFiles } from '#harness/report/model/files';
@@ -20,9 +20,6 @@ export interface FirstView {
 /** The width of the page per step in the view. It leaves room for the labels of messages. */
 const PIXELS_PER_STEP = 45;
 const STEPS = { min: 8, max: 40 };
-
-/** The view is extended to the illegal operations, but to at most this many times its usual number of steps. */
-const STRETCH_MAX = 5;
 
 /** A run with more actors than `above` shows only its stores, its scheduler, and `others` further lanes. */
 const LANES = { above: 12, others: 4 };
@@ -47,8 +44,7 @@ export function firstView(run: RunModel, routine: readonly (Routine | undefined)
   const steps = notable
     .filter((index) => actors.includes(events[index]!.actor) || isSimulation(events[index]!.actor))
     .filter((index, i, all) => i === 0 || run.steps[index] !== run.steps[all[i - 1]!]);
-  const illegal = run.operations.filter((operation) => operation.illegal).map(({ invokedIndex }) => invokedIndex);
-  const firstIndex = Math.max(steps.at(-count * STRETCH_MAX) ?? 0, Math.min(steps.at(-count) ?? 0, ...illegal));
+  const firstIndex = steps.at(-count) ?? 0;
   const shown = steps.filter((index) => index >= firstIndex);
   return { firstIndex, axis: axisFor(run, shown, count), actors, showsDisk };
 }
@@ -59,14 +55,13 @@ export function changesDisk({ report, fileCalls }: RunModel, index: number): boo
   return kind === 'write' || (kind === 'file' && changesFiles(fileCalls.get(index)!));
 }
 
-/** Of many clients or regions, chooses those that the failure concerns, then those that acted last. */
+/** Of many clients or regions, chooses those of the story, then those that acted last. */
 function decisiveActors({ report }: RunModel, notable: readonly number[]): readonly string[] {
-  const { actors, events, message, illegalOperations } = report;
+  const { actors, events, story } = report;
   if (actors.length <= LANES.above) return actors;
   const isKept = (actor: string): boolean => /^(store \d+|scheduler)$/.test(actor);
   const ranked = new Set([
-    ...illegalOperations.map(({ actor }) => actor),
-    ...(message.match(/\b[a-z]+ \d+\b/g) ?? []),
+    ...(story?.actors ?? []).map(({ name }) => name),
     ...notable.map((index) => events[index]!.actor).reverse(),
     ...actors,
   ]);

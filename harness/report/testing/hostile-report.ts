@@ -1,4 +1,5 @@
 import type { FailureReport } from '#harness/report/report-data';
+import type { Story } from '#harness/story/story';
 
 import { sampleAnomaly } from './sample-anomaly';
 
@@ -7,6 +8,18 @@ import { sampleAnomaly } from './sample-anomaly';
  * has a line separator that old JavaScript treats as a line end.
  */
 const HOSTILE = `"'></script><img src=x onerror="window.hacked = true"><!--\u2028&amp;`;
+
+/** The payload, also inside the backticks of a story's text. */
+const CODE = `${HOSTILE} \`${HOSTILE}\``;
+
+function hostileStory(): Story {
+  const state = { standing: CODE, rows: { [CODE]: [{ text: CODE, note: CODE }], '': [{ text: CODE }] } };
+  const messages = [HOSTILE, CODE].map((to) => ({ from: HOSTILE, to, label: CODE }));
+  return {
+    actors: [{ name: HOSTILE, kind: 'machine', state: {} }],
+    steps: [{ say: CODE, fault: CODE, state: { [HOSTILE]: state }, messages, event: 1 }],
+  };
+}
 
 /** For tests: a report in which every text that a solution can influence is an HTML injection. */
 export function hostileReport(): FailureReport {
@@ -18,6 +31,12 @@ export function hostileReport(): FailureReport {
     verdict: 'crash',
     property: HOSTILE,
     message: HOSTILE,
+    story: hostileStory(),
+    clues: (['fact', 'guess'] as const).map((kind) => {
+      const place = { file: HOSTILE, line: 1, function: HOSTILE };
+      return { kind, claim: CODE, place, caller: place, excerpt: { firstLine: 1, lines: [HOSTILE, `// ${CODE}`] } };
+    }),
+    hint: { text: CODE, count: 2 },
     references: HOSTILE,
     docs: HOSTILE,
     replay: HOSTILE,

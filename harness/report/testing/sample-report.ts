@@ -3,6 +3,7 @@ import type { FailureReport, ReportFault } from '#harness/report/report-data';
 import { SampleClient } from './sample-client';
 import { SampleSimulation } from './sample-simulation';
 import { SampleStore } from './sample-store';
+import { FACT, LOST_WRITE } from './sample-story';
 
 export interface SampleOptions {
   readonly stores: number;
@@ -41,6 +42,9 @@ export function sampleReport(options: SampleOptions = SMALL): FailureReport {
       'No order of the operations explains this: the read was invoked after the put of "new" by client 2 had returned.',
       'store 1 was the leader of term 1 and could not reach a majority; store 3 was the leader of term 2.',
     ].join('\n'),
+    story: LOST_WRITE,
+    clues: [FACT],
+    hint: { text: 'When your `write` completes, what has the disk guaranteed?', count: 3 },
     references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), section 6.4',
     docs: 'docs/lab2b.md#reads',
     replay: 'npx typekv grade lab2b --test lone-leader-reads --seed 4171',

@@ -13,6 +13,7 @@ import { pageFor } from '#cli/docs/edition-page';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
+import { STORY_STYLE } from '#harness/story/html/style';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 
@@ -49,7 +50,7 @@ export async function assetsWithoutTypes(hasReference: boolean): Promise<Readonl
   ]);
   const given = JSON.stringify(givenSources(PROJECT_ROOT));
   return new Map([
-    [`${FOLDER}/style.css`, decodeText(readFileSync(join(__dirname, 'style.css')))],
+    [`${FOLDER}/style.css`, decodeText(readFileSync(join(__dirname, 'style.css'))) + STORY_STYLE],
     [`${FOLDER}/page.js`, page],
     [`${FOLDER}/report.html`, REPORT_FRAME],
     [`${FOLDER}/report.css`, STYLE],

@@ -15,6 +15,7 @@ describeInBrowser('the results in the playground', () => {
   let site: PlaygroundSite;
   let page: Page;
   const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+  const openTrace = (): Promise<void> => page.getByRole('button', { name: /^Raw trace/ }).click();
   const results = (): Locator => page.getByRole('region', { name: 'Results' });
   const points = (): Locator => page.getByText(/^\d+ of \d+ points/);
 
@@ -31,11 +32,11 @@ describeInBrowser('the results in the playground', () => {
 
   test('the report of a failure does not hide the next grade, or the next part', async () => {
     await gradeStubs();
-    await press('Show the run');
+    await openTrace();
     await press('Run');
     await points().waitFor({ state: 'attached' });
     expect(await points().isVisible()).toBe(true);
-    await press('Show the run');
+    await openTrace();
     await page.getByLabel('Part', { exact: true }).selectOption('lab2aa');
     await page.getByRole('tab', { name: 'election.ts' }).waitFor();
     expect(await page.locator('#report').isVisible()).toBe(false);
@@ -44,7 +45,7 @@ describeInBrowser('the results in the playground', () => {
 
   test('results say so while the code differs from the graded code, also if another tab has changed it', async () => {
     await gradeStubs();
-    await press('Show the run');
+    await openTrace();
     await paste(page, 'raw-api.ts', '// changed');
     expect(await page.getByText(OUTDATED).isVisible()).toBe(true);
     await page.keyboard.press('Control+z');

@@ -24,7 +24,7 @@ export function logPanel(stores: readonly StoreState[], before: readonly StoreSt
       'p',
       { class: 'muted' },
       'The colour is the term. Dashed: not committed. Dotted: not on the disk, lost in a crash. Marked: ' +
-        'changed by this step.',
+        'changed by this event.',
     ),
   ];
 }

@@ -1,15 +1,16 @@
 import { button, element } from '#browser/report/element';
 
-import type { Mark } from '../mark';
+import type { Mark } from '../marks';
 import type { Session } from '../session';
+import { timeAfter } from '../window';
 
 /** A list item for a notable step. A click jumps to the step. */
 export function markItem(session: Session, { step, actor, text, kind }: Mark, isHere: boolean): HTMLElement {
   const made = button('', { 'aria-current': `${isHere}` }, () => session.go(() => step));
   made.append(
-    element('span', { class: 'time' }, `${step}`),
-    element('span', {}, actor === 'world' ? '' : actor),
-    element('span', kind === 'end' || kind === 'cause' ? { class: 'bad' } : {}, text),
+    element('span', { class: 'time' }, timeAfter(session.branch.trace, step)),
+    element(kind === 'story' ? 'strong' : 'span', {}, actor === 'world' ? '' : actor),
+    element('span', kind === 'end' ? { class: 'bad' } : {}, text),
   );
   return element('li', {}, made);
 }

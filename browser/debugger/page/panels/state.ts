@@ -5,7 +5,7 @@ import { describeEvent } from '#harness/report/model/describe-event';
 import { actorLabel, isSimulation } from '#harness/report/model/event-data';
 import { END_KINDS } from '#harness/trace/vocabulary';
 
-import type { Mark } from '../mark';
+import type { Mark } from '../marks';
 import type { Session } from '../session';
 import type { Recent } from '../window';
 import { markItem } from './mark-item';
@@ -16,8 +16,8 @@ export interface StatesShown {
   readonly before: readonly StoreState[];
   readonly end: End | undefined;
   readonly lines: readonly ActingLine[];
-  /** The steps near the current one that probably caused the failure. */
-  readonly causes: readonly Mark[];
+  /** The steps of the failure's story. */
+  readonly story: readonly Mark[];
   readonly session: Session;
 }
 
@@ -31,7 +31,7 @@ export function statePanel({
   before,
   end,
   lines,
-  causes,
+  story,
   session,
 }: StatesShown): readonly HTMLElement[] {
   const failing =
@@ -44,21 +44,13 @@ export function statePanel({
       : store.peers.map((peer, i) => row(i === 0 ? store : { ...store, actor: '' }, peer, old, columns));
   });
   const head = element('tr', {}, ...['', 'role', ...columns].map((name) => element('th', { scope: 'col' }, name)));
+  const steps = story.map((mark) => markItem(session, mark, mark.step === session.step));
   return [
     happened(recent, end, lines),
-    ...(causes.length === 0
-      ? []
-      : [
-          element('h2', {}, 'Probable cause'),
-          element(
-            'ol',
-            { class: 'marks' },
-            ...causes.map((cause) => markItem(session, cause, cause.step === session.step)),
-          ),
-        ]),
-    element('h2', {}, 'Stores after this step'),
+    element('h2', {}, 'Stores after this event'),
     element('table', {}, element('thead', {}, head), element('tbody', {}, ...rows)),
     ...stores.flatMap((store) => internals(store, before, store.actor === failing)),
+    ...(story.length === 0 ? [] : [element('h2', {}, 'The story'), element('ol', { class: 'marks' }, ...steps)]),
   ];
 }
 
@@ -78,7 +70,7 @@ function happened({ run, lastStep }: Recent, end: End | undefined, actingLines: 
     const line = lineOf(event, actingLines);
     return element('li', {}, element('strong', {}, actorLabel(event.actor)), ` ${describeEvent(run, index)}`, line);
   });
-  const text = lines.length > 0 ? element('ul', {}, ...lines) : 'This step had no effect, as most timers.';
+  const text = lines.length > 0 ? element('ul', {}, ...lines) : 'This event had no effect, like most timers.';
   return element('div', { class: end === undefined || end.verdict === 'pass' ? 'happened' : 'happened bad' }, text);
 }
 

@@ -2,8 +2,9 @@ import { button, element } from '#browser/report/element';
 import type { Decision } from '#harness/simulation/decisions/decision';
 
 import { differencesOf } from '../compare';
-import type { Mark } from '../mark';
+import type { Mark } from '../marks';
 import type { Session } from '../session';
+import { timeAfter } from '../window';
 import { markItem } from './mark-item';
 
 /** The maximum number of marks in the list. In a long run, those around the current step are shown. */
@@ -19,7 +20,7 @@ export function stepPanel(session: Session, marks: readonly Mark[]): readonly HT
   const here = marks.findLastIndex((mark) => mark.step <= step);
   const shown = marks.slice(Math.max(0, here - MARKS_MAX / 2), Math.max(0, here) + MARKS_MAX / 2);
   return [
-    element('h2', {}, 'Important steps'),
+    element('h2', {}, 'Important events'),
     element('ol', { class: 'marks' }, ...shown.map((mark) => markItem(session, mark, mark === marks[here]))),
     element('h2', {}, 'Branches'),
     element(
@@ -36,7 +37,7 @@ export function stepPanel(session: Session, marks: readonly Mark[]): readonly HT
     ...comparison(session),
     element('h2', {}, 'Decisions of this branch'),
     branch.decisions.length === 0
-      ? element('p', { class: 'muted' }, 'None: at each step, the earliest event happens.')
+      ? element('p', { class: 'muted' }, 'None: the earliest event always happens next.')
       : element(
           'ol',
           { class: 'marks' },
@@ -45,7 +46,7 @@ export function stepPanel(session: Session, marks: readonly Mark[]): readonly HT
               session.go(() => decision.step),
             );
             made.append(
-              element('span', { class: 'time' }, `${decision.step}`),
+              element('span', { class: 'time' }, timeAfter(branch.trace, decision.step)),
               element('span', {}, decision.do),
               element('span', {}, objectOf(decision)),
             );
@@ -63,13 +64,17 @@ function comparison({ branch, branches, step }: Session): readonly HTMLElement[]
     { trace: branch.trace, step },
     { trace: other.trace, step: Math.min(step, other.steps) },
   );
-  const title = element('h2', {}, `Compared with “${other.name}” at step ${Math.min(step, other.steps)}`);
+  const title = element('h2', {}, `Compared with “${other.name}” at ${timeAfter(other.trace, step)}`);
   if (differences.length === 0) return [title, element('p', { class: 'muted' }, 'The states of all stores are equal.')];
   const heads = ['', 'here', 'there', 'since'].map((name) => element('th', { scope: 'col' }, name));
   const rows = differences
     .slice(0, DIFFERENCES_MAX)
     .map(({ owner, field, here, there, since }) =>
-      element('tr', {}, ...[`${owner}: ${field}`, here, there, `step ${since}`].map((text) => element('td', {}, text))),
+      element(
+        'tr',
+        {},
+        ...[`${owner}: ${field}`, here, there, timeAfter(branch.trace, since)].map((text) => element('td', {}, text)),
+      ),
     );
   return [
     title,

@@ -1,0 +1,36 @@
+import { onStoryEvent } from '#browser/report/controls';
+import { byId } from '#browser/report/element';
+import type { Explained } from '#cli/debug/messages';
+import { renderStory } from '#harness/story/html/render-story';
+
+import type { Session } from './session';
+
+/** The story of the current branch's failure. While it is shown, it takes the place of the run and its controls. */
+export class StoryView {
+  private readonly section = byId('story');
+  private drawn: Explained | undefined;
+
+  constructor(private readonly session: Session) {
+    byId('to-story').addEventListener('click', () => {
+      this.show(true);
+      byId('to-run').focus({ preventScroll: true });
+    });
+    byId('to-run').addEventListener('click', () => this.show(false));
+    onStoryEvent(this.section, (position) => {
+      this.show(false);
+      session.go(() => position);
+    });
+  }
+
+  show(isShown: boolean): void {
+    this.section.hidden = !isShown;
+  }
+
+  draw(): void {
+    const { explained } = this.session.branch;
+    byId('to-story').hidden = explained === undefined;
+    if (explained === undefined || explained === this.drawn) return;
+    this.drawn = explained;
+    byId('story-steps').innerHTML = renderStory(explained.story, explained.clues);
+  }
+}

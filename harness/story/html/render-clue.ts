@@ -1,0 +1,50 @@
+import { escapeMarkup } from '#harness/report/html/escape';
+import type { Clue, Excerpt, Place } from '#harness/story/clue';
+
+import { classes, inline, spoken } from './markup';
+
+const KEYWORDS =
+  'async|await|break|case|catch|class|const|continue|else|export|false|finally|for|function|if|let|new|null|of|' +
+  'private|return|switch|this|throw|true|try|undefined|while';
+
+/** Comments and strings are matched too, so that the words in them are not taken for keywords. */
+const TOKEN = new RegExp(String.raw`(//.*|^\s*/?\*.*|'[^']*'|"[^"]*"|\x60[^\x60]*\x60|(?<![.\w$])(?:${KEYWORDS})\b)`);
+
+/** The lines of the solution around a clue, with its claim below the marked line. */
+export function renderClue(clue: Clue): string {
+  const { kind, place, caller, excerpt } = clue;
+  const title = kind === 'fact' ? '<b>Your code</b>' : '<b>A guess</b> <span class="story-doubt">can be wrong</span>';
+  const code = excerpt === undefined ? renderClaim(clue) : renderExcerpt(excerpt, place.line, renderClaim(clue));
+  return `<figure ${classes('clue', kind)}><figcaption>${title} ${renderPlace(place)}</figcaption>\
+<div class="story-lines">${code}</div>\
+${caller === undefined ? '' : `<p class="story-caller">Called by ${renderPlace(caller)}</p>`}</figure>`;
+}
+
+function renderPlace({ file, line, function: name }: Place): string {
+  const location = `<span class="story-place">${escapeMarkup(`${file}:${line}`)}</span>`;
+  return name === '' ? location : `<code>${escapeMarkup(name)}</code>, ${location}`;
+}
+
+function renderClaim({ claim, step }: Clue): string {
+  const number = step === undefined ? '' : `<span class="story-number">${spoken('Step ')}${step}</span> `;
+  return `<p ${classes('claim', 'marked')}>${number}<span>${inline(claim)}</span></p>`;
+}
+
+function renderExcerpt({ firstLine, lines }: Excerpt, markedLine: number, claim: string): string {
+  const indentation = Math.min(...lines.map((line) => line.search(/\S/)).filter((column) => column >= 0));
+  const rows = lines.map((line, i) => {
+    const isMarked = firstLine + i === markedLine;
+    return `<div ${classes('line', isMarked && 'marked')}><span>${firstLine + i}</span> \
+<code>${highlight(line.slice(indentation))}</code></div>${isMarked ? claim : ''}`;
+  });
+  return rows.join('');
+}
+
+function highlight(line: string): string {
+  // `split` puts the matches of the pattern's group at the odd indexes.
+  const parts = line.split(TOKEN).map((part, i) => {
+    const isKeyword = i % 2 === 1 && /^[a-z]/.test(part);
+    return isKeyword ? `<span class="story-keyword">${part}</span>` : escapeMarkup(part);
+  });
+  return parts.join('');
+}
