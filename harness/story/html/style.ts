@@ -1,7 +1,7 @@
 import { STEPS_MAX } from '#harness/story/story';
 
 /** The minimum widths that the steps of a story can have, in pixels. A page of 1280 pixels holds 6, 4, 3 or 2 steps. */
-export const STEP_WIDTHS: readonly number[] = [176, 280, 380, 580];
+export const STEP_WIDTHS: readonly number[] = [176, 280, 396, 580];
 
 /** The width of a scene is divided into this many parts. The middle of a message's label is between two of them. */
 export const LABEL_POSITIONS = 40;
@@ -65,7 +65,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-broken .story-number { background: var(--story-red); }
 
 /* A story without actors is a list of sentences. */
-.story .story-list { flex-basis: 480px; grid-template-columns: minmax(0, 1fr); align-self: start; }
+.story .story-list { flex: 3 1 480px; grid-template-columns: minmax(0, 1fr); align-self: start; }
 .story-list .story-caption { grid-template-columns: auto 1fr auto; align-items: baseline; gap: 12px; }
 .story-list .story-caption p { grid-area: 1 / 2; }
 .story .story-list .story-event { grid-area: 1 / 3; }
