@@ -1,5 +1,5 @@
 /**
- * Goal: a student can find the step at which a failing run went wrong, choose a different event there, and save the
+ * Goal: a student can go from the story of a failing run to the event at which it went wrong, choose a different event there, and save the
  * run. Method: open the debugger's page from disk in a browser, with real runs.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -44,6 +44,9 @@ describeInBrowser('the debugger', () => {
   const complaints: string[] = [];
   let browser: BrowserContext;
   let page: Page;
+  /** Waits until the page shows the run after this many events of the simulation. */
+  const arriveAt = (position: number): Promise<unknown> =>
+    page.waitForFunction(`document.getElementById('step').value === '${position}'`);
 
   beforeAll(async () => {
     const file = join(folder, 'debugger.html');
@@ -60,28 +63,33 @@ describeInBrowser('the debugger', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test('the page opens where the run fails, and marks the vote that changed', async () => {
+  test('the page opens on the story, and one click later it marks the vote that changed', async () => {
+    await page.locator('.story-broken').waitFor();
+    expect(await page.locator('#scene').isVisible()).toBe(false);
+    await page.getByRole('button', { name: 'Open the run' }).click();
+    expect(await page.locator('#place').textContent()).toMatch(/^Step \d · [\d.]+ ms$/);
     await page.getByText('The run ends here: violation, one vote per term.', { exact: true }).waitFor();
     expect(await page.locator('#state-panel td .changed').allTextContents()).toEqual(['2']);
     expect(complaints).toEqual([]);
   });
 
-  test('a value that a store did not have before is marked, too: the vote of a new candidate for itself', async () => {
-    await page.keyboard.press('[');
-    await page.getByText('step 38 of 41').waitFor();
+  test('a step of the story leads to its event, where a new candidate has voted for itself', async () => {
+    await page.getByRole('button', { name: 'Story', exact: true }).click();
+    await page.getByRole('button', { name: 'Show step 1 in the trace' }).click();
+    await page.locator('#place', { hasText: 'Step 1' }).waitFor();
     const candidate = page.locator('#state-panel tbody tr', { hasText: 'candidate' }).first();
     expect(await candidate.locator('.changed').allTextContents()).toEqual(['candidate', '1', '2']);
     await page.keyboard.press('End');
-    await page.getByText('step 41 of 41').waitFor();
+    await arriveAt(41);
   });
 
   test('with the keyboard, the wrong message is lost instead, and this run is a branch that can be saved', async () => {
     await page.keyboard.press('Backspace');
-    await page.getByText('step 40 of 41').waitFor();
+    await arriveAt(40);
     await page.keyboard.press('x');
     await page.getByText('open', { exact: true }).waitFor();
     await page.keyboard.press('5');
-    await page.getByText('Branch 1, from step 40').waitFor();
+    await page.getByText(/^Branch 1, from [\d.]+ ms$/).waitFor();
     await page.keyboard.press('s');
     await page.getByRole('button', { name: /\.replay\.json$/ }).waitFor();
     expect(complaints).toEqual([]);

@@ -2,6 +2,7 @@ import type {
   ActingLine,
   Answer,
   End,
+  Explained,
   Goal,
   Moment,
   NamedFile,
@@ -25,6 +26,7 @@ import type { TraceEvent } from '#harness/trace/trace';
 import { describeDecisions } from './describe-decisions';
 import { elect } from './elect';
 import { endOf } from './end-of';
+import { explain } from './explain';
 import { linkStates, pendingEvents } from './offers';
 import { savedTest } from './saved-test';
 import { search } from './search';
@@ -87,6 +89,7 @@ export class Session {
 
   async answer(question: Exclude<Question, { readonly kind: 'open' }>): Promise<Answer> {
     if (question.kind === 'search') return this.search(question);
+    if (question.kind === 'explain') return this.explain(question.decisions);
     if (question.kind === 'save') return this.save(question.decisions);
     if (question.kind === 'election') return this.elect(question);
     return question.kind === 'show' ? this.show(question) : this.until(question);
@@ -107,6 +110,15 @@ export class Session {
       progressed: this.working,
       isInterrupted: () => this.isInterrupted(),
     });
+  }
+
+  private async explain(decisions: readonly DecisionAt[]): Promise<Explained> {
+    const { test, code, seed, variation, onStart } = this.options;
+    await this.run?.abandon();
+    const options = { scenario: test, code, seed, variation, decisions, onStart };
+    const run = (this.run = new SteppedRun({ ...options, untracedSteps: 0, keepEvents: true }));
+    await run.runWhile(() => true);
+    return explain(run, this.endOf(run));
   }
 
   private async save(decisions: readonly DecisionAt[]): Promise<Saved> {

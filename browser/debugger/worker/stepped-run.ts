@@ -12,6 +12,8 @@ export interface SteppedRunOptions extends Pick<RunOptions, 'seed' | 'variation'
   readonly decisions: readonly DecisionAt[];
   /** The number of initial steps whose trace is not recorded. Recording costs more than the run itself. */
   readonly untracedSteps: number;
+  /** Whether the trace has all details that a report has. Default: false. */
+  readonly keepEvents?: boolean;
 }
 
 /**
@@ -34,13 +36,13 @@ export class SteppedRun {
   readonly untracedSteps: number;
 
   constructor(options: SteppedRunOptions) {
-    const { scenario, decisions, variation, untracedSteps, ...others } = options;
+    const { scenario, decisions, variation, untracedSteps, keepEvents = false, ...others } = options;
     this.untracedSteps = untracedSteps;
     this.decisions = decisions;
     this.ended = runScenario(scenario, {
       ...others,
       variation: { ...variation, decisions },
-      keepEvents: false,
+      keepEvents,
       watch: (context, decided) => {
         this.context = context;
         this.decided = decided;

@@ -93,7 +93,7 @@ describeInBrowser('the playground', () => {
     const opened = page.waitForEvent('popup');
     await page.getByRole('button', { name: 'Debug the run' }).click();
     const debugged = await opened;
-    await debugged.getByText('The run ends here: crash, exception.', { exact: true }).waitFor();
+    await debugged.locator('.story-broken', { hasText: 'a <b>mistake</b>' }).waitFor();
     await debugged.close();
     expect(site.complaints).toEqual([]);
   });

@@ -1,0 +1,34 @@
+import type { End, Explained } from '#cli/debug/messages';
+import { decisivePart } from '#harness/report/decisive-part';
+import { failingPart } from '#harness/report/failing-part';
+import { reportEvents } from '#harness/report/report-events';
+import { reportFault } from '#harness/report/report-fault';
+import { explainRun } from '#harness/report/story/explain-run';
+import type { TraceEvent } from '#harness/trace/trace';
+
+import type { SteppedRun } from './stepped-run';
+
+type PlacedEvent = TraceEvent & { readonly step?: number };
+
+/** Tells the story of a run that has failed, from the same events as its report. */
+export function explain(run: SteppedRun, end: End): Explained {
+  const { failure, scriptedFaults, faults } = run.result!;
+  const trace: PlacedEvent[] = [];
+  for (let step = 0; step <= run.step; step++) for (const event of run.traceOf(step)) trace.push({ ...event, step });
+  // Both selections keep all fields of an event, so each event still has its position in the run.
+  const part = failingPart(trace);
+  const events: readonly PlacedEvent[] = decisivePart(part.events, failure!.operations);
+  const { story } = explainRun({
+    ...end,
+    events: reportEvents(events),
+    faults: [...scriptedFaults, ...faults].map((fault) => reportFault(fault, part.names)),
+    illegalOperations: failure!.operations ?? [],
+    anomaly: failure!.anomaly,
+  });
+  const steps = story.steps.map(({ event, ...step }) => {
+    // The verdict can come long after the last event that matters, so it is no position to go to.
+    const position = event === undefined || event === events.length - 1 ? undefined : events[event]!.step;
+    return position === undefined ? step : { ...step, event: position };
+  });
+  return { kind: 'explained', story: { ...story, steps }, clues: [] };
+}
