@@ -54,7 +54,7 @@ export function reportData(
     illegalOperations: operations ?? [],
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
-  } satisfies FailureReport;
+  } satisfies Omit<FailureReport, 'story'>;
   const { story, clues } = explainRun({ ...report, events: recorded });
   return {
     ...report,

@@ -20,7 +20,7 @@ export interface FailureReport {
   /** Describes the failure, in several lines. May contain text of the solution. */
   readonly message: string;
   /** The steps that lead to the failure. */
-  readonly story?: Story;
+  readonly story: Story;
   /** The lines of the solution that the failure points to: at most one fact, and then at most one guess. */
   readonly clues?: readonly Clue[];
   /** The first hint for the failure, and the number of all its hints. */
@@ -46,7 +46,7 @@ export interface FailureReport {
   readonly events: readonly ReportEvent[];
   /** The client operations whose results no order of the operations explains. */
   readonly illegalOperations: readonly OperationName[];
-  /** The transactions that violate snapshot isolation. They are shown first. */
+  /** The transactions that violate snapshot isolation. */
   readonly anomaly?: Anomaly | undefined;
   /** The history of the clients, one operation per line. Empty if the scenario records none. */
   readonly history: string;

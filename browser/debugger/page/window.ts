@@ -15,6 +15,7 @@ const NO_REPORT: FailureReport = {
   verdict: 'pass',
   property: '',
   message: '',
+  story: { actors: [], steps: [] },
   references: '',
   docs: '',
   replay: '',

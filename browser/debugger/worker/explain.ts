@@ -1,5 +1,6 @@
 import type { End, Explained } from '#cli/debug/messages';
-import { decisivePart } from '#harness/report/decisive-part';
+import { withExcerpt } from '#grader/output/excerpt';
+import { decisivePart, withChanges } from '#harness/report/decisive-part';
 import { failingPart } from '#harness/report/failing-part';
 import { reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
@@ -10,17 +11,20 @@ import type { SteppedRun } from './stepped-run';
 
 type PlacedEvent = TraceEvent & { readonly step?: number };
 
-/** Tells the story of a run that has failed, from the same events as its report. */
-export function explain(run: SteppedRun, end: End): Explained {
+/**
+ * Tells the story of a run that has failed, from the same events as its report.
+ * @param solution the folders of the solution
+ */
+export function explain(run: SteppedRun, end: End, solution: readonly string[] = []): Explained {
   const { failure, scriptedFaults, faults } = run.result!;
   const trace: PlacedEvent[] = [];
   for (let step = 0; step <= run.step; step++) for (const event of run.traceOf(step)) trace.push({ ...event, step });
-  // Both selections keep all fields of an event, so each event still has its position in the run.
+  // The selections keep all fields of an event, so each event still has its position in the run.
   const part = failingPart(trace);
   const events: readonly PlacedEvent[] = decisivePart(part.events, failure!.operations);
-  const { story } = explainRun({
+  const { story, clues } = explainRun({
     ...end,
-    events: reportEvents(events),
+    events: reportEvents(withChanges(events, part.events)),
     faults: [...scriptedFaults, ...faults].map((fault) => reportFault(fault, part.names)),
     illegalOperations: failure!.operations ?? [],
     anomaly: failure!.anomaly,
@@ -30,5 +34,6 @@ export function explain(run: SteppedRun, end: End): Explained {
     const position = event === undefined || event === events.length - 1 ? undefined : events[event]!.step;
     return position === undefined ? step : { ...step, event: position };
   });
-  return { kind: 'explained', story: { ...story, steps }, clues: [] };
+  const withCode = clues.map((clue) => solution.reduce(withExcerpt, clue));
+  return { kind: 'explained', story: { ...story, steps }, clues: withCode };
 }

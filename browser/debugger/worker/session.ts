@@ -118,7 +118,7 @@ export class Session {
     const options = { scenario: test, code, seed, variation, decisions, onStart };
     const run = (this.run = new SteppedRun({ ...options, untracedSteps: 0, keepEvents: true }));
     await run.runWhile(() => true);
-    return explain(run, this.endOf(run));
+    return explain(run, this.endOf(run), this.options.solution);
   }
 
   private async save(decisions: readonly DecisionAt[]): Promise<Saved> {

@@ -78,7 +78,7 @@ export function loopCard(place: string, { show }: FailureActions): HTMLElement {
 /** The story of a failure. A click on the place of a clue shows that line in the editor. */
 function story(report: FailureReport, actions: FailureActions): HTMLElement {
   const made = element('div');
-  made.innerHTML = renderStory(report.story!, report.clues);
+  made.innerHTML = renderStory(report.story, report.clues);
   for (const place of made.querySelectorAll('.story-place'))
     place.replaceChildren(...linkedText(place.textContent ?? '', actions.show));
   onStoryEvent(made, (event) => actions.showTrace(report, event));

@@ -36,7 +36,7 @@ export function renderReport(report: FailureReport, bundle: string): string {
 export function reportBody(report: FailureReport, data = jsonForScript(report), site?: string): string {
   return `<main>
 ${header(report)}
-${report.story === undefined ? '' : renderStory(report.story, report.clues)}
+${renderStory(report.story, report.clues)}
 ${nextActions(report, site)}
 <details id="trace"><summary><b>Raw trace</b> <span>All ${quantity(report.events.length, 'event')}</span></summary>
 ${notes(omission(report))}

@@ -61,7 +61,7 @@ function decisiveActors({ report }: RunModel, notable: readonly number[]): reado
   if (actors.length <= LANES.above) return actors;
   const isKept = (actor: string): boolean => /^(store \d+|scheduler)$/.test(actor);
   const ranked = new Set([
-    ...(story?.actors ?? []).map(({ name }) => name),
+    ...story.actors.map(({ name }) => name),
     ...notable.map((index) => events[index]!.actor).reverse(),
     ...actors,
   ]);

@@ -10,6 +10,7 @@ export function tinyReport(events: readonly ReportEvent[], more: Partial<Failure
     verdict: 'violation',
     property: 'durability',
     message: 'Expected x=1, which was acknowledged; found nothing.',
+    story: { actors: [], steps: [{ say: 'A get finds nothing.', isBroken: true }] },
     references: 'a paper, section 1',
     docs: 'docs/lab1.md#durability',
     replay: 'npx typekv grade lab1 --test put-is-found --seed 3',

@@ -87,7 +87,7 @@ export async function explainMutant(mutant: Mutant, options: ExplainOptions): Pr
     test: first.testId,
     seed: seed ?? null,
     property: failure?.property ?? null,
-    steps: report?.story?.steps.length ?? null,
+    steps: report?.story.steps.length ?? null,
     fact: judge(
       report?.clues?.find(({ kind }) => kind === 'fact'),
       functions,
