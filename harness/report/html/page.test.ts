@@ -38,12 +38,9 @@ test('the story and the code come first, then the commands, and the trace is clo
   expect(reportBody(report)).toMatch(new RegExp(parts.join('.*'), 's'));
 });
 
-test.each([
-  ['Error: no key\n    at get (labs/lab1/raw-api.ts:3)', 'Error: no key', '1 more line'],
-  ['Two writes conflict:\nput x\nput y\nput z', 'Two writes conflict: put x', '2 more lines'],
-])('the message %j begins in the subtitle, and its rest is folded', (message, subtitle, rest) => {
-  expect(reportBody({ ...sampleReport(), message })).toContain(
-    `<p class="subtitle">${subtitle}</p><details class="more"><summary>${rest}</summary>`,
+test('the first line of the message is the subtitle, and the others are folded', () => {
+  expect(reportBody({ ...sampleReport(), message: 'Error: no key\n  at get\n  at rawGet' })).toContain(
+    '<p class="subtitle">Error: no key</p><details class="more"><summary>2 more lines</summary><pre>  at get\n',
   );
 });
 

@@ -60,10 +60,8 @@ function header(report: FailureReport): string {
 
 /** The first line of the message is the subtitle. The others are folded, so that the story stays in view. */
 function failureMessage(message: string): string {
-  const lines = message.trim().split('\n');
-  // A line that ends with a colon says little without the next one.
-  const first = lines.splice(0, lines[0]!.endsWith(':') ? 2 : 1);
-  const subtitle = `<p class="subtitle">${text(first.join(' '))}</p>`;
+  const [first = '', ...lines] = message.trim().split('\n');
+  const subtitle = `<p class="subtitle">${text(first)}</p>`;
   if (lines.length === 0) return subtitle;
   return `${subtitle}<details class="more"><summary>${quantity(lines.length, 'more line')}</summary>\
 <pre>${text(lines.join('\n'))}</pre></details>`;

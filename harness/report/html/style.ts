@@ -58,8 +58,8 @@ header > :nth-child(n + 3) { grid-column: 1 / -1; }
 .verdict, .subtitle { color: var(--story-soft); }
 .badge { margin-right: 6px; padding: 3px 9px; border-radius: 12px; background: var(--story-red);
   color: var(--story-on); }
-h1 { font-size: 32px; line-height: 1.15; letter-spacing: -0.02em; }
-.subtitle { font-size: 18px; }
+h1 { font-size: 27px; line-height: 1.15; letter-spacing: -0.02em; }
+.subtitle { font-size: 17px; }
 summary { cursor: pointer; }
 .more summary, .actions a { width: fit-content; color: var(--story-blue); }
 .more pre { margin: 6px 0 0; white-space: pre-wrap; }
@@ -196,8 +196,8 @@ tr.current td { background: var(--accent-soft); }
 
 @media (max-width: 700px) {
   main { gap: 14px; padding: 12px 12px 20px; }
-  h1 { font-size: 24px; }
-  .subtitle { font-size: 16px; }
+  h1 { font-size: 21px; }
+  .subtitle { font-size: 15px; }
   .actions > div { grid-template-columns: minmax(0, 1fr); }
   .actions > div, #trace > summary { padding-inline: 14px; }
   #files tr { display: grid; grid-template-columns: minmax(0, 1fr) repeat(3, 66px); }

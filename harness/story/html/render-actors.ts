@@ -11,20 +11,22 @@ type History = readonly ActorState[];
  */
 export function renderActors(story: Story, kind: Actor['kind'], index: number): string {
   const states = statesAfterSteps(story);
-  const boxes = story.actors
-    .filter((actor) => actor.kind === kind)
-    .map(({ name, state }) => renderActor(name, [state, ...states.map((all) => all.get(name)!)], index));
+  const actors = story.actors.filter((actor) => actor.kind === kind);
+  const histories = actors.map(({ name, state }) => [state, ...states.map((all) => all.get(name)!)]);
+  // All boxes have their rows in the same order, so that the reader can compare them.
+  const labels = [...new Set(histories.flat().flatMap(({ rows }) => Object.keys(rows ?? {})))];
+  const boxes = actors.map(({ name }, i) => renderActor(name, labels, histories[i]!, index));
   return boxes.length === 0 ? '' : `<div ${classes('actors', `${kind}s`)}>${boxes.join('')}</div>`;
 }
 
-function renderActor(name: string, history: History, index: number): string {
-  const labels = new Set(history.flatMap(({ rows }) => Object.keys(rows ?? {})));
+function renderActor(name: string, allLabels: readonly string[], history: History, index: number): string {
+  const labels = allLabels.filter((label) => history.some(({ rows }) => Object.hasOwn(rows ?? {}, label)));
   const head = withFixedSize(
     history,
     index,
     (state, before) => `<div class="story-head"><b>${inline(name)}</b> ${renderStanding(state, before)}</div>`,
   );
-  const rows = [...labels].map((label) => {
+  const rows = labels.map((label) => {
     const shape = rowShape(history.map(({ rows: all }) => all?.[label] ?? []));
     return withFixedSize(history, index, (state, before) =>
       renderRow({ label, shape }, state.rows?.[label], before.rows?.[label]),

@@ -7,7 +7,7 @@ const KEYWORDS =
   'async|await|break|case|catch|class|const|continue|else|export|false|finally|for|function|if|let|new|null|of|' +
   'private|return|switch|this|throw|true|try|undefined|while';
 
-/** Comments and strings are matched too, so that the words in them are not taken for keywords. */
+/** A comment, a string or a keyword. Strings are matched so that the words in them are not taken for keywords. */
 const TOKEN = new RegExp(String.raw`(//.*|^\s*/?\*.*|'[^']*'|"[^"]*"|\x60[^\x60]*\x60|(?<![.\w$])(?:${KEYWORDS})\b)`);
 
 /** The lines of the solution around a clue, with its claim below the marked line. */
@@ -43,8 +43,8 @@ function renderExcerpt({ firstLine, lines }: Excerpt, markedLine: number, claim:
 function highlight(line: string): string {
   // `split` puts the matches of the pattern's group at the odd indexes.
   const parts = line.split(TOKEN).map((part, i) => {
-    const isKeyword = i % 2 === 1 && /^[a-z]/.test(part);
-    return isKeyword ? `<span class="story-keyword">${part}</span>` : escapeMarkup(part);
+    if (i % 2 === 0 || /^['"`]/.test(part)) return escapeMarkup(part);
+    return `<span ${classes(/^[a-z]/.test(part) ? 'keyword' : 'comment')}>${escapeMarkup(part)}</span>`;
   });
   return parts.join('');
 }

@@ -1,14 +1,17 @@
 import type { Clue } from '#harness/story/clue';
-import { type Story, statesAfterSteps } from '#harness/story/story';
+import { STEPS_MAX, type Story, statesAfterSteps } from '#harness/story/story';
 
 import { classes, inline, spoken } from './markup';
 import { renderActors } from './render-actors';
 import { renderClue } from './render-clue';
 import { renderMessages } from './render-messages';
-import { STEP_WIDTHS } from './style';
+import { LINE_WIDTH } from './style';
 
-/** Estimates for the width of a step, in pixels. A text that needs more than its estimate wraps. */
-const PIXELS = { perCodeCharacter: 7.6, perSentenceCharacter: 1.8, aroundCell: 48, actorMin: 112 };
+/** Estimates for the width that a step needs, in pixels. A longer text wraps. */
+const PIXELS = {
+  cell: { perCharacter: 7.6, around: 48, min: 112, max: 134 },
+  sentence: { perCharacter: 1.8, max: 240 },
+};
 
 /**
  * All steps of a story side by side, and the lines of the solution. The page needs `STORY_STYLE`.
@@ -16,7 +19,7 @@ const PIXELS = { perCodeCharacter: 7.6, perSentenceCharacter: 1.8, aroundCell: 4
  * A step that tells of an event has a button with the event's index in `data-event`. The page decides what it does.
  */
 export function renderStory(story: Story, clues: readonly Clue[] = []): string {
-  const shape = story.actors.length === 0 ? 'list' : `width-${stepWidth(story)}`;
+  const shape = story.actors.length === 0 ? 'list' : `columns-${columns(story)}`;
   const steps = story.steps.map((_, index) => renderStep(story, index));
   const code = clues.length === 0 ? '' : `<div class="story-clues">${clues.map(renderClue).join('')}</div>`;
   return `<div class="story"><ol ${classes('steps', `count-${steps.length}`, shape)} \
@@ -51,21 +54,23 @@ function renderScene(story: Story, index: number): string {
   return `<div class="story-scene">${parts.join('')}</div>`;
 }
 
-/** The smallest of `STEP_WIDTHS` in which the actors and the sentences of all steps are easy to read. */
-function stepWidth(story: Story): number {
-  const states = statesAfterSteps(story);
+/** The number of steps in a line of a wide page. A narrower page keeps their width, and so needs more lines. */
+function columns(story: Story): number {
+  const fitting = Math.min(STEPS_MAX, Math.max(2, Math.floor(LINE_WIDTH / neededWidth(story))));
+  const lines = Math.ceil(story.steps.length / fitting);
+  // Five steps look better as three and two than as four and one.
+  return lines === 1 ? fitting : Math.ceil(story.steps.length / lines);
+}
+
+function neededWidth(story: Story): number {
+  const { cell, sentence } = PIXELS;
   const machines = story.actors.filter(({ kind }) => kind === 'machine');
-  const cells = machines.flatMap(({ name }) =>
-    states.flatMap((all) => Object.values(all.get(name)!.rows ?? {}).flat()),
+  const states = statesAfterSteps(story).flatMap((all) => machines.map(({ name }) => all.get(name)!));
+  const cells = states.flatMap(({ rows }) => Object.values(rows ?? {}).flat());
+  const widestCell = Math.max(cell.min, ...cells.map(({ text }) => text.length * cell.perCharacter + cell.around));
+  return Math.max(
+    machines.length * Math.min(widestCell, cell.max),
+    (story.actors.length - machines.length) * cell.min,
+    ...story.steps.map(({ say }) => Math.min(sentence.max, say.length * sentence.perCharacter)),
   );
-  const widestCell = Math.max(0, ...cells.map(({ text }) => text.length)) * PIXELS.perCodeCharacter;
-  const needed = Math.max(
-    machines.length * Math.max(PIXELS.actorMin, widestCell + PIXELS.aroundCell),
-    (story.actors.length - machines.length) * PIXELS.actorMin,
-    ...story.steps.map(({ say }) => say.length * PIXELS.perSentenceCharacter),
-  );
-  // Wide steps need many lines of the page, so only three or more actors in a row get the greatest width.
-  const widths =
-    Math.max(machines.length, story.actors.length - machines.length) < 3 ? STEP_WIDTHS.slice(0, -1) : STEP_WIDTHS;
-  return widths.find((width) => width >= needed) ?? widths.at(-1)!;
 }

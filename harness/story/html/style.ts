@@ -1,7 +1,7 @@
 import { STEPS_MAX } from '#harness/story/story';
 
-/** The minimum widths that the steps of a story can have, in pixels. A page of 1280 pixels holds 6, 4, 3 or 2 steps. */
-export const STEP_WIDTHS: readonly number[] = [176, 280, 396, 580];
+/** The width of a line of steps on a page of 1280 pixels. */
+export const LINE_WIDTH = 1206;
 
 /** The width of a scene is divided into this many parts. The middle of a message's label is between two of them. */
 export const LABEL_POSITIONS = 40;
@@ -34,7 +34,7 @@ export const STORY_STYLE = `
 @media (prefers-color-scheme: dark) { :root:not([data-theme='light']) { ${DARK} } }
 :root[data-theme='dark'] { ${DARK} }
 ${variable('count', upTo(STEPS_MAX))}
-${variable('width', STEP_WIDTHS)}
+${variable('columns', upTo(STEPS_MAX))}
 ${variable('at', upTo(LABEL_POSITIONS - 1))}
 
 /* The code is beside the steps if all of them fit into one line there, and otherwise below them. */
@@ -50,13 +50,16 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-number { display: inline-grid; flex: none; place-items: center; width: 24px; height: 24px; border-radius: 50%;
   background: var(--story-ink); color: var(--story-on); font-size: 13px; font-weight: 700; line-height: 1; }
 
-.story .story-steps { display: grid; flex: 3 1 calc(var(--count) * var(--width) * 1px + 8px); gap: 0 1px; min-width: 0;
-  grid-template-columns: repeat(auto-fit, minmax(min(100%, var(--width) * 1px), 1fr)); padding: 0; list-style: none; }
+.story .story-steps { --width: calc(${LINE_WIDTH}px / var(--columns)); display: grid; gap: 0 1px; min-width: 0;
+  flex: 3 1 calc(var(--count) * var(--width) + 8px);
+  grid-template-columns: repeat(auto-fit, minmax(min(100%, var(--width)), 1fr)); padding: 0; list-style: none; }
 .story-step { display: grid; grid-row: span 2; grid-template: subgrid / minmax(0, 1fr);
   box-shadow: 1px 0 var(--story-line), 0 -1px var(--story-line), 0 1px var(--story-line); }
 .story-steps:not(.story-list) { grid-auto-rows: max-content auto; }
 .story-caption { display: grid; grid-template-columns: auto 1fr; align-content: start; gap: 8px; padding: 12px 14px; }
 .story-caption p { grid-area: 2 / 1 / 3 / 3; }
+.story .story-step:not(.story-broken) .story-caption code { padding: 0 2px; border-radius: 3px;
+  background: var(--story-stage); }
 .story .story-event { grid-area: 1 / 2; justify-self: end; min-height: 24px; padding: 0; border: 0; background: none;
   color: var(--story-soft); font: inherit; font-size: 12px; font-weight: 400; text-decoration: underline;
   text-underline-offset: 3px; cursor: pointer; }
@@ -150,6 +153,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-line > span { flex: none; width: 44px; padding-right: 12px; color: var(--story-soft); text-align: right;
   white-space: nowrap; user-select: none; }
 .story .story-line code { padding-left: 4ch; font: inherit; text-indent: -4ch; white-space: pre-wrap; tab-size: 2; }
+.story-comment { color: var(--story-soft); }
 .story-keyword { color: var(--story-blue); }
 .story-marked { background: var(--story-yellow-soft); box-shadow: inset 4px 0 var(--story-yellow); }
 .story-claim { display: flex; align-items: center; gap: 8px; padding: 5px 8px 7px 44px; font-size: 14px;
