@@ -84,7 +84,7 @@ class History {
         ? ''
         : `<rect class="current" x="${last - column / 2}" y="18" width="${column}" height="${height - 18}"/>`;
     const labels = times.map((time, i) =>
-      (steps.length - 1 - i) % 3 === 0
+      (steps.length - 1 - i) % 3 === 1
         ? `<text x="${this.x((i + 1) * STEP_LENGTH)}" y="14" text-anchor="middle">${time}</text>`
         : '',
     );

@@ -58,12 +58,16 @@ function header(report: FailureReport): string {
 </header>`;
 }
 
+const OPEN_LINES_MAX = 4;
+
 /** The first line of the message is the subtitle. The others are folded, so that the story stays in view. */
 function failureMessage(message: string): string {
   const [first = '', ...lines] = message.trim().split('\n');
   const subtitle = `<p class="subtitle">${text(first)}</p>`;
   if (lines.length === 0) return subtitle;
-  return `${subtitle}<details class="more"><summary>${quantity(lines.length, 'more line')}</summary>\
+  // A line that ends with a colon says little alone.
+  const isOpen = first.endsWith(':') && lines.length <= OPEN_LINES_MAX;
+  return `${subtitle}<details class="more"${isOpen ? ' open' : ''}><summary>${quantity(lines.length, 'more line')}</summary>\
 <pre>${text(lines.join('\n'))}</pre></details>`;
 }
 

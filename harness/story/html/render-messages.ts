@@ -50,7 +50,11 @@ function arrowEnds(actors: readonly Actor[], message: StoryMessage, shift: numbe
   }
   // A box that is alone in its row is opposite all others, so the arrow can be straight.
   if (row(from).length === 1) return ends(x(to, shift), x(to, shift));
-  return ends(x(from, shift), x(row(to).length === 1 ? from : to, shift));
+  if (row(to).length === 1) return ends(x(from, shift), x(from, shift));
+  // The arrow in the upper lane turns first. It crosses the other one unless it is on the side to which both turn.
+  const [client, machine] = from.kind === 'client' ? [from, to] : [to, from];
+  const side = x(machine, 0) > x(client, 0) ? -shift : shift;
+  return ends(x(from, side), x(to, side));
 }
 
 /** @param ends `undefined` if the sender or the receiver has no box. Then the label names both. */
