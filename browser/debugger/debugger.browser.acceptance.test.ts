@@ -1,6 +1,6 @@
 /**
- * Goal: a student can go from the story of a failing run to the event at which it went wrong, choose a different event there, and save the
- * run. Method: open the debugger's page from disk in a browser, with real runs.
+ * Goal: a student can go from the story of a failing run to the event at which it went wrong, choose a different event
+ * there, and save the run. Method: open the debugger's page from disk in a browser, with real runs.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -73,10 +73,13 @@ describeInBrowser('the debugger', () => {
     expect(complaints).toEqual([]);
   });
 
-  test('a step of the story leads to its event, where a new candidate has voted for itself', async () => {
+  test('a step of the story leads to its event, and the first vote of a candidate is marked as new', async () => {
     await page.getByRole('button', { name: 'Story', exact: true }).click();
     await page.getByRole('button', { name: 'Show step 1 in the trace' }).click();
     await page.locator('#place', { hasText: 'Step 1' }).waitFor();
+    await page.locator('#step').fill('38');
+    await page.locator('#step').blur();
+    await page.locator('#place', { hasText: '586.0 ms' }).waitFor();
     const candidate = page.locator('#state-panel tbody tr', { hasText: 'candidate' }).first();
     expect(await candidate.locator('.changed').allTextContents()).toEqual(['candidate', '1', '2']);
     await page.keyboard.press('End');

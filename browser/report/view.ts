@@ -98,7 +98,7 @@ export class View {
       : quantity(this.firstNumberAt(to) - this.firstNumberAt(from), 'event');
   }
 
-  /** Formats the virtual time of an event. In a scripted test, time is of little use, so the event's number is shown. */
+  /** Formats the virtual time of an event. A scripted test has no use for time, so it gets the event's number. */
   placeOf(index: number): string {
     return this.report.axis === 'time' ? time(this.report.events[index]!.at) : `event ${index + 1}`;
   }

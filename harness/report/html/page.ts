@@ -49,8 +49,9 @@ ${trace(report)}
 
 function header(report: FailureReport): string {
   const { title, testId, seed, verdict, property, message, story } = report;
+  const about = `${testId}, seed ${seed}, ${verdict}: ${property}`;
   return `<header>
-  <p class="verdict"><strong class="badge">Failed</strong> ${text(`${testId}, seed ${seed}, ${verdict}: ${property}`)}</p>
+  <p class="verdict"><strong class="badge">Failed</strong> ${text(about)}</p>
   <button type="button" id="theme" aria-label="Switch between light and dark"></button>
   <h1>${text(title)}</h1>
   ${failureMessage(message)}
@@ -67,7 +68,8 @@ function failureMessage(message: string): string {
   if (lines.length === 0) return subtitle;
   // A line that ends with a colon says little alone.
   const isOpen = first.endsWith(':') && lines.length <= OPEN_LINES_MAX;
-  return `${subtitle}<details class="more"${isOpen ? ' open' : ''}><summary>${quantity(lines.length, 'more line')}</summary>\
+  return `${subtitle}<details class="more"${isOpen ? ' open' : ''}>\
+<summary>${quantity(lines.length, 'more line')}</summary>\
 <pre>${text(lines.join('\n'))}</pre></details>`;
 }
 

@@ -1,4 +1,4 @@
-/** Goal: the trace of a report opens on its end, large enough to read. Method: compute the first view of sample runs. */
+/** Goal: the trace of a report opens readably on its end. Method: compute the first view of sample runs. */
 import type { FailureReport, ReportEvent } from '#harness/report/report-data';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 import type { Story } from '#harness/story/story';

@@ -57,7 +57,7 @@ function renderStanding({ standing, isOff }: ActorState, before: ActorState): st
 
 interface Row {
   readonly label: string;
-  /** A `brief` value is beside its label. A `single` cell fills its row. The cells of a `sequence` keep their widths. */
+  /** A `brief` value is beside its label. A `single` cell fills its row. A `sequence` has narrow cells. */
   readonly shape: 'brief' | 'single' | 'sequence';
 }
 
@@ -97,5 +97,6 @@ const MEANINGS: Readonly<Record<NonNullable<Cell['is']>, string>> = {
 function renderCell({ text, note, is }: Cell, isChanged: boolean): string {
   const remarks = [...(is === undefined ? [] : [MEANINGS[is]]), ...(isChanged ? ['changed'] : [])];
   return `<span ${classes('cell', is, isChanged && 'changed')}><b>${inline(text)}</b>\
-${note ? ` <small>${inline(note)}</small>` : ''}${remarks.length === 0 ? '' : spoken(` (${remarks.join(', ')})`)}</span> `;
+${note ? ` <small>${inline(note)}</small>` : ''}\
+${remarks.length === 0 ? '' : spoken(` (${remarks.join(', ')})`)}</span> `;
 }

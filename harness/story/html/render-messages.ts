@@ -80,7 +80,8 @@ function renderLine(ends: readonly [End, End]): string {
 /** A dot at the sender. At the receiver is an arrowhead, or a cross if the message is lost. */
 function renderTips([from, to]: readonly [End, End], isLost: boolean): string {
   const at = ({ x, isAbove }: End, shape: string): string =>
-    `<svg x="${percent(x)}" y="${isAbove ? '0' : '100%'}"><g transform="scale(1 ${isAbove ? 1 : -1})">${shape}</g></svg>`;
+    `<svg x="${percent(x)}" y="${isAbove ? '0' : '100%'}">\
+<g transform="scale(1 ${isAbove ? 1 : -1})">${shape}</g></svg>`;
   const tip = `<path d="${isLost ? 'M-5 2 5 12M5 2-5 12' : 'M-5 8 0 1 5 8'}"/>`;
   return `<svg class="story-wire" aria-hidden="true">${at(from, '<circle cy="2" r="3"/>')}${at(to, tip)}</svg>`;
 }

@@ -26,8 +26,8 @@ function variable(name: string, values: readonly number[]): string {
 const upTo = (last: number): number[] => Array.from({ length: last }, (_, i) => i + 1);
 
 /**
- * The style sheet of a story. Each colour has one meaning: blue acts, yellow has just changed, green is safe, and red is
- * lost, refused or wrong. A dashed border is not final.
+ * The style sheet of a story. Each colour has one meaning: blue acts, yellow has just changed, green is safe, and red
+ * is lost, refused or wrong. A dashed border is not final.
  */
 export const STORY_STYLE = `
 :root { ${LIGHT} --story-mono: ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace; }
