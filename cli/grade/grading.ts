@@ -8,6 +8,8 @@ import { watchSolution } from '#cli/watch-solution';
 import { SUITES } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
 import { isFileError, reasonOf } from '#grader/file-error';
+import { knownPasses } from '#grader/guess/earlier-parts';
+import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
 import { printResults } from '#grader/output/print-results';
@@ -133,6 +135,7 @@ class Grading {
       // stop at every breakpoint again.
       confirm: this.flags.inProcess !== true,
       explaining: (left) => this.progress.shrinking(left),
+      guess: guesser(this.pool, knownPasses(this.folders, this.solution)),
       keepsOutput: this.printsRuns,
       budget: this.budget,
     });

@@ -7,6 +7,7 @@ import { fromCheckout } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
 import { pageFor } from '#cli/docs/edition-page';
 import { type Edition, thisEdition } from '#grader/edition';
+import { areGuessesOn } from '#grader/guess/setting';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -95,12 +96,14 @@ const ONLY_IN_A_CHECKOUT = 'grpc-tools';
 /** The `package.json` of the package. It omits the scripts, which need a checkout. */
 function packageFile(guided: boolean): string {
   const file = JSON.parse(textOf('package.json')) as {
+    readonly typekv?: object;
     readonly optionalDependencies: Readonly<Record<string, string>>;
   };
   const optional = Object.entries(file.optionalDependencies).filter(([name]) => name !== ONLY_IN_A_CHECKOUT);
+  const settings = { ...file.typekv, ...(guided && { guided }), ...(!areGuessesOn() && { guesses: false }) };
   const packed = {
     ...file,
-    ...(guided && { typekv: { guided } }),
+    ...(Object.keys(settings).length > 0 && { typekv: settings }),
     scripts: undefined,
     optionalDependencies: Object.fromEntries(optional),
   };

@@ -7,6 +7,7 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
  */
 export function isTaskResult(value: unknown, task: GradeTask): value is TaskResult {
   if (!isRecord(value) || value.kind !== task.kind) return false;
+  if (task.kind === 'guess') return value.guess === undefined || isGuess(value.guess);
   if (task.kind === 'explain')
     return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
   const { runs, failure, covered, output, overlaid = [] } = value;
@@ -83,6 +84,13 @@ function isExplained(explained: unknown): boolean {
     isText(description) &&
     isAnomaly(anomaly)
   );
+}
+
+function isGuess(guess: unknown): boolean {
+  if (!isRecord(guess) || guess.kind !== 'guess' || !isRecord(guess.place) || Object.keys(guess).length > 3)
+    return false;
+  const { file, line, function: name } = guess.place;
+  return [guess.claim, file, name].every(isShortText) && Number.isSafeInteger(line);
 }
 
 function isAnomaly(anomaly: unknown): boolean {

@@ -1,5 +1,6 @@
 import type { CodeSource, SourceLine } from '#harness/scenario/code-source';
 import { textOf } from '#harness/simulation/failure-from';
+import { milestones } from '#harness/simulation/milestones';
 import type { LineFields } from '#harness/trace/vocabulary';
 
 /** The maximum number of stack frames in the description of a caller. */
@@ -13,6 +14,7 @@ const OURS = /[\\/](harness|grader)[\\/]/;
  * (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the stack has no such frame.
  */
 export function callerOfInterface(): string {
+  milestones.stacks++;
   const frames = textOf(new Error('to see the stack')).split('\n').slice(1);
   const named = frames
     .filter((frame) => !OURS.test(frame))

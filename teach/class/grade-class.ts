@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 
 import { extraTestFiles } from '#grader/catalogue/extra-tests';
 import { PROJECT_ROOT } from '#grader/root';
+import { areGuessesOn } from '#grader/guess/setting';
 import { readLastState } from '#grader/remembered/last-state';
 import { typekvState } from '#grader/remembered/files-state';
 import type { Selection } from '#grader/run/plan/plan';
@@ -87,7 +88,12 @@ class ClassGrading {
   constructor(private readonly settings: GradeClassOptions) {
     const { selection, seeds } = settings;
     const graded = selection.parts.filter(({ name }) => !selection.assumed.has(name));
-    this.options = { parts: graded.map(({ name }) => name), assumed: [...selection.assumed], ...seeds };
+    this.options = {
+      parts: graded.map(({ name }) => name),
+      assumed: [...selection.assumed],
+      ...seeds,
+      ...(!areGuessesOn() && { guesses: false }),
+    };
     this.tests = selection.tests.map(({ test: { id, part, title, points, references, gate } }) => ({
       id,
       part,

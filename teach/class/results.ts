@@ -43,6 +43,8 @@ export interface ClassOptions {
   readonly seedBase: number;
   /** Selects only the tests whose name or title contains this text, or one of these texts. */
   readonly test?: TestTexts;
+  /** Present only if the course file switches guesses off. */
+  readonly guesses?: false;
 }
 
 export interface ClassTest {

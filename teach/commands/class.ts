@@ -32,6 +32,7 @@ import {
   courseOption,
   partsToGrade,
   readAssignment,
+  useGuessSetting,
 } from '#teach/course/course-options';
 import { useOwnTests } from '#teach/own-tests/own-tests';
 import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
@@ -93,6 +94,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const { parts = '', assume, test, seeds, seedBase } = flags;
   const assignment = readAssignment(flags);
   useOwnTests(flags);
+  useGuessSetting(flags);
   const named = parts.split(',').filter((name) => name !== '');
   const selection = select({
     parts: partsToGrade(assignment, { parts: named, assume, test }),

@@ -12,6 +12,7 @@ import {
   courseOption,
   partsToGrade,
   readAssignment,
+  useGuessSetting,
 } from '#teach/course/course-options';
 import { gradescopePolicy, gradescopeRemarks } from '#teach/course/gradescope-policy';
 import { rounded, weighted } from '#teach/course/score';
@@ -72,6 +73,7 @@ async function gradescope(named: readonly string[], flags: GradescopeFlags): Pro
   const policy = assignment && gradescopePolicy(assignment);
   const parts = partsToGrade(assignment, { ...flags, parts: named });
   useOwnTests(flags);
+  useGuessSetting(flags);
   const selection = select({ parts, ...flags });
   // Call this only to check that the reference of the assumed parts exists. The folder of the submission is a dummy.
   foldersFor({ name: 'labs', folder: '/' }, selection.parts, selection.assumed);

@@ -7,9 +7,10 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { listOption } from '#cli/options';
 import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
+import { areGuessesOn } from '#grader/guess/setting';
 import { UsageError } from '#grader/usage-error';
 import { PARTS, partsNamed } from '#kit/parts';
-import { COURSE_RULES, type CourseFlags } from '#teach/course/course-options';
+import { COURSE_RULES, type CourseFlags, useGuessSetting } from '#teach/course/course-options';
 import { publicTests } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
@@ -25,7 +26,7 @@ export function define(command: Command): Action {
     .option('--without-solutions', 'leave out the reference')
     .addOption(listOption('--reveal <parts>', 'with --without-solutions: parts whose reference stays, for --assume'))
     .option('--guided', 'the stubs of projects get hints in their comments')
-    .option('--course <file>', 'add the public tests that this course file lists')
+    .option('--course <file>', 'add the public tests of this course file, and its setting for guesses')
     .option('--assignment <name>', 'with --course: only the tests of this assignment (default: of all)');
   return pack;
 }
@@ -42,9 +43,12 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
   const revealed = revealedFolders(reveal ?? '');
   const tests = publicTests(flags);
+  useGuessSetting(flags);
   await packEdition(out, { reference: withoutSolutions ? revealed : undefined, extraTests: tests, guided });
   if (tests !== undefined) print(`Students get these files of ${course}: ${Object.keys(tests.sources).join(', ')}.`);
-  else if (course !== undefined) print(`${course} lists no public tests, so the edition has nothing of it.`);
+  else if (course !== undefined && areGuessesOn())
+    print(`${course} lists no public tests, so the edition has nothing of it.`);
+  if (!areGuessesOn()) print('The grades of this edition make no guesses.');
   const solutions = !withoutSolutions
     ? 'with the reference'
     : revealed.size === 0

@@ -2,6 +2,7 @@
 import { Option } from 'commander';
 
 import { type OptionRules, always } from '#cli/option-rules';
+import { setGuesses } from '#grader/guess/setting';
 import { type TestTexts, assumedParts } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { partsNamed } from '#kit/parts';
@@ -43,6 +44,11 @@ export function readAssignment(flags: CourseFlags): Assignment | undefined {
   if (all.length <= 1) return all[0];
   const names = all.map(({ name }) => name).join(', ');
   throw new UsageError(`${flags.course} has several assignments. Choose one with --assignment: ${names}.`);
+}
+
+/** Applies the key `guesses` of the course file to this process. */
+export function useGuessSetting({ course }: CourseFlags): void {
+  if (course !== undefined) setGuesses(readCourse(course)[0]!.hasGuesses);
 }
 
 interface SelectingFlags {

@@ -8,6 +8,8 @@ export interface Assignment {
   readonly place: Place;
   /** The IANA name of the time zone of all times without an offset. */
   readonly zone: string;
+  /** Whether a failing grade may guess the faulty line. It is the same for all assignments of a file. */
+  readonly hasGuesses: boolean;
   readonly parts: readonly WeightedParts[];
   /** The last instant that is on time, in milliseconds since 1970. Without it, nothing is late. */
   readonly deadline?: number;

@@ -35,6 +35,13 @@ test('unknown parts, overlapping parts and abbreviations of time zones are refus
   expect(() => parseCourse('timezone: EST', 'course.yml')).toThrow("course.yml:1: timezone: unknown time zone 'EST'");
 });
 
+test('guesses are on unless the course file switches them off', () => {
+  const hasGuesses = (line: string): boolean =>
+    parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.hasGuesses;
+  expect(['', 'guesses: true', 'guesses: false'].map(hasGuesses)).toEqual([true, true, false]);
+  expect(() => hasGuesses('guesses: never')).toThrow("course.yml:2: guesses: unknown value 'never'");
+});
+
 test('ids and tags that look like numbers stay as they are written', () => {
   const assignment = assignmentWith('parts: lab1', 'revision: 1.10', 'students: { 00123: { use: a.zip } }');
   expect(assignment).toMatchObject({ commit: { revision: '1.10' }, students: [{ id: '00123', use: 'a.zip' }] });

@@ -14,6 +14,7 @@ import { endOf, instantsOf, plusDays, timeText } from './times';
 
 interface Course {
   readonly zone: string;
+  readonly hasGuesses: boolean;
   /** The folder of the course file, where its paths start. */
   readonly folder: string;
 }
@@ -26,14 +27,15 @@ export function readCourse(file: string): readonly Assignment[] {
 
 export function parseCourse(text: string, file: string): readonly Assignment[] {
   const root = Setting.parse(text, file);
-  const { timezone, assignments } = root.fields(['timezone', 'assignments']);
+  const { timezone, guesses, assignments } = root.fields(['timezone', 'guesses', 'assignments']);
   const zone = timezone?.text() ?? root.refuse("timezone is missing. Add a line such as 'timezone: Europe/Berlin'.");
   // Abbreviations are refused, because they have several meanings or ignore daylight saving time.
   if (!IANAZone.isValidZone(zone) || !(zone.includes('/') || zone === 'UTC'))
     timezone!.refuse(`unknown time zone '${zone}'. Use a name such as Europe/Berlin, America/New_York or UTC.`);
   const entries = assignments?.entries() ?? [];
   if (entries.length === 0) root.refuse('it has no assignments. Add one below the key assignments.');
-  return entries.map((entry) => assignmentOf(entry, { zone, folder: dirname(resolve(file)) }));
+  const hasGuesses = guesses?.oneOf(['true', 'false']) !== 'false';
+  return entries.map((entry) => assignmentOf(entry, { zone, hasGuesses, folder: dirname(resolve(file)) }));
 }
 
 const KEYS = ['parts', 'deadline', 'late', 'undated', 'attempt', 'commit', 'revision', 'students', 'tests'] as const;
@@ -52,6 +54,7 @@ function assignmentOf(setting: Setting, course: Course): Assignment {
     name: setting.key,
     place: setting.place,
     zone: course.zone,
+    hasGuesses: course.hasGuesses,
     parts: partsOf(fields.parts ?? setting.refuse("parts is missing. Add a line such as 'parts: [lab1]'.")),
     deadline,
     late: fields.late === undefined ? { freeDays: 0, penaltyPercent: 0, lastDay: 0 } : lateOf(fields.late),

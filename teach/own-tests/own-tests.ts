@@ -2,9 +2,10 @@
 import { dirname, resolve } from 'node:path';
 
 import { type ExtraTestFiles, useExtraTests } from '#grader/catalogue/extra-tests';
+import { areGuessesOn } from '#grader/guess/setting';
 import { UsageError } from '#grader/usage-error';
 import type { Assignment } from '#teach/course/course';
-import { type CourseFlags, readAssignments } from '#teach/course/course-options';
+import { type CourseFlags, readAssignments, useGuessSetting } from '#teach/course/course-options';
 
 import type * as CheckTestsFile from './check-tests';
 import type * as TestFilesFile from './test-files';
@@ -14,12 +15,18 @@ export function useOwnTests(flags: CourseFlags): void {
   useExtraTests(readOwnTests(flags)?.all);
 }
 
-/** Adds the tests of all assignments for `grade --course`, whose replay commands name the course file. */
+/**
+ * Adds the tests of all assignments for `grade --course`, whose replay commands name the course file. It also applies
+ * the setting for guesses.
+ */
 export function tryOwnTests(course: string): void {
   const tests = readOwnTests({ course });
-  if (tests === undefined)
-    throw new UsageError(`--course ${course}: it lists no tests, and grade uses nothing else of a course file.`);
-  useExtraTests(tests.all, course);
+  useGuessSetting({ course });
+  if (tests === undefined && areGuessesOn())
+    throw new UsageError(
+      `--course ${course}: it lists no tests and leaves guesses on. grade uses nothing else of a course file.`,
+    );
+  useExtraTests(tests?.all, course);
 }
 
 /** The files that students may get; `undefined` if there are no public tests. */

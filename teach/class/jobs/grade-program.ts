@@ -7,6 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { EXTRA_TESTS_FILE, readExtraTests, useExtraTests } from '#grader/catalogue/extra-tests';
+import { knownPasses } from '#grader/guess/earlier-parts';
+import { guesser } from '#grader/guess/guesser';
 import type { ClassOptions } from '#teach/class/results';
 import { reportSource } from '#grader/output/report-source';
 import { gradeBudget } from '#grader/run/budgets';
@@ -37,7 +39,9 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
     selection.assumed,
   );
   const budget = gradeBudget(selection.tests);
-  const runs = await runTests(pool, folders, selection.tests, { budget, loadsLaterParts });
+  // A job of a soak runs only one test, and does not know which failure comes first.
+  const guess = options.guesses === false || only !== undefined ? undefined : guesser(pool, knownPasses(folders));
+  const runs = await runTests(pool, folders, selection.tests, { budget, loadsLaterParts, guess });
   pool.close();
   const reports = new Map(runs.map((run) => [run, reportSource('reports', run, code)]));
   const results = collect({

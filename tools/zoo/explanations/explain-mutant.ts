@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { guesser } from '#grader/guess/guesser';
 import { reportData } from '#grader/output/report-data';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
@@ -78,7 +79,8 @@ export async function explainMutant(mutant: Mutant, options: ExplainOptions): Pr
   const { tests } = select({ parts: parts.map(({ name }) => name) });
   const first = await findFirstFailure(pool, folders, tests, known[mutant.id]?.test);
   if (first === undefined) return { ...nothing, mutatedFunctions: functions };
-  const [run] = await runTests(pool, folders, [first.plan]);
+  // The earlier parts pass, because they are unchanged or have no failure that comes first.
+  const [run] = await runTests(pool, folders, [first.plan], { guess: guesser(pool, () => true) });
   const { seed, failure } = run!.smallestFailure ?? {};
   const report = run!.explanation && reportData(run!, run!.explanation, '', home);
   return {

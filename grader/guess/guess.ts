@@ -1,0 +1,75 @@
+/**
+ * Guesses which function of a solution causes a failure, in a worker process. It compares the coverage of failing and
+ * passing runs, and repeats the failing run with small changes of the solution's behaviour ("predicate switching":
+ * Zhang, Gupta and Gupta, Locating faults through automated predicate switching, 2006).
+ */
+import { useExtraTests } from '#grader/catalogue/extra-tests';
+import { testById } from '#grader/catalogue/suites';
+import type { GuessResult, GuessTask } from '#grader/worker/task';
+import type { Clue } from '#harness/story/clue';
+import { assert } from '#kit/assert';
+import { PARTS, type Part } from '#kit/parts';
+
+import { type SwitchEffect, cheapRuns, runOthers, trySwitches } from './evidence';
+import type { Probe, ProbeKind } from './instrument';
+import { ProbedSolution } from './probed-solution';
+import { type Evidence, mainSuspect, rankProbes } from './rank';
+
+/** A wrong guess is worse than none, so a function is named only with at least this probability. */
+const PROBABILITY_MIN = 0.8;
+
+/** A longer failing run gets no guess, because it cannot be repeated often enough. See `Recording` for the unit. */
+const FAILING_COST_MAX = 400_000;
+
+/** The limits for testing the earlier parts that are not known to pass. Beyond them, there is no guess. */
+const [UNVERIFIED_PARTS_MAX, UNVERIFIED_COST_MAX] = [2, 2_000_000];
+
+export async function guess(task: GuessTask, beats: Record<number, number>): Promise<GuessResult> {
+  if (task.extraTests !== undefined) useExtraTests(task.extraTests);
+  return { kind: 'guess', guess: await findClue(task, beats) };
+}
+
+async function findClue(task: GuessTask, beats: Record<number, number>): Promise<Clue | undefined> {
+  const { seed, variation, message } = task;
+  const test = testById(task.testId);
+  assert(test.kind === 'simulated', 'a test on real sockets has no guess');
+  const part = PARTS.find(({ name }) => name === test.part)!;
+  const solution = new ProbedSolution(task.folders, part.folder, beats);
+  const failing = await solution.run({ test, seed, variation }, FAILING_COST_MAX);
+  if (failing.result?.traceHash !== task.traceHash) return undefined;
+  // A part that the failing run has not loaded cannot have caused the failure.
+  const unverified = PARTS.filter(({ name, folder }) => task.unverified.includes(name) && solution.loaded.has(folder));
+  if (unverified.length > UNVERIFIED_PARTS_MAX) return undefined;
+  const others = await runOthers(solution, part, failing.input);
+  const coverage: Evidence = { part, probes: solution.probes, failing, message, others, effects: new Map() };
+  const effects = await trySwitches(solution, failing, others, rankProbes(coverage));
+  const suspect = mainSuspect({ ...coverage, effects });
+  if (suspect === undefined || suspect.probability < PROBABILITY_MIN) return undefined;
+  if (!(await passCheapTests(solution, unverified))) return undefined;
+  return clue(solution.probes[suspect.probe]!, effects.get(suspect.probe));
+}
+
+async function passCheapTests(solution: ProbedSolution, parts: readonly Part[]): Promise<boolean> {
+  const end = solution.cost + UNVERIFIED_COST_MAX;
+  for (const input of parts.flatMap(cheapRuns))
+    if ((await solution.run(input, end - solution.cost)).outcome !== 'passed') return false;
+  return true;
+}
+
+/** What the switch of each kind of probe does, as the end of a sentence. */
+const SWITCHES: Readonly<Partial<Record<ProbeKind, string>>> = {
+  effect: 'without this statement',
+  true: 'if a condition here is false',
+  false: 'if a condition here is true',
+  equal: 'if equal values compare differently here',
+  more: 'if a number here is larger by one',
+  less: 'if a number here is smaller by one',
+};
+
+function clue({ kind, file, line, by }: Probe, effect: SwitchEffect | undefined): Clue {
+  const claim =
+    effect === 'curesAll'
+      ? `The run passes ${SWITCHES[kind]}.`
+      : 'A comparison of failing and passing runs points to this function.';
+  return { kind: 'guess', claim, place: { file, line, function: by } };
+}

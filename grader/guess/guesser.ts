@@ -1,0 +1,82 @@
+import { extraFilesOf } from '#grader/catalogue/extra-tests';
+import { isExplainable } from '#grader/run/explain/confirm';
+import type { PlannedRun } from '#grader/run/explain/explain-failures';
+import { inOrderOfWork } from '#grader/run/explain/order-of-work';
+import type { GradePool } from '#grader/run/make-pool';
+import type { RunTestsOptions } from '#grader/run/run-tests';
+import type { GuessTask } from '#grader/worker/task';
+import { CpuBudget } from '#harness/workers/pool/cpu-budget';
+import { COURSE_PARTS } from '#kit/parts';
+
+import type { PartPasses } from './earlier-parts';
+import { areGuessesOn } from './setting';
+
+/** These failures name their cause exactly, or are not about one run. */
+const WITHOUT_GUESS: ReadonlySet<string> = new Set(['not implemented', 'forbidden call', 'determinism']);
+
+/**
+ * Limits of CPU time, in seconds. The guess limits itself by counting, and normally needs about one second. These
+ * limits only end a worker in which a switch has caused an endless loop in code without probes.
+ */
+const [CPU_SECONDS_MAX, SPIN_CPU_SECONDS_MAX] = [20, 2];
+
+/**
+ * Creates the option `guess` of `runTests`. It sets `TestRun.guess` of the failure that a grade prints first, if there
+ * is a good guess. The search runs in a shared worker, while other processes confirm and shrink the failures.
+ */
+export function guesser(pool: GradePool, passes: PartPasses): RunTestsOptions['guess'] {
+  return areGuessesOn() ? (runs, explained) => guessFirstFailure(pool, runs, explained, passes) : undefined;
+}
+
+async function guessFirstFailure(
+  pool: GradePool,
+  runs: readonly PlannedRun[],
+  explained: Promise<void>,
+  passes: PartPasses,
+): Promise<void> {
+  const first = firstFailure(runs);
+  const task = first && guessTask(first, runs, passes);
+  if (first === undefined || task === undefined) return;
+  const budget = new CpuBudget('test', CPU_SECONDS_MAX);
+  const end = await pool.submit(task, { budget, spinCpuSeconds: () => SPIN_CPU_SECONDS_MAX, order: -1 }).end;
+  const { run } = first;
+  run.guessSeconds = budget.usedSeconds;
+  await explained;
+  // The confirmation may have replaced the failure.
+  if (firstFailure(runs) !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
+  if (end?.kind === 'done' && end.result.kind === 'guess') run.guess = end.result.guess;
+}
+
+function firstFailure(runs: readonly PlannedRun[]): PlannedRun | undefined {
+  const failed = runs.filter(({ run }) => run.smallestFailure !== undefined);
+  return inOrderOfWork(failed, ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure }))[0];
+}
+
+/** `undefined` if the failure gets no guess. */
+function guessTask(
+  { plan, folders, run }: PlannedRun,
+  runs: readonly PlannedRun[],
+  passes: PartPasses,
+): GuessTask | undefined {
+  const { test, variation } = plan;
+  const { seed, failure } = run.smallestFailure!;
+  // The weights of the guess are measured only for the required parts.
+  const position = COURSE_PARTS.findIndex(({ name }) => name === test.part);
+  if (position < 0 || test.kind === 'real' || test.method === 'exploration') return undefined;
+  if (!isExplainable(run) || failure.verdict === 'unknown' || WITHOUT_GUESS.has(failure.property)) return undefined;
+  const earlier = COURSE_PARTS.slice(0, position);
+  const finished = runs.map((each) => each.run);
+  const known = earlier.map((part) => passes(part, finished));
+  if (known.includes(false)) return undefined;
+  return {
+    kind: 'guess',
+    testId: test.id,
+    extraTests: extraFilesOf(test.id),
+    folders,
+    seed,
+    variation,
+    traceHash: run.runOf(seed)!.traceHash,
+    message: failure.message,
+    unverified: earlier.filter((_, i) => known[i] === undefined).map(({ name }) => name),
+  };
+}
