@@ -33,7 +33,7 @@ interface Paint extends TextStyle {
   readonly remembered: ReadonlySet<string>;
 }
 
-/** The line limit for type errors and failures. With the total and what follows it, they fit on a screen of 40 lines. */
+/** The line limit for type errors and failures. With the total and the next command, they fit into 40 lines. */
 const REASON_LINES_MAX = 32;
 
 /**

@@ -1,5 +1,6 @@
 import { isExtraTest, isInEdition } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import { firstHint } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
 import { docsOf } from '#grader/run/explain/docs-of';
@@ -59,6 +60,7 @@ export function reportData(
   return {
     ...report,
     story,
+    hint: firstHint({ id: test.id, verdict, failure: { docs: docsOf(test, property), message, rule: property } }),
     clues: [...clues, ...(guess === undefined ? [] : [guess])].map((clue) => withExcerpt(clue, folder)),
   };
 }

@@ -8,6 +8,6 @@ export function omission({ events }: Pick<FailureReport, 'events'>): readonly st
   const shown = events.filter(({ kind }) => kind !== 'omitted').length;
   return [
     `This run has ${omitted + shown} events, too many to show: ${omitted} are left out. ` +
-      'The command under "Reproduce" repeats all of them.',
+      'The command under "Repeat" repeats all of them.',
   ];
 }

@@ -24,7 +24,7 @@ export interface FailureReport {
   /** The lines of the solution that the failure points to: at most one fact, and then at most one guess. */
   readonly clues?: readonly Clue[];
   /** The first hint for the failure, and the number of all its hints. */
-  readonly hint?: { readonly text: string; readonly count: number };
+  readonly hint?: { readonly text: string; readonly count: number } | undefined;
   /** Literature about the property: a paper and its section. */
   readonly references: string;
   /** The page of the course and its anchor: `docs/lab2b.md#reads`. */

@@ -23,8 +23,8 @@ const DEFAULT_WIDTH = 80;
 /** The number of lines of the source before a marked line. */
 const LINES_BEFORE = 3;
 
-/** The width of the labels of the commands, such as `Reproduce: `. */
-const LABEL_WIDTH = 11;
+/** The width of the labels of the commands, such as `Repeat: `. */
+const LABEL_WIDTH = 8;
 
 /**
  * A failing run as text: the failure with its story, the faults, the history of the clients, a table of
@@ -39,8 +39,8 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
   const message = report.message.split('\n').flatMap((line) => wrap(line, width - 2));
   const sections = [
     indent(message.join('\n')),
-    storyTable(report.story!, width).steps.flat().join('\n'),
-    ...report.clues!.map((clue) =>
+    storyTable(report.story, width).steps.flat().join('\n'),
+    ...(report.clues ?? []).map((clue) =>
       Object.values(clueLines(clue, width, LINES_BEFORE))
         .flat()
         .join('\n'),
@@ -64,7 +64,7 @@ function nextSteps(report: FailureReport, width: number): string {
     lines.map((line, i) => `${(i === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH)}${line}`);
   return [
     ...shrunkRun(report).flatMap((note) => wrap(note, width)),
-    ...labelled('Reproduce', [replay || NO_REPLAY]),
+    ...labelled('Repeat', [replay || NO_REPLAY]),
     ...(debug === undefined ? [] : labelled('Debug', [debug])),
     ...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)),
     ...(report.hasHints === false ? [] : labelled('Hints', [hintCommand(testId, replay)])),

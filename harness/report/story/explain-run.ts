@@ -10,7 +10,7 @@ import { findWitness } from './witness';
 
 /**
  * Derives the story of a failure from its run, and the fact to show with it, if there is one.
- * @param recorded its events may include `change` notes. A report does not list them, so `Step.event` does not count them
+ * @param recorded may have `change` notes. A report does not list them, so `Step.event` does not count them
  */
 export function explainRun(recorded: FailedRun): Required<Pick<FailureReport, 'story' | 'clues'>> {
   const run = { ...recorded, events: recorded.events.filter(({ kind }) => kind !== 'change') };
