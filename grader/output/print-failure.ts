@@ -84,10 +84,12 @@ function printStory(
   room: number,
   { colors, columns }: FailureStyle,
 ): string[] {
-  const { header, steps } =
-    explanation === undefined ? { header: '', steps: [] } : storyTable(explanation.story, columns);
+  // A story without actors only repeats the sentences of the message.
+  const story = explanation?.story.actors.length === 0 ? undefined : explanation?.story;
+  const { header, steps } = story === undefined ? { header: '', steps: [] } : storyTable(story, columns);
   const rule = `${verdict}: ${failure!.rule}`;
-  const top = `${colors.red(rule)}${header.slice(0, rule.length + 1).trim() === '' ? colors.dim(header.slice(rule.length)) : ''}`;
+  const hasRoom = header.slice(0, rule.length + 1).trim() === '';
+  const top = `${colors.red(rule)}${hasRoom ? colors.dim(header.slice(rule.length)) : ''}`;
   const message = wrapText(failure!.message, columns - NUMBER_WIDTH).split('\n');
   const told = lastSteps(steps.slice(0, -1), room - 1 - Math.min(message.length, MESSAGE_LINES_MIN));
   const kept = Math.max(2, room - 1 - told.length);

@@ -37,7 +37,7 @@ export function actorsOf(events: readonly ReportEvent[]): string[] {
  */
 export function withoutIdle(events: readonly ReportEvent[]): ReportEvent[] {
   const busy = new Set(events.filter(({ kind }) => !PASSIVE.has(kind)).map(({ actor }) => actor));
-  return events.filter(({ actor }) => busy.has(actor));
+  return events.filter(({ actor, kind }) => busy.has(actor) || kind === 'change');
 }
 
 const PASSIVE: ReadonlySet<string> = new Set(['start', 'status', 'state', 'change']);

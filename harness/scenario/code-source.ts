@@ -34,8 +34,8 @@ export interface CodeWatcher {
   /** If this returns false, the console neither formats the next line nor calls `output`. Default: true. */
   wantsOutput?(): boolean;
   /**
-   * Returns the exports that the code gets for a module that is not the solution's. It is called once per module and
-   * instance. The result may contain watched objects; see `harness/simulation/changes/watch.ts`. Default: `exports`.
+   * Returns the exports of a module for everyone who imports it, except for imports within the solution. It is called
+   * once per module and instance. See `harness/simulation/changes/`. Default: `exports`.
    */
   replaceModule?: ((name: string, exports: object) => object) | undefined;
 }

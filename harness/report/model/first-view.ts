@@ -1,11 +1,9 @@
 /** Chooses what the trace of a report shows when it is opened: the end of the run, large enough to read. */
-import { describeEvent } from '#harness/report/model/describe-event';
 import { isSimulation } from '#harness/report/model/event-data';
 import { changesFiles } from '#harness/report/model/files';
 import { FEW_EVENTS, type Routine } from '#harness/report/model/interesting-events';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportAxis } from '#harness/report/report-data';
-import { END_KINDS } from '#harness/trace/vocabulary';
 
 export interface FirstView {
   /** The index of the first event in the view. The view ends with the run. */
@@ -82,34 +80,4 @@ function axisFor({ report, steps }: RunModel, shown: readonly number[], places: 
   };
   const byTime = separated(shown.map((index) => report.events[index]!.at));
   return byTime >= SEPARATED_MIN * separated(shown.map((index) => steps[index]!)) ? 'time' : 'step';
-}
-
-/** A list of the last events has at most this many that differ only in their numbers. */
-export const SIMILAR_MAX = 3;
-
-const NOT_LISTED: ReadonlySet<Routine | undefined> = new Set(['state', 'timer', 'periodic']);
-
-/**
- * The indexes of the last events that tell what led to the failure, in the order of the run. Timers, changes of
- * internal state and repetitions would fill the list, and the end of the run only repeats the message of the report.
- * @param shows whether the reader wants to see the event with this index
- */
-export function lastEvents(
-  run: RunModel,
-  routine: readonly (Routine | undefined)[],
-  { count, shows }: { count: number; shows: (index: number) => boolean },
-): number[] {
-  const { events } = run.report;
-  const found: number[] = [];
-  const similar = new Map<string, number>();
-  for (let index = events.length - 1; index >= 0 && found.length < count; index--) {
-    const { actor, kind } = events[index]!;
-    const isEnd = isSimulation(actor) && END_KINDS.has(kind);
-    const isCompletion = kind === 'written' || (kind === 'file done' && routine[index] === 'disk');
-    if (isEnd || isCompletion || NOT_LISTED.has(routine[index])) continue;
-    const shape = shows(index) ? describeEvent(run, index).replace(/\d+/g, '0') : '';
-    similar.set(shape, (similar.get(shape) ?? 0) + 1);
-    if (shape !== '' && similar.get(shape)! <= SIMILAR_MAX) found.unshift(index);
-  }
-  return found;
 }

@@ -81,7 +81,7 @@ export class ActorStates {
       !isField(name, 'progress') || actors.length < 2 || actors.includes(name);
     const shown = new Set([
       // The scheduler's fields are its stores and regions.
-      ...names.filter((name) => role(this.fields) === undefined && verdict.includes(`${name}`)),
+      ...names.filter((name) => !this.fields.has('role') && verdict.includes(name)),
       ...fields.flatMap((field) => names.filter((name) => isField(name, field) && isWanted(name)).slice(0, 2)),
     ]);
     return [...shown].filter((name) => !STANDING.includes(name)).map((name) => [name, this.cells(name)] as const);
@@ -100,8 +100,4 @@ export class ActorStates {
         .map((text): Cell => ({ text, is: parseInt(text) <= commit ? 'safe' : 'pending' })),
     ];
   }
-}
-
-function role(fields: ReadonlyMap<string, string>): string | undefined {
-  return fields.get('role');
 }

@@ -57,6 +57,12 @@ export function eventsOfKind({ events }: Episode, ...kinds: readonly string[]): 
   return events.filter(({ kind }) => kinds.includes(kind));
 }
 
+/** The description of the request, call or message that causes an episode. Empty for other causes. */
+export function inputText({ origin, events }: Episode): string {
+  const { data } = origin?.send ?? events[0]!;
+  return String(data['summary'] ?? data['what'] ?? '');
+}
+
 /** The position of the last event of an episode. */
 export function endIndex({ events }: Episode): number {
   return events.at(-1)!.index;

@@ -2,11 +2,12 @@
  * Chooses the line of the solution to show with a story. A fact says only what the line did in the run. Whether that
  * was the mistake is for the reader to decide.
  */
+import type { ReportEventData } from '#harness/report/report-data';
 import type { Clue, Place } from '#harness/story/clue';
 
 import { type Episode, type IndexedEvent, eventsOfKind } from './episodes';
 import type { FailedRun } from './failed-run';
-import { chosenMessage, clipped, ownWrite } from './sentences';
+import { clipped, ownWrite } from './sentences';
 import { type Subject, isField, namesKey } from './subject';
 import type { Deed } from './topics';
 
@@ -15,10 +16,15 @@ const VALUE_MAX = 30;
 /** What a line did. */
 interface LineRecord {
   readonly event: IndexedEvent | undefined;
+  /** The line to show, if it is not the event's own. */
+  readonly lines?: ReportEventData | undefined;
   readonly claim: string;
 }
 
 /**
+ * Returns the most specific fact that the run has recorded: where an error was thrown, what broke an invariant, which
+ * line did what the property forbids, or else which function handled the last step.
+ *
  * @param steps the episode of each step of the story
  * @param all the episodes of the run
  */
@@ -29,20 +35,19 @@ export function findFact(
   all: readonly Episode[],
 ): Clue | undefined {
   const told = steps.filter((episode) => episode !== undefined).reverse();
-  const [latest] = told;
   const records = [
     ...brokenInvariant(all),
-    ...lostWrite(subject, told),
-    ...(latest === undefined ? [] : subject.deeds.flatMap((deed) => recordsOfDeed(deed, latest, subject))),
-    ...(latest === undefined ? [] : [calledFunction(latest)]),
-    ...told.flatMap((episode) => subject.deeds.flatMap((deed) => recordsOfDeed(deed, episode, subject))),
+    unsyncedWrite(subject, told),
+    namedFunction(subject, all),
+    ...subject.deeds.flatMap((deed) => recordsOfDeed(deed, told, subject)),
+    handler(told[0] ?? all.at(-1)),
   ];
   const found = records.find(({ event }) => event?.data['line'] !== undefined);
   return factInStack(run) ?? (found && clueFor(found, steps));
 }
 
-function clueFor({ event, claim }: LineRecord, steps: readonly (Episode | undefined)[]): Clue {
-  const { line, by, callerLine, callerBy } = event!.data;
+function clueFor({ event, lines = event!.data, claim }: LineRecord, steps: readonly (Episode | undefined)[]): Clue {
+  const { line, by, callerLine, callerBy } = lines;
   const step = steps.findIndex((episode) => episode?.events.includes(event!)) + 1;
   return {
     kind: 'fact',
@@ -63,14 +68,14 @@ function placeAt(line: unknown, name: unknown): Place {
   };
 }
 
-/** A stack frame of a solution. Messages show frames of given code only if they have none of the solution. */
-const FRAME =
-  /^\s+at (?:async )?(?:(?:\S*\.)?([^\s.]+)(?: \[as \w+\])? \()?((?!(?:.*[\\/])?(?:cluster|sql)[\\/]).+?\.ts:\d+)(?::\d+)?\)?$/;
+/** A stack frame: its function without the class, and its file and line. */
+const FRAME = /^\s+at (?:async )?(?:(?:\S*\.)?([^\s.]+)(?: \[as \w+\])? \()?(.+?\.ts:\d+)(?::\d+)?\)?$/;
+const GIVEN_CODE = /[(\\/ ](?:cluster|sql)[\\/]/;
 
 /** The message of an exception, a missing `await`, a leaked reader or an endless loop has a stack. */
-export function factInStack({ verdict, message }: Pick<FailedRun, 'verdict' | 'message'>): Clue | undefined {
+function factInStack({ verdict, message }: FailedRun): Clue | undefined {
   const lines = message.split('\n');
-  const first = lines.findIndex((line) => FRAME.test(line));
+  const first = lines.findIndex((line) => FRAME.test(line) && !GIVEN_CODE.test(line));
   if (first < 0) return undefined;
   const [place, caller] = lines.slice(first, first + 2).map((line) => {
     const [, name = '', at] = FRAME.exec(line) ?? [];
@@ -96,59 +101,109 @@ function brokenInvariant(all: readonly Episode[]): LineRecord[] {
   return changed(events.findLast(isCause));
 }
 
-/** @param told the episodes of the story, the latest first */
-function lostWrite(subject: Subject, told: readonly Episode[]): LineRecord[] {
+/**
+ * A write without sync that had to be durable: one that a crash has lost, or one of Raft's hard state.
+ * @param told the episodes of the story, the latest first
+ */
+function unsyncedWrite(subject: Subject, told: readonly Episode[]): LineRecord {
   const crash = told.findIndex(({ cause, events }) => cause === 'crash' && Number(events[0]!.data['lost']) > 0);
-  const write =
-    crash < 0
-      ? undefined
-      : told
-          .slice(crash)
-          .map((episode) => ownWrite(episode, subject))
-          .find(Boolean);
-  return write?.data['sync'] === false ? [{ event: write, claim: 'This line made the write without sync.' }] : [];
+  const lost = crash < 0 ? [] : told.slice(crash).flatMap((episode) => ownWrite(episode, subject) ?? []);
+  const ofRaft = told
+    .flatMap((episode) => eventsOfKind(episode, 'write'))
+    .filter(({ data }) => subject.fields[0] === 'raftState' && String(data['operations']).includes('hard state'));
+  const event = [...lost.slice(0, 1), ...ofRaft].find(({ data }) => data['sync'] === false);
+  return { event, claim: 'This line made the write without sync.' };
 }
 
-function recordsOfDeed(deed: Deed, episode: Episode, subject: Subject): LineRecord[] {
-  const { key, fields } = subject;
-  const changes = eventsOfKind(episode, 'change');
-  const fieldIn = ({ data }: IndexedEvent): string => String(data['field']);
+/** @param told the episodes of the story, the latest first */
+function recordsOfDeed(deed: Deed, told: readonly Episode[], subject: Subject): LineRecord[] {
+  const { key, fields, about, actors } = subject;
+  const latest = (
+    kinds: readonly string[],
+    matches: (data: IndexedEvent['data']) => boolean,
+    among: readonly Episode[] = told.slice(0, 1),
+  ): IndexedEvent | undefined =>
+    among.map((episode) => eventsOfKind(episode, ...kinds).findLast(({ data }) => matches(data))).find(Boolean);
   switch (deed) {
     case 'change':
-      return fields.flatMap((field) => changed(changes.findLast((change) => isField(fieldIn(change), field))));
+      return changed(latest(['change'], ({ field }) => isField(String(field), fields[0]!)));
     case 'message': {
-      const event = chosenMessage(episode, subject);
-      return [{ event, claim: `This line sent the ${event?.data['type']}.` }];
+      const isAbout = ({ type }: IndexedEvent['data']): boolean => about!.test(String(type));
+      const event =
+        latest(['send', 'attempt'], (data) => isAbout(data) && actors.includes(String(data['to'])), told) ??
+        latest(['send', 'attempt'], isAbout, told);
+      // In lab2b, the solution sends a message that Raft has created.
+      const { sentLine: line, sentBy: by = '' } = event?.data ?? {};
+      const lines = line !== undefined && fields[0] === 'raftState' ? { line, by } : undefined;
+      return [{ event, lines, claim: `This line sent the ${event?.data['type']}.` }];
     }
     case 'answer':
-      return [
-        { event: changes.findLast((change) => fieldIn(change) === 'answer'), claim: 'This line gave the answer.' },
-      ];
+      return [{ event: latest(['change'], ({ field }) => field === 'answer'), claim: 'This line gave an answer.' }];
     case 'write': {
-      const operation = changes.findLast((change) =>
-        key === undefined ? subject.verdict.includes(fieldIn(change)) : namesKey(fieldIn(change), key),
-      );
+      const matches = (field: string): boolean =>
+        key === undefined ? about?.test(field) === true : namesKey(field, key);
+      // Of the lock, the value and the write record of a key, prefer the one that the verdict is about.
+      const isNamed = (field: string): boolean => subject.verdict.includes(field.split(' ', 2).join(' '));
+      const operation =
+        latest(['change'], ({ field }) => matches(String(field)) && isNamed(String(field))) ??
+        latest(['change'], ({ field }) => matches(String(field)));
+      const record = clipped(String(operation?.data['field']), VALUE_MAX);
+      const write = told
+        .slice(0, key === undefined ? 1 : undefined)
+        .flatMap((episode) => ownWrite(episode, subject) ?? []);
       return [
-        { event: operation, claim: `This line wrote \`${clipped(String(operation?.data['field']), VALUE_MAX)}\`.` },
-        { event: ownWrite(episode, subject), claim: 'This line made the write.' },
+        decided(operation, `wrote \`${record}\``, `write \`${record}\``),
+        { event: write[0], claim: 'This line made the write.' },
       ];
     }
     case 'read': {
-      const reads = eventsOfKind(episode, 'get', 'next');
       const event =
-        reads.findLast(({ data }) => key !== undefined && namesKey(String(data['record']), key)) ?? reads.at(-1);
+        latest(['get', 'next'], ({ record }) => key !== undefined && namesKey(String(record), key)) ??
+        latest(['get', 'next'], () => true);
       return [{ event, claim: `This line read \`${clipped(String(event?.data['record']), VALUE_MAX)}\`.` }];
     }
   }
 }
 
 function changed(event: IndexedEvent | undefined): LineRecord[] {
-  if (event === undefined) return [];
-  return [
-    { event, claim: `This line set ${event.data['field']} to \`${clipped(String(event.data['value']), VALUE_MAX)}\`.` },
-  ];
+  const effect = `set ${event?.data['field']} to \`${clipped(String(event?.data['value']), VALUE_MAX)}\``;
+  return [decided(event, effect, effect)];
 }
 
-function calledFunction({ cause, events }: Episode): LineRecord {
-  return { event: cause === 'call' ? events[0] : undefined, claim: 'The test called this function.' };
+/**
+ * The line that decided on a change. A function of another file, such as `commitTo` or `putLock`, does what it is told,
+ * so then it is the line that called it.
+ */
+function decided(event: IndexedEvent | undefined, did: string, toDo: string): LineRecord {
+  const { line, by, callerLine, callerBy = '' } = event?.data ?? {};
+  if (callerLine === undefined || placeAt(callerLine, '').file === placeAt(line, '').file)
+    return { event, claim: `This line ${did}.` };
+  return { event, lines: { line: callerLine, by: callerBy }, claim: `This line had \`${by}\` ${toDo}.` };
+}
+
+function callsIn(episode: Episode): IndexedEvent[] {
+  return eventsOfKind(episode, 'change').filter(({ data }) => data['field'] === 'call');
+}
+
+/** The last call of a function that the verdict names: `expected entriesFrom(2, 7) to be …`. */
+function namedFunction({ verdict }: Subject, all: readonly Episode[]): LineRecord {
+  const names = new Set(verdict.match(/\b[a-z]+[A-Z]\w*|\b\w+(?=\()/g));
+  const event = all
+    .slice(-1)
+    .flatMap(callsIn)
+    .findLast(({ data }) => names.has(String(data['value'])));
+  return { event, claim: 'The failed check called this function.' };
+}
+
+/** The function through which an episode entered the solution. The given code also calls others, such as checks. */
+function handler(episode: Episode | undefined): LineRecord {
+  const calls = episode === undefined ? [] : callsIn(episode);
+  const first = episode?.events[0];
+  const name = ({ data }: IndexedEvent): string => String(data['value']);
+  const event =
+    (first?.kind === 'call' && first.data['line'] !== undefined ? first : undefined) ??
+    calls.find((call) => String(first!.data['what']).startsWith(name(call))) ??
+    calls.findLast((call) => /^(handle|tick|apply|propose|raw|kv)/.test(name(call))) ??
+    (episode?.cause === 'unprompted' ? calls.at(-1) : undefined);
+  return { event, claim: 'This function was called.' };
 }

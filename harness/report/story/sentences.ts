@@ -19,15 +19,17 @@ export function sentenceFor(episode: Episode, subject: Subject, ticks: number): 
       return tellRequest(episode, subject);
     case 'call':
       return tellCall(episode, subject, effects, ticks);
-    case 'delivery':
-      return joined(
-        `${actor} receives ${origin === undefined ? 'a message' : `${quotedMessage(origin.send, subject)} from ${origin.send.actor}`}`,
-        effects,
-      );
-    case 'unprompted':
-      return episode.changes.size + eventsOfKind(episode, 'send', 'attempt').length === 0
-        ? joined(`${actor} has ${quotedBatch(ownWrite(episode, subject) ?? events[0]!, subject)} on its disk`, [])
-        : joined(actor, effects, ' ');
+    case 'delivery': {
+      const message = origin && `${quotedMessage(origin.send, subject)} from ${origin.send.actor}`;
+      return joined(`${actor} receives ${message ?? 'a message'}`, effects);
+    }
+    case 'unprompted': {
+      const write = ownWrite(episode, subject);
+      const isOnlyWrite = episode.changes.size + eventsOfKind(episode, 'send', 'attempt', 'broken').length === 0;
+      if (write !== undefined && isOnlyWrite)
+        return joined(`${actor} has ${quotedBatch(write, subject)} on its disk`, []);
+      return joined(actor, effects.length === 0 ? ['writes to its disk'] : effects, ' ');
+    }
     case 'loss':
       return `A message from ${origin?.send.actor} is lost (${dropReason(String(data['why']))}).`;
     case 'crash':
@@ -57,10 +59,10 @@ function tellRequest(episode: Episode, subject: Subject): string {
   if (answer === undefined && response === undefined) return joined(call, ['waits']);
   if (answer === undefined) return joined(call, [`${response!.actor} answers ${quoted(labelFor(response!))}`]);
   if (outcome === 'unknown') return joined(call, ['gets no answer']);
-  const got = `gets ${quoted(result || outcome, subject.key)}`;
+  const got = `gets ${quoted(String(result || outcome).replace(/^value /, ''), subject.key)}`;
   const write = ownWrite(episode, subject);
   const isUnsynced = write?.data['sync'] === false && subject.fields.length === 0;
-  return joined(call, [isUnsynced ? `${got} after a write without sync` : got]);
+  return joined(call, [isUnsynced ? `${got} without sync` : got]);
 }
 
 /** The last write of the key in an episode. */
@@ -90,7 +92,8 @@ function tellCall(episode: Episode, subject: Subject, effects: readonly string[]
       effects.length === 0 ? ['does nothing'] : effects,
       ' ',
     );
-  return joined(`the test calls ${quoted(what)}${actor.startsWith('node') ? ` of ${actor}` : ''}`, effects, ', which ');
+  const called = quoted(what, undefined, effects.length > 1 ? QUOTED_MAX : 2 * QUOTED_MAX);
+  return joined(`the test calls ${called}${actor.startsWith('node') ? ` of ${actor}` : ''}`, effects, ', which ');
 }
 
 function tellCrash({ actor, events }: Episode): string {
@@ -163,7 +166,9 @@ function tellResults(episode: Episode, { key }: Subject): readonly string[] {
   return eventsOfKind(episode, 'result')
     .flatMap(({ data }) => {
       const [, verb, object] = PREDICATE.exec(String(data['what'])) ?? [];
-      return verb === undefined ? [] : [`${verb} ${quoted(withoutEmptyItems(object!), key)}`];
+      return verb === undefined
+        ? []
+        : [`${verb} ${quoted(withoutEmptyItems(object!).replace(/^".*?": /, verb === 'answers' ? '' : '$&'), key)}`];
     })
     .reverse();
 }
@@ -199,10 +204,10 @@ function quotedBatch({ data }: IndexedEvent, { key }: Subject): string {
 }
 
 /** Quotes a text of the trace. Of a long list, the items that name `key` are kept. */
-function quoted(value: unknown, key?: string): string {
+function quoted(value: unknown, key?: string, length = QUOTED_MAX): string {
   const text = String(value).replaceAll('`', "'");
   const items = text.split('; ').filter((item) => key !== undefined && namesKey(item, key));
-  return `\`${clipped(text.length > QUOTED_MAX && items.length > 0 ? items.join('; ') : text, QUOTED_MAX)}\``;
+  return `\`${clipped(text.length > length && items.length > 0 ? items.join('; ') : text, length)}\``;
 }
 
 export function clipped(text: string, length: number): string {

@@ -1,10 +1,12 @@
-import { type FailedRun } from './failed-run';
+import type { FailedRun } from './failed-run';
 import { type Topic, topicFor } from './topics';
 
 /** What a violation is about. */
-export interface Subject {
+export interface Subject extends Topic {
   /** The sentence of the message that says what is wrong. */
   readonly verdict: string;
+  /** The sentences before `verdict`, which describe the situation. */
+  readonly situation: readonly string[];
   /** The actors that the message names. */
   readonly actors: readonly string[];
   /** The keys and values that the message names, as `printBytes` prints them. */
@@ -13,7 +15,6 @@ export interface Subject {
   readonly key: string | undefined;
   /** The fields that the verdict names, and then those of the property's topic. */
   readonly fields: readonly string[];
-  readonly deeds: Topic['deeds'];
 }
 
 /** A key or value, as `printBytes` prints it. */
@@ -29,8 +30,8 @@ const FIELD_WORDS: readonly (readonly [string, RegExp])[] = [
 ];
 
 export function subjectIn({ property, message, events }: FailedRun): Subject {
-  const { fields, deeds } = topicFor(property);
-  const verdict = verdictIn(message);
+  const topic = topicFor(property);
+  const { situation, verdict } = splitMessage(message);
   const present = new Set(events.map(({ actor }) => actor));
   // Later lines list the whole state, and so name everything.
   const head = `${message.split('\n', 1)[0]!} ${verdict}`;
@@ -38,12 +39,15 @@ export function subjectIn({ property, message, events }: FailedRun): Subject {
   const literals = new Set([...literalsIn(differenceIn(message)), ...literalsIn(head)]);
   const touched = events.map(({ data }) => `${data['operations'] ?? ''} ${data['record'] ?? ''} ${data['what'] ?? ''}`);
   return {
+    ...topic,
     verdict,
+    situation,
     actors: [...new Set(named)].filter((actor) => present.has(actor)),
     literals,
     key: [...literals].find((literal) => touched.some((text) => namesKey(text, literal))),
-    fields: [...new Set([...FIELD_WORDS.filter(([, word]) => word.test(verdict)).map(([field]) => field), ...fields])],
-    deeds,
+    fields: [
+      ...new Set([...FIELD_WORDS.filter(([, word]) => word.test(verdict)).map(([field]) => field), ...topic.fields]),
+    ],
   };
 }
 
@@ -68,12 +72,12 @@ function differenceIn(message: string): string {
 }
 
 /**
- * A message describes the situation, and then what was expected and found. Returns that last part, or the first
- * sentence of a message that has another form.
+ * A message describes the situation, and then what was expected and found. The verdict of a message of another form is
+ * its first sentence.
  */
-function verdictIn(message: string): string {
+function splitMessage(message: string): Pick<Subject, 'situation' | 'verdict'> {
   const difference = differenceIn(message);
-  if (difference !== '') return `On the disk, ${difference}.`;
+  if (difference !== '') return { situation: [], verdict: `On the disk, ${difference}.` };
   const text = message.replace(/\n\s+at .*/g, '').replace(/\s*\n\s+/g, ' ');
   const sentences = text.split(/(?<=\.)\s+(?=[A-Z(])|\n/);
   const expected = Math.max(
@@ -81,7 +85,7 @@ function verdictIn(message: string): string {
     sentences.findIndex((sentence) => /\bexpected\b/i.test(sentence)),
   );
   const found = /^Found\b/.test(sentences[expected + 1] ?? '') ? 2 : 1;
-  return sentences.slice(expected, expected + found).join(' ');
+  return { situation: sentences.slice(0, expected), verdict: sentences.slice(expected, expected + found).join(' ') };
 }
 
 export function capitalized(text: string): string {

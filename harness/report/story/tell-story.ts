@@ -3,13 +3,13 @@ import type { ReportFault } from '#harness/report/report-data';
 import { ACTORS_MAX, type ActorState, STEPS_MAX, type Step, type Story, type StoryMessage } from '#harness/story/story';
 
 import { ActorStates } from './actor-states';
-import { type Episode, type IndexedEvent, endIndex, eventsOfKind } from './episodes';
+import { type Episode, type IndexedEvent, endIndex, eventsOfKind, inputText } from './episodes';
 import type { FailedRun } from './failed-run';
 import { chosenMessage, clipped, fakeMessageIn, labelFor, sentenceFor } from './sentences';
 import { type Subject, capitalized } from './subject';
 import type { Witness } from './witness';
 
-const VERDICT_MAX = 200;
+const SENTENCE_MAX = 200;
 const LABEL_MAX = 28;
 
 /** The actor that stands for a scripted test, when it calls the solution. */
@@ -35,11 +35,14 @@ export function tellStory(run: FailedRun, subject: Subject, witness: Witness, al
   const faults = networkFaults(run, witness).slice(0, STEPS_MAX - 1 - told.length);
   const last = run.events.length - 1;
   const until = run.illegalOperations.length > 0 && witness.culprit !== undefined ? endIndex(witness.culprit) : last;
+  // If the trace has no episode, the test has only called a function, and its message says with what.
+  const situation = told.length > 0 ? [] : subject.situation.slice(1 - STEPS_MAX);
   const drafts: Draft[] = [
+    ...situation.map((say) => ({ say: clipped(say, SENTENCE_MAX), until })),
     ...[...told, ...faults].sort((left, right) => left.until - right.until),
-    { say: clipped(subject.verdict, VERDICT_MAX), isBroken: true, event: Math.max(0, until), until },
+    { say: clipped(subject.verdict, SENTENCE_MAX), isBroken: true, event: Math.max(0, until), until },
   ];
-  const names = castFor(run, subject, witness, drafts);
+  const names = castFor(subject, witness, drafts);
   const [before, ...after] = statesAt(
     [(witness.episodes[0]?.events[0]!.index ?? last) - 1, ...drafts.map((each) => each.until)],
     names,
@@ -82,7 +85,7 @@ function draft(episode: Episode, subject: Subject, ticks: number): Draft {
 /** The number of ticks that the actor of `episode` has had after `previous`, up to and including `episode`. */
 function ticksBetween(previous: Episode | undefined, episode: Episode, all: readonly Episode[]): number {
   const between = previous === undefined ? [] : all.slice(all.indexOf(previous) + 1, all.indexOf(episode) + 1);
-  return between.filter(({ actor, events }) => actor === episode.actor && events[0]!.data['what'] === 'tick').length;
+  return between.filter((each) => each.actor === episode.actor && inputText(each) === 'tick').length;
 }
 
 /** The message that causes an episode, and one that it sends. */
@@ -135,7 +138,7 @@ function networkFaults({ faults, events }: FailedRun, { episodes }: Witness): Dr
 }
 
 /** The actors of a story: first those that the violation is about, then those of the steps, the last step first. */
-function castFor({ events }: FailedRun, subject: Subject, { culprit }: Witness, drafts: readonly Draft[]): string[] {
+function castFor(subject: Subject, { culprit }: Witness, drafts: readonly Draft[]): string[] {
   const acting = drafts
     .toReversed()
     .flatMap(({ episode, messages = [] }) => [

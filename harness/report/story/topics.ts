@@ -1,32 +1,35 @@
 import type { GradedProperty } from '#harness/scenario/property';
 
-/** What a property is about. It decides which events witness a violation, and which state the story shows. */
+/** What a property is about. It decides which events witness a violation, and which state and line a story shows. */
 export interface Topic {
   /** The fields of the state that matter, the most important first. `progress` stands for that of every follower. */
   readonly fields: readonly string[];
   /** What the solution does that violates the property, the likeliest first. */
   readonly deeds: readonly Deed[];
+  /** The types of the messages, or the names of the records on the disk, that matter. */
+  readonly about?: RegExp;
 }
 
-/** `change` is a change of one of the topic's fields. */
+/** `change` is a change of the first of the topic's fields. */
 export type Deed = 'change' | 'message' | 'write' | 'read' | 'answer';
 
-const ELECTION: Topic = { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change', 'message'] };
-const VOTE: Topic = { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'] };
-const TIMER: Topic = { fields: ['timer', 'role'], deeds: ['change', 'message'] };
-const LOG: Topic = { fields: ['log', 'commit'], deeds: ['change', 'message'] };
-const COMMIT: Topic = { fields: ['commit', 'log', 'progress'], deeds: ['change', 'message'] };
-const FLOW: Topic = { fields: ['progress', 'log'], deeds: ['message', 'change'] };
+const ELECTION: Topic = { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change'] };
+const VOTE: Topic = { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'], about: /vote response/ };
+const TIMER: Topic = { fields: ['timer', 'role'], deeds: ['change'] };
+const LOG: Topic = { fields: ['log', 'commit'], deeds: ['change'] };
+const COMMIT: Topic = { fields: ['commit', 'log', 'progress'], deeds: ['change'] };
+const FLOW: Topic = { fields: ['progress', 'log'], deeds: ['message'], about: /^(append|heartbeat|snapshot)$/ };
 const READY: Topic = { fields: ['stable', 'applied', 'log'], deeds: ['change'] };
-const MEMBERS: Topic = { fields: ['members', 'change', 'role', 'configuration'], deeds: ['change', 'message'] };
-const TRANSFER: Topic = { fields: ['transfer', 'role'], deeds: ['change', 'message'] };
-const READS: Topic = { fields: ['reads', 'lease', 'commit'], deeds: ['change', 'answer', 'message'] };
-const PERSISTED: Topic = { fields: ['raftState', 'log'], deeds: ['write', 'message'] };
-const SENT_EARLY: Topic = { fields: ['raftState', 'log'], deeds: ['message', 'write'] };
-const APPLIED: Topic = { fields: ['applyState', 'commit', 'log'], deeds: ['write', 'change'] };
-const ANSWERS: Topic = { fields: ['proposals', 'log', 'commit'], deeds: ['answer', 'write'] };
-const WRITTEN: Topic = { fields: [], deeds: ['write', 'read'] };
-const READ: Topic = { fields: [], deeds: ['read', 'write'] };
+const MEMBERS: Topic = { fields: ['members', 'change', 'role', 'configuration'], deeds: ['change'] };
+const TRANSFER: Topic = { fields: ['transfer', 'role'], deeds: ['message', 'change'], about: /timeout now/ };
+const READS: Topic = { fields: ['reads', 'lease', 'commit'], deeds: ['change', 'answer'] };
+const PERSISTED: Topic = { fields: ['raftState', 'log'], deeds: ['write'], about: /raft state|entry/ };
+const SENT_EARLY: Topic = { fields: ['raftState', 'log'], deeds: ['message', 'write'], about: /./ };
+const APPLIED: Topic = { fields: ['applyState', 'commit', 'log'], deeds: ['write'] };
+const ANSWERS: Topic = { fields: ['proposals', 'log', 'commit'], deeds: ['answer'] };
+const REGIONS: Topic = { fields: [], deeds: ['write'], about: /region$/ };
+const WRITTEN: Topic = { fields: [], deeds: ['write'] };
+const READ: Topic = { fields: [], deeds: ['read'] };
 
 const PROPERTIES: readonly (readonly [Topic, readonly GradedProperty[]])[] = [
   [ELECTION, ['elections', 'elected leader', 'elected by a majority', 'election safety', 'terms', 'monotonic term']],
@@ -49,13 +52,13 @@ const PROPERTIES: readonly (readonly [Topic, readonly GradedProperty[]])[] = [
   [ANSWERS, ['one answer each', 'one entry each', 'complete answers', 'one reader per answer', 'not leader']],
   [ANSWERS, ['acknowledged before committed', 'durable before acknowledged', 'impossible commands', 'stale commands']],
   [ANSWERS, ['proposing a split', 'proposing a change of peers', 'leader of two peers', 'transfer command']],
-  [WRITTEN, ['durability', 'atomicity', 'last put', 'delete', 'changes of a batch', 'missing and empty']],
-  [WRITTEN, ['splitting', 'changing peers', 'early right half', 'removed right half', 'regions on disk']],
+  [WRITTEN, ['durability', 'atomicity', 'last put', 'delete', 'changes of a batch']],
+  [REGIONS, ['splitting', 'changing peers', 'early right half', 'removed right half', 'regions on disk']],
   [WRITTEN, ['records on disk', 'batch of a request', 'prewrite', 'commit of a transaction', 'all or nothing']],
-  [WRITTEN, ['rollback', 'resolving locks', 'expired locks', 'needless writes', 'write conflicts', 'latches']],
+  [WRITTEN, ['rollback', 'resolving locks', 'expired locks', 'needless writes', 'latches']],
   [READ, ['scan', 'snapshot', 'ordered map', 'buffers', 'closed reader', 'visible version', 'newest record', 'locks']],
-  [READ, ['record of the transaction', 'keys of a scan', 'locks in a scan', 'reads at a timestamp']],
-  [READ, ['reads of locked keys', 'open iterators']],
+  [READ, ['record of the transaction', 'write conflicts', 'keys of a scan', 'locks in a scan', 'reads at a timestamp']],
+  [READ, ['reads of locked keys', 'open iterators', 'missing and empty', 'column families']],
 ];
 
 const TOPICS: ReadonlyMap<string, Topic> = new Map(
@@ -63,7 +66,7 @@ const TOPICS: ReadonlyMap<string, Topic> = new Map(
 );
 
 /** For a property that any part of a system can violate, such as linearizability or liveness. */
-const GENERAL: Topic = { fields: ['log', 'commit'], deeds: ['write', 'answer', 'read'] };
+const GENERAL: Topic = { fields: ['log', 'commit'], deeds: [] };
 
 export function topicFor(property: string): Topic {
   return TOPICS.get(property) ?? GENERAL;

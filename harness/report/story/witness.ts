@@ -5,7 +5,7 @@
 import { isClientActor } from '#harness/report/model/event-data';
 import { STEPS_MAX } from '#harness/story/story';
 
-import { type Episode, endIndex, eventsOfKind } from './episodes';
+import { type Episode, endIndex, eventsOfKind, inputText } from './episodes';
 import type { FailedRun } from './failed-run';
 import { type Subject, isField, literalsIn, namesKey } from './subject';
 
@@ -57,11 +57,12 @@ export function findWitness(run: FailedRun, subject: Subject, all: readonly Epis
 
 function evidenceFor({ run, subject, culprit }: Search): readonly Rule[] {
   if (run.verdict === 'stuck') return [brokenInvariant, waitingClients, lastElection, ({ past }) => lastFaults(past)];
-  if (subject.key !== undefined) return [brokenInvariant, namedRequests, lastWrites, concurrentRequests];
+  if (run.illegalOperations.length > 0) return [brokenInvariant, namedRequests, writersOfRead];
+  if (subject.key !== undefined) return [brokenInvariant, lastWrites, concurrentRequests];
   return [brokenInvariant, senders, lastChanges, ...(culprit.cause === 'request' ? [concurrentRequests] : [])];
 }
 
-/** Polls and acknowledgements of a ready, and ticks that only advance a timer, would fill every story. */
+/** Timers without an effect, and requests to a store that is down, would fill every story. */
 function isWorthTelling(episode: Episode): boolean {
   const { cause, events } = episode;
   if (cause === 'unprompted') return events.some(({ kind }) => ['send', 'attempt', 'write', 'broken'].includes(kind));
@@ -91,7 +92,8 @@ function findCulprit(
       : ofSubject.slice(-CHECKED_TOGETHER).findLast((each) => hasKey(each, subject.key!));
   const isTelling = (each: Episode): boolean =>
     !isScripted || !isRoutine(each, subject) || (subject.fields[0] === 'timer' && each.cause === 'call');
-  return withKey ?? ofSubject.findLast(isTelling) ?? acts.at(-1);
+  const lastCall = acts.slice(-1).find((each) => each.cause === 'call' && !isRoutine(each, subject));
+  return withKey ?? lastCall ?? ofSubject.findLast(isTelling) ?? acts.at(-1);
 }
 
 function hasKey({ events }: Episode, key: string): boolean {
@@ -100,23 +102,16 @@ function hasKey({ events }: Episode, key: string): boolean {
 
 /** Whether an episode only keeps a node going, and has no part in the violation. */
 function isRoutine(episode: Episode, { fields, verdict }: Subject): boolean {
-  const what = String(
-    (episode.origin?.send ?? episode.events[0]!).data[episode.origin === undefined ? 'what' : 'type'],
-  );
+  const withoutTimer = fields.filter((field) => field !== 'timer');
+  if (changesFields(episode, withoutTimer) || eventsOfKind(episode, 'broken').length > 0) return false;
+  const what = inputText(episode);
+  if (READY_CALL.test(what)) return !/ready|To (apply|persist)/i.test(verdict) && fields[0] !== 'stable';
+  const isHeartbeat = (text: string): boolean => text.startsWith('heartbeat') && !/heartbeat|respon/.test(verdict);
   const sends = eventsOfKind(episode, 'send', 'attempt').map(({ data }) => String(data['type']));
-  if (
-    changesFields(
-      episode,
-      fields.filter((field) => field !== 'timer'),
-    ) ||
-    eventsOfKind(episode, 'broken').length > 0
-  )
-    return false;
-  if (/^(hasReady|ready|advance)$/.test(what))
-    return !/ready|To (apply|persist)/i.test(verdict) && fields[0] !== 'stable';
-  const isHeartbeat = (type: string): boolean => type.includes('heartbeat') && !/heartbeat|respon/.test(verdict);
-  return (what === 'tick' || (isHeartbeat(what) && !what.includes('Region'))) && sends.every(isHeartbeat);
+  return (what === 'tick' || isHeartbeat(what)) && sends.every(isHeartbeat);
 }
+
+const READY_CALL = /^(hasReady|ready|advance)$/;
 
 function takesPart({ actor, origin, events }: Episode, actors: readonly string[]): boolean {
   return (
@@ -136,24 +131,36 @@ function changesFields(episode: Episode, fields: readonly string[]): boolean {
 
 const brokenInvariant: Rule = ({ past }) => [past.findLast((each) => eventsOfKind(each, 'broken').length > 0)];
 
-/** The requests that the message names by key and value, as a proof that a history is not linearizable does. */
-const namedRequests: Rule = ({ past, subject }) =>
-  past
-    .filter(({ cause, events: [first] }) => {
-      const literals = cause === 'request' ? literalsIn(String(first!.data['what'])) : [];
-      return literals.length > 1 && literals.every((literal) => subject.literals.has(literal));
-    })
-    .slice(0, 2);
+/** The requests that the proof of the linearizability checker names: `put("x", "1") → ok by client 2`. */
+const namedRequests: Rule = ({ past, run }) =>
+  [...run.message.matchAll(/(\w+)\(([^)]*)\)[^(]*? by (client \d+)/g)].slice(1).map(([, verb, values, client]) =>
+    past.find((each) => {
+      const what = inputText(each);
+      const hasValues = literalsIn(values!).every((literal) => what.includes(literal));
+      return each.actor === client && what.startsWith(verb!) && hasValues;
+    }),
+  );
+
+/** The requests that wrote the values which the culprit has read, and the last request that changed its key. */
+const writersOfRead: Rule = ({ past, culprit, subject: { key } }) => {
+  const values = literalsIn(String(eventsOfKind(culprit, 'return')[0]?.data['result'])).slice(0, 4);
+  const changes = past.filter((each) => each.cause === 'request' && !isRead(each));
+  return [
+    ...values.map((value) => changes.find((each) => inputText(each).includes(`=${value}`))),
+    changes.find((each) => key !== undefined && namesKey(inputText(each), key)),
+  ];
+};
+
+function isRead(episode: Episode): boolean {
+  return /^(raw|kv)?(get|scan)/i.test(inputText(episode));
+}
 
 /** The last writes of the key: of clients if there are any, and of the disk otherwise. */
 const lastWrites: Rule = ({ past, subject: { key } }) => {
   const writes = past.filter((each) =>
     eventsOfKind(each, 'write').some(({ data }) => namesKey(String(data['operations']), key!)),
   );
-  const requests = past.filter(({ cause, events: [first] }) => {
-    const what = String(first!.data['what']);
-    return (cause === 'request' || cause === 'call') && namesKey(what, key!) && !/^(raw|kv)?(get|scan)/i.test(what);
-  });
+  const requests = past.filter((each) => each.origin === undefined && namesKey(inputText(each), key!) && !isRead(each));
   const isReplicated = writes.some(({ cause }) => cause === 'delivery') && requests.length > 0;
   return isReplicated
     ? requests.slice(0, 2)
@@ -166,11 +173,11 @@ const concurrentRequests: Rule = ({ past, culprit, subject: { key } }) => [
     (each) =>
       each.cause === 'request' &&
       endIndex(each) > culprit.events[0]!.index &&
-      (key === undefined || namesKey(String(each.events[0]!.data['what']), key)),
+      (key === undefined || namesKey(inputText(each), key)),
   ),
 ];
 
-/** The episode that sent the culprit's message, and the one before it. */
+/** The episode that sent the culprit's message. */
 const senders: Rule = ({ culprit }) => [culprit.origin?.episode];
 
 /** The last change of each field that matters, at the actors that the violation is about. */
@@ -185,10 +192,9 @@ const lastChanges: Rule = ({ past, culprit, subject }) => {
 const lastInputs: Rule = ({ past, culprit, subject }) => {
   const seen = new Map<string, number>();
   return past.filter((each) => {
-    if (isFault(each) || isRoutine(each, subject) || (each.cause !== 'call' && each.actor !== culprit.actor))
-      return false;
-    const { data } = each.origin?.send ?? each.events[0]!;
-    const shape = String(data['what'] ?? data['summary']).replace(/\d+/g, '');
+    const isInput = each.cause === 'call' || (each.cause !== 'unprompted' && each.actor === culprit.actor);
+    if (!isInput || isFault(each) || isRoutine(each, subject)) return false;
+    const shape = inputText(each).replace(/\d+/g, '');
     seen.set(shape, (seen.get(shape) ?? 0) + 1);
     return seen.get(shape)! <= 2;
   });

@@ -6,6 +6,8 @@ import { type ActorState, type Story, statesAfterSteps } from '#harness/story/st
 export const NUMBER_WIDTH = 5;
 
 const COLUMNS_MAX = 3;
+/** The columns may make the steps this many lines longer. */
+const LINES_FOR_COLUMNS = 1;
 const GAP = '  ';
 
 export interface StoryTable {
@@ -15,7 +17,7 @@ export interface StoryTable {
   readonly steps: readonly (readonly string[])[];
 }
 
-/** Prints the steps of a story. The state that changes stands beside them, if that makes no step longer. */
+/** Prints the steps of a story. The state that changes stands beside them, if there is room. */
 export function storyTable(story: Story, width: number): StoryTable {
   const sentences = story.steps.map(({ say }) => say.replaceAll('`', ''));
   const told = story.steps.flatMap(({ isBroken }, i) => (isBroken === true ? [] : [sentences[i]!]));
@@ -25,7 +27,7 @@ export function storyTable(story: Story, width: number): StoryTable {
   for (const column of stateColumns(story).slice(0, COLUMNS_MAX)) {
     const own = Math.max(...column.map((text) => text.length));
     const left = room - own - GAP.length;
-    if (left < whole / 2 || linesAt(left) > linesAt(whole)) break;
+    if (left < whole / 2 || linesAt(left) > linesAt(whole) + LINES_FOR_COLUMNS) break;
     [room, cells] = [left, cells.map((text, i) => `${text}${GAP}${column[i]!.padEnd(own)}`)];
   }
   const beside = (line: string, state: string): string => `${line.padEnd(NUMBER_WIDTH + room)}${state}`.trimEnd();
@@ -76,8 +78,14 @@ export interface ClueLines {
 }
 
 /** Prints a clue as a compiler prints an error. @param before the number of lines to show before the marked one */
-export function clueLines({ kind, claim, step, place, excerpt }: Clue, width: number, before: number): ClueLines {
-  const where = `${kind === 'guess' ? 'A guess: ' : ''}${place.file}:${place.line}${place.function === '' ? '' : `, in ${place.function}`}`;
+export function clueLines(
+  { kind, claim, step, place, caller, excerpt }: Clue,
+  width: number,
+  before: number,
+): ClueLines {
+  const inFunction = place.function === '' ? '' : `, in ${place.function}`;
+  const where = `${kind === 'guess' ? 'A guess, which can be wrong: ' : ''}${place.file}:${place.line}${inFunction}`;
+  const called = `${where}${caller?.function ? `, called by ${caller.function}` : ''}`;
   const said = `${claim.replaceAll('`', '')}${step === undefined ? '' : ` (step ${step})`}`;
   const marked = place.line - (excerpt?.firstLine ?? 0);
   const lines = (excerpt?.lines ?? [])
@@ -93,7 +101,7 @@ export function clueLines({ kind, claim, step, place, excerpt }: Clue, width: nu
   const carets = Math.max(3, Math.min((shown.at(-1)?.length ?? 0) - start, room - start - said.length - 1));
   const mark = `${shown.length === 0 ? '' : `${'^'.repeat(carets)} `}${said}`;
   return {
-    place: [where.length <= width ? where : `…${where.slice(1 - width)}`],
+    place: called.length <= width ? [called] : wrapCell(where, width, 2),
     code: shown.map((line, i) => `${gutter(place.line - shown.length + 1 + i)}${line}`.trimEnd()),
     claim: wrapCell(mark, room - start, 2).map((line) => `${gutter('')}${' '.repeat(start)}${line}`),
   };

@@ -5,7 +5,7 @@ import type { RaftState } from '#kit/raft/state';
 import { describeKey, describeRecord } from '#kit/store/describe-record';
 import type { Message } from '#kit/wire/raft';
 
-import { GIVEN_MODULES } from './given-modules';
+import { GIVEN_MODULES, notingCalls } from './given-modules';
 import { RaftChanges } from './raft-changes';
 import { brokenInvariant, stateBefore } from './raft-invariants';
 import { watchMethods } from './watch';
@@ -46,17 +46,20 @@ export class ChangeNotes {
     private readonly linesFrom: number,
   ) {}
 
+  private get isAtEnd(): boolean {
+    return this.simulation.trace.recorded - this.changes >= this.linesFrom;
+  }
+
   /** Whether the run can afford to read the current stack. If so, counts it. */
   mayReadStack(): boolean {
-    const isAtEnd = this.simulation.trace.recorded - this.changes >= this.linesFrom;
-    this.isSkipping = this.stacks >= (isAtEnd ? STACKS_MAX.inRun : STACKS_MAX.atStart);
+    this.isSkipping = this.stacks >= (this.isAtEnd ? STACKS_MAX.inRun : STACKS_MAX.atStart);
     if (!this.isSkipping) this.stacks++;
     return !this.isSkipping;
   }
 
-  /** The exports that the code of `actor` gets for a module of the given code. */
+  /** The exports that the code of `actor` gets for a module of the given code, or that given code gets. */
   replaceModule(actor: string, name: string, exports: object): object {
-    const replace = GIVEN_MODULES.get(name);
+    const replace = name.startsWith('#labs/') ? notingCalls : GIVEN_MODULES.get(name);
     if (replace === undefined) return exports;
     return Object.freeze({ __esModule: true, ...exports, ...replace(exports as never, this, actor) });
   }
@@ -75,6 +78,18 @@ export class ChangeNotes {
     const text = attempt(() => String(value())) ?? 'an invalid value';
     const shown = text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX)}…` : text;
     this.simulation.note(actor, 'change', () => ({ field, value: shown, ...(region && { region }), ...lines }));
+  }
+
+  /** Returns a function that records a call of `called`, a function of the solution on `store`. */
+  callNote(store: string, called: (...args: never[]) => unknown): () => void {
+    let lines: LineFields | undefined;
+    return () => {
+      if (!this.isAtEnd) return;
+      lines ??= this.simulation.firstLine(called);
+      const last = this.simulation.trace.events().at(-1)?.actor;
+      const actor = last?.startsWith(`${store}, `) === true ? last : store;
+      if (lines.line !== undefined) this.change(actor, 'call', () => called.name, undefined, lines);
+    };
   }
 
   /** Returns the state that a new Raft node must use instead of `fresh`. */

@@ -27,6 +27,24 @@ function watchingState(given: { newRaftState: typeof newRaftState }, notes: Chan
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
+/** The given code calls these functions after every event, so their calls say nothing. */
+const POLLED: ReadonlySet<string> = new Set(['hasReady', 'lastIndex', 'lastTerm']);
+
+/** Notes where the test or the given code enters a module of the solution. */
+export function notingCalls(solution: Record<string, unknown>, notes: ChangeNotes, actor: string): object {
+  const noting = (called: AnyFunction): AnyFunction => {
+    const note = notes.callNote(actor, called);
+    return (...args) => {
+      note();
+      return called(...args);
+    };
+  };
+  const functions = Object.entries(solution).filter(
+    ([name, value]) => typeof value === 'function' && /^[a-z]/.test(name) && !POLLED.has(name),
+  );
+  return Object.fromEntries(functions.map(([name, called]) => [name, noting(called as AnyFunction)]));
+}
+
 /** A solution creates the batches of lab2b itself. So the notes come from the functions that create the operations. */
 function notingOperations(given: Record<string, AnyFunction>, notes: ChangeNotes, actor: string): typeof given {
   const noting =

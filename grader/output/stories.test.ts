@@ -1,0 +1,149 @@
+/**
+ * Goal: a failure opens on the few steps that prove it, and on the line that they point to, within one screen.
+ * Method: explain the failure of a mutant in this process, and print it.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import pc from 'picocolors';
+
+import { SUITES } from '#grader/catalogue/suite-list';
+import { testById } from '#grader/catalogue/suites';
+import { testResult } from '#grader/run/collect';
+import { select } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
+import type { TestRun } from '#grader/run/test-run';
+import { runTask } from '#grader/worker/run-task';
+import type { ExplainResult } from '#grader/worker/task';
+import { injectMutant } from '#grader/zoo/inject-mutant';
+import { readKnownKills } from '#grader/zoo/known-kills';
+import { findMutants } from '#grader/zoo/mutants';
+import type { FailureReport } from '#harness/report/report-data';
+import { explainRun } from '#harness/report/story/explain-run';
+import { MESSAGES_MAX, STEPS_MAX, statesAfterSteps } from '#harness/story/story';
+
+import { withExcerpt } from './excerpt';
+import { FAILURE_LINES_MAX, printFailure } from './print-failure';
+import { reportData } from './report-data';
+
+const home = mkdtempSync(join(tmpdir(), 'typekv-stories-'));
+afterAll(() => rmSync(home, { recursive: true, force: true }));
+
+const mutants = findMutants();
+const reports = new Map<string, Promise<{ report: FailureReport; lines: string[] }>>();
+
+function explained(id: string): Promise<{ report: FailureReport; lines: string[] }> {
+  if (!reports.has(id)) reports.set(id, explain(id));
+  return reports.get(id)!;
+}
+
+async function explain(id: string): Promise<{ report: FailureReport; lines: string[] }> {
+  const mutant = mutants.find((each) => each.id === id)!;
+  const { parts } = select({ parts: [mutant.part] }, SUITES);
+  const solution = { name: 'labs', folder: join(home, id, 'reference') };
+  injectMutant(mutant, join(home, id));
+  const kill = readKnownKills()[id]!;
+  const [graded, seed] = [testById(kill.test), kill.seed!];
+  const folders = foldersFor(solution, parts, new Set());
+  const task = { kind: 'explain', testId: graded.id, folders, seed, maxEvents: 20_000 } as const;
+  const control = { beats: [0], report: () => undefined, abandoned: () => false };
+  const failure = ((await runTask(task, control as never)) as ExplainResult).explained!;
+  const run = {
+    test: graded,
+    smallestFailure: { seed, failure },
+    verdict: () => failure.verdict,
+    figures: () => undefined,
+    summary: () => ({}),
+    budget: { usedSeconds: 0 },
+  } as unknown as TestRun;
+  const report = reportData(run, failure, '', solution.folder);
+  const result = testResult(run, { code: { solution, assumed: new Set() }, reportOf: () => 'reports/a.html' });
+  const style = { colors: pc.createColors(false), columns: 80 };
+  return { report, lines: printFailure(result, { ...report, events: report.events.length }, style) };
+}
+
+const LOST_WRITE = 'lab1/unsynced-write';
+
+test('a write without sync is shown in memory, then lost in the crash, then missed by the read', async () => {
+  const { story, clues } = (await explained(LOST_WRITE)).report;
+  const crash = story.steps.findIndex(({ fault }) => fault === 'power fails');
+  const memory = statesAfterSteps(story).map((states) => states.get('store 1')!.rows!['memory']?.[0]?.is);
+  expect(memory.slice(crash - 1, crash + 2)).toEqual(['pending', 'lost', undefined]);
+  expect(story.steps[crash - 1]!.say).toMatch(/, and gets `ok` without sync\.$/);
+  expect(story.steps[crash + 1]!.say).toMatch(/calls `get /);
+  const [{ place, excerpt, step }] = clues!;
+  expect([place.function, step]).toEqual(['write', crash]);
+  expect(excerpt!.lines[place.line - excerpt!.firstLine]).toContain('sync: false');
+});
+
+test('a wrong answer of a follower follows the appends that led to it', async () => {
+  const { story } = (await explained('lab2a/answer-says-last-index')).report;
+  expect(story.steps.map(({ say }) => say)).toEqual([
+    expect.stringContaining('sets log to `1@1 2@1 3@1`'),
+    'Node 3 receives `append: entries 1@1 after 0@0, commit 0` from node 1, and answers `matches to 3`.',
+    expect.stringContaining('expected a match up to 1'),
+  ]);
+});
+
+test('a run that is stuck says who waits for what, and which store is down', () => {
+  const at = (actor: string, kind: string, data = {}) => ({ at: 1, actor, kind, data });
+  const { story } = explainRun({
+    verdict: 'stuck',
+    property: 'liveness',
+    message: 'No event is left.',
+    faults: [],
+    illegalOperations: [],
+    events: [
+      at('client 1', 'invoke', { operation: 1, what: 'get "a"' }),
+      at('client 1', 'return', { operation: 1, outcome: 'answered', result: 'notFound' }),
+      at('store 2', 'crash'),
+      at('client 2', 'invoke', { operation: 1, what: 'put "a"="1"' }),
+      at('client 1', 'invoke', { operation: 2, what: 'get "b"' }),
+    ],
+  });
+  expect(story.steps.map(({ say }) => say).slice(-4)).toEqual([
+    'Store 2 loses power.',
+    'Client 2 calls `put "a"="1"`, and waits.',
+    'Client 1 calls `get "b"`, and waits.',
+    'No event is left.',
+  ]);
+});
+
+test('a lock that a commit leaves behind stays in the picture beside the new version', async () => {
+  const { story } = (await explained('lab4b/lock-kept')).report;
+  expect(statesAfterSteps(story).at(-1)!.get('store 1')!.rows).toMatchObject({
+    lock: [{ text: 'transaction 7' }],
+    versions: [{ text: 'put at 9' }],
+  });
+});
+
+const FACTS = [
+  [LOST_WRITE, 'write', 'This line made the write without sync.'],
+  ['lab1/stop-twice-throws', 'stop', 'The error came from this line.'],
+  ['lab2a/commit-beyond-append', 'handleAppend', 'This line had `commitTo` set commit to `6`.'],
+  ['lab2b/unsynced-batch', 'handleReadies', 'This line made the write without sync.'],
+  ['lab3b/newer-version-accepted', 'checkEpoch', 'This function was called.'],
+  ['lab4b/committed-at-start', 'commitKey', 'This line had `putWrite` write `write of "a" at 7`.'],
+];
+
+test.each(FACTS)('the fact of %s is in %s', async (id, name, claim) => {
+  expect((await explained(id)).report.clues).toMatchObject([{ kind: 'fact', claim, place: { function: name } }]);
+});
+
+test.each(FACTS)('the failure of %s has a short story, and fits on one screen', async (id) => {
+  const { report, lines } = await explained(id);
+  const { steps } = report.story;
+  expect(steps.length).toBeLessThanOrEqual(STEPS_MAX);
+  expect(steps.filter(({ isBroken }) => isBroken)).toEqual([steps.at(-1)]);
+  expect(steps.filter(({ messages = [] }) => messages.length > MESSAGES_MAX)).toEqual([]);
+  expect(lines.length).toBeLessThanOrEqual(FAILURE_LINES_MAX);
+  // The path of the temporary folder may be too long for a line.
+  expect(lines.filter((line) => line.length > 80 && !line.includes('--solution'))).toEqual([]);
+});
+
+test('a clue shows no file outside of the solution, whatever a worker names', () => {
+  const clue = { kind: 'fact', claim: '', place: { file: __filename, line: 1, function: '' } } as const;
+  expect(withExcerpt(clue, home).excerpt).toBeUndefined();
+  expect(withExcerpt(clue, __dirname).excerpt).toMatchObject({ firstLine: 1 });
+});
