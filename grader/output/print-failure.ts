@@ -127,9 +127,7 @@ function printCommands(
     labelled(colors.bold(label.padEnd(LABEL_WIDTH)), lines);
   const hasHints = read !== undefined && !isWithoutPoints(partOf(test.id)) && isInEdition(test.id);
   const hint =
-    extras.has('first hint') && explanation?.hint !== undefined
-      ? wrapCell(explanation.hint.text.replaceAll('`', ''), room, 3)
-      : [];
+    extras.has('first hint') && explanation?.hint !== undefined ? wrapCell(explanation.hint.text, room, 3) : [];
   const events = explanation === undefined ? '' : `All ${quantity(explanation.events, 'event')}: `;
   return [
     ...under('Repeat', replay === '' ? wrap(NO_REPLAY, room) : breakCommand(replay, room)),

@@ -79,6 +79,7 @@ class Grouping {
   private readonly sent = new Map<unknown, Origin>();
   /** The requests and the disk's operations that have begun, by `operationName`. */
   private readonly open = new Map<string, Episode>();
+  private readonly described = new Set<string>();
   private readonly fields = new Map<string, string>();
 
   add(event: IndexedEvent): void {
@@ -93,12 +94,13 @@ class Grouping {
     this.lastEvents.set(event.actor, event);
   }
 
-  private noteChanges({ actor, data: { region, ...fields } }: IndexedEvent, episode: Episode): void {
+  private noteChanges({ actor, kind, data: { region, ...fields } }: IndexedEvent, episode: Episode): void {
+    // An actor's first note describes its initial state. After that, a field without a note is empty.
+    const isFirst = !this.described.has(`${actor} ${kind}`);
+    this.described.add(`${actor} ${kind}`);
     for (const [field, value] of Object.entries(fields)) {
       const name = `${actor} ${region} ${field}`;
-      const isChanged = this.fields.has(name)
-        ? this.fields.get(name) !== String(value)
-        : episode.cause !== 'unprompted';
+      const isChanged = this.fields.has(name) ? this.fields.get(name) !== String(value) : !isFirst;
       if (isChanged && episode.cause !== 'restart') episode.changes.set(field, String(value));
       this.fields.set(name, String(value));
     }

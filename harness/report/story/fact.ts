@@ -48,7 +48,7 @@ export function findFact(
 
 function clueFor({ event, lines = event!.data, claim }: LineRecord, steps: readonly (Episode | undefined)[]): Clue {
   const { line, by, callerLine, callerBy } = lines;
-  const step = steps.findIndex((episode) => episode?.events.includes(event!)) + 1;
+  const step = steps.findIndex((episode) => episode?.events.includes(event!) === true && isTold(event!, episode)) + 1;
   return {
     kind: 'fact',
     claim,
@@ -56,6 +56,11 @@ function clueFor({ event, lines = event!.data, claim }: LineRecord, steps: reado
     place: placeAt(line, by),
     ...(callerLine !== undefined && { caller: placeAt(callerLine, callerBy) }),
   };
+}
+
+/** The step of an episode without a cause tells only of its writes and messages. */
+function isTold({ kind }: IndexedEvent, { cause }: Episode): boolean {
+  return cause !== 'unprompted' || (kind !== 'get' && kind !== 'next');
 }
 
 /** @param line `labs/lab1/raw-api.ts:41` */

@@ -19,7 +19,7 @@ export interface StoryTable {
 
 /** Prints the steps of a story. The state that changes stands beside them, if there is room. */
 export function storyTable(story: Story, width: number): StoryTable {
-  const sentences = story.steps.map(({ say }) => say.replaceAll('`', ''));
+  const sentences = story.steps.map(({ say }) => say);
   const told = story.steps.flatMap(({ isBroken }, i) => (isBroken === true ? [] : [sentences[i]!]));
   const linesAt = (room: number): number => told.flatMap((text) => wrapCell(text, room, Infinity)).length;
   const whole = width - NUMBER_WIDTH;
@@ -86,7 +86,7 @@ export function clueLines(
   const inFunction = place.function === '' ? '' : `, in ${place.function}`;
   const where = `${kind === 'guess' ? 'A guess, which can be wrong: ' : ''}${place.file}:${place.line}${inFunction}`;
   const called = `${where}${caller?.function ? `, called by ${caller.function}` : ''}`;
-  const said = `${claim.replaceAll('`', '')}${step === undefined ? '' : ` (step ${step})`}`;
+  const said = `${claim}${step === undefined ? '' : ` (step ${step})`}`;
   const marked = place.line - (excerpt?.firstLine ?? 0);
   const lines = (excerpt?.lines ?? [])
     .slice(Math.max(0, marked - before), marked + 1)
