@@ -21,6 +21,7 @@ import { readKnownKills } from '#grader/zoo/known-kills';
 import { findMutants } from '#grader/zoo/mutants';
 import type { FailureReport } from '#harness/report/report-data';
 import { explainRun } from '#harness/report/story/explain-run';
+import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
 import { MESSAGES_MAX, STEPS_MAX, statesAfterSteps } from '#harness/story/story';
 
 import { withExcerpt } from './excerpt';
@@ -118,12 +119,24 @@ test('a lock that a commit leaves behind stays in the picture beside the new ver
   });
 });
 
+test('a lost update is told in the order of the timestamps: both read, then both commit', () => {
+  const failure = { verdict: 'violation', property: 'snapshot isolation', message: '' } as const;
+  const { story } = explainRun({ ...failure, events: [], faults: [], illegalOperations: [], anomaly: sampleAnomaly() });
+  expect(story.steps.map(({ say }) => /starts|commits|Lost update/.exec(say)?.[0]).slice(-5)).toEqual([
+    'starts',
+    'starts',
+    'commits',
+    'commits',
+    'Lost update',
+  ]);
+});
+
 const FACTS = [
   [LOST_WRITE, 'write', 'This line made the write without sync.'],
   ['lab1/stop-twice-throws', 'stop', 'The error came from this line.'],
   ['lab2a/commit-beyond-append', 'handleAppend', 'This line had `commitTo` set commit to `6`.'],
   ['lab2b/unsynced-batch', 'handleReadies', 'This line made the write without sync.'],
-  ['lab3b/newer-version-accepted', 'checkEpoch', 'This function was called.'],
+  ['lab3b/newer-version-accepted', 'checkEpoch', 'This function ran, with those that it calls.'],
   ['lab4b/committed-at-start', 'commitKey', 'This line had `putWrite` write `write of "a" at 7`.'],
 ];
 

@@ -121,7 +121,7 @@ export class RegionStore {
     const command = adminFor(peer.region, request);
     const { notes, engine } = this.scripted;
     const batch: WriteOperation[] = [];
-    notes.calls(peer, () => `applies ${describeCommand(encodeCommand(command))}`);
+    notes.calls(peer, () => `applyAdmin ${describeCommand(encodeCommand(command))}`);
     const entry = makeEntry(peer.raft.term, peer.applyState.appliedIndex + 1, encodeCommand(command));
     const { response, afterWrite } = this.applyAdmin(peer, entry, command, batch);
     notes.returned([peer], `the function adds to the batch: ${describeBatch(batch)}. It`);

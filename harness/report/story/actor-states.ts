@@ -8,6 +8,7 @@ import { clipped } from './sentences';
 import { type Subject, isField } from './subject';
 
 const ROWS_MAX = 3;
+const ENTRIES_MAX = 4;
 const TEXT_MAX = 48;
 
 /** The fields that stand beside the name of an actor. */
@@ -93,11 +94,12 @@ export class ActorStates {
     if (name !== 'log') return [{ text: clipped(value, TEXT_MAX) }];
     const [entries = '', snapshot] = value.split(', after ');
     const commit = Number(this.fields.get('commit') ?? 0);
+    const all = entries.match(/\d+@\d+|…/g) ?? [];
+    const last = all.slice(-ENTRIES_MAX).filter((text) => text !== '…');
     return [
       ...(snapshot === undefined ? [] : [{ text: snapshot, note: 'snapshot', is: 'safe' as const }]),
-      ...(entries.match(/\d+@\d+/g) ?? [])
-        .slice(-4)
-        .map((text): Cell => ({ text, is: parseInt(text) <= commit ? 'safe' : 'pending' })),
+      ...(last.length < all.length ? [{ text: '…' }] : []),
+      ...last.map((text): Cell => ({ text, is: parseInt(text) <= commit ? 'safe' : 'pending' })),
     ];
   }
 }

@@ -210,5 +210,5 @@ function handler(episode: Episode | undefined): LineRecord {
     calls.find((call) => String(first!.data['what']).startsWith(name(call))) ??
     calls.findLast((call) => /^(handle|tick|apply|propose|raw|kv)/.test(name(call))) ??
     (episode?.cause === 'unprompted' ? calls.at(-1) : undefined);
-  return { event, claim: 'This function was called.' };
+  return { event, claim: 'This function ran, with those that it calls.' };
 }

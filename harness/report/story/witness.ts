@@ -102,9 +102,12 @@ function hasKey({ events }: Episode, key: string): boolean {
 
 /** Whether an episode only keeps a node going, and has no part in the violation. */
 function isRoutine(episode: Episode, { fields, verdict }: Subject): boolean {
-  const withoutTimer = fields.filter((field) => field !== 'timer');
-  if (changesFields(episode, withoutTimer) || eventsOfKind(episode, 'broken').length > 0) return false;
   const what = inputText(episode);
+  // Every tick advances the timer of the election, and that of a transfer.
+  const isTimer = (field: string): boolean =>
+    field === 'timer' || (what === 'tick' && episode.changes.get(field)?.endsWith(' ticks') === true);
+  const others = fields.filter((field) => !isTimer(field));
+  if (changesFields(episode, others) || eventsOfKind(episode, 'broken').length > 0) return false;
   if (READY_CALL.test(what)) return !/ready|To (apply|persist)/i.test(verdict) && fields[0] !== 'stable';
   const isHeartbeat = (text: string): boolean => text.startsWith('heartbeat') && !/heartbeat|respon/.test(verdict);
   const sends = eventsOfKind(episode, 'send', 'attempt').map(({ data }) => String(data['type']));
