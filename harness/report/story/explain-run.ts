@@ -1,6 +1,6 @@
 import type { FailureReport } from '#harness/report/report-data';
 
-import { anomalyStory } from './anomaly-story';
+import { anomalyStory, listedStory } from './anomaly-story';
 import { episodesIn } from './episodes';
 import { findFact } from './fact';
 import type { FailedRun } from './failed-run';
@@ -15,6 +15,7 @@ import { findWitness } from './witness';
 export function explainRun(recorded: FailedRun): Required<Pick<FailureReport, 'story' | 'clues'>> {
   const run = { ...recorded, events: recorded.events.filter(({ kind }) => kind !== 'change') };
   if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly), clues: [] };
+  if (run.property === 'snapshot isolation') return { story: listedStory(run.message), clues: [] };
   const subject = subjectIn(run);
   const all = episodesIn(recorded.events);
   const { story, episodes } = tellStory(run, subject, findWitness(run, subject, all), all);
