@@ -137,7 +137,7 @@ const FACTS = [
   ['lab2a/commit-beyond-append', 'handleAppend', 'This line had `commitTo` set commit to `6`.'],
   ['lab2b/unsynced-batch', 'handleReadies', 'This line made the write without sync.'],
   ['lab3b/newer-version-accepted', 'checkEpoch', 'This function ran, with those that it calls.'],
-  ['lab4b/committed-at-start', 'commitKey', 'This line had `putWrite` write `write of "a" at 7`.'],
+  ['lab4b/committed-at-start', 'commitKey', 'This line had `putWrite` store `write of "a" at 7`.'],
 ];
 
 test.each(FACTS)('the fact of %s is in %s', async (id, name, claim) => {

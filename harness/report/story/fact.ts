@@ -157,7 +157,7 @@ function recordsOfDeed(deed: Deed, told: readonly Episode[], subject: Subject): 
         .slice(0, key === undefined ? 1 : undefined)
         .flatMap((episode) => ownWrite(episode, subject) ?? []);
       return [
-        decided(operation, `wrote \`${record}\``, `write \`${record}\``),
+        decided(operation, `wrote \`${record}\``, `store \`${record}\``),
         { event: write[0], claim: 'This line made the write.' },
       ];
     }

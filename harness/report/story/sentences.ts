@@ -159,8 +159,11 @@ function tellWrite(episode: Episode, subject: Subject): readonly string[] {
   return [`writes ${quotedBatch(write, subject)}${write.data['sync'] === true ? '' : ' without sync'}`];
 }
 
-/** A `result` note that begins with a verb is a predicate already: `returns 3@2`, `answers "The put": done`. */
-const PREDICATE = /^(returns|throws|answers|sends|adds to the batch):? (.+)$/s;
+/**
+ * A `result` note that begins with a verb is a predicate already: `returns 3@2`, `answers "The put": done`. A
+ * `RunFailed` is the verdict, and no result of the solution.
+ */
+const PREDICATE = /^(returns|throws(?! RunFailed)|answers|sends|adds to the batch):? (.+)$/s;
 
 function tellResults(episode: Episode, { key }: Subject): readonly string[] {
   return eventsOfKind(episode, 'result')

@@ -55,7 +55,7 @@ const PROPERTIES: readonly (readonly [Topic, readonly GradedProperty[]])[] = [
   [WRITTEN, ['durability', 'atomicity', 'last put', 'delete', 'changes of a batch']],
   [REGIONS, ['splitting', 'changing peers', 'early right half', 'removed right half', 'regions on disk']],
   [WRITTEN, ['records on disk', 'batch of a request', 'prewrite', 'commit of a transaction', 'all or nothing']],
-  [WRITTEN, ['rollback', 'resolving locks', 'expired locks', 'needless writes', 'latches']],
+  [WRITTEN, ['rollback', 'resolving locks', 'expired locks', 'needless writes']],
   [READ, ['scan', 'snapshot', 'ordered map', 'buffers', 'closed reader', 'visible version', 'newest record', 'locks']],
   [READ, ['record of the transaction', 'write conflicts', 'keys of a scan', 'locks in a scan', 'reads at a timestamp']],
   [READ, ['reads of locked keys', 'open iterators', 'missing and empty', 'column families']],

@@ -68,9 +68,12 @@ function neededWidth(story: Story): number {
   const states = statesAfterSteps(story).flatMap((all) => machines.map(({ name }) => all.get(name)!));
   const cells = states.flatMap(({ rows }) => Object.values(rows ?? {}).flat());
   const widestCell = Math.max(cell.min, ...cells.map(({ text }) => text.length * cell.perCharacter + cell.around));
+  // A name wraps only between its words.
+  const words = story.actors.flatMap(({ name }) => name.split(' '));
+  const widestWord = Math.max(0, ...words.map(({ length }) => length * cell.perCharacter + cell.around));
   return Math.max(
     machines.length * Math.min(widestCell, cell.max),
-    (story.actors.length - machines.length) * cell.min,
+    (story.actors.length - machines.length) * Math.max(cell.min, widestWord),
     ...story.steps.map(({ say }) => Math.min(sentence.max, say.length * sentence.perCharacter)),
   );
 }
