@@ -27,9 +27,9 @@ function step(output: string, code: number): { status: number | null; summary: s
 
 test('the summary of a run begins with the points, and the run fails if points were lost', () => {
   const points = '3 of 100 points  (lab1 3/100) in 2 s';
-  expect(step(`✗ a test\n${points}`, 1)).toEqual({
+  expect(step(`FAILED  a test\n${points}`, 1)).toEqual({
     status: 1,
-    summary: `### ${points}\n~~~~~~text\n✗ a test\n${points}\n~~~~~~\n`,
+    summary: `### ${points}\n~~~~~~text\nFAILED  a test\n${points}\n~~~~~~\n`,
   });
   expect(step(points, 0).status).toBe(0);
   expect(step('', 3)).toMatchObject({ status: 3, summary: expect.stringMatching(/^### No result\n/) as string });

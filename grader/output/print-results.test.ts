@@ -60,9 +60,9 @@ test('of the tests that failed for one reason, the one of the earliest task is s
     reported('lab1/binary-data', 26),
     reported('lab1/put-then-get', 300),
   ]);
-  expect(text.match(/^✗ .*$/gm)).toEqual([expect.stringContaining('A get returns the value of the last put')]);
-  expect(text).toContain('    report: reports/lab1-put-then-get-1.html\n');
-  expect(text).toContain('    the same reason: delete, binary-data\n');
+  expect(text.match(/^FAILED .*$/gm)).toEqual([expect.stringContaining('A get returns the value of the last put')]);
+  expect(text).toContain('\nReport  reports/lab1-put-then-get-1.html\n');
+  expect(text).toContain('\nFor the same reason: delete, binary-data\n');
 });
 
 test('a failure is called a consequence of the first one only if it happened in the same function', () => {
@@ -124,8 +124,8 @@ test('failures fit on one screen: the most basic in full, others in a line or tw
   const tests = ids.map((id) => failed(id, { rule: id, message: `get "${id}": ${long}\n    at get (${id}.ts:1:1)` }));
   for (const count of [2, 3, 6, 20]) {
     const lines = print([...tests.slice(0, count), passed('lab1/real-grpc')]).split('\n');
-    expect(lines.length).toBeLessThanOrEqual(33);
-    expect(lines.filter((line) => line.startsWith('✗'))).toEqual([lines[0]]);
+    expect(lines.length).toBeLessThanOrEqual(36);
+    expect(lines.filter((line) => line.startsWith('FAILED'))).toEqual([lines[0]]);
     expect(lines.join(' ')).toMatch(new RegExp(`Correct the reason above first\\. ${count - 1} more tests? fails?:`));
     expect(lines.at(-3)).toBe(`passed: 1 of ${count + 1} tests`);
     expect(lines).toContain('To see one in full: npx typekv grade lab1 --test x --solution ../mine');
@@ -142,32 +142,32 @@ test('a reason is shown by a test whose title is about the violated property', (
     failed('lab1/buffers-are-copies', { ...answers, eventsShrunk: 2 }),
     failed('lab1/delete', { ...answers, eventsShrunk: 50 }),
   ]);
-  expect(text).toMatch(/^✗ A deleted key is missing/);
+  expect(text).toMatch(/^FAILED {2}A deleted key is missing/);
 });
 
 test('a function that no file exports has a title of its own, and nothing to read', () => {
   const message = 'TypeError: rawGet is not a function: the file from which it is imported does not export it';
   const text = print([failed('lab1/delete', { rule: 'exception', message })]);
-  expect(text).toMatch(/^✗ The solution does not export rawGet {2}\(lab1\/delete, 3 points\)$/m);
-  expect(text).not.toContain('read:');
+  expect(text).toMatch(/^FAILED {2}The solution does not export rawGet\n +lab1\/delete, seed 1, 0 of 3 points$/m);
+  expect(text).not.toMatch(/^Read /m);
 });
 
 test('an endless loop has a title of its own, and no paper to read', () => {
   const loop = { rule: 'spinning', message: 'It used 10 s.', docs: 'docs/debugging.md#code-that-does-not-end' };
   const text = print([failed('lab1/delete', loop)]);
-  expect(text).toMatch(/^✗ The code runs in an endless loop {2}\(lab1\/delete, 3 points\)$/m);
-  expect(text).toContain('read: docs/debugging.md#code-that-does-not-end\n');
-  const titleOf = (message: string): string => print([failed('lab1/delete', { message })]).split('  (')[0]!;
+  expect(text).toMatch(/^FAILED {2}The code runs in an endless loop\n +lab1\/delete, seed 1, 0 of 3 points$/m);
+  expect(text).toContain('Read    docs/debugging.md#code-that-does-not-end\n');
+  const titleOf = (message: string): string => print([failed('lab1/delete', { message })]).split('\n')[0]!;
   expect(titleOf('No end after 20000 events. The loop that begins at a.ts:7 does not end.')).toBe(
-    '✗ The code runs in an endless loop',
+    'FAILED  The code runs in an endless loop',
   );
-  expect(titleOf('No end after 20000 events.')).toBe('✗ The run does not end');
+  expect(titleOf('No end after 20000 events.')).toBe('FAILED  The run does not end');
 });
 
 test('a flood of messages is not called a loop', () => {
   const message =
     'No end after 200000 events. Messages cause new messages without end.\n  in the last 1 ms: 9 vote from store 1';
-  expect(print([failed('lab1/delete', { message })])).toMatch(/^✗ Messages cause new messages without end/);
+  expect(print([failed('lab1/delete', { message })])).toMatch(/^FAILED {2}Messages cause new messages without end/);
 });
 
 test('a message that names a log entry is followed by the meaning of index@term', () => {

@@ -35,7 +35,7 @@ function storm(messages: number): TraceEvent[] {
 
 test('a run with few events is shown completely', () => {
   const events = storm(100);
-  expect(decisivePart(events)).toBe(events);
+  expect(decisivePart(events)).toEqual(events);
   expect(omission({ events: [] })).toEqual([]);
 });
 

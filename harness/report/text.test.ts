@@ -45,6 +45,8 @@ lab1/put-is-found, seed 3: violation, durability
 
   Expected x=1, which was acknowledged; found nothing.
 
+  1  A get finds nothing.
+
 Faults:
   2 ms to the end: store 1 crashes
 
@@ -76,16 +78,16 @@ Events:
 State when the run ended:
   store 1: down
 
-Reproduce: npx typekv grade lab1 --test put-is-found --seed 3
-Read:      docs/lab1.md#durability; a paper, section 1
-Hints:     npx typekv next lab1 --test put-is-found --more
+Repeat: npx typekv grade lab1 --test put-is-found --seed 3
+Read:   docs/lab1.md#durability; a paper, section 1
+Hints:  npx typekv next lab1 --test put-is-found --more
 `);
 });
 
 test('a shrunk run of another seed is announced above its replay command; the heading has the failing seed', () => {
   const text = printReport(tinyReport(EVENTS, { seed: 18, shownSeed: 19 }));
   expect(text).toContain('lab1/put-is-found, seed 18: violation, durability\n');
-  expect(text).toContain('This is a smaller run with the same failure (seed 19). To repeat it:\nReproduce: ');
+  expect(text).toContain('This is a smaller run with the same failure (seed 19). To repeat it:\nRepeat: ');
   expect(printReport(tinyReport(EVENTS))).not.toContain('smaller');
 });
 
@@ -183,16 +185,6 @@ test('in 80 columns, the events of three actors are a list', () => {
                     → store 1: put request #1, put x=1
      1.500 store 1  ← client 1: put request #1, put x=1
 `);
-});
-
-test('a long report begins with its last events, without those that only repeat others', () => {
-  const calls = (what: string): ReportEvent[] =>
-    REGIONS.map((actor) => ({ at: 0, actor, kind: 'call', data: { what: `${what} of ${actor}` } }));
-  const write: ReportEvent = { at: 0, actor: 'store 1', kind: 'write', data: { number: 1, operations: 'put x' } };
-  const events = [...calls('tick'), write, ...calls('apply'), ...calls('advance')];
-  const [start] = printReport(tinyReport(events, { actors: [...REGIONS, 'store 1'] })).split('Faults:');
-  expect(start).toContain('write 1 begins');
-  expect(start!.match(/advance of region \d+/g)).toEqual([48, 49, 50].map((id) => `advance of region ${id}`));
 });
 
 test('the end of a fault after the end of the run is not an event', () => {

@@ -151,7 +151,7 @@ describe('a new project', () => {
 
   test('a failure names a command that opens its section', async () => {
     const { stdout } = await project.run('npx typekv grade lab1 --test put-then-get --no-type-check');
-    const [, command, anchor] = /read: (npx typekv docs lab1(#[\w-]+))/.exec(stdout) ?? [];
+    const [, command, anchor] = /^Read +(npx typekv docs lab1(#[\w-]+))/m.exec(stdout) ?? [];
     expect(await project.output(command!)).toContain(
       `${pathToFileURL(join(project.path, 'site', 'lab1.html')).href}${anchor!}\n`,
     );

@@ -7,7 +7,7 @@ import { EXIT } from '#cli/exit-codes';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
 
-import { type Ended, ended, runTypekv, startTypekv } from './testing/run-typekv';
+import { type Ended, ended, repeatCommand, runTypekv, startTypekv } from './testing/run-typekv';
 import { elementsOf } from './testing/xml';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
@@ -46,9 +46,10 @@ beforeAll(async () => {
 test('lost points have their exit code; the terminal shows the reason, the replay command and the references', () => {
   expect(graded).toMatchObject({ status: EXIT.pointsLost, stderr: '' });
   const { title } = lab1.find((test) => test.id === 'lab1/delete')!;
-  expect(graded.stdout).toContain(`✗ ${title}`);
-  expect(graded.stdout).toContain('(lab1/delete, 3 points)');
-  expect(graded.stdout).toContain(`npx typekv grade lab1 --test delete --seed 1 --solution ${solution.folder}`);
+  expect(graded.stdout.replaceAll(/\n +/g, ' ')).toContain(`FAILED  ${title} lab1/delete, seed 1, 0 of 3 points\n`);
+  expect(repeatCommand(graded.stdout).replaceAll(/\\\n +/g, '')).toBe(
+    `npx typekv grade lab1 --test delete --seed 1 --solution ${solution.folder}`,
+  );
   expect(graded.stdout).toContain('docs/lab1.md#requests');
 });
 

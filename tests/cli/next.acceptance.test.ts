@@ -46,7 +46,7 @@ test(
       expect(readdirSync(join(solution.folder, 'reports'))).not.toEqual([]);
       expect(graded.stdout).not.toContain('best grade');
       // The first failure that a grade lists is the test that `next` names.
-      expect(/^✗ .*?\((\S+), /ms.exec(graded.stdout)?.[1]).toBe('lab1/scan-bounds');
+      expect(/^FAILED .*?(\S+), seed /ms.exec(graded.stdout)?.[1]).toBe('lab1/scan-bounds');
       const [second, seed] = [
         await runTypekv('next', ...words),
         await runTypekv(...grade, '--test', 'delete', '--seed', '1'),

@@ -8,7 +8,7 @@ import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
 import { inDelete } from '#grader/run/testing/broken-solution';
 
-import { type Ended, runTypekv } from './testing/run-typekv';
+import { type Ended, repeatCommand, runTypekv } from './testing/run-typekv';
 const folder = mkdtempSync(join(tmpdir(), 'typekv outputs '));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const path = (name: string): string => join(folder, name);
@@ -52,7 +52,7 @@ test('a file in the place of the folder for reports costs the reports, not the r
     `--report ${path('a file')}: reports were not written (a file has this name).\n`,
   ]);
   expect(stdout).toContain('0 of 3 points');
-  expect(stdout).not.toContain('report: ');
+  expect(stdout).not.toMatch(/^Report /m);
 });
 
 test('--seed shows what the solution wrote, without terminal commands: when, which store, and the line', async () => {
@@ -73,8 +73,8 @@ function runInShell(command: string): Promise<string> {
 
 test('the replay commands of a failure, on the terminal and in the report, fail the same way if pasted', async () => {
   const { stdout } = await gradeDelete('--seed', '2');
-  const onTerminal = /^ {4}seed 2: (npx .*)$/m.exec(stdout)![1]!;
-  const inReport = /^Reproduce: (npx .*)$/m.exec(readFileSync(path('reports/lab1-delete-2.txt'), 'utf8'))![1]!;
+  const onTerminal = repeatCommand(stdout);
+  const inReport = /^Repeat: (npx .*)$/m.exec(readFileSync(path('reports/lab1-delete-2.txt'), 'utf8'))![1]!;
   const reason = /violation: .*\n.*/.exec(stdout)![0];
   for (const command of [onTerminal, inReport]) expect(await runInShell(command)).toContain(reason);
 });

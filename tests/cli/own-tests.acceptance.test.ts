@@ -44,7 +44,7 @@ test('grade --course shows a failure of a hidden test with a report whose comman
   const [test] = (JSON.parse(read('ben.json')) as GradeResults).parts[0]!.tests;
   expect([status, test]).toMatchObject([EXIT.pointsLost, { hidden: true, failure: { rule: 'requests' } }]);
   expect(test!.failure!.eventsShrunk).not.toBeNull();
-  const [, words] = /^Reproduce: npx typekv (.*)$/m.exec(read('reports', 'lab1-overwrite-1.txt'))!;
+  const [, words] = /^Repeat: npx typekv (.*)$/m.exec(read('reports', 'lab1-overwrite-1.txt'))!;
   expect(await runTypekv(...words!.split(' '), ...common)).toMatchObject({
     status: EXIT.pointsLost,
     stdout: expect.stringContaining('violation: requests') as string,

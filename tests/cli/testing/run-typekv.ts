@@ -37,6 +37,11 @@ export function runNpx(...words: string[]): Promise<Ended> {
   return ended(spawn('npx', ['typekv', ...words], { cwd: PROJECT_ROOT, env: withoutNpm() }));
 }
 
+/** The command after `Repeat` in the output of a grade, as a user copies it: with its continued lines. */
+export function repeatCommand(stdout: string): string {
+  return /^Repeat +((?:.*\\\n)*.*)/m.exec(stdout)![1]!;
+}
+
 export function ended(child: ChildProcess): Promise<Ended> {
   let [stdout, stderr] = ['', ''];
   child.stdout!.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
