@@ -56,7 +56,7 @@ test('an error has the same lines of the solution in this process and in a worke
   );
   solution.discard();
   const frames = ({ stdout }: { stdout: string }): string[] =>
-    stdout.split('\n').filter((line) => /raw-api\.ts:\d+/.test(line));
+    stdout.split('\n').filter((line) => /^ +at .*raw-api\.ts:\d+/.test(line));
   expect(frames(here!)).toHaveLength(2);
   expect(frames(here!)).toEqual(frames(worker!));
   expect(here!.stdout).toContain('--replay');
