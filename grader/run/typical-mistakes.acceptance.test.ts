@@ -93,7 +93,7 @@ const MISTAKES: readonly Mistake[] = [
     test: 'binary-data',
     says: new RegExp(
       /^scan: scan from .*, limit 1: expected a response with at most as many entries as the limit, /.source +
-        /found 25 entries\./.source,
+        /found 2 entries\./.source,
     ),
   },
   {
