@@ -30,8 +30,13 @@ export function resultOf(run: TestRun): object {
 
 /**
  * Removes stack traces from a trace event, because each JavaScript engine formats them differently. They occur in error
- * messages, and in the field `by`, which says what code opened a storage reader.
+ * messages, and in the field `by`, which says what code opened a storage reader. The lines of the solution stay, but
+ * without the solution's folder, which is another one in a browser.
  */
 function withoutStacks(event: { readonly data: Readonly<Record<string, unknown>> }): object {
-  return { ...event, data: { ...event.data, message: undefined, by: undefined } };
+  const lines = ['line', 'callerLine', 'sentLine'].map((field) => {
+    const line = event.data[field];
+    return [field, typeof line === 'string' ? line.replace(/^.*[\\/](?=lab\d\w*[\\/])/, '') : line] as const;
+  });
+  return { ...event, data: { ...event.data, ...Object.fromEntries(lines), message: undefined, by: undefined } };
 }
