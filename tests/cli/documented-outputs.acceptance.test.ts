@@ -2,19 +2,22 @@
  * Goal: the examples of output on the first pages are what the commands print. Method: run the commands, and look for
  * each line of the examples, in order. A line `…` stands for any lines. The widths of columns may differ.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { join, relative } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { breakReference } from '#grader/run/testing/broken-solution';
 
 import { runTypekv } from './testing/run-typekv';
-const reports = mkdtempSync(join(tmpdir(), 'typekv-reports-'));
+
+// The path of the reports is short, as in the examples, because the terminal adapts its lines to the length.
+mkdirSync(join(PROJECT_ROOT, '.cache'), { recursive: true });
+const folder = mkdtempSync(join(PROJECT_ROOT, '.cache', 'r-'));
+const reports = relative(PROJECT_ROOT, folder);
 const unsynced = breakReference({
   'standalone-storage.ts': (text) => text.replace('{ sync: true }', '{ sync: false }'),
 });
-afterAll(() => [reports, unsynced.folder].forEach((folder) => rmSync(folder, { recursive: true, force: true })));
+afterAll(() => [folder, unsynced.folder].forEach((each) => rmSync(each, { recursive: true, force: true })));
 
 /** The example on a page that contains `text`. */
 function example(page: string, text: string): string[] {
@@ -36,7 +39,8 @@ function squeezed(text: string): string[] {
 
 /** Searches the output for the example's lines in order, and returns the first line that is not found. */
 function missing(lines: readonly string[], printed: string): string | undefined {
-  const rest = squeezed(printed.replaceAll(reports, 'reports').replaceAll(` --solution ${unsynced.folder}`, ''));
+  const asInProject = printed.replaceAll(reports, 'reports').replaceAll(unsynced.folder, 'labs');
+  const rest = squeezed(asInProject.replaceAll(/ (?:\\\n +)?--solution labs/g, ''));
   return lines.find((line) => {
     const at = rest.indexOf(line);
     rest.splice(0, at + 1);
@@ -51,13 +55,13 @@ function grade(...words: string[]): Promise<{ stdout: string }> {
 test('a lost write: on the terminal, in the report, and in a debugger', async () => {
   const one = ['--test', 'acknowledged-survives-crash', '--seed', '1', '--solution', unsynced.folder];
   const { stdout } = await grade(...one);
-  const report = readFileSync(join(reports, 'lab1-acknowledged-survives-crash-1.txt'), 'utf8');
+  const report = readFileSync(join(folder, 'lab1-acknowledged-survives-crash-1.txt'), 'utf8');
   expect([
     missing(example('README.md', 'violation: durability'), stdout),
-    missing(example('docs/start.md', '    violation: durability'), stdout),
+    missing(example('docs/start.md', 'violation: durability'), stdout),
     missing(example('docs/start.md', 'virtual seconds'), stdout),
     missing(example('docs/debugging.md', 'virtual seconds'), stdout),
-    missing(example('docs/start.md', 'Reproduce: '), report),
+    missing(example('docs/start.md', 'Repeat: '), report),
     missing(
       example('docs/debugging.md', 'console: ').filter((line) => !line.startsWith('console: ')),
       report,
