@@ -73,7 +73,7 @@ test('a write without sync is shown in memory, then lost in the crash, then miss
   expect(memory.slice(crash - 1, crash + 2)).toEqual(['pending', 'lost', undefined]);
   expect(story.steps[crash - 1]!.say).toMatch(/, and gets `ok` without sync\.$/);
   expect(story.steps[crash + 1]!.say).toMatch(/calls `get /);
-  const [{ place, excerpt, step }] = clues!;
+  const { place, excerpt, step } = clues![0]!;
   expect([place.function, step]).toEqual(['write', crash]);
   expect(excerpt!.lines[place.line - excerpt!.firstLine]).toContain('sync: false');
 });

@@ -1,5 +1,3 @@
-import type { Frame } from '#harness/simulation/caller';
-
 /** The source of the stores' code. */
 export interface CodeSource {
   /** Creates fresh instances of all modules for one store. They share nothing with any other store or run. */
@@ -10,6 +8,13 @@ export interface CodeSource {
   locate?(file: string, frame: Frame): SourceLine | undefined;
   /** The first line of a function; `undefined` if it is not the solution's. Default: none is. */
   locateFunction?(defined: (...args: never[]) => unknown): SourceLine | undefined;
+}
+
+/** A stack frame, as V8's stack trace API gives it. Lines and columns count from 1, in the compiled code. */
+export interface Frame {
+  getScriptNameOrSourceURL(): string | null | undefined;
+  getLineNumber(): number | null;
+  getColumnNumber(): number | null;
 }
 
 export interface SourceLine {

@@ -1,4 +1,4 @@
-import type { CodeSource, SourceLine } from '#harness/scenario/code-source';
+import type { CodeSource, Frame, SourceLine } from '#harness/scenario/code-source';
 import { textOf } from '#harness/simulation/failure-from';
 import { milestones } from '#harness/simulation/milestones';
 import type { LineFields } from '#harness/trace/vocabulary';
@@ -45,13 +45,6 @@ export function runningLine(code: Pick<CodeSource, 'locate'>): LineFields {
 
 export function lineFields(found: SourceLine | undefined): LineFields {
   return found === undefined ? {} : { line: `${found.file}:${found.line}`, by: found.by };
-}
-
-/** A stack frame, as V8's stack trace API gives it. Lines and columns count from 1, in the compiled code. */
-export interface Frame {
-  getScriptNameOrSourceURL(): string | null | undefined;
-  getLineNumber(): number | null;
-  getColumnNumber(): number | null;
 }
 
 type FormatStack = (error: Error, frames: readonly Frame[]) => unknown;

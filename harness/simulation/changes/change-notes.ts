@@ -1,11 +1,11 @@
-import type { Simulation } from '#harness/simulation/simulation';
-import type { LineFields, MessageLines } from '#harness/trace/vocabulary';
+import type { Trace } from '#harness/trace/trace';
+import type { LineFields, MessageLines, NoteData, NoteKind } from '#harness/trace/vocabulary';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import type { RaftState } from '#kit/raft/state';
 import { describeKey, describeRecord } from '#kit/store/describe-record';
 import type { Message } from '#kit/wire/raft';
 
-import { GIVEN_MODULES, notingCalls } from './given-modules';
+import { type ChangeListener, GIVEN_MODULES, notingCalls } from './given-modules';
 import { RaftChanges } from './raft-changes';
 import { brokenInvariant, stateBefore } from './raft-invariants';
 import { watchMethods } from './watch';
@@ -15,6 +15,14 @@ const VALUE_LENGTH_MAX = 100;
 
 /** The maximum numbers of stacks that are read before `linesFrom`, and in a whole run. Each takes about 0.1 ms. */
 const STACKS_MAX = { atStart: 1_000, inRun: 6_000 };
+
+/** What the notes need of the `Simulation`. */
+interface Simulation {
+  readonly trace: Trace;
+  note<Kind extends NoteKind>(actor: string, kind: Kind, data: () => NoteData[Kind]): void;
+  runningLine(): LineFields;
+  firstLine(defined: (...args: never[]) => unknown): LineFields;
+}
 
 /** Where the notes about a Raft node belong. */
 interface NodeHome {
@@ -26,7 +34,7 @@ interface NodeHome {
  * Records the `change` and `broken` notes of a run, and remembers the lines behind messages and batches that are sent
  * or written later. No method throws or changes what the solution does.
  */
-export class ChangeNotes {
+export class ChangeNotes implements ChangeListener {
   /** The actor of the latest object that a scripted test has created. A new Raft node of that store belongs to it. */
   subject = '';
   private readonly homes = new WeakMap<RaftState, NodeHome>();

@@ -5,12 +5,22 @@ import type { LatchedStore } from '#cluster/transactions/latched-store';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { newRaftState } from '#kit/raft/new-state';
 import type { Callback } from '#kit/store/callback';
+import type { RaftState } from '#kit/raft/state';
 import type { Proposal } from '#kit/store/store-peer';
 
-import type { ChangeNotes } from './change-notes';
+/** What the modules report to. `ChangeNotes` documents the methods. */
+export interface ChangeListener {
+  runningLine(): LineFields;
+  change(actor: string, field: string, value: () => unknown): void;
+  callNote(store: string, called: (...args: never[]) => unknown): () => void;
+  watchState(store: string, fresh: RaftState): RaftState;
+  checkAfter<Result>(state: RaftState, call: () => Result): Result;
+  watchBatch(actor: string, batch: WriteBatch, asked?: LineFields): void;
+  operations(actor: string, operations: readonly unknown[]): void;
+}
 
 /** Returns the exports that replace those of the same name. */
-type Replace = (exports: never, notes: ChangeNotes, actor: string) => object;
+type Replace = (exports: never, notes: ChangeListener, actor: string) => object;
 
 export const GIVEN_MODULES: ReadonlyMap<string, Replace> = new Map<string, Replace>([
   ['#kit/raft/new-state', watchingState],
@@ -21,7 +31,11 @@ export const GIVEN_MODULES: ReadonlyMap<string, Replace> = new Map<string, Repla
   ['#cluster/transactions/latched-store', watchingBatches],
 ]);
 
-function watchingState(given: { newRaftState: typeof newRaftState }, notes: ChangeNotes, actor: string): typeof given {
+function watchingState(
+  given: { newRaftState: typeof newRaftState },
+  notes: ChangeListener,
+  actor: string,
+): typeof given {
   return { newRaftState: (config, storage) => notes.watchState(actor, given.newRaftState(config, storage)) };
 }
 
@@ -31,7 +45,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 const POLLED: ReadonlySet<string> = new Set(['hasReady', 'lastIndex', 'lastTerm']);
 
 /** Notes where the test or the given code enters a module of the solution. */
-export function notingCalls(solution: Record<string, unknown>, notes: ChangeNotes, actor: string): object {
+export function notingCalls(solution: Record<string, unknown>, notes: ChangeListener, actor: string): object {
   const noting = (called: AnyFunction): AnyFunction => {
     const note = notes.callNote(actor, called);
     return (...args) => {
@@ -46,7 +60,7 @@ export function notingCalls(solution: Record<string, unknown>, notes: ChangeNote
 }
 
 /** A solution creates the batches of lab2b itself. So the notes come from the functions that create the operations. */
-function notingOperations(given: Record<string, AnyFunction>, notes: ChangeNotes, actor: string): typeof given {
+function notingOperations(given: Record<string, AnyFunction>, notes: ChangeListener, actor: string): typeof given {
   const noting =
     (create: AnyFunction): AnyFunction =>
     (...args) => {
@@ -65,7 +79,7 @@ const CHANGING = [
   ...(['ready', 'advance', 'compact'] as const),
 ];
 
-function checkingCalls(given: { RaftNode: typeof RaftNode }, notes: ChangeNotes): typeof given {
+function checkingCalls(given: { RaftNode: typeof RaftNode }, notes: ChangeListener): typeof given {
   const Node = class RaftNode extends given.RaftNode {};
   for (const name of CHANGING) {
     const method = given.RaftNode.prototype[name] as AnyFunction;
@@ -81,7 +95,7 @@ function checkingCalls(given: { RaftNode: typeof RaftNode }, notes: ChangeNotes)
 
 function notingAnswers(
   given: { WatchedCallback: typeof WatchedCallback },
-  notes: ChangeNotes,
+  notes: ChangeListener,
   actor: string,
 ): typeof given {
   const Noting = class WatchedCallback extends given.WatchedCallback {
@@ -108,7 +122,7 @@ function notingAnswers(
 
 function watchingBatches(
   given: { LatchedStore: typeof LatchedStore },
-  notes: ChangeNotes,
+  notes: ChangeListener,
   actor: string,
 ): typeof given {
   const Watching = class LatchedStore extends given.LatchedStore {
