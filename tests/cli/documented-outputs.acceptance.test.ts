@@ -2,7 +2,7 @@
  * Goal: the examples of output on the first pages are what the commands print. Method: run the commands, and look for
  * each line of the examples, in order. A line `…` stands for any lines. The widths of columns may differ.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
@@ -10,14 +10,17 @@ import { breakReference } from '#grader/run/testing/broken-solution';
 
 import { runTypekv } from './testing/run-typekv';
 
-// The path of the reports is short, as in the examples, because the terminal adapts its lines to the length.
+// The paths are short, as in the examples, because the terminal adapts its lines to their length.
 mkdirSync(join(PROJECT_ROOT, '.cache'), { recursive: true });
 const folder = mkdtempSync(join(PROJECT_ROOT, '.cache', 'r-'));
 const reports = relative(PROJECT_ROOT, folder);
+const solution = join(reports, 'labs');
 const unsynced = breakReference({
   'standalone-storage.ts': (text) => text.replace('{ sync: true }', '{ sync: false }'),
 });
-afterAll(() => [folder, unsynced.folder].forEach((each) => rmSync(each, { recursive: true, force: true })));
+cpSync(unsynced.folder, join(folder, 'labs'), { recursive: true });
+unsynced.discard();
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** The example on a page that contains `text`. */
 function example(page: string, text: string): string[] {
@@ -39,7 +42,7 @@ function squeezed(text: string): string[] {
 
 /** Searches the output for the example's lines in order, and returns the first line that is not found. */
 function missing(lines: readonly string[], printed: string): string | undefined {
-  const asInProject = printed.replaceAll(reports, 'reports').replaceAll(unsynced.folder, 'labs');
+  const asInProject = printed.replaceAll(solution, 'labs').replaceAll(reports, 'reports');
   const rest = squeezed(asInProject.replaceAll(/ (?:\\\n +)?--solution labs/g, ''));
   return lines.find((line) => {
     const at = rest.indexOf(line);
@@ -53,7 +56,7 @@ function grade(...words: string[]): Promise<{ stdout: string }> {
 }
 
 test('a lost write: on the terminal, in the report, and in a debugger', async () => {
-  const one = ['--test', 'acknowledged-survives-crash', '--seed', '1', '--solution', unsynced.folder];
+  const one = ['--test', 'acknowledged-survives-crash', '--seed', '1', '--solution', solution];
   const { stdout } = await grade(...one);
   const report = readFileSync(join(folder, 'lab1-acknowledged-survives-crash-1.txt'), 'utf8');
   expect([
