@@ -18,6 +18,9 @@ import { type Evidence, mainSuspect, rankProbes } from './rank';
 /** A wrong guess is worse than none, so a function is named only with at least this probability. */
 const PROBABILITY_MIN = 0.8;
 
+/** A less likely function is not named, but decides which of the recorded facts is shown. */
+const LEAD_PROBABILITY_MIN = 0.3;
+
 /** A longer failing run gets no guess, because it cannot be repeated often enough. See `Recording` for the unit. */
 const FAILING_COST_MAX = 400_000;
 
@@ -26,10 +29,13 @@ const [UNVERIFIED_PARTS_MAX, UNVERIFIED_COST_MAX] = [2, 2_000_000];
 
 export async function guess(task: GuessTask, beats: Record<number, number>): Promise<GuessResult> {
   if (task.extraTests !== undefined) useExtraTests(task.extraTests);
-  return { kind: 'guess', guess: await findClue(task, beats) };
+  return { kind: 'guess', ...(await findSuspect(task, beats)) };
 }
 
-async function findClue(task: GuessTask, beats: Record<number, number>): Promise<Clue | undefined> {
+async function findSuspect(
+  task: GuessTask,
+  beats: Record<number, number>,
+): Promise<Omit<GuessResult, 'kind'> | undefined> {
   const { seed, variation, message } = task;
   const test = testById(task.testId);
   assert(test.kind === 'simulated', 'a test on real sockets has no guess');
@@ -44,9 +50,10 @@ async function findClue(task: GuessTask, beats: Record<number, number>): Promise
   const coverage: Evidence = { part, probes: solution.probes, failing, message, others, effects: new Map() };
   const effects = await trySwitches(solution, failing, others, rankProbes(coverage));
   const suspect = mainSuspect({ ...coverage, effects });
-  if (suspect === undefined || suspect.probability < PROBABILITY_MIN) return undefined;
+  if (suspect === undefined || suspect.probability < LEAD_PROBABILITY_MIN) return undefined;
   if (!(await passCheapTests(solution, unverified))) return undefined;
-  return clue(solution.probes[suspect.probe]!, effects.get(suspect.probe));
+  const found = clue(solution.probes[suspect.probe]!, effects.get(suspect.probe));
+  return suspect.probability < PROBABILITY_MIN ? { lead: found.place } : { guess: found };
 }
 
 async function passCheapTests(solution: ProbedSolution, parts: readonly Part[]): Promise<boolean> {

@@ -44,7 +44,9 @@ async function guessFirstFailure(
   await explained;
   // The confirmation may have replaced the failure.
   if (firstFailure(runs) !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
-  if (end?.kind === 'done' && end.result.kind === 'guess') run.guess = end.result.guess;
+  if (end?.kind !== 'done' || end.result.kind !== 'guess') return;
+  run.guess = end.result.guess;
+  run.lead = end.result.lead;
 }
 
 function firstFailure(runs: readonly PlannedRun[]): PlannedRun | undefined {

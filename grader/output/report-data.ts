@@ -17,7 +17,7 @@ import { explainRun } from '#harness/report/story/explain-run';
  * @param folder the folder of the solution
  */
 export function reportData(
-  { test, smallestFailure, guess }: TestRun,
+  { test, smallestFailure, guess, lead }: TestRun,
   explained: ExplainedFailure,
   replay: string,
   folder: string,
@@ -56,7 +56,7 @@ export function reportData(
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies Omit<FailureReport, 'story'>;
-  const { story, clues } = explainRun({ ...report, events: recorded });
+  const { story, clues } = explainRun({ ...report, events: recorded }, lead);
   return {
     ...report,
     story,

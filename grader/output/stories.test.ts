@@ -131,6 +131,16 @@ test('a lost update is told in the order of the timestamps: both read, then both
   ]);
 });
 
+test('of two lines that took part, the fact shows the one in the suspicious function', async () => {
+  const { report } = await explained(LOST_WRITE);
+  const read = report.events.findLast(({ kind }) => kind === 'get')!.data;
+  const lead = { file: String(read['line']).replace(/:\d+$/, ''), line: 1, function: String(read['by']) };
+  // Without the loss of a write, no fact is more specific.
+  const events = report.events.filter(({ kind }) => kind !== 'crash');
+  const functions = [undefined, lead].map((each) => explainRun({ ...report, events }, each).clues[0]!.place.function);
+  expect(functions).toEqual(['write', 'rawGet']);
+});
+
 const FACTS = [
   [LOST_WRITE, 'write', 'This line made the write without sync.'],
   ['lab1/stop-twice-throws', 'stop', 'The error came from this line.'],

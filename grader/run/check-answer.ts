@@ -7,7 +7,8 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
  */
 export function isTaskResult(value: unknown, task: GradeTask): value is TaskResult {
   if (!isRecord(value) || value.kind !== task.kind) return false;
-  if (task.kind === 'guess') return value.guess === undefined || isGuess(value.guess);
+  if (task.kind === 'guess')
+    return (value.guess === undefined || isGuess(value.guess)) && (value.lead === undefined || isPlace(value.lead));
   if (task.kind === 'explain')
     return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
   const { runs, failure, covered, output, overlaid = [] } = value;
@@ -87,10 +88,12 @@ function isExplained(explained: unknown): boolean {
 }
 
 function isGuess(guess: unknown): boolean {
-  if (!isRecord(guess) || guess.kind !== 'guess' || !isRecord(guess.place) || Object.keys(guess).length > 3)
-    return false;
-  const { file, line, function: name } = guess.place;
-  return [guess.claim, file, name].every(isShortText) && Number.isSafeInteger(line);
+  if (!isRecord(guess) || guess.kind !== 'guess' || Object.keys(guess).length > 3) return false;
+  return isShortText(guess.claim) && isPlace(guess.place);
+}
+
+function isPlace(place: unknown): boolean {
+  return isRecord(place) && [place.file, place.function].every(isShortText) && Number.isSafeInteger(place.line);
 }
 
 function isAnomaly(anomaly: unknown): boolean {

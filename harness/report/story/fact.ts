@@ -12,6 +12,7 @@ import { type Subject, isField, namesKey } from './subject';
 import type { Deed } from './topics';
 
 const VALUE_MAX = 30;
+const RAN = 'This function ran, with those that it calls.';
 
 /** What a line did. */
 interface LineRecord {
@@ -22,8 +23,8 @@ interface LineRecord {
 }
 
 /**
- * Returns the most specific fact that the run has recorded: where an error was thrown, what broke an invariant, which
- * line did what the property forbids, or else which function handled the last step.
+ * Returns the most specific fact that the run has recorded: where an error was thrown, what broke an invariant, what
+ * the function `lead` did, which line did what the property forbids, or else which function handled the last step.
  *
  * @param steps the episode of each step of the story
  * @param all the episodes of the run
@@ -33,11 +34,13 @@ export function findFact(
   subject: Subject,
   steps: readonly (Episode | undefined)[],
   all: readonly Episode[],
+  lead: Place | undefined,
 ): Clue | undefined {
   const told = steps.filter((episode) => episode !== undefined).reverse();
   const records = [
     ...brokenInvariant(all),
     unsyncedWrite(subject, told),
+    ...(lead === undefined ? [] : deedOfFunction(lead, told)),
     namedFunction(subject, all),
     ...subject.deeds.flatMap((deed) => recordsOfDeed(deed, told, subject)),
     handler(told[0] ?? all.at(-1)),
@@ -165,7 +168,7 @@ function recordsOfDeed(deed: Deed, told: readonly Episode[], subject: Subject): 
       const event =
         latest(['get', 'next'], ({ record }) => key !== undefined && namesKey(String(record), key)) ??
         latest(['get', 'next'], () => true);
-      return [{ event, claim: `This line read \`${clipped(String(event?.data['record']), VALUE_MAX)}\`.` }];
+      return event === undefined ? [] : [{ event, claim: `This line ${describeDeed(event)}.` }];
     }
   }
 }
@@ -184,6 +187,32 @@ function decided(event: IndexedEvent | undefined, did: string, toDo: string): Li
   if (callerLine === undefined || placeAt(callerLine, '').file === placeAt(line, '').file)
     return { event, claim: `This line ${did}.` };
   return { event, lines: { line: callerLine, by: callerBy }, claim: `This line had \`${by}\` ${toDo}.` };
+}
+
+/** The last thing that a function has done in the story, itself or through a function that it calls. */
+function deedOfFunction({ file, function: name }: Place, told: readonly Episode[]): LineRecord[] {
+  const isIn = (line: unknown, by: unknown): boolean => by === name && placeAt(line, by).file === file;
+  const events = told.flatMap((episode) => episode.events.toReversed());
+  const own = events.filter(({ data }) => isIn(data['line'], data['by']));
+  const deed = own.find((event) => !isCall(event));
+  const ordered = events.find(({ data }) => isIn(data['callerLine'], data['callerBy']));
+  if (deed !== undefined) return [{ event: deed, claim: `This line ${describeDeed(deed)}.` }];
+  if (ordered === undefined) return [{ event: own[0], claim: RAN }];
+  const { by, callerLine } = ordered.data;
+  const claim = `This line called \`${by}\`, which ${describeDeed(ordered)}.`;
+  return [{ event: ordered, lines: { line: callerLine!, by: name }, claim }];
+}
+
+function describeDeed({ kind, data: { type, record, field, value } }: IndexedEvent): string {
+  if (kind === 'send' || kind === 'attempt') return `sent the ${type}`;
+  if (kind === 'get' || kind === 'next') return `read \`${clipped(String(record), VALUE_MAX)}\``;
+  if (kind !== 'change') return 'made the write';
+  if (field === 'answer') return 'gave an answer';
+  return `set ${clipped(String(field), VALUE_MAX)} to \`${clipped(String(value), VALUE_MAX)}\``;
+}
+
+function isCall({ kind, data }: IndexedEvent): boolean {
+  return kind === 'call' || data['field'] === 'call';
 }
 
 function callsIn(episode: Episode): IndexedEvent[] {
@@ -210,5 +239,5 @@ function handler(episode: Episode | undefined): LineRecord {
     calls.find((call) => String(first!.data['what']).startsWith(name(call))) ??
     calls.findLast((call) => /^(handle|tick|apply|propose|raw|kv)/.test(name(call))) ??
     (episode?.cause === 'unprompted' ? calls.at(-1) : undefined);
-  return { event, claim: 'This function ran, with those that it calls.' };
+  return { event, claim: RAN };
 }

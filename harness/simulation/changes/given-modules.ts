@@ -3,6 +3,8 @@ import type { RaftNode } from '#cluster/raft-node';
 import type { WatchedCallback } from '#cluster/store/watched-callback';
 import type { LatchedStore } from '#cluster/transactions/latched-store';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import type { LineFields } from '#harness/trace/vocabulary';
+import type { WriteBatch } from '#kit/engine';
 import type { newRaftState } from '#kit/raft/new-state';
 import type { Callback } from '#kit/store/callback';
 import type { RaftState } from '#kit/raft/state';
