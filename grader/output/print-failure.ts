@@ -84,8 +84,9 @@ function printStory(
   room: number,
   { colors, columns }: FailureStyle,
 ): string[] {
-  // A story without actors only repeats the sentences of the message.
-  const story = explanation?.story.actors.length === 0 ? undefined : explanation?.story;
+  // A story without actors only repeats the sentences of the message, and a stub needs no story.
+  const story =
+    explanation?.story.actors.length === 0 || failure!.rule === 'not implemented' ? undefined : explanation?.story;
   const { header, steps } = story === undefined ? { header: '', steps: [] } : storyTable(story, columns);
   const rule = `${verdict}: ${failure!.rule}`;
   const hasRoom = header.slice(0, rule.length + 1).trim() === '';

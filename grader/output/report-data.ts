@@ -57,10 +57,13 @@ export function reportData(
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies Omit<FailureReport, 'story'>;
   const { story, clues } = explainRun({ ...report, events: recorded }, lead);
+  const isNews =
+    guess !== undefined &&
+    !clues.some(({ place }) => place.file === guess.place.file && place.line === guess.place.line);
   return {
     ...report,
     story,
     hint: firstHint({ id: test.id, verdict, failure: { docs: docsOf(test, property), message, rule: property } }),
-    clues: [...clues, ...(guess === undefined ? [] : [guess])].map((clue) => withExcerpt(clue, folder)),
+    clues: [...clues, ...(isNews ? [guess] : [])].map((clue) => withExcerpt(clue, folder)),
   };
 }
