@@ -38,14 +38,18 @@ function changedElection(from: string, to: string, helper = ''): CodeSource {
 }
 
 /** The trace with lines. Expects that the run has the same verdict and hash without kept events. */
-async function watchedTrace(id: string, code: CodeSource = REFERENCE): Promise<readonly TraceEvent[]> {
+async function watchedTrace(
+  id: string,
+  code: CodeSource = REFERENCE,
+  linesFrom = Infinity,
+): Promise<readonly TraceEvent[]> {
   const graded = testById(id) as SimulatedTest;
   const bare = await runScenario(graded, { seed: 1, code, keepEvents: false });
   const { traceHash, failure, trace } = await runScenario(graded, {
     seed: 1,
     code,
     keepEvents: true,
-    linesFrom: Infinity,
+    linesFrom,
   });
   expect([traceHash, failure?.property]).toEqual([bare.traceHash, bare.failure?.property]);
   return trace;
@@ -91,7 +95,9 @@ test('the batch of a request names the line of each operation, and its write the
 });
 
 test('a direct call names the function that the test has called', async () => {
-  expect(first(await watchedTrace('lab4a/locks'), 'call', { by: 'getLock' })?.['line']).toMatch(/lab4a\/mvcc\.ts:\d+$/);
+  expect(
+    first(await watchedTrace('lab4a/locks', REFERENCE, 0), 'change', { field: 'call', by: 'getLock' })?.['line'],
+  ).toMatch(/lab4a\/mvcc\.ts:\d+$/);
 });
 
 test('a new leader whose match indexes are not 0 breaks an invariant, and the change names becomeLeader', async () => {

@@ -212,11 +212,11 @@ function describeDeed({ kind, data: { type, record, field, value } }: IndexedEve
 }
 
 function isCall({ kind, data }: IndexedEvent): boolean {
-  return kind === 'call' || data['field'] === 'call';
+  return kind === 'change' && data['field'] === 'call';
 }
 
 function callsIn(episode: Episode): IndexedEvent[] {
-  return eventsOfKind(episode, 'change').filter(({ data }) => data['field'] === 'call');
+  return episode.events.filter(isCall);
 }
 
 /** The last call of a function that the verdict names: `expected entriesFrom(2, 7) to be …`. */
@@ -235,7 +235,6 @@ function handler(episode: Episode | undefined): LineRecord {
   const first = episode?.events[0];
   const name = ({ data }: IndexedEvent): string => String(data['value']);
   const event =
-    (first?.kind === 'call' && first.data['line'] !== undefined ? first : undefined) ??
     calls.find((call) => String(first!.data['what']).startsWith(name(call))) ??
     calls.findLast((call) => /^(handle|tick|apply|propose|raw|kv)/.test(name(call))) ??
     (episode?.cause === 'unprompted' ? calls.at(-1) : undefined);
