@@ -145,6 +145,7 @@ const FACTS = [
   [LOST_WRITE, 'write', 'This line made the write without sync.'],
   ['lab1/stop-twice-throws', 'stop', 'The error came from this line.'],
   ['lab2a/commit-beyond-append', 'handleAppend', 'This line had `commitTo` set commit to `6`.'],
+  ['lab2a/reset-keeps-stable', 'resetTo', 'This function ran, with those that it calls.'],
   ['lab2b/unsynced-batch', 'handleReadies', 'This line made the write without sync.'],
   ['lab3b/newer-version-accepted', 'checkEpoch', 'This function ran, with those that it calls.'],
   ['lab4b/committed-at-start', 'commitKey', 'This line had `putWrite` store `write of "a" at 7`.'],

@@ -47,7 +47,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 const POLLED: ReadonlySet<string> = new Set(['hasReady', 'lastIndex', 'lastTerm']);
 
 /** Notes where the test or the given code enters a module of the solution. */
-export function notingCalls(solution: Record<string, unknown>, notes: ChangeListener, actor: string): object {
+export function notingCalls(solution: object, notes: ChangeListener, actor: string): object {
   const noting = (called: AnyFunction): AnyFunction => {
     const note = notes.callNote(actor, called);
     return (...args) => {
