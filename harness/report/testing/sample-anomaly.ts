@@ -22,13 +22,12 @@ export function sampleAnomaly(text = 'a/list'): Anomaly {
       { key, version: '506.0', value: '"2"', writer: 'client 2, transaction 1' },
     ],
     dependencies: [
-      { ...dependency, kind: 'write-write', label: 'overwritten without being seen', closes: true },
+      { ...dependency, kind: 'write-write', closes: true },
       {
         ...dependency,
         from: 1,
         to: 0,
         kind: 'read-write',
-        label: 'the version that it read was replaced later',
         closes: false,
       },
     ],

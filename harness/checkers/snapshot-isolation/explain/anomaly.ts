@@ -58,8 +58,6 @@ export interface AnomalyDependency {
   readonly kind: DependencyKind;
   /** The key that causes the dependency. Undefined for the kind `time`. */
   readonly key: string | undefined;
-  /** The text beside the arrow: `read-write: it read the version that the other one had replaced`. */
-  readonly label: string;
   /** Whether this dependency closes the cycle, because it contradicts the timestamps. */
   readonly closes: boolean;
 }

@@ -7,7 +7,7 @@ const COLUMNS = 72;
 /**
  * The message for an anomaly: its name, the transactions with their timestamps, reads and writes, and what was
  * expected. If the message would be too long for a terminal, it lists only the transaction with the wrong operation and
- * the two transactions of the dependency that closes the cycle. The report always shows all transactions.
+ * the two transactions of the dependency that closes the cycle. The story shows more of them.
  */
 export function describeAnomaly(anomaly: Anomaly): string {
   const { transactions, dependencies } = anomaly;

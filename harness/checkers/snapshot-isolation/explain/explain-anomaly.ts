@@ -11,7 +11,6 @@ import { titleOf } from './anomaly-title';
 import { NO_EVIDENCE, type TransactionEvidence } from './evidence';
 import { expectations } from './expectations';
 import { VersionsOfKey, compareTimestamps } from './known-versions';
-import { labelOf } from './label-of-link';
 import { printKnown, printText } from './print-values';
 import { timestampLinks } from './timestamp-links';
 
@@ -119,7 +118,6 @@ class Explanation {
       to: indexOf(link.to),
       kind: link.kind,
       key: link.key && printText(link.key),
-      label: labelOf(link, link === closing, transactionOf(link.from)),
       closes: link === closing,
     }));
   }
