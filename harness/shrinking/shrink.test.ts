@@ -199,3 +199,18 @@ test('a request is removed even if the failure is then noticed after more events
   };
   expect(Object.keys((await shrunkOf(scenario, 100_000)).run.operations)).toEqual(['1.5']);
 });
+
+test('a test that only calls functions is not repeated for each store that it creates', async () => {
+  let runs = 0;
+  const scenario: Scenario = {
+    id: 'creates many stores',
+    faults: [],
+    async run(context) {
+      runs++;
+      for (let i = 0; i < 100; i++) context.store(async () => ({}));
+      throw violation('nothing happens', 'it fails at once');
+    },
+  };
+  await shrunkOf(scenario, 100_000);
+  expect(runs).toBeLessThan(10);
+});

@@ -212,10 +212,16 @@ class Search {
     await this.leaveOutClients();
     await this.leaveOutOperations(PIECES_OF_FIRST_PASS);
     await minimize(this.best.faults, (faults) => this.tries({ faults }));
-    for (let stores = this.best.stores - 1; stores > 0; stores--) if (!(await this.tries({ stores }))) break;
+    await this.leaveOutStores();
     await this.leaveOutSteps();
     await this.crashAtOnce();
     await this.leaveOutOperations();
+  }
+
+  private async leaveOutStores(): Promise<void> {
+    // A test that only calls functions has no cluster. It may create hundreds of stores, whatever the variation says.
+    if (this.best.events === 0) return;
+    for (let stores = this.best.stores - 1; stores > 0; stores--) if (!(await this.tries({ stores }))) break;
   }
 
   /** Removes the steps that the failure does not need from each sequence that the scenario declares. */
