@@ -29,6 +29,7 @@ const ORDER = {
     'shrinking',
     'exploration',
     'workers',
+    'look',
     'story',
     'report',
   ],

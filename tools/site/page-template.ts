@@ -1,4 +1,5 @@
 import { relativeAddress } from '#cli/docs/output-path';
+import { FAVICON } from '#harness/look/logo';
 import { escapeMarkup } from '#harness/story/html/escape';
 
 import type { Heading } from './document';
@@ -72,14 +73,15 @@ export interface ShellParts extends Pick<PageParts, 'page' | 'title'> {
 /** What all pages have: the header with search and theme. */
 export function pageShell({ page, title, content, head = '', styles = [] }: ShellParts): string {
   const to = (target: string): string => escapeMarkup(relativeAddress(page, target));
+  const sheets = ['assets/look.css', 'assets/style.css', ...styles];
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 ${head}<meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escapeMarkup(title === 'TypeKV' ? title : `${title} · TypeKV`)}</title>
-<link rel="icon" href="data:,">
-${['assets/style.css', ...styles].map((path) => `<link rel="stylesheet" href="${to(path)}">`).join('\n')}
+${FAVICON}
+${sheets.map((path) => `<link rel="stylesheet" href="${to(path)}">`).join('\n')}
 <script src="${to('assets/theme.js')}"></script>
 </head>
 <body data-root="${to('.') || '.'}">

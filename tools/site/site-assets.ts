@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { TOKENS } from '#harness/look/tokens';
 import { decodeText } from '#kit/decode-text';
 
 import type { Document } from './document';
@@ -14,7 +15,12 @@ export function siteAssets(documents: readonly Document[]): Map<string, string> 
   const own = OWN_ASSETS.map(
     (name) => [`assets/${name}`, decodeText(readFileSync(join(__dirname, 'assets', name)))] as const,
   );
-  return new Map([...own, ...miniSearch(), ['assets/search-index.js', searchIndexScript(searchEntries(documents))]]);
+  return new Map([
+    ...own,
+    ['assets/look.css', TOKENS],
+    ...miniSearch(),
+    ['assets/search-index.js', searchIndexScript(searchEntries(documents))],
+  ]);
 }
 
 /** The search library as a plain script, with its licence. */

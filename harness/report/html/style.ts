@@ -1,3 +1,4 @@
+import { TOKENS } from '#harness/look/tokens';
 import { STORY_STYLE } from '#harness/story/html/style';
 
 const LIGHT = `
@@ -33,7 +34,7 @@ const DARK = `
   --other-3: #6cc0e0;`;
 
 /** The colours of both themes, as variables. */
-export const COLORS = `
+export const COLORS = `${TOKENS}
 :root { color-scheme: light; ${LIGHT} }
 @media (prefers-color-scheme: dark) { :root:not([data-theme='light']) { color-scheme: dark; ${DARK} } }
 :root[data-theme='dark'] { color-scheme: dark; ${DARK} }`;
@@ -41,7 +42,7 @@ export const COLORS = `
 /** The style sheet of the page. The pictures use the same colour variables. */
 export const STYLE = `${COLORS}${STORY_STYLE}
 * { box-sizing: border-box; }
-body { margin: 0; background: var(--story-paper); color: var(--text);
+body { margin: 0; background: var(--paper); color: var(--text);
   font: 14px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
 p, h1, dl, ol { margin: 0; }
 button { font: inherit; color: inherit; cursor: pointer; }
@@ -55,32 +56,32 @@ main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 18px; max-widt
 header { display: grid; grid-template-columns: minmax(0, 1fr) auto; align-items: center; gap: 6px 12px;
   overflow-wrap: anywhere; }
 header > :nth-child(n + 3) { grid-column: 1 / -1; }
-.verdict, .subtitle { color: var(--story-soft); }
-.badge { margin-right: 6px; padding: 3px 9px; border-radius: 12px; background: var(--story-red);
-  color: var(--story-on); }
+.verdict, .subtitle { color: var(--soft); }
+.badge { margin-right: 6px; padding: 3px 9px; border-radius: 12px; background: var(--red);
+  color: var(--on); }
 h1 { font-size: 27px; line-height: 1.15; letter-spacing: -0.02em; }
 .subtitle { font-size: 17px; }
 summary { cursor: pointer; }
-.more summary, .actions a { width: fit-content; color: var(--story-blue); }
+.more summary, .actions a { width: fit-content; color: var(--blue); }
 .more pre { margin: 6px 0 0; white-space: pre-wrap; }
 .caption { color: var(--muted); font-size: 11px; letter-spacing: 0.05em; text-transform: uppercase; }
 .note { color: var(--muted); font-size: 13px; }
 aside > .note { padding: 4px 16px; border-top: 1px solid var(--line); font-size: 12px; }
 
-.actions, #trace { overflow: hidden; border: 1px solid var(--story-line); border-radius: 14px;
-  background: var(--story-card); }
+.actions, #trace { overflow: hidden; border: 1px solid var(--line); border-radius: 14px;
+  background: var(--card); }
 .actions > div, #trace > summary { display: grid; grid-template-columns: 110px minmax(0, 1fr); align-items: baseline;
   gap: 2px 16px; padding: 11px 20px; font-size: 15px; overflow-wrap: anywhere; }
-.actions > div + div { border-top: 1px solid var(--story-line); }
+.actions > div + div { border-top: 1px solid var(--line); }
 .actions dt { font-weight: 700; }
 .actions dd { margin: 0; }
 .actions dd > code, .command code { font-size: 13px; }
 .command { display: flex; align-items: baseline; gap: 10px; }
 .command code { flex: 1; user-select: all; }
-#copy { flex: none; padding: 4px 14px; border-color: var(--story-edge); border-radius: 9px; font-weight: 700; }
+#copy { flex: none; padding: 4px 14px; border-color: var(--edge); border-radius: 9px; font-weight: 700; }
 #copied { color: var(--muted); font-size: 13px; }
 #trace > summary { outline-offset: -2px; border-radius: 13px; }
-#trace > summary span { color: var(--story-blue); }
+#trace > summary span { color: var(--blue); }
 #trace > summary span::before { content: '▸ ' / ''; }
 #trace[open] > summary span::before { content: '▾ ' / ''; }
 #trace > .note { padding: 0 20px 8px; }
