@@ -11,7 +11,7 @@ import { decodeText } from '#kit/decode-text';
 import { type Part, countedAs } from '#kit/parts';
 
 import { checkCopiedFacts } from './copied-facts';
-import { checkLength, missingLayers } from './page-layers';
+import { missingLayers } from './page-layers';
 import { UnstubbableReference } from './stubs/errors';
 import { generateStubs } from './stubs/generate-stubs';
 
@@ -34,7 +34,7 @@ export async function checkParts(parts: readonly Part[], stubs?: readonly string
     ...checkPage(part),
     ...checkMutants(part),
   ]);
-  findings.push(...totals.flatMap((total) => checkPoints(total, parts)), ...checkLength(requiredPages(parts)));
+  findings.push(...totals.flatMap((total) => checkPoints(total, parts)));
   // Tables and counts come last, because they can be computed only from complete parts.
   return findings.length > 0 ? findings : checkCopiedFacts();
 }
@@ -130,13 +130,6 @@ function checkPage({ name, folder, page }: Part): Finding[] {
       missing(`has no heading #${docsAnchor}`, `add the heading that explains the property of the test ${id}`),
     ),
   ];
-}
-
-/** The texts of the pages that every student reads. */
-function requiredPages(parts: readonly Part[]): string[] {
-  const pages = new Set(parts.filter(({ optional }) => optional !== true).map(({ page }) => page));
-  const files = [...pages].map((page) => join(PROJECT_ROOT, 'docs', `${page}.md`));
-  return files.filter(existsSync).map((file) => decodeText(readFileSync(file)));
 }
 
 function checkMutants({ name, folder }: Part): Finding[] {

@@ -1,4 +1,4 @@
-import { checkLength, missingLayers, openWords } from './page-layers';
+import { missingLayers } from './page-layers';
 
 const ANSWER = 'Why?\n\n::: answer\nFor a reason.\n:::\n\n';
 
@@ -40,14 +40,4 @@ test.each([
 ])('the check of a page that lacks %s reports exactly that', (_, removed, problems) => {
   const findings = missingLayers(PAGE.replace(removed, ''), [{ id: 'lab1/crash', docsAnchor: 'durability' }]);
   expect(findings.map(({ problem }) => problem)).toEqual(problems);
-});
-
-test('hints, answers and generated tables do not count as words', () => {
-  expect(openWords(PAGE)).toBe(13);
-});
-
-test('the limit of words applies to the sum of the pages', () => {
-  const half = 'word '.repeat(14_000);
-  expect(checkLength([half, half])).toEqual([]);
-  expect(checkLength([half, half, 'more'])).toMatchObject([{ where: 'labs 1 to 4' }]);
 });

@@ -1,9 +1,7 @@
 /** Checks that the page of a part has its layers: see "The page of a part" in CONTRIBUTING.md. */
 import type { Finding } from '#cli/checkout';
-import { pageFor } from '#cli/docs/edition-page';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { hintsAsBlocks } from '#grader/next/closed-hints';
-import { PART_FOLDERS } from '#kit/parts';
 
 const CONTRACT = '## The contract';
 const HINTS = '## Hints';
@@ -11,9 +9,6 @@ const QUESTIONS = '## Questions about what you built';
 
 const ANSWERS_MIN = 3;
 const ANSWERS_MAX = 5;
-
-/** The most words that a student must read in labs 1 to 4. */
-const OPEN_WORDS_MAX = 28_000;
 
 /** Finds what a page lacks. Each problem continues a sentence that begins with the page's name. */
 export function missingLayers(
@@ -44,23 +39,4 @@ export function missingLayers(
         action: `link #${docsAnchor} in the "About:" line of a group`,
       });
   return findings;
-}
-
-/** @param pages the texts of the pages of labs 1 to 4 */
-export function checkLength(pages: readonly string[]): readonly Finding[] {
-  const words = pages.reduce((sum, page) => sum + openWords(page), 0);
-  if (words <= OPEN_WORDS_MAX) return [];
-  const problem = `the pages have ${words} words outside of closed blocks and generated tables`;
-  return [{ where: 'labs 1 to 4', problem, action: `shorten them to ${OPEN_WORDS_MAX}: algorithms belong in hints` }];
-}
-
-/** Matches what a reader does not have to read: closed blocks, generated tables, pictures and `About:` lines. */
-const NOT_READ =
-  /^<details>$[^]*?^<\/details>$|^::: (?:graded-tests|fields|parts)\b[^]*?^:::$|^!\[.*$|^About: .*$|^:::.*$/gm;
-
-/** Counts the words of a page in a student's edition, outside of closed blocks and generated tables. */
-export function openWords(page: string): number {
-  const text = pageFor({ isCheckout: false, reference: new Set(PART_FOLDERS) }, page).replace(NOT_READ, '');
-  const words = text.replace(/\]\([^)]*\)/g, ']').split(/\s+/);
-  return words.filter((word) => /[\p{Letter}\p{Number}]/u.test(word)).length;
 }
