@@ -22,6 +22,7 @@ import { commentHashes, RELEASED_COMMENTS_FILE } from '#cli/project/merge/merge-
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
+import { recordAnchors } from '../site/old-links/released-anchors';
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
 import { ExportedNames } from './exported-names';
@@ -75,7 +76,15 @@ async function record(revision: string, folder: string): Promise<string> {
   for (const name of readdirSync(staged))
     if (!existsSync(join(release, name))) cpSync(join(staged, name), join(release, name), { recursive: true });
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
+  await recordAnchors(PROJECT_ROOT, publishedPages(commit, root));
   return release;
+}
+
+/** The text of each Markdown file that has a page in the site, by its path. */
+function publishedPages(commit: string, root: string): Map<string, string> {
+  const files = git('ls-tree', '-r', '--name-only', commit).toString().split('\n');
+  const pages = files.filter((file) => /^(?:docs\/.*|(?!README)[A-Z]+)\.md$/.test(file));
+  return new Map(pages.map((file) => [file, decodeText(readFileSync(join(root, file)))]));
 }
 
 function git(...words: string[]): Buffer {

@@ -7,6 +7,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { BrokenDocs } from './broken-docs';
 import { figureAssets, hasFigure } from './figures';
 import { type Highlighter, shikiHighlighter } from './markdown';
+import { redirectPages } from './old-links/redirects';
 import { readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
 import { tasksScript } from './playground/task-list';
@@ -58,6 +59,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
     ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded')
     : [];
   const loaded = playground === undefined ? [] : [...(await playground()), tasksScript(library)];
-  writeSite(output, new Map([...pages, ...siteAssets(library.published), ...figures, ...loaded]));
+  const redirects = redirectPages(library.moves);
+  writeSite(output, new Map([...pages, ...redirects, ...siteAssets(library.published), ...figures, ...loaded]));
   return pages.size;
 }

@@ -14,6 +14,7 @@ import { type Document, parseDocument } from './document';
 import type { Markdown } from './markdown-types';
 import { resolveLinks } from './links';
 import { type Highlighter, makeMarkdown } from './markdown';
+import { type Move, checkMoves, hasPlace, readMoves } from './old-links/moves';
 
 /** All input from which the pages are rendered. */
 export interface Library {
@@ -22,6 +23,8 @@ export interface Library {
   readonly published: readonly Document[];
   /** Source files that the documents link to. */
   readonly sources: readonly string[];
+  /** The moved headings and pages whose new places are published. */
+  readonly moves: readonly Move[];
   readonly problems: readonly Problem[];
 }
 
@@ -42,15 +45,19 @@ export async function readDocuments({ root, navigation, highlight, edition }: Re
   const all = [...published, ...alsoChecked.map(read)];
   const documents = new Map(all.map((document) => [document.file, document]));
   const links = all.map((document) => resolveLinks(document, { root, documents, published: new Set(found.published) }));
+  const moves = readMoves(root);
+  const isComplete = edition.isCheckout && edition.reference.size > 0;
   return {
     markdown,
     published,
     sources: [...new Set(links.flatMap(({ sources }) => sources))].sort(),
+    moves: moves.filter(({ to }) => hasPlace(published, to)),
     problems: [
       ...found.problems,
       ...all.flatMap(checkBlocks),
       ...all.flatMap((document) => checkExcerpts(document, root)),
       ...links.flatMap(({ problems }) => problems),
+      ...(isComplete ? checkMoves(root, published, moves) : []),
     ],
   };
 }

@@ -10,6 +10,7 @@ import { PARTS } from '#kit/parts';
 
 import type { Markdown } from './markdown-types';
 import { LANGUAGES } from './markdown';
+import { withOldAnchors } from './old-links/redirects';
 import { pageTemplate, type SidebarGroup } from './page-template';
 import type { Library } from './read-documents';
 import { PLAYGROUND_PAGE, linkTo } from './sidebar';
@@ -21,11 +22,11 @@ export function renderPages(
   root: string,
   edition: Edition,
 ): Map<string, string> {
-  const { markdown, published, sources } = library;
+  const { markdown, published, sources, moves } = library;
   const links = published.map(linkTo);
   const hasPlayground = sidebar.some((group) => group.links.some(({ page }) => page === PLAYGROUND_PAGE));
   const pages = published.map((document, i) => {
-    const html = markdown.renderer.render(document.tokens, markdown.options, {});
+    const html = withOldAnchors(markdown.renderer.render(document.tokens, markdown.options, {}), document.file, moves);
     const { title, headings } = document;
     const page = outputPath(document.file);
     const body = hasPlayground ? withPlaygroundLink(html, page) : html;
