@@ -9,6 +9,7 @@ import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import { type Piece, piecesOf } from '#cli/project/merge/pieces';
 import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { wrapComments } from '#tools/stubs/layout';
 
 const NOTE = 'Ask about this.';
 
@@ -44,4 +45,20 @@ describe.each([
     }
     expect(compared).toBeGreaterThan(20);
   });
+});
+
+test('a project with long lines gets the wrapped comments without a conflict, whatever its formatter did', async () => {
+  const { format } = await import('oxfmt');
+  const codeOf = (source: string): string[] => piecesOf(source)!.map(({ code }) => code);
+  const linesOf = (source: string): string[] => source.match(/(?<=^\s*)(?:\/\*\*| \*|\/\/).*/gm) ?? [];
+  for (const [path, given] of await stubTexts()) {
+    // The stub with lines as long as those of the releases' stubs. The student has written every function.
+    const base = wrapComments((await format(path, given, { printWidth: 140, singleQuote: true })).code, 140);
+    const written = `// ${NOTE}\n${base.replaceAll(/throw new NotImplemented\(.*\);/g, 'return mine({ a: 1 });')}`;
+    const own = (await format(path, written, { printWidth: 100, tabWidth: 4, semi: false })).code;
+    const { text, conflicts } = mergeFile(path, { base, own, given });
+    expect([path, conflicts]).toEqual([path, []]);
+    expect(codeOf(text!)).toEqual(codeOf(own));
+    expect(linesOf(text!)).toEqual([`// ${NOTE}`, ...linesOf(given)]);
+  }
 });

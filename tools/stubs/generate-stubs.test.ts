@@ -48,6 +48,18 @@ it('writes the contract into labs/, and the hint only into the guided stub', asy
   expect(guided.get('labs/lab1/a.ts')).toContain(' * @hint\n * Look.\n */\nexport');
 });
 
+it('fits comments, hints and signatures into 80 columns', async () => {
+  const words = 'A sentence. '.repeat(10).trim();
+  tree = new SmallTree({
+    'reference/lab1/a.ts':
+      `/**\n * ${words}\n * @hint\n * ${words}\n */\n` +
+      'export function get(firstArgument: number, secondArgument: number, thirdArgument: number): void {}\n',
+  });
+  const lines = (await generate({ check: true })).guided.get('labs/lab1/a.ts')!.split('\n');
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  expect(lines.join('').match(/sentence/g)).toHaveLength(20);
+});
+
 it.each([
   ['/** Gets. @hint Look. */', 'reference/lab1/a.ts: put @hint on a line of its own'],
   ['/**\n * @hint\n * Look.\n * @throws Error\n */', 'reference/lab1/a.ts: move @throws before @hint'],
@@ -80,7 +92,7 @@ describe('check', () => {
     tree.write('reference/lab2a/election.ts', 'export {};\n');
     expect((await generate({ check: true })).differences).toEqual([
       'labs/lab1/helper.ts has no file in reference/',
-      'labs/lab1/raw-api.ts differs from line 7',
+      'labs/lab1/raw-api.ts differs from line 8',
       'labs/lab2a/election.ts is missing',
       'labs/todo.log has no file in reference/',
     ]);

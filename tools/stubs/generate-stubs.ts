@@ -8,6 +8,7 @@ import { PARTS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
 import { checkStub } from './check-stub';
 import { UnsavedWork, UnstubbableReference } from './errors';
+import { laidOut } from './layout';
 import { stubFile } from './stub-file';
 
 export interface StubOptions {
@@ -36,7 +37,7 @@ export interface StubResult {
  * @throws UnsavedWork if writing would lose changes in labs/ that git does not have, unless `force` is set
  */
 export async function generateStubs(options: StubOptions): Promise<StubResult> {
-  const guided = stubsOf(options.root);
+  const guided = await stubsOf(options.root);
   const files = new Map([...guided].map(([name, text]) => [name, withoutHints(text)]));
   const present = await readTree(options.root);
   const names = [...new Set([...files.keys(), ...present.keys()])].sort();
@@ -48,10 +49,12 @@ export async function generateStubs(options: StubOptions): Promise<StubResult> {
   return { files, guided, differences: changed.map((name) => difference(name, files.get(name), present.get(name))) };
 }
 
-function stubsOf(root: string): Map<string, string> {
+async function stubsOf(root: string): Promise<Map<string, string>> {
   const sources = treeFiles(root, 'reference').filter(hasStub);
   if (sources.length === 0) throw new UnstubbableReference('there is no folder reference/ to make stubs from');
-  return new Map(sources.map((name) => [name.replace(/^reference/, 'labs'), stubOf(root, name)]));
+  const stubs = new Map<string, string>();
+  for (const name of sources) stubs.set(name.replace(/^reference/, 'labs'), await laidOut(stubOf(root, name)));
+  return stubs;
 }
 
 /** Each file of a part has a stub, except tests. If the part lists entry points, only those have one. */

@@ -64,11 +64,6 @@ function print(imported: Imported): string {
   const { defaultName, namespaceName, isType, from } = imported;
   const names = imported.names.map((name) => (name.isType && !isType ? `type ${name.text}` : name.text));
   const namespaceClause = namespaceName && `* as ${namespaceName}`;
-  const line = importLine(isType, [defaultName, namespaceClause, names.length > 0 && `{ ${names.join(', ')} }`], from);
-  if (line.length <= 140) return line;
-  return importLine(isType, [defaultName, `{\n${names.map((name) => `  ${name},\n`).join('')}}`], from);
-}
-
-function importLine(isType: boolean, clauses: readonly (string | false | undefined)[], from: string): string {
+  const clauses = [defaultName, namespaceClause, names.length > 0 && `{ ${names.join(', ')} }`];
   return `import ${isType ? 'type ' : ''}${clauses.filter(Boolean).join(', ')} from '${from}';`;
 }

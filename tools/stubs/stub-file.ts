@@ -29,8 +29,8 @@ export function stubFile(part: string, text: string): string {
 
 function guide(part: string): string {
   return (
-    `// Part ${part}: write what throws NotImplemented, then run \`npx typekv grade ${part}\`. ` +
-    `\`npx typekv docs ${part}\` opens the page.`
+    `// Part ${part}: write the functions that throw NotImplemented, then run \`npx typekv grade ${part}\`. ` +
+    `\`npx typekv docs ${part}\` opens the lesson.`
   );
 }
 

@@ -77,14 +77,16 @@ class Merging {
 
   private mergeCode(own: Piece, base: Piece, given: Piece): string {
     const texts = { base: base.code, own: own.code, given: given.code };
-    if (own.signature === undefined || own.code === base.code) return this.mergeText(own.name, texts);
+    if (own.code === base.code) return given.code;
+    // A change of the layout is not worth a conflict with the student's edits or formatter.
+    if (squeezed(base.code) === squeezed(given.code)) return own.code;
+    if (own.signature === undefined) return this.mergeText(own.name, texts);
     // The student has implemented the function, so ignore changes that affect only the stub's body or the formatting.
     const isSame =
       isStub(base) &&
       isStub(given) &&
       [base, own].some(({ signature }) => squeezed(signature) === squeezed(given.signature));
-    if (!isSame && given.code !== base.code && given.code !== own.code)
-      this.conflicts.push({ name: own.name, before: base.code, now: given.code });
+    if (!isSame && given.code !== own.code) this.conflicts.push({ name: own.name, before: base.code, now: given.code });
     return own.code;
   }
 
@@ -135,6 +137,7 @@ function isStub({ code }: Piece): boolean {
   return code.includes('new NotImplemented(');
 }
 
-function squeezed(signature = ''): string {
-  return signature.replace(/\s+/g, '').replaceAll(',)', ')');
+/** Code without the characters that formatters add when they break a line. */
+function squeezed(code = ''): string {
+  return code.replace(/\s+/g, '').replace(/[,;](?=[)\]}>])|(?<=[:=(<])\|/g, '');
 }

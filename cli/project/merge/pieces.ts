@@ -32,15 +32,17 @@ export function piecesOf(source: string): readonly Piece[] | undefined {
       ? []
       : [{ name: IMPORTS, comment: source.slice(0, begin), code: source.slice(begin, end) }]),
     ...others.flatMap((statement) =>
-      ts.isClassDeclaration(statement) ? piecesOfClass(statement, file) : [pieceOf(statement, '', file)],
+      ts.isClassDeclaration(statement) || ts.isInterfaceDeclaration(statement)
+        ? piecesOfMembers(statement, file)
+        : [pieceOf(statement, '', file)],
     ),
     { name: 'the end of the file', comment: source.slice(file.statements.at(-1)?.end ?? 0), code: '' },
   ];
   return withUniqueNames(pieces);
 }
 
-/** Splits a class into pieces: its header, each member, and its closing brace. */
-function piecesOfClass(node: ts.ClassDeclaration, file: ts.SourceFile): readonly Piece[] {
+/** Splits a class or an interface into pieces: its header, each member, and its closing brace. */
+function piecesOfMembers(node: ts.ClassDeclaration | ts.InterfaceDeclaration, file: ts.SourceFile): readonly Piece[] {
   const name = node.name?.text ?? 'default';
   const text = file.text;
   const begin = node.getStart(file);
@@ -52,7 +54,7 @@ function piecesOfClass(node: ts.ClassDeclaration, file: ts.SourceFile): readonly
   ];
 }
 
-function pieceOf(node: ts.Statement | ts.ClassElement, owner: string, file: ts.SourceFile): Piece {
+function pieceOf(node: ts.Node, owner: string, file: ts.SourceFile): Piece {
   const begin = node.getStart(file);
   const piece = {
     name: `${owner}${nameOf(node, file)}`,
@@ -63,7 +65,7 @@ function pieceOf(node: ts.Statement | ts.ClassElement, owner: string, file: ts.S
   return body === undefined ? piece : { ...piece, signature: file.text.slice(begin, body.getStart(file)) };
 }
 
-function nameOf(node: ts.Statement | ts.ClassElement, file: ts.SourceFile): string {
+function nameOf(node: ts.Node, file: ts.SourceFile): string {
   if (ts.isConstructorDeclaration(node)) return 'constructor';
   if (ts.isVariableStatement(node)) return node.declarationList.declarations[0]!.name.getText(file);
   const { name } = node as { readonly name?: ts.Node };
