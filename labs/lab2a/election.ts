@@ -1,69 +1,89 @@
-// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the page.
+// Part lab2a: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the lesson.
 /**
  * Part 2aa: leader election (Raft, sections 5.1, 5.2 and 5.4.1) and heartbeats.
  *
- * The inputs are ticks and messages. Each function changes `state` and appends outgoing messages to `state.messages`. The
- * host (cluster/raft-node) fills in their `from` and `term`.
+ * The inputs are ticks and messages. Each function changes `state` and appends
+ * outgoing messages to `state.messages`. The host (cluster/raft-node) fills in
+ * their `from` and `term`.
  */
 
 import { NotImplemented } from '#kit/errors';
 import type { RaftState } from '#kit/raft/state';
 import type { Message } from '#kit/wire/raft';
 
-/** The size of a majority: the smallest number of members that is more than half of `state.members`. */
+/**
+ * The size of a majority: the smallest number of members that is more than half
+ * of `state.members`.
+ */
 export function quorum(state: RaftState): number {
   throw new NotImplemented('lab2a: quorum');
 }
 
 /**
- * Becomes a follower of `leader` in `term`. Afterwards nothing is left of a candidacy or a leadership (`votes`,
- * `progress`, `transferTarget`), and the election timer has restarted. The node still has one vote per term.
+ * Becomes a follower of `leader` in `term`. Afterwards nothing is left of a
+ * candidacy or a leadership (`votes`, `progress`, `transferTarget`), and the
+ * election timer has restarted. The node still has one vote per term.
  *
  * @param term at least the current term
  * @param leader the leader's id; 0 if it is not known
  */
-export function becomeFollower(state: RaftState, term: number, leader: number): void {
+export function becomeFollower(
+  state: RaftState,
+  term: number,
+  leader: number,
+): void {
   throw new NotImplemented('lab2a: becomeFollower');
 }
 
-/** Becomes a candidate: increments the term and votes for itself (section 5.2). Sends nothing; see `campaign`. */
+/**
+ * Becomes a candidate: increments the term and votes for itself (section 5.2).
+ * Sends nothing; see `campaign`.
+ */
 export function becomeCandidate(state: RaftState): void {
   throw new NotImplemented('lab2a: becomeCandidate');
 }
 
 /**
- * Becomes the leader of the current term. Afterwards `progress` has a record for every member, this node included. No
- * entry is known to be on a follower yet, and probing begins at the end of the log (section 5.3, figure 2). Sends nothing.
+ * Becomes the leader of the current term. Afterwards `progress` has a record
+ * for every member, this node included. No entry is known to be on a follower
+ * yet, and probing begins at the end of the log (section 5.3, figure 2). Sends
+ * nothing.
  */
 export function becomeLeader(state: RaftState): void {
   throw new NotImplemented('lab2a: becomeLeader');
 }
 
 /**
- * Restarts the election timer with a new random timeout from [electionTicks, 2 · electionTicks), in ticks (section
- * 5.2).
+ * Restarts the election timer with a new random timeout from [electionTicks, 2
+ * · electionTicks), in ticks (section 5.2).
  */
 export function resetElectionTimer(state: RaftState): void {
   throw new NotImplemented('lab2a: resetElectionTimer');
 }
 
-/** One tick of a follower or candidate. Starts an election when the election timeout has elapsed (section 5.2). */
+/**
+ * One tick of a follower or candidate. Starts an election when the election
+ * timeout has elapsed (section 5.2).
+ */
 export function tickElection(state: RaftState): void {
   throw new NotImplemented('lab2a: tickElection');
 }
 
 /**
- * Starts an election in the next term at once, and requests the vote of every other member. A node that is not a member
- * sends nothing and keeps its term; it only restarts its election timer.
+ * Starts an election in the next term at once, and requests the vote of every
+ * other member. A node that is not a member sends nothing and keeps its term;
+ * it only restarts its election timer.
  */
 export function campaign(state: RaftState): void {
   throw new NotImplemented('lab2a: campaign');
 }
 
 /**
- * Applies the rules for terms to an incoming message, before the message is handled (section 5.1). Afterwards this
- * node's term is at least that of the message. A stale message changes nothing, but the sender of a stale request is
- * told the current term.
+ * Applies the rules for terms to an incoming message, before the message is
+ * handled (section 5.1). Afterwards this node's term is at least that of the
+ * message. A stale message changes nothing, but the sender of a stale request
+ * is told the current term.
  *
  * @returns true if the caller should handle the message
  */
@@ -72,60 +92,72 @@ export function checkTerm(state: RaftState, message: Message): boolean {
 }
 
 /**
- * Recognizes `leader` as the leader of the current term, because a message from it arrived. A candidate returns to follower
- * (section 5.2). The election timer restarts.
+ * Recognizes `leader` as the leader of the current term, because a message from
+ * it arrived. A candidate returns to follower (section 5.2). The election timer
+ * restarts.
  */
 export function recognizeLeader(state: RaftState, leader: number): void {
   throw new NotImplemented('lab2a: recognizeLeader');
 }
 
 /**
- * Handles a vote request of the current term, in any role, and responds. The vote is granted unless that could give
- * this term a second leader (section 5.2), or the candidate's log is less up to date (section 5.4.1). A request can
- * arrive twice. Only a granted vote restarts the election timer.
+ * Handles a vote request of the current term, in any role, and responds. The
+ * vote is granted unless that could give this term a second leader (section
+ * 5.2), or the candidate's log is less up to date (section 5.4.1). A request
+ * can arrive twice. Only a granted vote restarts the election timer.
  */
 export function handleRequestVote(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleRequestVote');
 }
 
 /**
- * Handles a response to a vote request, in any role. A candidate becomes leader if a majority of the members has
- * granted its vote, and follower if a majority has rejected it. Responses can arrive twice. A member's vote outweighs
- * its rejection, in either order.
+ * Handles a response to a vote request, in any role. A candidate becomes leader
+ * if a majority of the members has granted its vote, and follower if a majority
+ * has rejected it. Responses can arrive twice. A member's vote outweighs its
+ * rejection, in either order.
  */
-export function handleRequestVoteResponse(state: RaftState, message: Message): void {
+export function handleRequestVoteResponse(
+  state: RaftState,
+  message: Message,
+): void {
   throw new NotImplemented('lab2a: handleRequestVoteResponse');
 }
 
 /**
- * One tick of a leader. Sends heartbeats every `heartbeatTicks` ticks. With `checkQuorum`, every `electionTicks` ticks it
- * steps down unless it heard from a majority since the last check, itself included (Raft thesis, section 6.2).
+ * One tick of a leader. Sends heartbeats every `heartbeatTicks` ticks. With
+ * `checkQuorum`, every `electionTicks` ticks it steps down unless it heard from
+ * a majority since the last check, itself included (Raft thesis, section 6.2).
  */
 export function tickHeartbeat(state: RaftState): void {
   throw new NotImplemented('lab2a: tickHeartbeat');
 }
 
 /**
- * Sends a heartbeat to every other member and restarts the heartbeat interval. Each heartbeat carries the highest
- * commit index that its receiver is known to be able to adopt safely.
+ * Sends a heartbeat to every other member and restarts the heartbeat interval.
+ * Each heartbeat carries the highest commit index that its receiver is known to
+ * be able to adopt safely.
  */
 export function broadcastHeartbeat(state: RaftState): void {
   throw new NotImplemented('lab2a: broadcastHeartbeat');
 }
 
 /**
- * Handles a heartbeat of the current term, and responds. Afterwards the node follows the sender, and its commit index
- * is at least that of the message. In part 2aa this must work while `commitTo` (part 2ab) is not written.
+ * Handles a heartbeat of the current term, and responds. Afterwards the node
+ * follows the sender, and its commit index is at least that of the message. In
+ * part 2aa this must work while `commitTo` (part 2ab) is not written.
  */
 export function handleHeartbeat(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleHeartbeat');
 }
 
 /**
- * Handles a response to a heartbeat: it counts for the next quorum check, if it is from a member. The host then calls
- * `resumeAppends` (part 2ab).
+ * Handles a response to a heartbeat: it counts for the next quorum check, if it
+ * is from a member. The host then calls `resumeAppends` (part 2ab).
  */
-export function handleHeartbeatResponse(state: RaftState, message: Message): void {
+export function handleHeartbeatResponse(
+  state: RaftState,
+  message: Message,
+): void {
   throw new NotImplemented('lab2a: handleHeartbeatResponse');
 }
 

@@ -1,27 +1,37 @@
-// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the page.
+// Part lab2a: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the lesson.
 /**
- * The log: functions on `LogState` (kit/raft/state). A log can be compacted: its first entries were discarded, and only the
- * index and term of the last discarded entry are known (`snapshotIndex`, `snapshotTerm`).
+ * The log: functions on `LogState` (kit/raft/state). A log can be compacted:
+ * its first entries were discarded, and only the index and term of the last
+ * discarded entry are known (`snapshotIndex`, `snapshotTerm`).
  *
- * Each function names its part. Part 2aa has the functions that elections read; part 2ab has the others.
+ * Each function names its part. Part 2aa has the functions that elections read;
+ * part 2ab has the others.
  */
 
 import { NotImplemented } from '#kit/errors';
 import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
-/** The index of the last entry. `snapshotIndex` if there are no entries after it. (2aa) */
+/**
+ * The index of the last entry. `snapshotIndex` if there are no entries after
+ * it. (2aa)
+ */
 export function lastIndex(log: LogState): number {
   throw new NotImplemented('lab2a: lastIndex');
 }
 
-/** The term of the last entry. `snapshotTerm` if there are no entries after the snapshot; so 0 in a new log. (2aa) */
+/**
+ * The term of the last entry. `snapshotTerm` if there are no entries after the
+ * snapshot; so 0 in a new log. (2aa)
+ */
 export function lastTerm(log: LogState): number {
   throw new NotImplemented('lab2a: lastTerm');
 }
 
 /**
- * The term of the entry at `index`. Known for every index from `snapshotIndex` to the last index. (2aa)
+ * The term of the entry at `index`. Known for every index from `snapshotIndex`
+ * to the last index. (2aa)
  *
  * @returns `undefined` if the entry was discarded, or does not exist yet
  */
@@ -30,67 +40,101 @@ export function termAt(log: LogState, index: number): number | undefined {
 }
 
 /**
- * Whether a log whose last entry has this index and term is at least as up to date as `log` (Raft, section 5.4.1).
- * (2aa)
+ * Whether a log whose last entry has this index and term is at least as up to
+ * date as `log` (Raft, section 5.4.1). (2aa)
  */
-export function isUpToDate(log: LogState, index: number, term: number): boolean {
+export function isUpToDate(
+  log: LogState,
+  index: number,
+  term: number,
+): boolean {
   throw new NotImplemented('lab2a: isUpToDate');
 }
 
 /**
- * The entries starting at index `from`, as many as fit into `maxBytes` bytes of data. At least one entry, if there is one, even
- * if it alone is larger. (2ab)
+ * The entries starting at index `from`, as many as fit into `maxBytes` bytes of
+ * data. At least one entry, if there is one, even if it alone is larger. (2ab)
  *
  * @param from greater than `snapshotIndex`
  */
-export function entriesFrom(log: LogState, from: number, maxBytes: number): Entry[] {
+export function entriesFrom(
+  log: LogState,
+  from: number,
+  maxBytes: number,
+): Entry[] {
   throw new NotImplemented('lab2a: entriesFrom');
 }
 
 /** The entries with `after` < index ≤ `through`. (2ab) */
-export function entriesBetween(log: LogState, after: number, through: number): Entry[] {
+export function entriesBetween(
+  log: LogState,
+  after: number,
+  through: number,
+): Entry[] {
   throw new NotImplemented('lab2a: entriesBetween');
 }
 
-/** Appends a leader's own entries. Their indexes continue from the last index. (2ab) */
+/**
+ * Appends a leader's own entries. Their indexes continue from the last index.
+ * (2ab)
+ */
 export function append(log: LogState, entries: readonly Entry[]): void {
   throw new NotImplemented('lab2a: append');
 }
 
 /**
- * A follower receives `entries` of the leader, which follow the entry with `previousIndex` and `previousTerm` (section
- * 5.3). The append can be old or a duplicate. Entries before `snapshotIndex` match; at it, the term counts. (2ab)
+ * A follower receives `entries` of the leader, which follow the entry with
+ * `previousIndex` and `previousTerm` (section 5.3). The append can be old or a
+ * duplicate. Entries before `snapshotIndex` match; at it, the term counts.
+ * (2ab)
  *
- * If the log lacks the previous entry, the append is rejected and nothing changes. Otherwise the log has the entries
- * afterwards. It has lost only entries that this append proves wrong, and `stable` covers only entries that are on
- * disk. Committed entries stay in any case; a conflict with one may fail an assertion.
+ * If the log lacks the previous entry, the append is rejected and nothing
+ * changes. Otherwise the log has the entries afterwards. It has lost only
+ * entries that this append proves wrong, and `stable` covers only entries that
+ * are on disk. Committed entries stay in any case; a conflict with one may fail
+ * an assertion.
  *
- * @returns the last index up to which this append proves a match with the leader's log, at least `snapshotIndex`;
- *   `undefined` if the append is rejected
+ * @returns the last index up to which this append proves a match with the
+ *   leader's log, at least `snapshotIndex`; `undefined` if the append is
+ *   rejected
  */
-export function maybeAppend(log: LogState, previousIndex: number, previousTerm: number, entries: readonly Entry[]): number | undefined {
+export function maybeAppend(
+  log: LogState,
+  previousIndex: number,
+  previousTerm: number,
+  entries: readonly Entry[],
+): number | undefined {
   throw new NotImplemented('lab2a: maybeAppend');
 }
 
 /**
- * The last entry of `log` that can match a log which has an entry `index` of term `term`: the last one at or before
- * `index` whose term is at most `term` (the optimization at the end of section 5.3). (2ab)
+ * The last entry of `log` that can match a log which has an entry `index` of
+ * term `term`: the last one at or before `index` whose term is at most `term`
+ * (the optimization at the end of section 5.3). (2ab)
  *
- * @returns its index and term. If no entry from `snapshotIndex` on qualifies: an index before `snapshotIndex`, at most
- *   `index`, and term 0
+ * @returns its index and term. If no entry from `snapshotIndex` on qualifies:
+ *   an index before `snapshotIndex`, at most `index`, and term 0
  */
-export function findConflictByTerm(log: LogState, index: number, term: number): { index: number; term: number } {
+export function findConflictByTerm(
+  log: LogState,
+  index: number,
+  term: number,
+): { index: number; term: number } {
   throw new NotImplemented('lab2a: findConflictByTerm');
 }
 
-/** Increases the commit index to `index`, but at most to the last index. Never decreases it. (2ab) */
+/**
+ * Increases the commit index to `index`, but at most to the last index. Never
+ * decreases it. (2ab)
+ */
 export function commitTo(log: LogState, index: number): void {
   throw new NotImplemented('lab2a: commitTo');
 }
 
 /**
- * Compacts the log: discards the entries up to and including `index` (section 7). The term of entry `index` stays known as
- * `snapshotTerm`. Does nothing if that entry was already discarded. (2ab)
+ * Compacts the log: discards the entries up to and including `index` (section
+ * 7). The term of entry `index` stays known as `snapshotTerm`. Does nothing if
+ * that entry was already discarded. (2ab)
  *
  * @param index at most `applied`
  */
@@ -99,8 +143,9 @@ export function compact(log: LogState, index: number): void {
 }
 
 /**
- * Replaces the log by an empty one that starts after a snapshot. The snapshot's last entry has this index and term.
- * `committed`, `applied` and `stable` become `index`. (2ab)
+ * Replaces the log by an empty one that starts after a snapshot. The snapshot's
+ * last entry has this index and term. `committed`, `applied` and `stable`
+ * become `index`. (2ab)
  */
 export function resetTo(log: LogState, index: number, term: number): void {
   throw new NotImplemented('lab2a: resetTo');

@@ -1,9 +1,13 @@
-// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the page.
+// Part lab2a: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the lesson.
 /**
- * Part 2ab: log replication (Raft, section 5.3) and commitment (sections 5.3 and 5.4.2).
+ * Part 2ab: log replication (Raft, section 5.3) and commitment (sections 5.3
+ * and 5.4.2).
  *
- * A leader probes each follower first: it sends one append at a time, until the follower accepts one. Then it pipelines: it
- * sends new entries at once, without waiting for responses, with at most `maxInflightAppends` appends in flight.
+ * A leader probes each follower first: it sends one append at a time, until the
+ * follower accepts one. Then it pipelines: it sends new entries at once,
+ * without waiting for responses, with at most `maxInflightAppends` appends in
+ * flight.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -11,63 +15,75 @@ import type { RaftState } from '#kit/raft/state';
 import type { EntryType, Message } from '#kit/wire/raft';
 
 /**
- * Appends an entry with `data` to the leader's log and sends it to the followers.
+ * Appends an entry with `data` to the leader's log and sends it to the
+ * followers.
  *
- * @returns the index and term of the new entry. It is committed if the entry that is committed at this index has this
- *   term
- * @throws TypeKVError `NotLeader` if this node is not the leader, or is transferring its leadership; nothing is
- *   appended
+ * @returns the index and term of the new entry. It is committed if the entry
+ *   that is committed at this index has this term
+ * @throws TypeKVError `NotLeader` if this node is not the leader, or is
+ *   transferring its leadership; nothing is appended
  */
-export function propose(state: RaftState, data: Uint8Array, entryType?: EntryType): { index: number; term: number } {
+export function propose(
+  state: RaftState,
+  data: Uint8Array,
+  entryType?: EntryType,
+): { index: number; term: number } {
   throw new NotImplemented('lab2a: propose');
 }
 
 /**
- * Appends the entry with which a leader starts its term, a no-op without data, and sends it (section 8).
+ * Appends the entry with which a leader starts its term, a no-op without data,
+ * and sends it (section 8).
  */
 export function appendNoop(state: RaftState): void {
   throw new NotImplemented('lab2a: appendNoop');
 }
 
 /**
- * Sends every follower the entries that were not yet sent to it, as far as its progress allows.
+ * Sends every follower the entries that were not yet sent to it, as far as its
+ * progress allows.
  */
 export function broadcastAppend(state: RaftState): void {
   throw new NotImplemented('lab2a: broadcastAppend');
 }
 
 /**
- * Handles an append of the current term, and responds (AppendEntries in figure 2). Afterwards the node follows the
- * sender, even if it rejects the append.
+ * Handles an append of the current term, and responds (AppendEntries in figure
+ * 2). Afterwards the node follows the sender, even if it rejects the append.
  *
- * - Accepted: the response has the last index that this append proves to match. The commit index has followed the
- *   leader's as far as is safe.
- * - Rejected: the response has the index and term of the last entry that could match.
+ * - Accepted: the response has the last index that this append proves to match.
+ *   The commit index has followed the leader's as far as is safe.
+ * - Rejected: the response has the index and term of the last entry that could
+ *   match.
  */
 export function handleAppend(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleAppend');
 }
 
 /**
- * Handles a response to an append or a snapshot. Afterwards the follower's progress and the commit index reflect what
- * it proves, and everything that may now be sent to this follower is sent. Responses can arrive late, twice, and in any
- * order. Each one counts for the quorum check. A node without progress is not a member; its response is ignored.
+ * Handles a response to an append or a snapshot. Afterwards the follower's
+ * progress and the commit index reflect what it proves, and everything that may
+ * now be sent to this follower is sent. Responses can arrive late, twice, and
+ * in any order. Each one counts for the quorum check. A node without progress
+ * is not a member; its response is ignored.
  */
 export function handleAppendResponse(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleAppendResponse');
 }
 
 /**
- * Called when follower `to` has responded to a heartbeat. If it has not acknowledged the whole log, appends or their
- * responses may have been lost, so one append is sent to it, even an empty one. Sends nothing to any other node.
+ * Called when follower `to` has responded to a heartbeat. If it has not
+ * acknowledged the whole log, appends or their responses may have been lost, so
+ * one append is sent to it, even an empty one. Sends nothing to any other node.
  */
 export function resumeAppends(state: RaftState, to: number): void {
   throw new NotImplemented('lab2a: resumeAppends');
 }
 
 /**
- * Raises the leader's commit index as far as the progress of the current members allows (sections 5.3 and 5.4.2).
- * Followers learn it from the next append or heartbeat.
+ * Raises the leader's commit index as far as the progress of the current
+ * members allows (sections 5.3 and 5.4.2). Followers learn it from the next
+ * append or heartbeat.
  */
 export function maybeCommit(state: RaftState): void {
   throw new NotImplemented('lab2a: maybeCommit');

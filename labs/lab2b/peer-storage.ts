@@ -1,5 +1,9 @@
-// Part lab2b: write what throws NotImplemented, then run `npx typekv grade lab2b`. `npx typekv docs lab2b` opens the page.
-/** Part 2b: persists the entries and the hard state of a ready. The keys and records are given (kit/store/records). */
+// Part lab2b: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab2b`. `npx typekv docs lab2b` opens the lesson.
+/**
+ * Part 2b: persists the entries and the hard state of a ready. The keys and
+ * records are given (kit/store/records).
+ */
 
 import type { WriteOperation } from '#kit/engine';
 import { NotImplemented } from '#kit/errors';
@@ -7,12 +11,19 @@ import type { Ready } from '#kit/raft/ready';
 import type { StorePeer } from '#kit/store/store-peer';
 
 /**
- * Adds to `batch` the operations that store the entries and the hard state of `ready`, and updates `peer.raftState`.
+ * Adds to `batch` the operations that store the entries and the hard state of
+ * `ready`, and updates `peer.raftState`.
  *
- * Once the batch is written, the disk has exactly the log and the hard state that Raft had when it made the ready, and
- * the stored `lastIndex` and `lastTerm` are those of the last entry. A ready whose `hardState` is `undefined` has no
- * change of the hard state. If the ready has neither entries nor a hard state, nothing is added.
+ * Once the batch is written, the disk has exactly the log and the hard state
+ * that Raft had when it made the ready, and the stored `lastIndex` and
+ * `lastTerm` are those of the last entry. A ready whose `hardState` is
+ * `undefined` has no change of the hard state. If the ready has neither entries
+ * nor a hard state, nothing is added.
  */
-export function persistReady(peer: StorePeer, ready: Ready, batch: WriteOperation[]): void {
+export function persistReady(
+  peer: StorePeer,
+  ready: Ready,
+  batch: WriteOperation[],
+): void {
   throw new NotImplemented('lab2b: persistReady');
 }

@@ -1,5 +1,9 @@
-// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. `npx typekv docs lab2c` opens the page.
-/** Part 2c, in the store: installs a snapshot, which replaces a peer's data and log. */
+// Part lab2c: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab2c`. `npx typekv docs lab2c` opens the lesson.
+/**
+ * Part 2c, in the store: installs a snapshot, which replaces a peer's data and
+ * log.
+ */
 
 import type { Engine, WriteOperation } from '#kit/engine';
 import { NotImplemented } from '#kit/errors';
@@ -7,16 +11,24 @@ import type { StorePeer } from '#kit/store/store-peer';
 import type { Snapshot } from '#kit/wire/raft';
 
 /**
- * Adds to `batch` everything that turns this peer into one that has applied and discarded all entries up to the
- * snapshot's index. It writes nothing itself. Once the batch is written, the region and its data are exactly the
- * snapshot's, and the log is empty. `peer.region`, `peer.raftState` and `peer.applyState` agree with the disk. The hard
- * state, other regions and open readers are not affected.
+ * Adds to `batch` everything that turns this peer into one that has applied and
+ * discarded all entries up to the snapshot's index. It writes nothing itself.
+ * Once the batch is written, the region and its data are exactly the
+ * snapshot's, and the log is empty. `peer.region`, `peer.raftState` and
+ * `peer.applyState` agree with the disk. The hard state, other regions and open
+ * readers are not affected.
  *
- * Proposals up to the snapshot's index are removed, and get the answer for a skipped index.
+ * Proposals up to the snapshot's index are removed, and get the answer for a
+ * skipped index.
  *
  * @param snapshot with its complete `data`; see kit/store/snapshot-data
  * @throws TypeKVError `DiskError` of the engine
  */
-export async function installSnapshot(engine: Engine, peer: StorePeer, snapshot: Snapshot, batch: WriteOperation[]): Promise<void> {
+export async function installSnapshot(
+  engine: Engine,
+  peer: StorePeer,
+  snapshot: Snapshot,
+  batch: WriteOperation[],
+): Promise<void> {
   throw new NotImplemented('lab2c: installSnapshot');
 }

@@ -1,7 +1,9 @@
-// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. `npx typekv docs lab2c` opens the page.
+// Part lab2c: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab2c`. `npx typekv docs lab2c` opens the lesson.
 /**
- * Part 2c, in Raft: snapshots (Raft, section 7). If a follower needs entries that the leader has discarded, the leader sends a
- * snapshot, and the follower replaces its state by the snapshot's.
+ * Part 2c, in Raft: snapshots (Raft, section 7). If a follower needs entries
+ * that the leader has discarded, the leader sends a snapshot, and the follower
+ * replaces its state by the snapshot's.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -9,33 +11,39 @@ import type { RaftState } from '#kit/raft/state';
 import type { Message, Snapshot } from '#kit/wire/raft';
 
 /**
- * A leader sends a snapshot to each follower whose next entry was discarded, unless one is already in flight to it. The
- * host calls this after every event of a leader whose log was compacted.
+ * A leader sends a snapshot to each follower whose next entry was discarded,
+ * unless one is already in flight to it. The host calls this after every event
+ * of a leader whose log was compacted.
  *
- * The message's metadata has the index and term of the last applied entry, and the members. Its data is empty: the host
- * adds the data when it sends the message. If the data is newer by then, the host also updates the metadata.
+ * The message's metadata has the index and term of the last applied entry, and
+ * the members. Its data is empty: the host adds the data when it sends the
+ * message. If the data is newer by then, the host also updates the metadata.
  *
- * The snapshot counts as one append in flight, up to its index, and the follower is probed.
+ * The snapshot counts as one append in flight, up to its index, and the
+ * follower is probed.
  */
 export function sendSnapshots(state: RaftState): void {
   throw new NotImplemented('lab2c: sendSnapshots');
 }
 
 /**
- * A follower handles a snapshot of the current term, as a message from its leader. Afterwards everything up to the
- * snapshot's index is committed. The snapshot replaces the log (`restore`) only if the follower lacks an entry that the
- * snapshot stands for. The commit index never decreases.
+ * A follower handles a snapshot of the current term, as a message from its
+ * leader. Afterwards everything up to the snapshot's index is committed. The
+ * snapshot replaces the log (`restore`) only if the follower lacks an entry
+ * that the snapshot stands for. The commit index never decreases.
  *
- * The follower always responds with a `MsgAppendResponse` that has its commit index after the call.
+ * The follower always responds with a `MsgAppendResponse` that has its commit
+ * index after the call.
  */
 export function handleSnapshot(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2c: handleSnapshot');
 }
 
 /**
- * Restores this node's state from `snapshot`: the log is empty and starts after the snapshot's last entry, the members are
- * those of the snapshot in ascending order, and `pendingSnapshot` holds the snapshot for the next ready, so that the store
- * installs it.
+ * Restores this node's state from `snapshot`: the log is empty and starts after
+ * the snapshot's last entry, the members are those of the snapshot in ascending
+ * order, and `pendingSnapshot` holds the snapshot for the next ready, so that
+ * the store installs it.
  */
 export function restore(state: RaftState, snapshot: Snapshot): void {
   throw new NotImplemented('lab2c: restore');

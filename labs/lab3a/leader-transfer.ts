@@ -1,10 +1,12 @@
-// Part lab3a: write what throws NotImplemented, then run `npx typekv grade lab3a`. `npx typekv docs lab3a` opens the page.
+// Part lab3a: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab3a`. `npx typekv docs lab3a` opens the lesson.
 /**
- * Part 3a: leader transfer (Raft thesis, section 3.10). The leader brings another member, the target, up to date, and
- * tells it to start an election at once.
+ * Part 3a: leader transfer (Raft thesis, section 3.10). The leader brings
+ * another member, the target, up to date, and tells it to start an election at
+ * once.
  *
- * A transfer is in progress while `transferTarget` is not 0. `propose` refuses proposals meanwhile: otherwise the
- * target might never have the whole log.
+ * A transfer is in progress while `transferTarget` is not 0. `propose` refuses
+ * proposals meanwhile: otherwise the target might never have the whole log.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -12,38 +14,44 @@ import type { RaftState } from '#kit/raft/state';
 import type { Message } from '#kit/wire/raft';
 
 /**
- * Starts a transfer of the leadership to `target`. The host calls it on a leader only.
+ * Starts a transfer of the leadership to `target`. The host calls it on a
+ * leader only.
  *
- * The target is sent `MsgTimeoutNow` as soon as the leader knows that it has the whole log, and never earlier. A target
- * that lags is sent an append at once.
+ * The target is sent `MsgTimeoutNow` as soon as the leader knows that it has
+ * the whole log, and never earlier. A target that lags is sent an append at
+ * once.
  *
- * A request for this node, for a non-member or for the current target changes nothing, not even the time limit of a
- * running transfer. A request for another member replaces the running transfer, with a new time limit.
+ * A request for this node, for a non-member or for the current target changes
+ * nothing, not even the time limit of a running transfer. A request for another
+ * member replaces the running transfer, with a new time limit.
  */
 export function transferLeader(state: RaftState, target: number): void {
   throw new NotImplemented('lab3a: transferLeader');
 }
 
 /**
- * Sends `MsgTimeoutNow` if `message` shows that the target has caught up. The host calls it after a leader that is
- * transferring its leadership has handled an append response, from any member.
+ * Sends `MsgTimeoutNow` if `message` shows that the target has caught up. The
+ * host calls it after a leader that is transferring its leadership has handled
+ * an append response, from any member.
  */
 export function continueTransfer(state: RaftState, message: Message): void {
   throw new NotImplemented('lab3a: continueTransfer');
 }
 
 /**
- * One tick of a leader that is transferring its leadership. A transfer ends without success exactly `electionTicks`
- * ticks after it began. This node then still leads, and accepts proposals again. A transfer does not delay the quorum
- * check.
+ * One tick of a leader that is transferring its leadership. A transfer ends
+ * without success exactly `electionTicks` ticks after it began. This node then
+ * still leads, and accepts proposals again. A transfer does not delay the
+ * quorum check.
  */
 export function tickTransfer(state: RaftState): void {
   throw new NotImplemented('lab3a: tickTransfer');
 }
 
 /**
- * Handles `MsgTimeoutNow` of the current term: starts an election at once, without waiting for the election timeout. A leader
- * ignores it, and so does a node that may not campaign (`mayCampaign`).
+ * Handles `MsgTimeoutNow` of the current term: starts an election at once,
+ * without waiting for the election timeout. A leader ignores it, and so does a
+ * node that may not campaign (`mayCampaign`).
  */
 export function handleTimeoutNow(state: RaftState): void {
   throw new NotImplemented('lab3a: handleTimeoutNow');

@@ -1,4 +1,5 @@
-// Part lab4b: write what throws NotImplemented, then run `npx typekv grade lab4b`. `npx typekv docs lab4b` opens the page.
+// Part lab4b: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab4b`. `npx typekv docs lab4b` opens the lesson.
 /** Part 4b: reads one key. */
 
 import { NotImplemented } from '#kit/errors';
@@ -6,12 +7,17 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { GetRequest, GetResponse } from '#kit/wire/kvrpc';
 
 /**
- * Returns the value of `request.key` that a transaction with the start timestamp `request.version` reads. `notFound` is
- * true if the key does not exist at that timestamp; an empty value is found.
+ * Returns the value of `request.key` that a transaction with the start
+ * timestamp `request.version` reads. `notFound` is true if the key does not
+ * exist at that timestamp; an empty value is found.
  *
- * If the key has a lock with a start timestamp of at most `request.version`, the response has the error `locked` and no
- * value. No other lock stops the read. (Percolator, section 2.2.)
+ * If the key has a lock with a start timestamp of at most `request.version`,
+ * the response has the error `locked` and no value. No other lock stops the
+ * read. (Percolator, section 2.2.)
  */
-export function kvGet(store: MvccStore, { key, version }: GetRequest): Promise<GetResponse> {
+export function kvGet(
+  store: MvccStore,
+  { key, version }: GetRequest,
+): Promise<GetResponse> {
   throw new NotImplemented('lab4b: kvGet');
 }

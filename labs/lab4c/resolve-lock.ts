@@ -1,4 +1,5 @@
-// Part lab4c: write what throws NotImplemented, then run `npx typekv grade lab4c`. `npx typekv docs lab4c` opens the page.
+// Part lab4c: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab4c`. `npx typekv docs lab4c` opens the lesson.
 /** Part 4c: ends a transaction on all keys of a region. */
 
 import { NotImplemented } from '#kit/errors';
@@ -6,12 +7,17 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 /**
- * Ends the transaction `request.startVersion` on all keys of the region that have its lock, in one batch: commits them at
- * `request.commitVersion`, or rolls them back if that is 0. The client got this decision from `kvCheckTxnStatus`.
+ * Ends the transaction `request.startVersion` on all keys of the region that
+ * have its lock, in one batch: commits them at `request.commitVersion`, or
+ * rolls them back if that is 0. The client got this decision from
+ * `kvCheckTxnStatus`.
  *
- * It is not an error if the transaction has no lock here, or if another request ends it in the same way meanwhile. The
- * locks of other transactions stay.
+ * It is not an error if the transaction has no lock here, or if another request
+ * ends it in the same way meanwhile. The locks of other transactions stay.
  */
-export async function kvResolveLock(store: MvccStore, { startVersion, commitVersion }: ResolveLockRequest): Promise<ResolveLockResponse> {
+export async function kvResolveLock(
+  store: MvccStore,
+  { startVersion, commitVersion }: ResolveLockRequest,
+): Promise<ResolveLockResponse> {
   throw new NotImplemented('lab4c: kvResolveLock');
 }

@@ -1,13 +1,17 @@
-// Part lab4c: write what throws NotImplemented, then run `npx typekv grade lab4c`. `npx typekv docs lab4c` opens the page.
+// Part lab4c: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab4c`. `npx typekv docs lab4c` opens the lesson.
 /** Part 4c: finds the keys of a scan. */
 
 import { NotImplemented } from '#kit/errors';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
 /**
- * The first user key from `start` on that has a lock or a record of a write, whatever its timestamp; `undefined` if the
- * region has none.
+ * The first user key from `start` on that has a lock or a record of a write,
+ * whatever its timestamp; `undefined` if the region has none.
  */
-export async function nextKey(transaction: MvccTransaction, start: Uint8Array): Promise<Uint8Array | undefined> {
+export async function nextKey(
+  transaction: MvccTransaction,
+  start: Uint8Array,
+): Promise<Uint8Array | undefined> {
   throw new NotImplemented('lab4c: nextKey');
 }

@@ -1,11 +1,15 @@
-// Part lab5c: write what throws NotImplemented, then run `npx typekv grade lab5c`. `npx typekv docs lab5c` opens the page.
+// Part lab5c: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab5c`. `npx typekv docs lab5c` opens the lesson.
 /**
- * Part 5c, joint consensus: changes of several members, and members that do not vote (Raft, section 6; Raft thesis, sections 4.2.1 and 4.3).
+ * Part 5c, joint consensus: changes of several members, and members that do not
+ * vote (Raft, section 6; Raft thesis, sections 4.2.1 and 4.3).
  *
- * The earlier parts send, receive and record as before. They know only `state.members`: all nodes that receive the log. This part decides what a
+ * The earlier parts send, receive and record as before. They know only
+ * `state.members`: all nodes that receive the log. This part decides what a
  * majority is, and so who leads and what is committed.
  *
- * The host calls these functions only if `config.jointConsensus` is set. It fills in the `from` and `term` of all messages.
+ * The host calls these functions only if `config.jointConsensus` is set. It
+ * fills in the `from` and `term` of all messages.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -13,8 +17,9 @@ import type { RaftState } from '#kit/raft/state';
 import type { ConfState, ConfChangeV2 } from '#kit/wire/raft';
 
 /**
- * Commits the highest index that a majority has, if that entry has the leader's current term (Raft, section 5.4.2). It
- * replaces `maybeCommit` of part 2ab: the host calls it after each event of a leader, and lets nothing else move a
+ * Commits the highest index that a majority has, if that entry has the leader's
+ * current term (Raft, section 5.4.2). It replaces `maybeCommit` of part 2ab:
+ * the host calls it after each event of a leader, and lets nothing else move a
  * leader's commit index.
  */
 export function maybeCommitJoint(state: RaftState): void {
@@ -22,64 +27,87 @@ export function maybeCommitJoint(state: RaftState): void {
 }
 
 /**
- * Decides an election: this candidate becomes the leader if a majority has voted for it, and a follower that knows no
- * leader if a majority is no longer possible. The host calls it after each event of a candidate. `state.votes` has all
- * answers so far, also those of learners.
+ * Decides an election: this candidate becomes the leader if a majority has
+ * voted for it, and a follower that knows no leader if a majority is no longer
+ * possible. The host calls it after each event of a candidate. `state.votes`
+ * has all answers so far, also those of learners.
  */
 export function countVotesJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: countVotesJoint');
 }
 
 /**
- * Whether this node may start an election: it votes, and it has applied every change that it knows to be committed. It replaces `mayCampaign` of
- * part 3a, for the same reason: two configurations that follow each other have common majorities, others need not.
+ * Whether this node may start an election: it votes, and it has applied every
+ * change that it knows to be committed. It replaces `mayCampaign` of part 3a,
+ * for the same reason: two configurations that follow each other have common
+ * majorities, others need not.
  */
-export function mayCampaignJoint({ config, confState, log }: RaftState): boolean {
+export function mayCampaignJoint({
+  config,
+  confState,
+  log,
+}: RaftState): boolean {
   throw new NotImplemented('lab5c: mayCampaignJoint');
 }
 
 /**
- * Appends an `EntryConfChangeV2` to the leader's log, whose data is the encoded `change`. The configuration does not
- * change yet. A refusal appends nothing.
+ * Appends an `EntryConfChangeV2` to the leader's log, whose data is the encoded
+ * `change`. The configuration does not change yet. A refusal appends nothing.
  *
  * @returns the index and term of the entry
- * @throws TypeKVError `NotLeader` if this node is not the leader, or is transferring its leadership
- * @throws TypeKVError `ConfChangeRefused` if an entry that could be an earlier change is not applied yet, or if
- *   `changeConfiguration` refuses the change
+ * @throws TypeKVError `NotLeader` if this node is not the leader, or is
+ *   transferring its leadership
+ * @throws TypeKVError `ConfChangeRefused` if an entry that could be an earlier
+ *   change is not applied yet, or if `changeConfiguration` refuses the change
  */
-export function proposeConfChangeV2(state: RaftState, change: ConfChangeV2): { index: number; term: number } {
+export function proposeConfChangeV2(
+  state: RaftState,
+  change: ConfChangeV2,
+): { index: number; term: number } {
   throw new NotImplemented('lab5c: proposeConfChangeV2');
 }
 
 /**
- * Changes `confState`, and `members` with it. The host calls it when it applies the entry of `change`, and calls
- * `advance` for the entry afterwards.
+ * Changes `confState`, and `members` with it. The host calls it when it applies
+ * the entry of `change`, and calls `advance` for the entry afterwards.
  *
- * A leader treats added and removed members as in part 3a, and keeps the progress of all others. A transfer ends
- * exactly if its target no longer votes. A leader that no longer votes, in either group, sends the members a last
- * heartbeat and ends as a follower that knows no leader (Raft, section 6).
+ * A leader treats added and removed members as in part 3a, and keeps the
+ * progress of all others. A transfer ends exactly if its target no longer
+ * votes. A leader that no longer votes, in either group, sends the members a
+ * last heartbeat and ends as a follower that knows no leader (Raft, section 6).
  */
-export function applyConfChangeV2(state: RaftState, change: ConfChangeV2): void {
+export function applyConfChangeV2(
+  state: RaftState,
+  change: ConfChangeV2,
+): void {
   throw new NotImplemented('lab5c: applyConfChangeV2');
 }
 
 /**
- * Proposes to leave a joint configuration that has `autoLeave`: once, and as soon as the leader can accept a change. A
- * new leader does so if its predecessor could not. The host calls this on a leader after each event.
+ * Proposes to leave a joint configuration that has `autoLeave`: once, and as
+ * soon as the leader can accept a change. A new leader does so if its
+ * predecessor could not. The host calls this on a leader after each event.
  */
 export function maybeLeaveJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: maybeLeaveJoint');
 }
 
-/** The members and the configuration for a snapshot of the data as of the applied index. The host calls it for each snapshot that is sent. */
+/**
+ * The members and the configuration for a snapshot of the data as of the
+ * applied index. The host calls it for each snapshot that is sent.
+ */
 export function saveConfState({ members, confState }: RaftState): ConfState {
   throw new NotImplemented('lab5c: saveConfState');
 }
 
 /**
- * This node's state was replaced by a snapshot (`restore` of part 2c). Restores the configuration and the members from it. A snapshot of a node
- * without this part has no `v2`: all `nodes` vote.
+ * This node's state was replaced by a snapshot (`restore` of part 2c). Restores
+ * the configuration and the members from it. A snapshot of a node without this
+ * part has no `v2`: all `nodes` vote.
  */
-export function restoreConfState(state: RaftState, { nodes, v2 }: ConfState): void {
+export function restoreConfState(
+  state: RaftState,
+  { nodes, v2 }: ConfState,
+): void {
   throw new NotImplemented('lab5c: restoreConfState');
 }

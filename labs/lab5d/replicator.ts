@@ -1,17 +1,22 @@
-// Part lab5d: write what throws NotImplemented, then run `npx typekv grade lab5d`. `npx typekv docs lab5d` opens the page.
+// Part lab5d: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab5d`. `npx typekv docs lab5d` opens the lesson.
 
 import { NotImplemented } from '#kit/errors';
 import type { ReplicatorHost } from '#kit/store/replicator-host';
 
 /**
- * Replicates the commands of one store: takes them, gives them to Raft, and does what Raft asks for. How it does that is
- * your design. `ReplicatorHost` says what each call does, and what it waits for.
+ * Replicates the commands of one store: takes them, gives them to Raft, and
+ * does what Raft asks for. How it does that is your design. `ReplicatorHost`
+ * says what each call does, and what it waits for.
  *
  * It must keep these rules, whatever happens to the stores and the network:
  *
- * - **Persisted before sent.** A message may leave only when the term, the vote and the entries that it promises are on disk.
- * - **Committed before applied.** An entry may be applied only when a majority of the disks has it.
- * - **A commit index is true.** A message may call an entry committed only when a majority of the disks has it.
+ * - **Persisted before sent.** A message may leave only when the term, the vote
+ *   and the entries that it promises are on disk.
+ * - **Committed before applied.** An entry may be applied only when a majority
+ *   of the disks has it.
+ * - **A commit index is true.** A message may call an entry committed only when
+ *   a majority of the disks has it.
  * - **No more than its memory.** `pending()` must never exceed `maxPending`.
  *
  * The graded figures are messages, syncs and time per 1,000 commands.
@@ -22,7 +27,10 @@ export class Replicator {
     throw new NotImplemented('lab5d: Replicator.constructor');
   }
 
-  /** Something has happened: a command has arrived, or the Raft node has handled a tick or a message. Must return without waiting. */
+  /**
+   * Something has happened: a command has arrived, or the Raft node has handled
+   * a tick or a message. Must return without waiting.
+   */
   wake(): void {
     throw new NotImplemented('lab5d: Replicator.wake');
   }

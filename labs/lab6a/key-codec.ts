@@ -1,7 +1,9 @@
-// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. `npx typekv docs lab6a` opens the page.
+// Part lab6a: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab6a`. `npx typekv docs lab6a` opens the lesson.
 /**
- * Part 6a: values in keys. The store sorts keys by their bytes, and SQL sorts rows by their values. Here both orders become the same. So the server reads an
- * index in order, and a condition such as `a > 5` is a range of keys.
+ * Part 6a: values in keys. The store sorts keys by their bytes, and SQL sorts
+ * rows by their values. Here both orders become the same. So the server reads
+ * an index in order, and a condition such as `a > 5` is a range of keys.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -12,7 +14,8 @@ import type { Row, Value } from '#kit/sql/value';
 /**
  * Encodes a value of a column for keys.
  *
- * - The bytes of two values compare as SQL compares the values, whatever bytes follow them in the keys. NULL comes before all other values.
+ * - The bytes of two values compare as SQL compares the values, whatever bytes
+ *   follow them in the keys. NULL comes before all other values.
  * - Values that are equal in SQL have the same bytes, and no others have.
  * - `decodeKeyValue` returns the value.
  *
@@ -22,8 +25,15 @@ export function encodeKeyValue(value: Value, type: ColumnType): Uint8Array {
   throw new NotImplemented('lab6a: encodeKeyValue');
 }
 
-/** The values of some columns, encoded one after the other. So rows sort by the first column, then by the second one, and so on. */
-export function encodeColumns(table: Table, columnIds: readonly number[], row: Row): Uint8Array {
+/**
+ * The values of some columns, encoded one after the other. So rows sort by the
+ * first column, then by the second one, and so on.
+ */
+export function encodeColumns(
+  table: Table,
+  columnIds: readonly number[],
+  row: Row,
+): Uint8Array {
   throw new NotImplemented('lab6a: encodeColumns');
 }
 
@@ -34,7 +44,12 @@ export interface DecodedValue {
   readonly rest: Uint8Array;
 }
 
-/** Decodes the value at the start of `bytes`: the inverse of `encodeKeyValue`. */
-export function decodeKeyValue(bytes: Uint8Array, type: ColumnType): DecodedValue {
+/**
+ * Decodes the value at the start of `bytes`: the inverse of `encodeKeyValue`.
+ */
+export function decodeKeyValue(
+  bytes: Uint8Array,
+  type: ColumnType,
+): DecodedValue {
   throw new NotImplemented('lab6a: decodeKeyValue');
 }

@@ -1,4 +1,5 @@
-// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. `npx typekv docs lab6b` opens the page.
+// Part lab6b: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab6b`. `npx typekv docs lab6b` opens the lesson.
 /** Part 6b: writes the entries of the rows that are older than an index. */
 
 import { NotImplemented } from '#kit/errors';
@@ -12,13 +13,18 @@ import type { Index, Table } from '#kit/sql/table';
 export const BATCH_ROWS_MAX = 256;
 
 /**
- * Writes the entries of all rows of the table in the index, in batches of at most `BATCH_ROWS_MAX` rows. Meanwhile,
- * other transactions insert, update and delete rows, and maintain the index. Each batch ends with `commit`. After a
+ * Writes the entries of all rows of the table in the index, in batches of at
+ * most `BATCH_ROWS_MAX` rows. Meanwhile, other transactions insert, update and
+ * delete rows, and maintain the index. Each batch ends with `commit`. After a
  * conflict, the next batch is smaller.
  *
  * @param index has the state `backfill`
  * @throws SqlError if the index cannot be built: from `addEntries` and `commit`
  */
-export async function backfillIndex(host: SchemaHost, table: Table, index: Index): Promise<void> {
+export async function backfillIndex(
+  host: SchemaHost,
+  table: Table,
+  index: Index,
+): Promise<void> {
   throw new NotImplemented('lab6b: backfillIndex');
 }

@@ -1,4 +1,5 @@
-// Part lab6c: write what throws NotImplemented, then run `npx typekv grade lab6c`. `npx typekv docs lab6c` opens the page.
+// Part lab6c: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab6c`. `npx typekv docs lab6c` opens the lesson.
 /** Part 6c: copies a feed into another cluster. */
 
 import type { ResolvedChanges } from '#kit/changes/change';
@@ -6,13 +7,19 @@ import type { CopyTarget } from '#kit/changes/copy-target';
 import { NotImplemented } from '#kit/errors';
 
 /**
- * Applies the next changes of a feed to the target. Each transaction of the source takes effect as a whole, in the order of the feed, and once. At the end the
- * position of the target is `found.resolved`. If it was later before, it stays: the position never goes back.
+ * Applies the next changes of a feed to the target. Each transaction of the
+ * source takes effect as a whole, in the order of the feed, and once. At the
+ * end the position of the target is `found.resolved`. If it was later before,
+ * it stays: the position never goes back.
  *
- * The copier can crash at any moment. Then another one begins at the position in the target, and may get transactions that the target already has.
+ * The copier can crash at any moment. Then another one begins at the position
+ * in the target, and may get transactions that the target already has.
  *
  * @throws what the target throws
  */
-export async function copyChanges(target: CopyTarget, found: ResolvedChanges): Promise<void> {
+export async function copyChanges(
+  target: CopyTarget,
+  found: ResolvedChanges,
+): Promise<void> {
   throw new NotImplemented('lab6c: copyChanges');
 }

@@ -1,8 +1,11 @@
-// Part lab7a: write what throws NotImplemented, then run `npx typekv grade lab7a`. `npx typekv docs lab7a` opens the page.
+// Part lab7a: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab7a`. `npx typekv docs lab7a` opens the lesson.
 /**
- * lab7a: a storage engine of your own design. This file is its entry point. Add as many files to this folder as you like.
+ * lab7a: a storage engine of your own design. This file is its entry point. Add
+ * as many files to this folder as you like.
  *
- * The contract is in docs/lab7a.md. `Files` says what a power failure does to the disk.
+ * The contract is in docs/lab7a.md. `Files` says what a power failure does to
+ * the disk.
  */
 
 import type { EngineOptions, Files } from '#kit/design/files';
@@ -10,14 +13,22 @@ import type { EngineBackend } from '#kit/engines/engine-backend';
 import { NotImplemented } from '#kit/errors';
 
 /**
- * Creates an engine that stores its data in `files`. The host calls `open` next, and wraps the engine in a `CheckedEngine`, which
- * refuses calls before `open` and after `close`.
+ * Creates an engine that stores its data in `files`. The host calls `open`
+ * next, and wraps the engine in a `CheckedEngine`, which refuses calls before
+ * `open` and after `close`.
  *
- * - After a crash, the engine has a prefix of its batches: each batch whole, and at least all up to the last synced one.
- * - What the engine shows after `open` is durable, and so is everything that it had at a successful `close`.
- * - If a call of `files` fails, or a file is damaged, the engine answers correctly or throws `DiskError`.
- * - The engine keeps about `options.memoryBytes` of values in memory at most, and gives back the space of old values.
+ * - After a crash, the engine has a prefix of its batches: each batch whole,
+ *   and at least all up to the last synced one.
+ * - What the engine shows after `open` is durable, and so is everything that it
+ *   had at a successful `close`.
+ * - If a call of `files` fails, or a file is damaged, the engine answers
+ *   correctly or throws `DiskError`.
+ * - The engine keeps about `options.memoryBytes` of values in memory at most,
+ *   and gives back the space of old values.
  */
-export function createEngine(files: Files, options: EngineOptions): EngineBackend {
+export function createEngine(
+  files: Files,
+  options: EngineOptions,
+): EngineBackend {
   throw new NotImplemented('lab7a: createEngine');
 }

@@ -1,7 +1,8 @@
-// Part lab7b: write what throws NotImplemented, then run `npx typekv grade lab7b`. `npx typekv docs lab7b` opens the page.
+// Part lab7b: write the functions that throw NotImplemented, then run
+// `npx typekv grade lab7b`. `npx typekv docs lab7b` opens the lesson.
 /**
- * A server of your replicated store. The protocol, the messages and the data on disk are your design. Add files to this
- * folder as you like.
+ * A server of your replicated store. The protocol, the messages and the data on
+ * disk are your design. Add files to this folder as you like.
  */
 
 import type { Node, TypedMessage } from '#kit/design/replicated-store';
@@ -9,16 +10,24 @@ import type { Engine } from '#kit/engine';
 import { NotImplemented } from '#kit/errors';
 
 /**
- * Starts a server: for the first time, or after a crash. The server then runs on its messages and timers.
+ * Starts a server: for the first time, or after a crash. The server then runs
+ * on its messages and timers.
  *
- * Together, the servers and clients must be linearizable, must apply each operation exactly once, must make progress
- * while a majority of the servers is connected, and must keep their disks bounded.
+ * Together, the servers and clients must be linearizable, must apply each
+ * operation exactly once, must make progress while a majority of the servers is
+ * connected, and must keep their disks bounded.
  *
- * @param node the ids, the network and the clock. Replace `TypedMessage` by the union of your own messages.
- * @param engine the server's disk, already open. After a crash, it has all synced writes; all memory is lost. If a call
- *   of it fails, leave the rejection unhandled: the server crashes, and is started again.
- * @returns completes when the server has read its disk and listens for messages. It does not wait for other servers.
+ * @param node the ids, the network and the clock. Replace `TypedMessage` by the
+ *   union of your own messages.
+ * @param engine the server's disk, already open. After a crash, it has all
+ *   synced writes; all memory is lost. If a call of it fails, leave the
+ *   rejection unhandled: the server crashes, and is started again.
+ * @returns completes when the server has read its disk and listens for
+ *   messages. It does not wait for other servers.
  */
-export async function startServer(node: Node<TypedMessage>, engine: Engine): Promise<void> {
+export async function startServer(
+  node: Node<TypedMessage>,
+  engine: Engine,
+): Promise<void> {
   throw new NotImplemented('lab7b: startServer');
 }
