@@ -1,4 +1,7 @@
-/** A violated invariant of TypeKV itself. Never thrown for a caller's mistake: those are `TypeKVError`s. */
+/**
+ * Says that the code has a bug: it reached a state that should be impossible. For a caller's mistake, throw a
+ * `TypeKVError` instead.
+ */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }

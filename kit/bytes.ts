@@ -3,6 +3,7 @@
 const utf8Encoder = new TextEncoder();
 const utf8Decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+/** The byte string of length 0: the empty key, or the empty value. */
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 
 /** The UTF-8 bytes of `text`. */
@@ -24,8 +25,8 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * Compares unsigned bytes lexicographically; a prefix sorts before the longer string. Returns a negative number, zero
- * or a positive number.
+ * Compares two byte strings in dictionary order; a prefix sorts before the longer string. Returns a negative number if
+ * `left` comes first, zero if they are equal, and a positive number if `right` comes first.
  */
 export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   const shared = Math.min(left.length, right.length);
@@ -36,10 +37,12 @@ export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   return left.length - right.length;
 }
 
+/** Whether two byte strings have the same content. `===` only tells whether they are the same object. */
 export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   return left === right || (left.length === right.length && compareBytes(left, right) === 0);
 }
 
+/** A new byte string with all pieces, one after the other. */
 export function concatBytes(...pieces: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(pieces.reduce((length, piece) => length + piece.length, 0));
   let offset = 0;
@@ -71,6 +74,7 @@ function printable(bytes: Uint8Array): string {
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
+/** Two hexadecimal digits per byte: `00ff`. */
 export function toHex(bytes: Uint8Array): string {
   let hex = '';
   for (const byte of bytes) hex += HEX[byte]!;
@@ -80,7 +84,10 @@ export function toHex(bytes: Uint8Array): string {
 /** A call of a function can have only so many arguments. */
 const ID_PIECE_BYTES = 8_192;
 
-/** A string with one character per byte, as the key of a `Map`. Such strings sort as their bytes do. */
+/**
+ * Converts bytes to a string, so that you can use them as the key of a `Map` or in a `Set`. The string has one
+ * character per byte, so such strings sort as their bytes do.
+ */
 export function keyId(key: Uint8Array): string {
   if (key.length > ID_PIECE_BYTES) {
     const middle = key.length >> 1;

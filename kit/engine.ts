@@ -51,8 +51,10 @@ export interface WriteOptions {
 /** Operations that take effect together and in this order: of two operations on one key, the later one wins. */
 export type WriteBatch = readonly WriteOperation[];
 
+/** One operation of a batch: `{ type: 'put', cf, key, value }` or `{ type: 'delete', cf, key }`. */
 export type WriteOperation = PutOperation | DeleteOperation;
 
+/** Sets `key` to `value` in the column family `cf`, whether or not the key exists. */
 export interface PutOperation {
   readonly type: 'put';
   readonly cf: string;
@@ -60,7 +62,7 @@ export interface PutOperation {
   readonly value: Uint8Array;
 }
 
-/** Deleting a key that does not exist is not an error. */
+/** Deletes `key` in the column family `cf`. Deleting a key that does not exist is not an error. */
 export interface DeleteOperation {
   readonly type: 'delete';
   readonly cf: string;
@@ -89,6 +91,7 @@ export interface EngineSnapshot {
   close(): void;
 }
 
+/** The keys with `start <= key < end`. `{}` is the range of all keys. */
 export interface KeyRange {
   /** The first key of the range, inclusive. Default: the smallest key. */
   readonly start?: Uint8Array;
@@ -103,6 +106,7 @@ export interface IteratorRange extends KeyRange {
   readonly expected?: number;
 }
 
+/** Reads the entries of a range, one per call of `next`. Close it when you are done, or close its snapshot. */
 export interface EngineIterator {
   /**
    * The next entry; `undefined` after the last one. Wait for the result before you call it again.
@@ -115,6 +119,7 @@ export interface EngineIterator {
   close(): void;
 }
 
+/** One entry: a key with its value. */
 export interface KeyValue {
   readonly key: Uint8Array;
   readonly value: Uint8Array;

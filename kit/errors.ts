@@ -26,6 +26,7 @@ export type ErrorCode =
   /** The disk failed to read or write. A write may or may not have taken effect. */
   | 'DiskError';
 
+/** An error that a caller can handle. Recognize one with `error instanceof TypeKVError`, then read its `code`. */
 export class TypeKVError extends Error {
   override readonly name = 'TypeKVError';
   readonly code: ErrorCode;
@@ -46,13 +47,14 @@ export class NotImplemented extends Error {
   }
 }
 
-type StubListener = (stub: NotImplemented) => void;
+/** Receives the error of a stub that was called. */
+export type StubListener = (stub: NotImplemented) => void;
 
 let stubCalled: StubListener | undefined;
 
 /**
- * Registers `hear` to be called with the error of each stub that is called, even if the caller swallows the error.
- * Returns a function that unregisters it.
+ * For the grader: registers `hear` to be called with the error of each stub that is called, even if the caller swallows
+ * the error. Returns a function that unregisters it.
  */
 export function onStubCalled(hear: StubListener): () => void {
   const before = stubCalled;
@@ -60,7 +62,10 @@ export function onStubCalled(hear: StubListener): () => void {
   return () => void (stubCalled = before);
 }
 
-/** `UnknownColumnFamily: there is no column family "x"`, as responses carry it in their `error` field. */
+/**
+ * The code and the message of an error, for the `error` field of a response: `UnknownColumnFamily: there is no column
+ * family "x"`.
+ */
 export function errorText(error: TypeKVError): string {
   return `${error.code}: ${error.message}`;
 }

@@ -20,4 +20,5 @@ export interface Storage {
 /** A snapshot of the storage, with the interface of an engine's snapshot. */
 export type StorageReader = EngineSnapshot;
 
+/** An iterator of a reader, with the interface of an engine's iterator. */
 export type StorageIterator = EngineIterator;

@@ -17,14 +17,20 @@ export const LOGICAL_LIMIT = 2 ** 18;
 const PHYSICAL_LIMIT = 2 ** 46;
 const GREATEST = 2n ** 64n - 1n;
 
-/** @throws TypeKVError `InvalidArgument` if a part is not an integer within its bounds */
+/**
+ * Joins the two parts into one timestamp.
+ * @throws TypeKVError `InvalidArgument` if a part is not an integer within its bounds
+ */
 export function composeTimestamp({ physicalMs, logical }: TimestampParts): bigint {
   checkPart('physicalMs', physicalMs, PHYSICAL_LIMIT);
   checkPart('logical', logical, LOGICAL_LIMIT);
   return (BigInt(physicalMs) << LOGICAL_BITS) | BigInt(logical);
 }
 
-/** @throws TypeKVError `InvalidArgument` if the timestamp is negative or longer than 64 bits */
+/**
+ * Splits a timestamp into its two parts. Use `physicalMs` to measure the time between two timestamps.
+ * @throws TypeKVError `InvalidArgument` if the timestamp is negative or longer than 64 bits
+ */
 export function decomposeTimestamp(timestamp: bigint): TimestampParts {
   if (BigInt.asUintN(64, timestamp) !== timestamp) {
     throw new TypeKVError('InvalidArgument', `a timestamp must be from 0 to 2^64 - 1, not ${timestamp}`);

@@ -4,7 +4,10 @@ import { CheckedEngine } from './checked-engine';
 import type { BackendView, EngineBackend } from './engine-backend';
 import { MemTree } from './mem-tree';
 
-/** An engine in memory, without latency: every call completes within microtasks. Closing it discards its content. */
+/**
+ * An `Engine` in memory, for your own tests. It has no latency: every call completes within microtasks. Closing it
+ * discards its content.
+ */
 export class MemEngine extends CheckedEngine {
   constructor() {
     super(new MemBackend());

@@ -10,6 +10,7 @@ import { KeyError, LockInfo, type WriteConflict } from '#kit/wire/kvrpc';
 
 import type { Lock } from './lock';
 
+/** Describes the lock of the user key `key`, as responses do. */
 export function lockInfo(key: Uint8Array, { primary, startTimestamp, ttlMs, asyncCommit }: Lock): LockInfo {
   const fields = { primaryLock: primary, lockVersion: startTimestamp, key, lockTtl: ttlMs };
   if (asyncCommit === undefined) return LockInfo.create(fields);
@@ -17,15 +18,20 @@ export function lockInfo(key: Uint8Array, { primary, startTimestamp, ttlMs, asyn
   return LockInfo.create({ ...fields, useAsyncCommit: true, minCommitTs, secondaries: [...secondaries] });
 }
 
+/** The error for a user key that has another transaction's lock. */
 export function locked(key: Uint8Array, lock: Lock): KeyError {
   return KeyError.create({ locked: lockInfo(key, lock) });
 }
 
+/** The error for a key that another transaction has written since this one started. */
 export function writeConflict(conflict: WriteConflict): KeyError {
   return KeyError.create({ conflict });
 }
 
-/** @param message says why, for people */
+/**
+ * The error for a transaction that cannot commit any more.
+ * @param message says why, for people
+ */
 export function aborted(message: string): KeyError {
   return KeyError.create({ abort: message });
 }

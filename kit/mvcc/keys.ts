@@ -29,7 +29,10 @@ import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
 /** The greatest possible timestamp. */
 export const MAX_TIMESTAMP = 2n ** 64n - 1n;
 
-/** @throws TypeKVError `KeyTooLarge` if a transaction cannot have this key */
+/**
+ * Checks the length of a transaction's key.
+ * @throws TypeKVError `KeyTooLarge` if the key has more than `MAX_TRANSACTION_KEY_BYTES` bytes
+ */
 export function checkUserKey(userKey: Uint8Array): void {
   checkKeyLength(userKey, MAX_TRANSACTION_KEY_BYTES);
 }
@@ -40,7 +43,7 @@ export function checkKeyLength(userKey: Uint8Array, max: number): void {
   throw new TypeKVError('KeyTooLarge', `a key has ${userKey.length} bytes; the most in a transaction is ${max}`);
 }
 
-/** The key of the lock of a user key, and the beginning of the keys of all its versions. */
+/** The key under which a user key's lock is stored. The keys of all its versions begin with it. */
 export function lockKey(userKey: Uint8Array): Uint8Array {
   return encodeBytes(userKey);
 }
@@ -55,7 +58,10 @@ export function decodeLockKey(key: Uint8Array): Uint8Array {
   return userKey;
 }
 
-/** The key of the version of a user key with this timestamp. */
+/**
+ * The key under which one version of a user key is stored: in `write` with the commit timestamp, in `default` with the
+ * start timestamp.
+ */
 export function versionKey(userKey: Uint8Array, timestamp: bigint): Uint8Array {
   return versionBytes(userKey, timestamp, 0);
 }

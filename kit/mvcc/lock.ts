@@ -73,7 +73,10 @@ export function hasOrigin(bytes: Uint8Array): boolean {
   return ((bytes[bytes.length - FIXED_BYTES] ?? 0) & HAS_ORIGIN) !== 0;
 }
 
-/** @throws TypeKVError `InvalidArgument` if `bytes` is not a lock */
+/**
+ * The inverse of `encodeLock`.
+ * @throws TypeKVError `InvalidArgument` if `bytes` is not a lock
+ */
 export function decodeLock(bytes: Uint8Array): Lock {
   const end = bytes.length - FIXED_BYTES;
   const marked = bytes[end] ?? 0;

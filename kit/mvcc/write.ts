@@ -40,7 +40,10 @@ export interface CommittedWrite extends Write {
   readonly commitTimestamp: bigint;
 }
 
-/** One byte for the kind, then the start timestamp, big-endian. One more byte for the origin, if there is one. */
+/**
+ * Encodes a write record: one byte for the kind, then the start timestamp, big-endian. One more byte follows for the
+ * origin, if there is one.
+ */
 export function encodeWrite({ kind, startTimestamp, origin }: Write): Uint8Array {
   return concatBytes(
     Uint8Array.of(kind),
@@ -49,7 +52,10 @@ export function encodeWrite({ kind, startTimestamp, origin }: Write): Uint8Array
   );
 }
 
-/** @throws TypeKVError `InvalidArgument` if `bytes` is not the record of a write */
+/**
+ * The inverse of `encodeWrite`.
+ * @throws TypeKVError `InvalidArgument` if `bytes` is not the record of a write
+ */
 export function decodeWrite(bytes: Uint8Array): Write {
   const kind = bytes[0]!;
   const origin = bytes[1 + UINT64_BYTES];

@@ -5,7 +5,9 @@ export function newConfState(voters: readonly number[]): ConfStateV2 {
   return { voters: ascending(voters), learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 }
 
-/** A sorted copy: solutions and tests compare lists of ids. */
+/**
+ * The ids as a new array, in ascending order. The lists of a configuration must be sorted, because they are compared.
+ */
 export function ascending(ids: Iterable<number>): number[] {
   return [...ids].sort((left, right) => left - right);
 }

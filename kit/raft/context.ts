@@ -12,6 +12,7 @@ export function contextOf(round: number): Uint8Array {
   return bytesOf(`${round}`);
 }
 
+/** Whether the `context` field of the message has exactly these bytes. */
 export function hasContext(message: Message, context: Uint8Array): boolean {
   return message.context !== undefined && equalBytes(message.context, context);
 }

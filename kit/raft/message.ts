@@ -12,7 +12,10 @@ import {
   MessageType,
 } from '#kit/wire/raft';
 
-/** A message with `fields`; all other fields are 0, false or empty. The host fills in `from` and `term`. */
+/**
+ * Creates a message for the node `to`: `makeMessage(MessageType.MsgHeartbeat, 2, { commit: 5 })`. The fields that you
+ * leave out are 0, false or empty. The host fills in `from` and `term`.
+ */
 export function makeMessage(msgType: MessageType, to: number, fields: Partial<Message> = {}): Message {
   return {
     msgType,
@@ -29,6 +32,7 @@ export function makeMessage(msgType: MessageType, to: number, fields: Partial<Me
   };
 }
 
+/** Creates a log entry. The term comes first: `makeEntry(2, 7)` is the entry at index 7 of term 2, without data. */
 export function makeEntry(
   term: number,
   index: number,
@@ -58,6 +62,7 @@ const NAMES: Readonly<Record<MessageType, string>> = {
   [MessageType.MsgPreVoteResp]: 'pre-vote response',
 };
 
+/** The name of a message type, as traces show it: `append`. */
 export function messageName(msgType: MessageType): string {
   return NAMES[msgType] ?? `type ${msgType}`;
 }
@@ -129,12 +134,12 @@ const CHANGES: Readonly<Record<ConfChangeType, string>> = {
   [ConfChangeType.AddLearnerNode]: 'make a learner of',
 };
 
-/** `add node 4`. */
+/** Describes a change of the members: `add node 4`. */
 export function describeConfChange({ changeType, nodeId }: ConfChange | ConfChangeSingle): string {
   return `${CHANGES[changeType]} node ${nodeId}`;
 }
 
-/** `add node 4, remove node 3`, or `leave the joint configuration`. */
+/** Describes a change of several members: `add node 4, remove node 3`, or `leave the joint configuration`. */
 export function describeConfChangeV2({ changes, transition }: ConfChangeV2): string {
   const isAuto = transition === ConfChangeTransition.Auto;
   if (changes.length === 0) return isAuto ? 'leave the joint configuration' : 'enter a joint configuration';

@@ -56,7 +56,10 @@ export interface Reads {
   hasTransferred: boolean;
 }
 
-/** @param clock the clock for leases, or null to use no leases */
+/**
+ * The reads of a node that starts: there are none.
+ * @param clock the clock for leases, or null to use no leases
+ */
 export function newReads(clock: LeaseClock | null): Reads {
   const ofRounds = { waiting: [], round: 0, confirming: [], index: 0, answered: new Set<number>(), confirmed: [] };
   return { ...ofRounds, promisedAt: clock?.now() ?? 0, roundBeganAt: 0, leaseEndsAt: -Infinity, hasTransferred: false };

@@ -9,6 +9,7 @@ export type Role = 'follower' | 'candidate' | 'leader';
  * adds. The parts of lab2a, lab2c and lab3a are functions on this record. Only they change it.
  */
 export interface RaftState {
+  /** The node's id, timeouts and limits, with all defaults filled in. */
   readonly config: Required<RaftConfig>;
 
   /** The latest term that this node has seen (`currentTerm`). Never decreases. */
@@ -86,10 +87,11 @@ export interface RaftState {
  *     ≤ applied ≤ committed ≤ last index      stable ≤ last index
  */
 export interface LogState {
-  /** The index and term of the last discarded entry; 0 and 0 in a new log. */
+  /** The index of the last discarded entry; 0 in a new log. */
   snapshotIndex: number;
+  /** The term of the last discarded entry; 0 in a new log. */
   snapshotTerm: number;
-  /** The entries from `snapshotIndex + 1` on, without gaps. */
+  /** The entries from `snapshotIndex + 1` on, without gaps. So `entries[0]` has the index `snapshotIndex + 1`. */
   entries: Entry[];
   /** The highest index known to be committed (section 5.3; `commitIndex`). Never decreases. */
   committed: number;

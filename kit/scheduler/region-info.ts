@@ -17,6 +17,7 @@ export interface RegionInfo {
   readonly approximateSize: number;
 }
 
+/** Whether the peer with this id is one of the region's `pendingPeers`. */
 export function isPending({ pendingPeers }: RegionInfo, peerId: number): boolean {
   return pendingPeers.some(({ id }) => id === peerId);
 }

@@ -52,8 +52,10 @@ const KINDS = {
   time: 'time',
 } as const satisfies Readonly<Record<string, ValueKind>>;
 
+/** The name of a type in lower case, such as `'int'`, `'varchar'` or `'datetime'`. */
 export type ColumnTypeName = keyof typeof KINDS;
 
+/** The kind of the values of a type: `'integer'` for `int` and `bigint`, `'text'` for `varchar`. */
 export function kindOf({ name }: Pick<ColumnType, 'name'>): ValueKind {
   return KINDS[name];
 }

@@ -37,6 +37,7 @@ export class Decimal {
     return new Decimal((this.unscaled + half) / divisor, scale);
   }
 
+  /** Cuts off all but `scale` digits after the point. */
   truncate(scale: number): Decimal {
     return scale >= this.scale ? this.round(scale) : new Decimal(this.unscaled / power(this.scale - scale), scale);
   }
@@ -76,6 +77,7 @@ export class Decimal {
     return new Decimal(this.round(scale).unscaled % other.round(scale).unscaled, scale);
   }
 
+  /** Returns -1 if this number is smaller than `other`, 0 if they are equal, and 1 if it is greater. */
   compare(other: Decimal): number {
     const scale = Math.max(this.scale, other.scale);
     const [left, right] = [this.round(scale).unscaled, other.round(scale).unscaled];
@@ -95,6 +97,7 @@ export class Decimal {
 
 const POWERS = Array.from({ length: 100 }, (_, exponent) => 10n ** BigInt(exponent));
 
+/** 10 to the power of `exponent`. */
 export function power(exponent: number): bigint {
   return POWERS[exponent] ?? 10n ** BigInt(exponent);
 }

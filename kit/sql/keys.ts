@@ -10,10 +10,12 @@ function tableKey(tableId: number, ...rest: readonly number[]): Uint8Array {
   return Uint8Array.of(0x74, tableId >>> 24, tableId >>> 16, tableId >>> 8, tableId, ...rest);
 }
 
+/** The beginning of the keys of all rows and index entries of a table: `t`, then the table's id. */
 export function tablePrefix({ id }: Pick<Table, 'id'>): Uint8Array {
   return tableKey(id);
 }
 
+/** The beginning of the keys of all rows of a table. */
 export function rowPrefix({ id }: Pick<Table, 'id'>): Uint8Array {
   return tableKey(id, 0x72);
 }
@@ -23,13 +25,14 @@ export function indexPrefix({ id }: Pick<Table, 'id'>, index: Pick<Index, 'id'>)
   return tableKey(id, 0x69, index.id >>> 8, index.id);
 }
 
+/** The key of a row: `rowPrefix`, then the row's handle. */
 export function rowKey(table: Pick<Table, 'id'>, handle: Uint8Array): Uint8Array {
   return concatBytes(rowPrefix(table), handle);
 }
 
 const ROW_PREFIX_BYTES = rowPrefix({ id: 0 }).length;
 
-/** @param key the key of a row */
+/** The handle in the key of a row: the inverse of `rowKey`. */
 export function handleOf(key: Uint8Array): Uint8Array {
   // Not a view: for that, V8 must first move a short array out of its heap.
   return key.slice(ROW_PREFIX_BYTES);

@@ -1,7 +1,7 @@
 import type { Index, IndexState, Table } from './table';
 
 /** A schema change of several steps, which one node carries out. If that node dies, another node continues it. */
-interface Job {
+export interface Job {
   /** The id of the node that carries out the job. */
   readonly owner: string;
   readonly tableId: number;

@@ -56,7 +56,7 @@ export interface Index {
   /**
    * Set for a unique prefix index of a text whose characters can have several weights, or none. A lookup needs the
    * first weights, but a duplicate has the same first characters. So each row has two entries: one for lookups, which
-   * is not unique, and a second one, which is. In an index of an earlier release, the first weights are unique.
+   * is not unique, and a second one, which is. If the field is missing, the first weights are unique.
    */
   readonly hasTwoEntries?: boolean;
   readonly comment?: string;
@@ -110,11 +110,13 @@ export interface Table {
   readonly isBlocked?: boolean;
 }
 
+/** The id of the public column with this name, in any case of letters; `undefined` if there is none. */
 export function findColumn(table: Table, name: string): number | undefined {
   const lower = name.toLowerCase();
   return table.order.find((id) => table.columns[id]!.name.toLowerCase() === lower);
 }
 
+/** The index with this name, in any case of letters; `undefined` if there is none. */
 export function findIndex(table: Table, name: string): Index | undefined {
   return table.indexes.find((index) => index.name.toLowerCase() === name.toLowerCase());
 }

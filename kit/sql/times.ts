@@ -4,7 +4,10 @@ export const TIME_MAX_US = ((838 * 60 + 59) * 60 + 59) * 1_000_000;
 const DELIMITED = /^\s*(-?)(?:(\d+) )?(\d{1,3}):(\d{1,2})(?::(\d{1,2})(?:\.(\d*))?)?\s*$/;
 const COMPACT = /^\s*(-?)(\d{1,7})(?:\.(\d*))?\s*$/;
 
-/** @returns microseconds; `undefined` if the text is no time */
+/**
+ * Reads a `TIME`.
+ * @returns microseconds; `undefined` if the text is not a time
+ */
 export function parseTime(text: string): number | undefined {
   const compact = COMPACT.exec(text);
   if (compact !== null) {
@@ -29,7 +32,10 @@ function microseconds(
   return sign === '-' ? -all : all;
 }
 
-/** @param scale digits of the fraction of a second */
+/**
+ * Prints a `TIME` of `us` microseconds.
+ * @param scale the number of digits of the fraction of a second
+ */
 export function formatTime(us: number, scale: number): string {
   const all = Math.abs(us);
   const [seconds, fraction] = [Math.floor(all / 1_000_000), all % 1_000_000];

@@ -12,6 +12,7 @@ export type Row = readonly Value[];
 export const TRUE = 1n;
 export const FALSE = 0n;
 
+/** `TRUE` or `FALSE`: SQL has integers instead of booleans. */
 export function booleanOf(condition: boolean): bigint {
   return condition ? TRUE : FALSE;
 }

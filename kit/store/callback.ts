@@ -4,7 +4,9 @@ import type { RaftCmdResponse } from '#kit/wire/raft-command';
 /** Receives the result of a command. Exactly one of the two methods is called, once. */
 export interface Callback {
   /**
-   * The command took effect. Or, if the header has an error, it did not and never will: a client can safely retry.
+   * Answers the command. If the header of `response` has no error, the command took effect. If it has one, the command
+   * did not take effect and never will, so a client can safely retry. `success` and `refusal` of `#kit/store/command`
+   * create the responses.
    * @param reader the snapshot for a read; the receiver must close it
    */
   answer(response: RaftCmdResponse, reader?: EngineSnapshot): void;

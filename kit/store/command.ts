@@ -9,13 +9,13 @@ import {
   CmdType,
   RaftCmdRequest,
   type RaftCmdResponse,
-  type RaftRequestHeader as Header,
+  type RaftRequestHeader,
   type Request,
   type Response,
 } from '#kit/wire/raft-command';
 
 /** A command that applies the operations of `batch`, all of them or none. */
-export function writeCommand(header: Header, batch: WriteBatch): RaftCmdRequest {
+export function writeCommand(header: RaftRequestHeader, batch: WriteBatch): RaftCmdRequest {
   return { header, requests: batch.map(toRequest) };
 }
 
@@ -29,11 +29,12 @@ function toRequest(operation: WriteBatch[number]): Request {
  * A read command. Its answer includes a snapshot reader, which sees every write acknowledged before the command was
  * proposed.
  */
-export function readCommand(header: Header): RaftCmdRequest {
+export function readCommand(header: RaftRequestHeader): RaftCmdRequest {
   return { header, requests: [{ cmdType: CmdType.Snap, snap: {} }] };
 }
 
-export function adminCommand(header: Header, adminRequest: AdminRequest): RaftCmdRequest {
+/** A command that changes the region itself, not its data: for example a split. */
+export function adminCommand(header: RaftRequestHeader, adminRequest: AdminRequest): RaftCmdRequest {
   return { header, requests: [], adminRequest };
 }
 
@@ -42,6 +43,7 @@ export function encodeCommand(command: RaftCmdRequest): Uint8Array {
   return RaftCmdRequest.encode(command).finish();
 }
 
+/** The inverse of `encodeCommand`. */
 export function decodeCommand(data: Uint8Array): RaftCmdRequest {
   return RaftCmdRequest.decode(data);
 }
@@ -65,12 +67,18 @@ export function commandOf({ entryType, data }: Pick<Entry, 'entryType' | 'data'>
   return context.length > 0 ? context : LEAVE_JOINT;
 }
 
-/** The answer to a command that took effect in `term`. */
+/**
+ * The answer to a command that took effect in `term`.
+ * @param responses one per request of the command, in their order; none for an admin command
+ */
 export function success(term: number, responses: Response[], adminResponse?: AdminResponse): RaftCmdResponse {
   return { header: { error: undefined, uuid: new Uint8Array(0), currentTerm: term }, responses, adminResponse };
 }
 
-/** The answer to a command that did not take effect and never will. */
+/**
+ * The answer to a command that did not take effect and never will.
+ * @param error the reason, from `#kit/store/region-errors`
+ */
 export function refusal(term: number, error: RegionError): RaftCmdResponse {
   return { header: { error, uuid: new Uint8Array(0), currentTerm: term }, responses: [] };
 }

@@ -15,9 +15,9 @@ const INITIAL_INDEX = 5;
 const INITIAL_TERM = 5;
 
 /**
- * The state of the log with which all peers of a new region start, as in TinyKV. The log is empty, as if entries up to
- * index 5 had been discarded. So a peer that is added later always gets a snapshot first: no log contains all data of
- * its region.
+ * The state of the log with which all peers of a new region start, as in TinyKV: the term is 5, and nobody has a vote.
+ * The log is empty, as if the entries up to index 5 had been committed, applied and discarded. So a peer that is added
+ * later always gets a snapshot first. It needs one, because the data from before the split is in no log of this region.
  */
 export function initialLog(): Pick<InitialPeer, 'raftState' | 'applyState'> {
   const [index, term] = [INITIAL_INDEX, INITIAL_TERM];
@@ -27,7 +27,7 @@ export function initialLog(): Pick<InitialPeer, 'raftState' | 'applyState'> {
   };
 }
 
-/** All records of a new peer. */
+/** The operations that store all records of a new peer: its region, its Raft state and its apply state. */
 export function putInitialPeer({ region, raftState, applyState }: InitialPeer): PutOperation[] {
   return [putRegion(region), putRaftState(region.id, raftState), putApplyState(region.id, applyState)];
 }

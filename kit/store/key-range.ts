@@ -1,6 +1,7 @@
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 
+/** Whether `start <= key < end`. `rangeOf` of `#kit/store/snapshot-data` gives the range of a region. */
 export function contains({ start, end }: KeyRange, key: Uint8Array): boolean {
   return (start === undefined || compareBytes(start, key) <= 0) && (end === undefined || compareBytes(key, end) < 0);
 }

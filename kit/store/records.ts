@@ -1,4 +1,4 @@
-/** A store's own records: encoded as operations of a batch, and decoded. Their keys are in `layout`. */
+/** A store's own records. The functions `put…` and `delete…` write nothing: they return an operation for a batch. */
 import { assert } from '#kit/assert';
 import type { DeleteOperation, PutOperation } from '#kit/engine';
 import type { Peer, Region } from '#kit/wire/meta';
@@ -31,18 +31,22 @@ export interface DurableApplyState {
   readonly truncatedTerm: number;
 }
 
+/** The operation that stores a log entry. It replaces the entry with the same index. */
 export function putEntry(regionId: number, entry: Entry): PutOperation {
   return put(entryKey(regionId, entry.index), Entry.encode(entry).finish());
 }
 
+/** The operation that deletes the log entry at `index`. */
 export function deleteEntry(regionId: number, index: number): DeleteOperation {
   return { type: 'delete', cf: RAFT_COLUMN_FAMILY, key: entryKey(regionId, index) };
 }
 
+/** The operation that stores a peer's hard state, and the index and term of its last entry. */
 export function putRaftState(regionId: number, { hardState, lastIndex, lastTerm }: DurableRaftState): PutOperation {
   return put(raftStateKey(regionId), RaftLocalState.encode({ hardState, lastIndex, lastTerm }).finish());
 }
 
+/** The operation that stores a peer's applied index, and how far its log was discarded. */
 export function putApplyState(
   regionId: number,
   { appliedIndex, truncatedIndex: index, truncatedTerm: term }: DurableApplyState,
@@ -53,6 +57,7 @@ export function putApplyState(
   );
 }
 
+/** The operation that stores a region's range, epoch and peers. It replaces a tombstone of the region. */
 export function putRegion(region: Region): PutOperation {
   return put(regionStateKey(region.id), RegionLocalState.encode({ state: PeerState.Normal, region }).finish());
 }
@@ -76,22 +81,30 @@ function put(key: Uint8Array, value: Uint8Array): PutOperation {
   return { type: 'put', cf: RAFT_COLUMN_FAMILY, key, value };
 }
 
+/** Decodes the value that `putEntry` wrote. */
 export function decodeEntry(bytes: Uint8Array): Entry {
   return Entry.decode(bytes);
 }
 
-/** @param bytes `undefined` if the peer has not written it yet */
+/**
+ * Decodes the value that `putRaftState` wrote.
+ * @param bytes `undefined` if the peer has not written it yet
+ */
 export function decodeRaftState(bytes: Uint8Array | undefined): DurableRaftState {
   const { hardState, lastIndex, lastTerm } = RaftLocalState.decode(bytes ?? new Uint8Array(0));
   return { hardState: hardState ?? { term: 0, vote: 0, commit: 0 }, lastIndex, lastTerm };
 }
 
-/** @param bytes `undefined` if the peer has not written it yet */
+/**
+ * Decodes the value that `putApplyState` wrote.
+ * @param bytes `undefined` if the peer has not written it yet
+ */
 export function decodeApplyState(bytes: Uint8Array | undefined): DurableApplyState {
   const { appliedIndex, truncatedState } = RaftApplyState.decode(bytes ?? new Uint8Array(0));
   return { appliedIndex, truncatedIndex: truncatedState?.index ?? 0, truncatedTerm: truncatedState?.term ?? 0 };
 }
 
+/** Decodes the region in a value that `putRegion` or `putTombstone` wrote. */
 export function decodeRegion(bytes: Uint8Array): Region {
   return decodeRegionState(bytes).region;
 }
@@ -104,6 +117,7 @@ export interface RegionState {
   readonly committed?: CommittedEntry | undefined;
 }
 
+/** Decodes the value that `putRegion` or `putTombstone` wrote. */
 export function decodeRegionState(bytes: Uint8Array): RegionState {
   const { region, state, committed } = RegionLocalState.decode(bytes);
   assert(region !== undefined, 'a region state on disk has no region');

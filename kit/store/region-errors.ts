@@ -8,7 +8,10 @@ import { printBytes } from '#kit/bytes';
 import { RegionError } from '#kit/wire/error';
 import type { Peer, Region } from '#kit/wire/meta';
 
-/** @param leader `undefined` if this peer does not know it */
+/**
+ * The error for a command that reached a peer which is not the leader.
+ * @param leader the leader's peer; `undefined` if this peer does not know it
+ */
 export function notLeader(regionId: number, leader: Peer | undefined): RegionError {
   const where =
     leader === undefined ? 'and its leader is not known here' : `peer ${leader.id} on store ${leader.storeId} does`;
@@ -26,10 +29,12 @@ export function staleCommand(): RegionError {
   });
 }
 
+/** The error for a command that reached a store which has no peer of the region. */
 export function regionNotFound(regionId: number): RegionError {
   return RegionError.create({ message: `this store has no peer of region ${regionId}`, regionNotFound: { regionId } });
 }
 
+/** The error for a command that is addressed to another store. */
 export function storeNotMatch(requestStoreId: number, actualStoreId: number): RegionError {
   const message = `the request is for store ${requestStoreId}, and this is store ${actualStoreId}`;
   return RegionError.create({ message, storeNotMatch: { requestStoreId, actualStoreId } });
@@ -54,6 +59,7 @@ export function epochNotMatch(currentRegions: readonly Region[]): RegionError {
   return RegionError.create({ message, epochNotMatch: { currentRegions: [...currentRegions] } });
 }
 
+/** The error for a command with a key outside of the region's range. */
 export function keyNotInRegion(key: Uint8Array, { id: regionId, startKey, endKey }: Region): RegionError {
   const end = endKey.length === 0 ? 'the last key' : printBytes(endKey);
   const message =

@@ -38,14 +38,18 @@ export interface RegionPeer extends StorePeer {
   discard(region: Region): void;
 }
 
-/** The operations of a Raft node that part lab3b uses. See cluster/raft-node and part lab3a. */
+/** The operations of a Raft node that lab3b uses. The given node implements them with your functions of lab3a. */
 export interface RegionRaft extends PeerRaft {
   /**
+   * Proposes a change of the members. It takes effect on a node when that node applies the entry.
+   * @param data the encoded command, which becomes the data of the entry
    * @returns the index and term of the entry
    * @throws TypeKVError `NotLeader`, `ConfChangeRefused`
    */
   proposeConfChange(change: ConfChange, data: Uint8Array): { index: number; term: number };
+  /** Changes the node's members, because the entry of `change` is being applied. */
   applyConfChange(change: ConfChange): void;
+  /** Starts a transfer of the leadership to the peer with the id `target`. Has no effect on a follower. */
   transferLeader(target: number): void;
   status(): RaftStatus;
 }

@@ -14,11 +14,12 @@ export function isInitialized({ peers }: Region): boolean {
   return peers.length > 0;
 }
 
+/** Whether the region has a peer with this id. */
 export function hasPeer({ peers }: Region, peerId: number): boolean {
   return peers.some(({ id }) => id === peerId);
 }
 
-/** A region has at most one peer on a store. */
+/** The region's peer on the store with this id; `undefined` if there is none. There is at most one. */
 export function peerOnStore({ peers }: Region, store: number): Peer | undefined {
   return peers.find(({ storeId }) => storeId === store);
 }
@@ -28,11 +29,16 @@ export function withRemoved(region: Region, removed: Peer): Region {
   return { ...region, peers: [...region.peers.filter(({ storeId }) => storeId !== removed.storeId), removed] };
 }
 
-/** How often the members of the region have changed. */
+/**
+ * The `confVer` of the epoch of a region or a request's header; 0 without an epoch. It grows when the members change.
+ */
 export function confVerOf({ regionEpoch }: { readonly regionEpoch?: RegionEpoch }): number {
   return regionEpoch?.confVer ?? 0;
 }
 
+/**
+ * The `version` of the epoch of a region or a request's header; 0 without an epoch. It grows when the region splits.
+ */
 export function versionOf({ regionEpoch }: { readonly regionEpoch?: RegionEpoch }): number {
   return regionEpoch?.version ?? 0;
 }

@@ -11,6 +11,7 @@ import type { KeyRange, KeyValue } from '#kit/engine';
 import type { Region } from '#kit/wire/meta';
 import { RaftSnapshotData } from '#kit/wire/raft-server';
 
+/** A key with its value and its column family. */
 export interface SnapshotEntry extends KeyValue {
   readonly cf: string;
 }
@@ -32,7 +33,10 @@ export function encodeSnapshotEntries(entries: readonly SnapshotEntry[]): Uint8A
   return RaftSnapshotData.encode(RaftSnapshotData.create({ data })).finish();
 }
 
-/** @param data all pieces of a snapshot, concatenated */
+/**
+ * Decodes the `data` of a `Snapshot`: its region, and all keys and values.
+ * @param data all pieces of a snapshot, concatenated
+ */
 export function decodeSnapshotData(data: Uint8Array): SnapshotData {
   const { region, data: pairs } = RaftSnapshotData.decode(data);
   assert(region !== undefined, 'the data of a snapshot has no region');

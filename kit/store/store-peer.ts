@@ -70,19 +70,26 @@ export interface AppliedAdmin {
   readonly afterWrite?: () => void;
 }
 
-/** A command that was proposed. It took effect if the entry that is applied at `index` has this `term`. */
+/**
+ * A command that was proposed and waits for its answer. It took effect if the entry that is applied at `index` has this
+ * `term`.
+ */
 export interface Proposal {
   readonly index: number;
   readonly term: number;
   readonly callback: Callback;
 }
 
-/** The operations of a Raft node that a store uses. See cluster/raft-node. */
+/** The operations of a Raft node that a store uses. The given node implements them with your functions of lab2a. */
 export interface PeerRaft {
+  /** Whether `ready` would return any work. */
   hasReady(): boolean;
+  /** Returns all pending work. Call `advance` before you call it again. */
   ready(): Ready;
+  /** Tells the node that the work of `done` is finished. */
   advance(done: Ready): void;
   /**
+   * Appends an entry with `data` to the leader's log.
    * @returns the index and term of the entry
    * @throws TypeKVError `NotLeader`
    */
@@ -91,5 +98,6 @@ export interface PeerRaft {
    * Discards the entries up to and including `index` from memory, as soon as `advance` has reported them as applied.
    */
   compact(index: number): void;
+  /** The node's current role, term, leader and indexes. */
   status(): RaftStatus;
 }

@@ -1,6 +1,6 @@
 /**
  * The reasons why a region rejects a request. The protocol's `Error` is named `RegionError` here, so that it does not
- * shadow the built-in one. The fields, with comments, are in `gen/errorpb`.
+ * shadow the built-in one.
  */
 export {
   EpochNotMatch,

@@ -1,4 +1,4 @@
-/** The requests of clients and their answers. Their fields, with comments, are in `gen/kvrpcpb`. */
+/** The requests of clients and their answers. */
 export {
   Action,
   Answer,

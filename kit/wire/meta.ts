@@ -1,2 +1,2 @@
-/** Stores, and regions with their peers. Their fields, with comments, are in `gen/metapb`. */
+/** Stores, and regions with their peers. */
 export { Cluster, Peer, PeerRole, Region, RegionEpoch, Store, StoreList, StoreState } from './gen/metapb';

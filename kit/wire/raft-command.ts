@@ -1,7 +1,4 @@
-/**
- * The commands that a region replicates: the data of Raft entries. Their fields, with comments, are in
- * `gen/raft_cmdpb`.
- */
+/** The commands that a region replicates: the data of Raft entries. */
 export {
   AdminCmdType,
   AdminRequest,

@@ -1,4 +1,4 @@
-/** The messages and the persistent state of Raft. Their fields, with comments, are in `gen/eraftpb`. */
+/** The messages and the persistent state of Raft. */
 export {
   ConfChange,
   ConfChangeSingle,

@@ -16,7 +16,7 @@ export enum EntryType {
   EntryConfChangeV2 = 2,
 }
 
-/** `MsgHup`, `MsgBeat` and `MsgPropose` are local: a node says them to itself, and they never travel. */
+/** The type of a message. `MsgHup`, `MsgBeat` and `MsgPropose` are never sent, and the labs do not use them. */
 export enum MessageType {
   /** MsgHup - The election timeout passed: start an election. */
   MsgHup = 0,
@@ -63,11 +63,12 @@ export enum ConfChangeTransition {
   Explicit = 2,
 }
 
+/** An entry of the log. `term` is the term of the leader that created it. */
 export interface Entry {
   entryType: EntryType;
   term: number;
   index: number;
-  /** Empty in the entry a new leader appends to commit those of earlier terms (section 8). */
+  /** The command. Empty in the no-op, which a new leader appends to commit the entries of earlier terms (section 8). */
   data: Uint8Array;
 }
 
@@ -84,35 +85,39 @@ export interface Snapshot {
   metadata?: SnapshotMetadata | undefined;
 }
 
-/** One form for all messages: each type uses some of the fields. */
+/** A message between two Raft nodes. All types have the same fields, and each type uses some of them. */
 export interface Message {
   msgType: MessageType;
   to: number;
   from: number;
   term: number;
-  /**
-   * In MsgAppend the term of the entry before `entries`, in MsgRequestVote that of the sender's last entry, and in the
-   * refusal of an append that of the entry at `index`.
-   */
+  /** The term of the entry at `index`, in a `MsgAppend`, a `MsgRequestVote`, and a rejected `MsgAppendResponse`. */
   logTerm: number;
   /**
-   * In MsgAppend the index of the entry before `entries`, in MsgRequestVote that of the sender's last entry; in an answer the
-   * last index that matches, and in the refusal of an append the last one that could.
+   * In a `MsgAppend`: the index of the entry before `entries`. In a `MsgRequestVote`: the index of the candidate's last
+   * entry. In a `MsgAppendResponse`: the last index that matches the leader's log, or with `reject` the last one that
+   * could match.
    */
   index: number;
   entries: Entry[];
   /** The sender's commit index. */
   commit: number;
-  snapshot?: Snapshot | undefined;
+  snapshot?:
+    | Snapshot
+    | undefined;
+  /** In a response: true if the vote was refused, or the append was rejected. */
   reject: boolean;
-  /** What the receiver sends back in its answer, so that the sender knows to which request it belongs. Only optional labs use it. */
+  /**
+   * The receiver copies it into its response, so that the sender knows which request was answered. Only optional labs
+   * use it.
+   */
   context?: Uint8Array | undefined;
 }
 
-/** What must be durable before any message that rests on it is sent (section 5, figure 2). */
+/** The state that must be on disk before a node sends a message that depends on it (section 5, figure 2). */
 export interface HardState {
   term: number;
-  /** Whom this node voted for in `term`; 0 for nobody. */
+  /** The candidate for which this node voted in `term`; 0 if it has not voted. */
   vote: number;
   commit: number;
 }
@@ -138,11 +143,11 @@ export interface ConfStateV2 {
   autoLeave: boolean;
 }
 
-/** One member more or one less: changes are made one at a time (thesis, section 4.1). */
+/** Adds or removes one member. Changes are made one at a time (thesis, section 4.1). */
 export interface ConfChange {
   changeType: ConfChangeType;
   nodeId: number;
-  /** What the host wants back when the change is applied: its command. */
+  /** The host's command, which the host gets back when the change is applied. */
   context: Uint8Array;
 }
 
@@ -155,7 +160,7 @@ export interface ConfChangeSingle {
 export interface ConfChangeV2 {
   transition: ConfChangeTransition;
   changes: ConfChangeSingle[];
-  /** What the host wants back when the change is applied: its command. */
+  /** The host's command, which the host gets back when the change is applied. */
   context: Uint8Array;
 }
 

@@ -11,7 +11,7 @@ export const protobufFileName = "errorpb.proto";
 
 export interface NotLeader {
   regionId: number;
-  /** The leader, where this peer knows it. */
+  /** The leader, if this peer knows it. */
   leader?: Peer | undefined;
 }
 
@@ -34,13 +34,13 @@ export interface KeyNotInRegion {
   endKey: Uint8Array;
 }
 
-/** The client knows an old epoch. */
+/** The request was made for another epoch of the region. */
 export interface EpochNotMatch {
-  /** What covers the range now, as far as this store knows. */
+  /** The regions that cover the range now, as far as this store knows. */
   currentRegions: Region[];
 }
 
-/** The command was lost to another leader's entry, or proposed in an old term. */
+/** Another leader's entry took the command's index, or the command was made for an earlier term. */
 export interface StaleCommand {
 }
 

@@ -59,7 +59,7 @@ export interface StoreList {
   stores: Store[];
 }
 
-/** Tells an old description of a region from a new one. Each number only grows. */
+/** Tells which of two descriptions of a region is newer. Both numbers only grow. */
 export interface RegionEpoch {
   /** Grows by one with each change of members. */
   confVer: number;
@@ -70,9 +70,9 @@ export interface RegionEpoch {
 /** A range of keys, kept by one Raft group. */
 export interface Region {
   id: number;
-  /** The first key; empty: from the smallest. */
+  /** The first key of the range. Empty: the range begins with the smallest key. */
   startKey: Uint8Array;
-  /** The first key that no longer belongs to it; empty: to the largest. */
+  /** The first key after the range. Empty: the range has no end. */
   endKey: Uint8Array;
   regionEpoch?: RegionEpoch | undefined;
   peers: Peer[];

@@ -64,6 +64,7 @@ export interface SnapResponse {
   region?: Region | undefined;
 }
 
+/** One operation of a command. `cmd_type` says which field is set. */
 export interface Request {
   cmdType: CmdType;
   get?: GetRequest | undefined;
@@ -72,6 +73,7 @@ export interface Request {
   snap?: SnapRequest | undefined;
 }
 
+/** The result of one `Request`, with the same `cmd_type`. */
 export interface Response {
   cmdType: CmdType;
   get?: GetResponse | undefined;
@@ -106,7 +108,7 @@ export interface ChangePeerV2Response {
 export interface SplitRequest {
   splitKey: Uint8Array;
   newRegionId: number;
-  /** In the order of the region's peers. */
+  /** The ids of the new region's peers: one for each peer of the region, in the same order. */
   newPeerIds: number[];
 }
 
@@ -123,7 +125,7 @@ export interface CompactLogRequest {
 export interface CompactLogResponse {
 }
 
-/** Is not replicated: the leader hands over to `peer`. */
+/** Asks the leader to transfer its leadership to `peer`. This command is not replicated. */
 export interface TransferLeaderRequest {
   peer?: Peer | undefined;
 }
@@ -153,7 +155,10 @@ export interface RaftRequestHeader {
   regionId: number;
   /** The peer the command is for. */
   peer?: Peer | undefined;
-  regionEpoch?: RegionEpoch | undefined;
+  regionEpoch?:
+    | RegionEpoch
+    | undefined;
+  /** The leader's term as the sender knows it; 0 if it does not. */
   term: number;
 }
 
