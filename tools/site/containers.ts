@@ -12,6 +12,7 @@ import type { Markdown, Token } from './markdown-types';
  *
  * - `note`, `question`, `hint` and `answer` contain Markdown and may have a title. A hint or an answer is collapsed
  *   until the reader opens it.
+ * - `kit MODULE…` contains the generated sections about these modules of the kit.
  * - `simulation NAME` begins with a small running system.
  * - `parts` becomes a table of the parts with their points, and `parts optional` a table of the optional parts.
  * - `graded-tests PART` becomes a table of the part's tests.
@@ -32,6 +33,7 @@ export function addContainers(markdown: Markdown): void {
     `<details class="hint answer"><summary>${title}</summary>\n`,
     '</details>\n',
   ]);
+  add(markdown, 'kit', '', () => ['', '']);
   addFigure(markdown);
   for (const [name, table] of Object.entries(TABLES)) addTable(markdown, name, table);
 }

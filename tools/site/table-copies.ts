@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 
 import { TABLES } from './containers';
+import { kitSections } from './kit/kit-sections';
 
 /** A block of a page: its name, the words after it, and its content. */
 const BLOCK = /^::: (\S+)(.*)\n([\s\S]*?)^:::$/gm;
@@ -14,11 +15,16 @@ const BLOCK = /^::: (\S+)(.*)\n([\s\S]*?)^:::$/gm;
  */
 export function withTables(page: string): string {
   return page.replace(BLOCK, (block: string, name: string, words: string) => {
-    const table = TABLES[name];
-    return table === undefined
-      ? block
-      : `::: ${name}${words}\n\n${markdownTable(table(words.trim().split(/\s+/)))}\n\n:::`;
+    const copy = generated(name, words.trim().split(/\s+/));
+    return copy === undefined ? block : `::: ${name}${words}\n\n${copy}\n\n:::`;
   });
+}
+
+function generated(name: string, words: readonly string[]): string | undefined {
+  // The sections of the kit have headings and links, so the site renders their copy like any other Markdown.
+  if (name === 'kit') return kitSections(words);
+  const table = TABLES[name];
+  return table && markdownTable(table(words));
 }
 
 /** Removes the copies of the generated tables from a page. Line numbers are preserved. */
