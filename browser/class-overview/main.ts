@@ -1,11 +1,9 @@
-import { enableTheme } from '#browser/report/controls';
 import { button, byId } from '#browser/report/element';
 
 import { enableArrowKeys } from './arrow-keys';
 
 /** The entry point of the page's script. It only adds convenience: all content is also there without JavaScript. */
 function main(): void {
-  enableTheme();
   const table = byId<HTMLTableElement>('student-table');
   const [body] = table.tBodies;
   for (const header of table.querySelectorAll<HTMLTableCellElement>('th.sort')) enableSort(header, body!);

@@ -21,7 +21,7 @@ export function drawBackground(frame: Frame): void {
 
 function drawLanes({ context, layout, palette, width }: Frame): void {
   layout.lanes.forEach(({ top, height, kind, bandTop, bandBottom }, i) => {
-    context.fillStyle = palette.color(i % 2 === 0 ? 'lane' : 'lane-alternate');
+    context.fillStyle = palette.color(i % 2 === 0 ? 'card' : 'paper');
     context.fillRect(0, top, width, height);
     context.fillStyle = palette.color('line');
     context.fillRect(0, top, width, 1);
@@ -85,7 +85,7 @@ function drawAxis(frame: Frame): void {
     const label = view.axis === 'step' ? `event ${view.firstNumberAt(tick * 1000)}` : `${format(tick)} ms`;
     const right = at + 8 + context.measureText(label).width;
     if (right > width || (right > flag.left && at < flag.left + flag.width)) continue;
-    context.fillStyle = palette.color('muted');
+    context.fillStyle = palette.color('soft');
     context.fillText(label, at + 4, AXIS_HEIGHT - 9);
   }
 }
@@ -117,19 +117,19 @@ export function drawEnd(frame: Frame): void {
   const { context, layout, palette } = frame;
   const { at, left, width, label } = flagOf(frame);
   if (!inSight(frame, at, at)) return;
-  context.fillStyle = palette.color('bad');
+  context.fillStyle = palette.color('red');
   context.fillRect(at - 1, AXIS_HEIGHT - 6, 2.5, layout.height - AXIS_HEIGHT + 6);
   context.beginPath();
   context.roundRect(left, 3, width, 18, 4);
   context.fill();
   context.font = FLAG_FONT;
-  context.fillStyle = palette.color('on-bad');
+  context.fillStyle = palette.color('on');
   context.fillText(label, left + 7, 16);
 }
 
 /** Draws the names of the lanes, covering the parts of the picture that have scrolled under them. */
 export function drawGutter({ context, layout, palette, height }: Frame): void {
-  context.fillStyle = palette.color('surface');
+  context.fillStyle = palette.color('card');
   context.fillRect(0, 0, GUTTER, height);
   context.fillStyle = palette.color('line');
   context.fillRect(GUTTER - 1, 0, 1, layout.height);
@@ -142,7 +142,7 @@ function drawName(
 ): void {
   context.fillStyle = palette.color('line');
   context.fillRect(0, top, GUTTER, 1);
-  context.fillStyle = palette.color('text');
+  context.fillStyle = palette.color('ink');
   context.font = font(13, 600);
   context.fillText(fit(context, actor, GUTTER - 18), 12, (bandTop + bandBottom) / 2 + 5);
 }

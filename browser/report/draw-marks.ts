@@ -28,14 +28,14 @@ function isFault({ kind, data }: ReportEvent): boolean {
 }
 
 function markOf(event: ReportEvent, disk: boolean): { color: string; width: number; height: number } | undefined {
-  if (event.kind === 'call') return { color: 'text', width: 3, height: 7 };
-  if (event.kind === 'log' || event.kind === 'output') return { color: 'accent', width: 4, height: 4 };
-  if (isFault(event)) return { color: 'bad', width: 3, height: 9 };
+  if (event.kind === 'call') return { color: 'ink', width: 3, height: 7 };
+  if (event.kind === 'log' || event.kind === 'output') return { color: 'blue', width: 4, height: 4 };
+  if (isFault(event)) return { color: 'red', width: 3, height: 9 };
   if (!disk) return undefined;
   if (event.kind === 'file' && String(event.data['call']).startsWith('sync'))
     return { color: 'slow', width: 1.5, height: 9 };
-  if (event.kind === 'write') return { color: event.data['sync'] === true ? 'slow' : 'faint', width: 1.5, height: 9 };
-  return DISK_KINDS.has(event.kind) || event.kind === 'timer' ? { color: 'faint', width: 1, height: 5 } : undefined;
+  if (event.kind === 'write') return { color: event.data['sync'] === true ? 'slow' : 'edge', width: 1.5, height: 9 };
+  return DISK_KINDS.has(event.kind) || event.kind === 'timer' ? { color: 'edge', width: 1, height: 5 } : undefined;
 }
 
 /**
@@ -56,10 +56,10 @@ export function drawLabels(frame: Frame, times: readonly number[]): void {
     const text = fit(context, describeEvent(view.run, index).replace(/^call: /, ''), room);
     if (isFault(event)) {
       // Cover the messages behind the text.
-      context.fillStyle = palette.color('surface');
+      context.fillStyle = palette.color('card');
       context.fillRect(left + 2, lane.bandTop - 15, context.measureText(text).width + 4, 13);
     }
-    context.fillStyle = palette.color(isFault(event) ? 'bad' : 'muted');
+    context.fillStyle = palette.color(isFault(event) ? 'red' : 'soft');
     context.fillText(text, left + 4, lane.bandTop - 5);
   });
 }
@@ -81,15 +81,15 @@ export function drawSelection(frame: Frame): void {
   const event = view.events[view.selected]!;
   const at = x(event.at);
   if (!inSight(frame, at, at)) return;
-  context.fillStyle = palette.color('accent');
+  context.fillStyle = palette.color('blue');
   context.fillRect(at - 0.75, layout.lanesTop, 1.5, layout.height - layout.lanesTop);
   const lane = layout.byActor.get(event.actor);
   if (lane !== undefined) {
     context.beginPath();
     context.arc(at, (lane.bandTop + lane.bandBottom) / 2, 6, 0, 2 * Math.PI);
-    context.fillStyle = palette.color('surface');
+    context.fillStyle = palette.color('card');
     context.fill();
-    context.strokeStyle = palette.color('accent');
+    context.strokeStyle = palette.color('blue');
     context.lineWidth = 3;
     context.stroke();
   }
@@ -97,10 +97,10 @@ export function drawSelection(frame: Frame): void {
   const text = view.place(event.at);
   const wide = context.measureText(text).width + 10;
   const left = Math.min(width - wide, Math.max(GUTTER, at - wide / 2));
-  context.fillStyle = palette.color('accent');
+  context.fillStyle = palette.color('blue');
   context.beginPath();
   context.roundRect(left, layout.height - 20, wide, 17, 4);
   context.fill();
-  context.fillStyle = palette.color('surface');
+  context.fillStyle = palette.color('card');
   context.fillText(text, left + 5, layout.height - 7.5);
 }

@@ -48,15 +48,15 @@ function drawBar(frame: Frame, { operation, left, right, top, height }: Bar, nex
   context.globalAlpha = past === undefined || past[operation.invokedIndex] === 1 ? 1 : 0.25;
   context.beginPath();
   context.roundRect(start, top, right - start, height, ROUND);
-  context.fillStyle = palette.color(operation.outcome === 'refused' ? 'refused' : 'call');
+  context.fillStyle = palette.color(operation.outcome === 'refused' ? 'stage' : 'blue-soft');
   context.fill();
-  context.strokeStyle = palette.color(operation.outcome === 'refused' ? 'hatch' : 'call-line');
+  context.strokeStyle = palette.color(operation.outcome === 'refused' ? 'edge' : 'blue');
   context.lineWidth = 1;
   context.setLineDash(known ? [] : [3, 3]);
   context.stroke();
   context.setLineDash([]);
   context.font = font(11.5);
-  context.fillStyle = palette.color(operation.outcome === 'refused' ? 'on-refused' : 'on-call');
+  context.fillStyle = palette.color(operation.outcome === 'refused' ? 'soft' : 'ink');
   drawText(frame, describeOperation(operation), { start, right, nextLeft, top });
   context.globalAlpha = 1;
 }
@@ -75,7 +75,7 @@ function drawText(
     context.fillText(fit(context, words, right - start - 8), start + 5, top + 13);
     return;
   }
-  context.fillStyle = palette.color('text');
+  context.fillStyle = palette.color('ink');
   context.fillText(words, right + 5, top + 13);
 }
 
@@ -93,11 +93,11 @@ function drawIllegal(frame: Frame, bar: Bar, others: readonly Bar[]): void {
   const { context, palette } = frame;
   const { operation, right, top, height } = bar;
   const start = Math.max(GUTTER, bar.left);
-  context.fillStyle = palette.color('bad');
+  context.fillStyle = palette.color('red');
   context.beginPath();
   context.roundRect(start, top - 1, right - start, height + 2, ROUND);
   context.fill();
-  context.strokeStyle = palette.color('bad');
+  context.strokeStyle = palette.color('red');
   context.lineWidth = 5;
   context.globalAlpha = 0.3;
   context.stroke();
@@ -106,7 +106,7 @@ function drawIllegal(frame: Frame, bar: Bar, others: readonly Bar[]): void {
   const text = `✗ ${describeOperation(operation)}`;
   const wide = context.measureText(text).width + 12;
   if (wide > right - start) return drawFlag(frame, text, { ...flagPlace(frame, bar, { wide, others }), wide, height });
-  context.fillStyle = palette.color('on-bad');
+  context.fillStyle = palette.color('on');
   context.fillText(text, start + 6, top + 13.5);
 }
 
@@ -136,18 +136,18 @@ function drawFlag(
 ): void {
   context.beginPath();
   context.roundRect(box.left, box.top - 1, box.wide, box.height + 2, ROUND);
-  context.fillStyle = palette.color('surface');
+  context.fillStyle = palette.color('card');
   context.fill();
-  context.strokeStyle = palette.color('bad');
+  context.strokeStyle = palette.color('red');
   context.lineWidth = 1.5;
   context.stroke();
-  context.fillStyle = palette.color('bad');
+  context.fillStyle = palette.color('red');
   context.fillText(text, box.left + 6, box.top + 13.5);
 }
 
 /** Shades the time spans of the illegal operations across all lanes, under everything else. */
 export function drawIllegalTime({ context, palette, layout, width }: Frame, bars: readonly Bar[]): void {
-  context.fillStyle = palette.color('bad-soft');
+  context.fillStyle = palette.color('illegal-soft');
   for (const { operation, left, right } of bars) {
     if (!operation.illegal) continue;
     const start = Math.max(GUTTER, left);

@@ -83,10 +83,10 @@ function drawStretch(frame: Frame, { span, from, to }: Stretch, { region, top, h
   context.fillStyle = palette.color(color);
   context.fillRect(left, top, Math.max(1, right - left - 1), inner);
   if (!up && span.condition !== 'not started') {
-    context.fillStyle = hatch(context, palette.color('hatch'));
+    context.fillStyle = hatch(context, palette.color('edge'));
     context.fillRect(left, top, right - left - 1, inner);
   }
-  const place = { left, right, top, height: inner, color: up ? `on-${color}` : 'muted', ground: palette.color(color) };
+  const place = { left, right, top, height: inner, color: up ? `on-${color}` : 'soft', ground: palette.color(color) };
   drawLabel(
     frame,
     labelsOf(span).map((label) => (region === undefined ? label : `r${region} · ${label}`)),
@@ -130,7 +130,7 @@ function drawLabel(
 function drawCommits(frame: Frame, { bandBottom }: Lane, spans: readonly TimelineSpan[]): void {
   const { context, palette, x } = frame;
   context.font = font(10.5);
-  context.fillStyle = palette.color('muted');
+  context.fillStyle = palette.color('soft');
   let free = GUTTER + 4;
   let shown: number | undefined;
   for (const { condition, status, from, to } of spans) {
@@ -140,7 +140,7 @@ function drawCommits(frame: Frame, { bandBottom }: Lane, spans: readonly Timelin
     const text = `commit ${status.commit}`;
     const { width } = context.measureText(text);
     context.lineWidth = 3;
-    context.strokeStyle = palette.color('lane');
+    context.strokeStyle = palette.color('card');
     context.strokeText(text, left + 3, bandBottom + 12);
     context.fillText(text, left + 3, bandBottom + 12);
     context.fillRect(left - 1, bandBottom, 1, 8);

@@ -87,7 +87,7 @@ function drawGroup(frame: Frame, lines: readonly TransmissionLine[], { group, al
       context,
       lines.filter(({ transmission }) => transmission.end === 'received'),
     );
-  context.strokeStyle = palette.color('bad');
+  context.strokeStyle = palette.color('red');
   strokeCrosses(
     context,
     lines.filter(({ transmission }) => transmission.end === 'dropped'),
@@ -134,7 +134,7 @@ export function drawEmphasized(frame: Frame, transmission: Transmission): void {
   const line = lineOf(frame, transmission);
   if (line === undefined) return;
   const { context, palette, view } = frame;
-  context.strokeStyle = palette.color('surface');
+  context.strokeStyle = palette.color('card');
   context.lineWidth = 6;
   strokeLines(context, [line]);
   const color = palette.color(colorOfGroup(view.groupOf(transmission.message), view.groups));
@@ -143,7 +143,7 @@ export function drawEmphasized(frame: Frame, transmission: Transmission): void {
   context.lineWidth = 3;
   strokeLines(context, [line]);
   if (transmission.end === 'received') fillHeads(context, [line]);
-  context.strokeStyle = palette.color('bad');
+  context.strokeStyle = palette.color('red');
   if (transmission.end === 'dropped') strokeCrosses(context, [line], 5);
   drawLineLabel(frame, line);
 }
@@ -191,7 +191,7 @@ function drawLineLabel(frame: Frame, line: TransmissionLine, { left, top } = lab
   const text = labelOf(view, line.transmission);
   context.lineWidth = 4;
   context.lineJoin = 'round';
-  context.strokeStyle = palette.color('surface');
+  context.strokeStyle = palette.color('card');
   context.strokeText(text, left, top);
   context.fillStyle = palette.color(colorOfGroup(view.groupOf(message), view.groups));
   context.fillText(text, left, top);

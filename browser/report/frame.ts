@@ -1,3 +1,4 @@
+import { FONTS } from '#harness/look/tokens';
 import type { Layout } from '#harness/report/html/layout';
 
 import type { Palette } from './palette';
@@ -22,11 +23,9 @@ export interface Frame {
   x(at: number): number;
 }
 
-const FONT = 'system-ui, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif';
-
 /** A font of the canvas. */
 export function font(size: number, weight = 400): string {
-  return `${weight} ${size}px ${FONT}`;
+  return `${weight} ${size}px ${FONTS.sans}`;
 }
 
 /** Whether any pixel from `from` to `to` is visible right of the gutter. */

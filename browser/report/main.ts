@@ -1,6 +1,7 @@
+import { THEME_EVENT } from '#harness/look/theme';
 import { DATA_ID, type FailureReport } from '#harness/report/report-data';
 
-import { enableCopy, enableTabs, enableTheme, onStoryEvent } from './controls';
+import { enableTabs, onStoryEvent } from './controls';
 import { byId } from './element';
 import { ReportKeyboard } from './keyboard';
 import { Overview } from './overview';
@@ -28,8 +29,7 @@ function main(): void {
   // The browser itself opens the trace if a search finds text in it.
   details.addEventListener('toggle', () => details.open && (trace ??= buildTrace()));
   onStoryEvent(document.body, (index) => open().show(index));
-  enableCopy();
-  enableTheme(() => trace?.changeTheme());
+  addEventListener(THEME_EVENT, () => trace?.changeTheme());
 }
 
 interface Trace {

@@ -95,16 +95,16 @@ export class Overview {
     const { context, palette, view } = this;
     const left = Math.max(GUTTER, this.x(view.window.from));
     const right = Math.min(GUTTER + this.innerWidth, Math.max(left + 4, this.x(view.window.to)));
-    context.fillStyle = palette.color('surface');
+    context.fillStyle = palette.color('card');
     context.globalAlpha = 0.45;
     context.fillRect(GUTTER, 0, left - GUTTER, HEIGHT);
     context.fillRect(right, 0, GUTTER + this.innerWidth - right, HEIGHT);
     context.globalAlpha = 1;
-    context.strokeStyle = palette.color('accent');
+    context.strokeStyle = palette.color('blue');
     context.lineWidth = 2;
     context.strokeRect(left, 2, right - left, HEIGHT - 4);
     if (view.selected === undefined) return;
-    context.fillStyle = palette.color('accent');
+    context.fillStyle = palette.color('blue');
     context.fillRect(this.x(view.events[view.selected]!.at) - 0.5, 2, 1.5, HEIGHT - 4);
   }
 
@@ -113,14 +113,14 @@ export class Overview {
     [background.width, background.height] = [this.canvas.width, this.canvas.height];
     const context = background.getContext('2d')!;
     context.scale(devicePixelRatio, devicePixelRatio);
-    context.fillStyle = this.palette.color('surface');
+    context.fillStyle = this.palette.color('card');
     context.fillRect(0, 0, this.canvas.clientWidth, HEIGHT);
     this.paintFaults(context);
     this.paintTimelines(context);
     this.paintOperations(context);
-    context.fillStyle = this.palette.color('bad');
+    context.fillStyle = this.palette.color('red');
     context.fillRect(this.x(this.view.run.endOfRun) - 1, 2, 3, HEIGHT - 4);
-    context.fillStyle = this.palette.color('muted');
+    context.fillStyle = this.palette.color('soft');
     context.font = font(11);
     context.fillText('Whole run', 12, 24);
     const { axis, events, run } = this.view;
@@ -159,7 +159,7 @@ export class Overview {
       const { condition, status, from, to } = span;
       if (condition === 'not started' || !peerExists(timeline, span)) continue;
       context.fillStyle =
-        condition === 'up' ? this.palette.color(colorOfRole(status.role)) : hatch(context, this.palette.color('hatch'));
+        condition === 'up' ? this.palette.color(colorOfRole(status.role)) : hatch(context, this.palette.color('edge'));
       context.fillRect(this.x(from), top, this.x(to) - this.x(from) + 0.3, height);
     }
   }
@@ -168,7 +168,7 @@ export class Overview {
   private paintOperations(context: CanvasRenderingContext2D): void {
     for (const { invokedAt, returnedAt, illegal, actor } of this.view.run.operations) {
       if (!isClientActor(actor)) continue;
-      context.fillStyle = this.palette.color(illegal ? 'bad' : 'call-line');
+      context.fillStyle = this.palette.color(illegal ? 'red' : 'blue');
       context.globalAlpha = illegal ? 1 : 0.6;
       const height = illegal ? 8 : 5;
       context.fillRect(

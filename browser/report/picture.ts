@@ -93,7 +93,7 @@ export class ReportPicture {
     const { context, view, palette, width } = this;
     const height = this.canvas.height / devicePixelRatio;
     context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-    context.fillStyle = palette.color('surface');
+    context.fillStyle = palette.color('card');
     context.fillRect(0, 0, width, height);
     this.scene.draw({ context, view, palette, width, height, ...this.places() }, this.hovered);
   }

@@ -1,4 +1,3 @@
-import { enableTheme } from '#browser/report/controls';
 import { byId, element } from '#browser/report/element';
 import type { Activity } from '#cli/cluster/status-page/activity-log';
 import type { PageState } from '#cli/cluster/status-page/page-state';
@@ -84,7 +83,7 @@ class StatusPage {
 
 function showHealth(text: string, isGood: boolean): void {
   setText(byId('health'), text);
-  document.querySelector('header')!.classList.toggle('bad', !isGood);
+  byId('health').classList.toggle('bad', !isGood);
 }
 
 function activityView({ at, kind }: Activity): { node: HTMLElement; show: (activity: Activity) => void } {
@@ -93,5 +92,4 @@ function activityView({ at, kind }: Activity): { node: HTMLElement; show: (activ
   return { node, show: (activity) => setText(text, activity.text) };
 }
 
-enableTheme();
 new StatusPage().start();

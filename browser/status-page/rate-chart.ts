@@ -45,8 +45,8 @@ export class RateChart {
       shape('polyline', { class: 'line', points }),
       ...marks.map(({ kind, at }) => shape('line', { class: `mark ${kind}`, x1: x(at), x2: x(at), y1: 0, y2: HEIGHT })),
     );
-    setText(this.most, most.toLocaleString('en'));
-    setText(byId('rate'), Math.round(latest.requests).toLocaleString('en'));
+    setText(this.most, `${most.toLocaleString('en')} per second`);
+    setText(byId('rate'), `${Math.round(latest.requests).toLocaleString('en')} now`);
   }
 }
 

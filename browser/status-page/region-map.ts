@@ -1,10 +1,12 @@
 import { byId, element } from '#browser/report/element';
 import type { PageState } from '#cli/cluster/status-page/page-state';
 import type { RegionStatus } from '#server/supervisor/cluster-status';
+import { quantity } from '#kit/quantity';
 
 import { type ItemView, KeyedList, setText } from './keyed-list';
 import { describeRegion, keyRange, rangeEnds } from './region-details';
-import { storeColor } from './store-color';
+
+type Role = 'absent' | 'lost' | 'leader' | 'pending' | 'learner' | 'follower';
 
 /** The key space from left to right: a column for each region, a row for each store. */
 export class RegionMap {
@@ -60,7 +62,7 @@ export class RegionMap {
         node.setAttribute('aria-pressed', String(isSelected));
         node.setAttribute('aria-label', `Region ${region.id}, ${leader}, keys ${keyRange(region)}`);
         node.tabIndex = isSelected ? 0 : -1;
-        range.className = region.leader === null ? 'range none' : `range ${storeColor(region.leader)}`;
+        range.className = region.leader === null ? 'range none' : 'range';
         setText(label, String(region.id));
         node.title = `Region ${region.id}: keys ${keyRange(region)}`;
         rangeEnds(region).forEach((key, i) => setText(ends[i]!, key));
@@ -75,12 +77,13 @@ export class RegionMap {
     this.stores.forEach((storeId, i) => {
       const cell = parent.children[i]!;
       const entries = region.lag.find((lag) => lag.storeId === storeId)?.entries ?? 0;
-      cell.className = `cell ${storeColor(storeId)} ${this.roleOf(region, storeId)}`;
-      setText(cell.firstElementChild!, entries > 0 ? `−${entries}` : '');
+      const role = this.roleOf(region, storeId);
+      cell.className = `cell ${role}`;
+      setText(cell.firstElementChild!, cellText(role, entries));
     });
   }
 
-  private roleOf({ stores, leader, pending, learners }: RegionStatus, storeId: number): string {
+  private roleOf({ stores, leader, pending, learners }: RegionStatus, storeId: number): Role {
     if (!stores.includes(storeId)) return 'absent';
     if (this.silent.has(storeId)) return 'lost';
     if (leader === storeId) return 'leader';
@@ -104,4 +107,12 @@ export class RegionMap {
     this.select(this.regions[next]!.id);
     (this.parent.children[next] as HTMLElement).focus();
   }
+}
+
+/** The label of a replica's bar. @param entries the number of log entries by which it lags behind its leader */
+function cellText(role: Role, entries: number): string {
+  if (role === 'absent') return '';
+  if (role === 'lost') return 'does not answer';
+  if (role === 'pending') return 'receives its data';
+  return entries > 0 ? `${quantity(entries, 'entry', 'entries')} behind` : role;
 }

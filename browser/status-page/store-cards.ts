@@ -4,7 +4,6 @@ import type { RegionStatus, StoreStatus } from '#server/supervisor/cluster-statu
 
 import { type ItemView, KeyedList, setText } from './keyed-list';
 import type { StoreRates } from './rates';
-import { storeColor } from './store-color';
 
 interface Card {
   readonly store: StoreStatus;
@@ -55,7 +54,7 @@ function lagOf(storeId: number, regions: readonly RegionStatus[]): number | unde
 function cardView(storeId: number, change: Change): ItemView<Card> {
   const badge = element('span', { class: 'badge state' });
   const scheduler = element('span', { class: 'badge' }, 'scheduler');
-  const names = ['Regions', 'Leads', 'Behind', 'Requests/s', 'CPU', 'Memory'];
+  const names = ['Regions', 'Regions it leads', 'Entries behind', 'Requests/s', 'CPU', 'Memory'];
   const values = names.map(() => element('dd'));
   const figures = names.map((name, i) => element('div', {}, element('dt', {}, name), values[i]));
   let [isPaused, isBusy, last] = [false, false, undefined as Card | undefined];
@@ -83,7 +82,7 @@ function cardView(storeId: number, change: Change): ItemView<Card> {
     const { store, process, rates } = card;
     isPaused = store.process !== null && process?.answers === false;
     const state = isPaused ? 'paused' : store.state;
-    node.className = `store ${storeColor(storeId)} ${state}`;
+    node.className = `store ${state}`;
     setText(badge, isPaused ? 'does not answer' : state);
     scheduler.hidden = !card.isScheduler;
     [

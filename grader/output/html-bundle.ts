@@ -22,7 +22,7 @@ export interface PageScript {
 const REPORT_PAGE: PageScript = {
   name: 'report-page',
   entryPoint: BUNDLE_OPTIONS.entryPoints[0],
-  sources: ['browser/report', 'harness/report', 'harness/story', 'harness/trace'],
+  sources: ['browser/report', 'harness/look', 'harness/report', 'harness/story', 'harness/trace'],
 };
 
 /**

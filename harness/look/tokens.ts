@@ -54,12 +54,15 @@ function theme(name: 'light' | 'dark'): string {
 
 /**
  * The colours, fonts and radii as CSS variables, such as `--blue`, for a page or an SVG file. The system's theme
- * applies unless the root element has `data-theme`. We avoid `light-dark()`, because a canvas needs a plain value.
+ * applies unless the root element has `data-theme`. An element of the class `dark-theme` is dark in both. We avoid
+ * `light-dark()`, because a canvas needs a plain value.
  */
 export const TOKENS = `
 :root { ${theme('light')}
   --sans: ${FONTS.sans}; --mono: ${FONTS.mono};
-  --radius-card: 14px; --radius-box: 10px; --radius-cell: 7px; }
+  --radius-card: 14px; --radius-box: 10px; --radius-cell: 7px; --shadow: 0 8px 28px rgb(0 0 0 / 0.2);
+  --code-comment: var(--soft); --code-keyword: var(--blue); --code-value: var(--tint-3);
+  --code-function: var(--tint-2); --code-type: var(--tint-1); }
 @media screen and (prefers-color-scheme: dark) { :root:not([data-theme='light']) { ${theme('dark')} } }
-@media screen { :root[data-theme='dark'] { ${theme('dark')} } }
+@media screen { :root[data-theme='dark'], .dark-theme { ${theme('dark')} } }
 `;

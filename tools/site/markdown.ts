@@ -11,6 +11,8 @@ import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 
 import { addContainers } from './containers';
+import { addCopyButtons } from './layout/code-blocks';
+import { CODE_THEME, withClasses } from './layout/code-colors';
 import type { Markdown } from './markdown-types';
 
 /** The languages of code blocks. Any other language fails the build. */
@@ -19,16 +21,12 @@ export const LANGUAGES = ['ts', 'js', 'json', 'console', 'xml', 'diff', 'proto',
 /** A plugin of markdown-it that highlights code. */
 export type Highlighter = (markdown: Markdown) => void;
 
-/** Highlights code with shiki, for the light and the dark theme at once. */
+/** Highlights code with shiki, in the colours of the editor. */
 export async function shikiHighlighter(): Promise<Highlighter> {
   // An ESM-only package. CommonJS can import it only this way.
   const { default: shiki } = await import('@shikijs/markdown-it');
-  const themes = { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' };
-  const plugin = await shiki({
-    themes,
-    defaultColor: 'light-dark()',
-    langs: LANGUAGES.filter((name) => name !== 'text'),
-  });
+  const langs = LANGUAGES.filter((name) => name !== 'text' && name !== 'console');
+  const plugin = await shiki({ theme: CODE_THEME, langs });
   return (markdown) => {
     (plugin as unknown as Highlighter)(markdown);
     cacheHighlighting(markdown);
@@ -39,14 +37,15 @@ export async function shikiHighlighter(): Promise<Highlighter> {
 function cacheHighlighting({ options }: Markdown): void {
   const highlight = options.highlight!;
   const folder = cacheFolder('highlighted');
-  // The result also depends on the options in this file, and on the versions of shiki and its grammars.
+  // The result also depends on the options and the theme, and on the versions of shiki and its grammars.
   const settings = createHash('sha256')
     .update(readFileSync(__filename))
+    .update(readFileSync(join(__dirname, 'layout', 'code-colors.ts')))
     .update(readFileSync(join(PROJECT_ROOT, 'package-lock.json')));
   options.highlight = (...block) => {
     const name = settings.copy().update(JSON.stringify(block)).digest('hex');
     if (existsSync(join(folder, name))) return decodeText(readFileSync(join(folder, name)));
-    const html = highlight(...block);
+    const html = withClasses(highlight(...block));
     const unfinished = join(folder, unfinishedName(name));
     writeFileSync(unfinished, html);
     renameSync(unfinished, join(folder, name));
@@ -65,6 +64,7 @@ export async function makeMarkdown(highlight: Highlighter): Promise<Markdown> {
   addContainers(markdown);
   scrollWideTables(markdown);
   keepShortCodeOnOneLine(markdown);
+  addCopyButtons(markdown);
   highlight(markdown);
   return markdown;
 }

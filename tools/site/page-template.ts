@@ -1,4 +1,5 @@
 import { relativeAddress } from '#cli/docs/output-path';
+import { topBar } from '#harness/look/frame';
 import { FAVICON } from '#harness/look/logo';
 import { escapeMarkup } from '#harness/story/html/escape';
 
@@ -35,14 +36,14 @@ export function pageTemplate(parts: PageParts): string {
   if (page === 'index.html') return firstPage(parts);
   const content = `<div class="columns${parts.wide === true ? ' wide' : ''}">
 ${pagesMenu(sidebar, page)}
+${contents(parts)}
 <main id="content">
-<article${page.startsWith('cheatsheets/') ? ' class="sheet"' : ''}>
+${kicker(parts)}<article${page.startsWith('cheatsheets/') ? ' class="sheet"' : ''}>
 ${body}</article>
 ${neighbours(parts)}
 </main>
-${contents(parts.headings)}
 </div>`;
-  return pageShell({ page, title, content });
+  return pageShell({ page, title, sidebar, content });
 }
 
 /** The first page. What precedes its first section fills the first screen, and the menu stays closed. */
@@ -58,22 +59,22 @@ ${opening}</div>
 ${sections.join('')}</article>
 </main>
 </div>`;
-  return pageShell({ page, title, content, styles: ['assets/first-page.css'] });
+  return pageShell({ page, title, sidebar, content, styles: ['assets/first-page.css'] });
 }
 
-export interface ShellParts extends Pick<PageParts, 'page' | 'title'> {
-  /** Everything below the header. */
+export interface ShellParts extends Pick<PageParts, 'page' | 'title' | 'sidebar'> {
+  /** Everything below the top bar. */
   readonly content: string;
   /** More elements for the head. They come before the scripts. */
   readonly head?: string;
-  /** More style sheets, by their paths in the site. They override the common one. */
+  /** More style sheets, by their paths in the site. They override the common ones. */
   readonly styles?: readonly string[];
 }
 
-/** What all pages have: the header with search and theme. */
-export function pageShell({ page, title, content, head = '', styles = [] }: ShellParts): string {
+/** What all pages have: the top bar with the search. */
+export function pageShell({ page, title, sidebar, content, head = '', styles = [] }: ShellParts): string {
   const to = (target: string): string => escapeMarkup(relativeAddress(page, target));
-  const sheets = ['assets/look.css', 'assets/style.css', ...styles];
+  const sheets = ['assets/look.css', 'assets/style.css', 'assets/text.css', ...styles];
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -82,28 +83,53 @@ ${head}<meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escapeMarkup(title === 'TypeKV' ? title : `${title} · TypeKV`)}</title>
 ${FAVICON}
 ${sheets.map((path) => `<link rel="stylesheet" href="${to(path)}">`).join('\n')}
-<script src="${to('assets/theme.js')}"></script>
+<script src="${to('assets/look.js')}"></script>
 </head>
 <body data-root="${to('.') || '.'}">
 <a class="skip" href="#content">Skip to the content</a>
-<header>
-<a class="brand" href="${to('index.html')}">TypeKV</a>
-<button type="button" class="menu" aria-expanded="false" aria-controls="pages" hidden>Pages</button>
-<div class="search" role="search" hidden>
-<input type="search" id="search" placeholder="Search  /" aria-label="Search the pages" autocomplete="off" \
-spellcheck="false" role="combobox" aria-expanded="false" aria-controls="results" aria-autocomplete="list">
-<div id="results" role="listbox" aria-label="Results" hidden></div>
-</div>
-<button type="button" class="theme" hidden>Theme</button>
-</header>
+${topBar({ home: to('index.html'), content: `${mainLinks(sidebar, page)}\n${CONTROLS}` })}
 ${content}
 <script src="${to('assets/site.js')}"></script>
+<script src="${to('assets/reading.js')}"></script>
 ${hasFigure(content) ? figureScript(to) : ''}</body>
 </html>
 `;
 }
 
-/** Links to all pages. */
+/** They need `assets/site.js`, which shows them. */
+const CONTROLS = `<button type="button" class="menu" aria-expanded="false" aria-controls="pages" hidden>\
+All pages</button>
+<div class="search" role="search" hidden>
+<input type="search" id="search" placeholder="Search" title="Press / to search" aria-label="Search the pages" \
+autocomplete="off" spellcheck="false" \
+role="combobox" aria-expanded="false" aria-controls="results" aria-autocomplete="list">
+<div id="results" role="listbox" aria-label="Results" hidden></div>
+</div>`;
+
+const MAIN_LINKS: readonly PageLink[] = [
+  { page: 'course.html', title: 'Lessons' },
+  { page: 'playground.html', title: 'Playground' },
+  { page: 'cluster.html', title: 'Run a cluster' },
+];
+
+/** The links of the top bar, as far as the site has their pages. */
+function mainLinks(sidebar: readonly SidebarGroup[], page: string): string {
+  return MAIN_LINKS.filter((link) => groupOf(sidebar, link.page) !== undefined)
+    .map((link) => anchorTo(link, page, ` class="link"${link.page === page ? ' aria-current="page"' : ''}`))
+    .join('\n');
+}
+
+function groupOf(sidebar: readonly SidebarGroup[], page: string): SidebarGroup | undefined {
+  return sidebar.find(({ links }) => links.some((link) => link.page === page));
+}
+
+/** The name of the page's group, above its title. */
+function kicker({ sidebar, page }: PageParts): string {
+  const group = groupOf(sidebar, page);
+  return group === undefined ? '' : `<p class="kicker">${escapeMarkup(group.title)}</p>\n`;
+}
+
+/** Links to all pages. Only the group of the current page is open. */
 export function pagesMenu(sidebar: readonly SidebarGroup[], page: string): string {
   return `<nav id="pages" aria-label="Pages">\n${sidebar.map((group) => sidebarGroup(group, page)).join('\n')}\n</nav>`;
 }
@@ -112,7 +138,8 @@ function sidebarGroup({ title, links }: SidebarGroup, page: string): string {
   const items = links.map(
     (link) => `<li>${anchorTo(link, page, link.page === page ? ' aria-current="page"' : '')}</li>`,
   );
-  return `<h2>${escapeMarkup(title)}</h2>\n<ul>\n${items.join('\n')}\n</ul>`;
+  const open = links.some((link) => link.page === page) ? ' open' : '';
+  return `<details${open}><summary>${escapeMarkup(title)}</summary>\n<ul>\n${items.join('\n')}\n</ul></details>`;
 }
 
 function anchorTo({ page: target, title }: PageLink, page: string, attributes = ''): string {
@@ -121,23 +148,26 @@ function anchorTo({ page: target, title }: PageLink, page: string, attributes = 
 
 function neighbours({ previous, next, page }: PageParts): string {
   if (previous === undefined && next === undefined) return '';
-  const before =
-    previous === undefined ? '<span></span>' : `<span>Previous<br>${anchorTo(previous, page, ' rel="prev"')}</span>`;
-  const after =
-    next === undefined ? '<span></span>' : `<span class="next">Next<br>${anchorTo(next, page, ' rel="next"')}</span>`;
+  const before = previous === undefined ? '' : anchorTo(previous, page, ' rel="prev"');
+  const after = next === undefined ? '' : anchorTo(next, page, ' rel="next"');
   return `<nav class="neighbours" aria-label="Previous and next page">${before}${after}</nav>`;
 }
 
-/** Links to the headings of levels 2 and 3. Empty if there are fewer than two. */
-function contents(headings: readonly Heading[]): string {
+/**
+ * Links to the sections, each with its subsections. Empty if there are fewer than two. `assets/reading.js` marks the
+ * reader's place in them.
+ */
+function contents({ title, headings }: PageParts): string {
   const shown = headings.filter(({ level }) => level === 2 || level === 3);
-  if (shown.length < 2) return '<div></div>';
-  const items = shown.map(
-    ({ level, anchor, text }) =>
-      `<li class="level-${level}"><a href="#${escapeMarkup(anchor)}">${escapeMarkup(text)}</a></li>`,
-  );
-  return (
-    `<nav class="contents" aria-label="On this page">\n<h2>On this page</h2>\n<ul>\n${items.join('\n')}\n` +
-    '</ul>\n</nav>'
-  );
+  if (shown.length < 2) return '';
+  const link = ({ anchor, text }: Heading): string => `<a href="#${escapeMarkup(anchor)}">${escapeMarkup(text)}</a>`;
+  const starts = shown.flatMap(({ level }, i) => (level === 2 || i === 0 ? [i] : []));
+  const items = starts.map((start, i) => {
+    const below = shown.slice(start + 1, starts[i + 1]).map((heading) => `<li>${link(heading)}</li>`);
+    return `<li>${link(shown[start]!)}${below.length === 0 ? '' : `<ul>${below.join('\n')}</ul>`}</li>`;
+  });
+  return `<nav class="contents" aria-label="On this page"><p>On this page</p>
+<button type="button" aria-expanded="false"><span>${escapeMarkup(title)}</span></button><ul>
+${items.join('\n')}
+</ul></nav>`;
 }

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { TOKENS } from '#harness/look/tokens';
+import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/look/frame';
 import { decodeText } from '#kit/decode-text';
 
 import type { Document } from './document';
 import { searchEntries, searchIndexScript } from './search';
 
 /** Our own assets, from `assets/`. */
-const OWN_ASSETS = ['style.css', 'first-page.css', 'theme.js', 'site.js'];
+const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'reading.js'];
 
 /** All files of the site except the pages, by their paths in the site. */
 export function siteAssets(documents: readonly Document[]): Map<string, string> {
@@ -17,7 +17,8 @@ export function siteAssets(documents: readonly Document[]): Map<string, string> 
   );
   return new Map([
     ...own,
-    ['assets/look.css', TOKENS],
+    ['assets/look.css', FRAME_STYLE],
+    ['assets/look.js', HEAD_SCRIPT],
     ...miniSearch(),
     ['assets/search-index.js', searchIndexScript(searchEntries(documents))],
   ]);

@@ -1,8 +1,9 @@
 /** The entry point of the debugger's page. */
-import { enableTabs, enableTheme } from '#browser/report/controls';
+import { enableTabs } from '#browser/report/controls';
 import { button, byId } from '#browser/report/element';
 import { START_ID, WORKER_ID } from '#cli/debug/html/ids';
 import type { DebuggedRun, FromDebugger, NamedFile } from '#cli/debug/messages';
+import { THEME_EVENT } from '#harness/look/theme';
 
 import { ChoiceBar } from './choice-bar';
 import { WorkerConnection, type DebuggerThread } from './connection';
@@ -44,7 +45,7 @@ class Page {
 
   async start(): Promise<void> {
     enableTabs();
-    enableTheme(() => this.session.branches.length > 0 && this.draw());
+    addEventListener(THEME_EVENT, () => this.session.branches.length > 0 && this.draw());
     byId('help').addEventListener('click', () => byId<HTMLDialogElement>('help-text').showModal());
     byId('save').addEventListener('click', () =>
       this.session.save(({ replay, test }) => this.offerFiles([replay, ...(test === undefined ? [] : [test])])),

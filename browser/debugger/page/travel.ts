@@ -8,8 +8,8 @@ const COLORS: Readonly<Record<Mark['kind'], string>> = {
   leader: 'leader',
   fault: 'crash',
   answer: 'operations',
-  story: 'bad',
-  end: 'bad',
+  story: 'red',
+  end: 'red',
 };
 
 /** The controls for moving through time: back, next, and a slider with the notable steps above it. */

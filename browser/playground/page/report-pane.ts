@@ -32,7 +32,7 @@ function reportFrame(report: FailureReport, event: number | undefined): HTMLElem
   const send = ({ source }: MessageEvent): void => {
     if (source !== frame.contentWindow) return;
     removeEventListener('message', send);
-    frame.contentWindow!.postMessage({ report, event, theme: document.documentElement.dataset['theme'] }, '*');
+    frame.contentWindow!.postMessage({ report, event }, '*');
   };
   addEventListener('message', send);
   return frame;

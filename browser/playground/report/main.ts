@@ -6,15 +6,12 @@ export interface ShownReport {
   readonly report: FailureReport;
   /** The index of the event to select in the trace. */
   readonly event: number | undefined;
-  /** The colour theme: `dark` or `light`; `undefined` for the system's theme. */
-  readonly theme: string | undefined;
 }
 
 /** The root of the course site, relative to this frame's page. */
 const SITE = '../../';
 
 addEventListener('message', ({ data }: MessageEvent<ShownReport>) => {
-  if (data.theme !== undefined) document.documentElement.dataset['theme'] = data.theme;
   document.body.innerHTML = reportBody(data.report, undefined, SITE);
   // Import the report's script only now, because it reads the page when it loads.
   void import('#browser/report/main').then(() => {

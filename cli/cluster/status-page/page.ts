@@ -1,4 +1,10 @@
-import { COLORS } from '#harness/report/html/style';
+import { FRAME_STYLE, topBar } from '#harness/look/frame';
+import { TRACE_COLORS } from '#harness/look/trace-colors';
+
+const SUMMARY = `<h1>Cluster</h1>
+<p id="health" role="status">Connecting …</p>
+<p id="load-state"></p>
+<button type="button" id="load" class="main" disabled>Start load</button>`;
 
 /** The static HTML of the status page. Its script fetches the data and inserts it as text. */
 export const PAGE = `<!doctype html>
@@ -10,16 +16,11 @@ export const PAGE = `<!doctype html>
 <title>TypeKV cluster</title>
 <link rel="icon" href="icon.svg">
 <link rel="stylesheet" href="style.css">
+<script src="look.js"></script>
 <script src="script.js" defer></script>
 </head>
 <body>
-<header>
-  <h1>TypeKV cluster</h1>
-  <p id="health" role="status">Connecting …</p>
-  <p id="load-state"></p>
-  <button type="button" id="load" disabled>Start load</button>
-  <button type="button" id="theme" aria-label="Switch between light and dark"></button>
-</header>
+${topBar({ content: SUMMARY })}
 <p id="warnings" role="status" hidden></p>
 <p id="problem" role="alert" hidden></p>
 <main>
@@ -53,58 +54,39 @@ export const PAGE = `<!doctype html>
 </html>
 `;
 
-export const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">\
-<path fill="#2f6fdb" d="M1 2h14v3H1z"/>\
-<path fill="#8447c6" d="M1 6.5h14v3H1z"/><path fill="#16806f" d="M1 11h14v3H1z"/></svg>
-`;
-
-/** The colours of the stores. They repeat from store 8 on, so the page always shows the store's number, too. */
-export const STORE_COLORS = ['append', 'slow', 'snapshot', 'operations', 'other-1', 'other-2', 'other-3'];
-
-export const STYLE = `${COLORS}
-:root { --on-store: light-dark(#ffffff, #0f1319); --row: 20px; }
-${STORE_COLORS.map((color, i) => `.color-${i} { --store: var(--${color}); }`).join('\n')}
-* { box-sizing: border-box; }
-body { display: flex; flex-direction: column; min-height: 100vh; margin: 0; background: var(--page); color: var(--text);
-  font: 16px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
+/** Stores have no colours of their own, so that a bar looks exactly like its sample in the legend. */
+export const STYLE = `${FRAME_STYLE}${TRACE_COLORS}
+body { --row: 20px; display: flex; flex-direction: column; max-width: 1500px; min-height: 100vh; margin: 0 auto;
+  line-height: 1.45; }
 p, h1, h2, dl, dd, ol { margin: 0; }
-[hidden] { display: none !important; }
-button { font: inherit; color: inherit; cursor: pointer; padding: 3px 11px; border: 1px solid var(--line);
-  border-radius: 6px; background: var(--surface); }
-button:hover:enabled { border-color: var(--faint); }
-button:disabled { color: var(--faint); cursor: default; }
-:focus-visible { outline: 2px solid var(--accent); outline-offset: 1px; }
 
-header { display: flex; flex-wrap: wrap; align-items: center; gap: 4px 18px; padding: 5px 20px;
-  background: var(--surface); border-top: 4px solid var(--leader);
-  border-bottom: 1px solid var(--line); }
-header.bad { border-top-color: var(--bad); }
-h1 { font-size: 21px; font-weight: 650; letter-spacing: -0.01em; }
-#health { flex: 1; color: var(--muted); }
-.bad #health { color: var(--bad); font-weight: 600; }
-#warnings { padding: 8px 20px; background: var(--candidate); color: var(--on-candidate); overflow-wrap: anywhere; }
-#problem { padding: 8px 20px; background: var(--bad-soft); color: var(--bad); overflow-wrap: anywhere; }
-#load-state { color: var(--muted); font-size: 14px; overflow-wrap: anywhere; }
-#load-state.failed { color: var(--bad); }
-#load { border-color: var(--accent); background: var(--accent-soft); font-weight: 600; }
+.top { flex-wrap: wrap; gap: 0 14px; min-height: 48px; }
+.top .logo { margin: 0; }
+h1 { color: var(--soft); font-size: 20px; font-weight: 400; }
+#health { flex: 1; color: var(--green); font-weight: 700; }
+#health.bad { color: var(--red); }
+#warnings { padding: 8px var(--gutter); background: var(--yellow-soft); overflow-wrap: anywhere; }
+#problem { padding: 8px var(--gutter); background: var(--red-soft); color: var(--red); overflow-wrap: anywhere; }
+#load-state { color: var(--soft); font-size: 14px; overflow-wrap: anywhere; }
+#load-state.failed { color: var(--red); }
 /* The last row takes the height that is left, so that the page fits a projector of 720 lines. */
-main { display: grid; flex: 1; grid-template: auto auto minmax(130px, 1fr) / minmax(0, 1fr); gap: 8px; width: 100%;
-  max-width: 1500px; margin: 0 auto; padding: 8px 20px 10px; }
-h2 { margin-bottom: 3px; font-size: 16px; font-weight: 650; }
+main { display: grid; flex: 1; grid-template: auto auto minmax(130px, 1fr) / minmax(0, 1fr); gap: 8px;
+  padding: 4px var(--gutter) 10px; }
+h2 { margin-bottom: 3px; font-size: 16px; line-height: inherit; letter-spacing: 0; }
 
 #stores { display: grid; grid-template-columns: repeat(auto-fit, minmax(225px, 1fr)); gap: 8px; }
-.store { display: flex; flex-direction: column; padding: 5px 10px 8px; border: 1px solid var(--line);
-  border-left: 6px solid var(--store); border-radius: 8px; background: var(--surface); }
-.store.down, .store.paused { border-left-color: var(--hatch); border-left-style: dashed; background: var(--down); }
+.store { display: flex; flex-direction: column; padding: 7px 12px 9px; border: 1.5px solid var(--edge);
+  border-radius: var(--radius-box); background: var(--card); }
+.store.down, .store.paused { border: 1.5px dashed var(--red); background: none; }
 .store h3 { display: flex; flex-wrap: wrap; align-items: center; gap: 2px 6px; margin: 0; font-size: 17px; }
 .badge { padding: 0 9px; border-radius: 99px; background: var(--follower); color: var(--on-follower); font-size: 13px;
   font-weight: 600; }
-.up .badge.state { background: var(--leader); color: var(--on-leader); }
-.down .badge.state { background: var(--bad); color: var(--on-bad); }
-.paused .badge.state, .leaving .badge.state { background: var(--candidate); color: var(--on-candidate); }
+.up .badge.state { background: var(--green-soft); color: var(--green); }
+:is(.down, .paused) .badge.state { background: var(--red); color: var(--on); }
+.leaving .badge.state { background: var(--candidate); color: var(--on-candidate); }
 .store dl { display: grid; grid-template-columns: repeat(3, auto); justify-content: space-between; gap: 2px 10px;
   margin: 2px 0 6px; line-height: 1.2; font-variant-numeric: tabular-nums; }
-.store dt { color: var(--muted); font-size: 13px; }
+.store dt { color: var(--soft); font-size: 13px; }
 .store dd { font-size: 16px; }
 .store .buttons { display: flex; gap: 6px; margin-top: auto; }
 .store .buttons button { flex: 1; padding: 1px 4px; }
@@ -112,73 +94,72 @@ h2 { margin-bottom: 3px; font-size: 16px; font-weight: 650; }
 #keys { display: flex; flex-wrap: wrap; align-items: baseline; justify-content: space-between; gap: 0 16px; }
 #map, #region { width: 100%; }
 .legend { display: flex; flex-wrap: wrap; gap: 2px 16px; margin-bottom: 3px;
-  color: var(--muted); font-size: 14px; }
-.legend .cell { --store: var(--append); display: inline-block; width: 22px; height: 12px; margin-right: 3px;
+  color: var(--soft); font-size: 14px; }
+.legend .cell { display: inline-block; width: 22px; height: 12px; margin-right: 3px;
   vertical-align: -1px; }
-#map { display: flex; padding: 6px 10px; border: 1px solid var(--line); border-radius: 8px;
-  background: var(--surface); }
-#rows { flex: none; padding-right: 10px; color: var(--muted); font-size: 14px; line-height: var(--row);
+#map { display: flex; padding: 6px 10px; border: 1px solid var(--line); border-radius: var(--radius-box);
+  background: var(--card); }
+#rows { flex: none; padding-right: 10px; color: var(--soft); font-size: 14px; line-height: var(--row);
   white-space: nowrap; }
 #rows div { height: var(--row); margin-top: 3px; }
 #rows div:first-child { margin: 0; }
 #regions { display: flex; flex: 1; min-width: 0; gap: 2px; overflow-x: auto; padding: 3px; margin: -3px; }
 .region { container-type: inline-size; flex: 1 1 0; min-width: 5px; padding: 0; border: 0; border-radius: 4px;
   background: none; font-size: 13px; font-variant-numeric: tabular-nums; }
-#regions .region[aria-pressed='true'] { position: relative; z-index: 1; outline: 2px solid var(--accent);
+#regions .region[aria-pressed='true'] { position: relative; z-index: 1; outline: 2px solid var(--blue);
   outline-offset: 1px; }
-.range { height: var(--row); border-radius: 4px; background: var(--store); color: var(--on-store); font-size: 12px;
+.range { height: var(--row); border-radius: 4px; background: var(--stage); font-size: 12px;
   font-weight: 600; line-height: var(--row); overflow: hidden; }
 /* Neighbouring keys differ at their ends, so a key that is too long loses its beginning. */
 .key { height: var(--row); margin-top: 3px; padding: 0 2px; overflow: hidden; direction: rtl; text-overflow: ellipsis;
-  white-space: nowrap; font: 12px/var(--row) ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace; }
+  white-space: nowrap; font: 12px/var(--row) var(--mono); }
 .key span { direction: ltr; unicode-bidi: bidi-override; }
-.range.none { background: var(--bad-soft); color: var(--bad); box-shadow: inset 0 0 0 2px var(--bad); }
+.range.none { background: var(--red-soft); color: var(--red); box-shadow: inset 0 0 0 2px var(--red); }
 .cell { height: var(--row); margin-top: 3px; border-radius: 3px; line-height: var(--row); overflow: hidden;
-  color: var(--text); }
-.cell.absent { background: var(--page); }
-.cell.follower { background: color-mix(in srgb, var(--store) 30%, var(--surface)); }
-.cell.learner { background: var(--surface);
-  box-shadow: inset 0 0 0 2px color-mix(in srgb, var(--store) 45%, var(--surface)); }
-.cell.leader { background: var(--store); color: var(--on-store); }
-.cell.pending {
-  background: repeating-linear-gradient(135deg, color-mix(in srgb, var(--store) 45%, var(--surface)) 0 4px,
-    var(--surface) 4px 8px); }
-.cell.lost { background: var(--down); box-shadow: inset 0 0 0 1.5px var(--hatch); color: var(--muted); }
-@container (max-width: 38px) { .range span, .key span, .cell span { display: none; } }
-#region { margin-top: 4px; font-size: 14px; color: var(--muted); overflow-wrap: anywhere; }
-#region strong { color: var(--text); }
-#region code { padding: 1px 5px; border-radius: 4px; background: var(--surface); color: var(--text);
-  font: 14px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace; }
+  color: var(--ink); white-space: nowrap; }
+.cell.follower { background: var(--follower); }
+.cell.leader { background: var(--leader); color: var(--on-leader); font-weight: 700; }
+.cell.learner { border: 1.5px dashed var(--edge); }
+.cell.pending { background: repeating-linear-gradient(135deg, var(--candidate) 0 4px, var(--card) 4px 8px); }
+.cell.lost { border: 1.5px dashed var(--red); background: var(--down); color: var(--red); }
+.cell:is(.learner, .lost) { line-height: calc(var(--row) - 3px); }
+@container (max-width: 38px) { .range span, .key span { display: none; } }
+@container (max-width: 110px) { .cell span { display: none; } }
+#region { margin-top: 4px; font-size: 14px; color: var(--soft); overflow-wrap: anywhere; }
+#region strong { color: var(--ink); }
+#region code { padding: 1px 5px; border-radius: 4px; background: var(--card); color: var(--ink);
+  font: 14px var(--mono); }
 
 .columns { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); gap: 20px; }
 .columns section { display: flex; flex-direction: column; }
 #rates, #activities { flex: 1 0 0; min-height: 0; }
 #rate { float: right; font-variant-numeric: tabular-nums; }
-#rates { position: relative; border: 1px solid var(--line); border-radius: 8px;
-  background: var(--surface); }
+#rates { position: relative; border: 1px solid var(--line); border-radius: var(--radius-box);
+  background: var(--card); }
 #rates svg { position: absolute; width: 100%; height: calc(100% - 23px); }
-#rates .area { fill: var(--accent-soft); stroke: none; }
-#rates .line { fill: none; stroke: var(--accent); stroke-width: 2; vector-effect: non-scaling-stroke; }
-#rates .mark { stroke: var(--bad); stroke-width: 1.5; stroke-dasharray: 4 3; vector-effect: non-scaling-stroke; }
-#rates .mark.resumed, #rates .mark.started { stroke: var(--leader); }
-#rates p { position: absolute; padding: 2px 8px; color: var(--muted); font-size: 13px; }
+#rates .area { fill: var(--blue-soft); stroke: none; }
+#rates .line { fill: none; stroke: var(--blue); stroke-width: 2; vector-effect: non-scaling-stroke; }
+#rates .mark { stroke: var(--red); stroke-width: 1.5; stroke-dasharray: 4 3; vector-effect: non-scaling-stroke; }
+#rates .mark.resumed, #rates .mark.started { stroke: var(--green); }
+#rates p { position: absolute; padding: 2px 8px; color: var(--soft); font-size: 13px; }
 #rates .most { top: 0; left: 0; }
 #rates .from { bottom: 0; left: 0; }
 #rates .to { bottom: 0; right: 0; }
 #activities { padding: 6px 0; overflow: auto; list-style: none; border: 1px solid var(--line);
-  border-radius: 8px; background: var(--surface); }
+  border-radius: var(--radius-box); background: var(--card); }
 #activities li { display: flex; gap: 10px; padding: 1px 12px 1px 9px; border-left: 4px solid var(--line); }
-#activities time { color: var(--muted); font-variant-numeric: tabular-nums; }
-#activities .killed, #activities .ended, #activities .paused { border-left-color: var(--bad); }
-#activities .elected, #activities .started, #activities .resumed { border-left-color: var(--leader); }
-#activities .split, #activities .replica { border-left-color: var(--append); }
+#activities time { color: var(--soft); font-variant-numeric: tabular-nums; }
+#activities .killed, #activities .ended, #activities .paused { border-left-color: var(--red); }
+#activities .started, #activities .resumed { border-left-color: var(--green); }
+#activities .elected { border-left-color: var(--leader); }
+#activities .split, #activities .replica { border-left-color: var(--blue); }
 
 @media (max-width: 760px) {
-  header, #warnings, #problem { padding-left: 12px; padding-right: 12px; }
+  .top { padding-top: 4px; column-gap: 8px; }
   #health { order: 1; flex-basis: 100%; }
   #load-state { order: 2; }
   #load { margin-left: auto; }
-  main { padding: 12px 12px 24px; }
+  main { padding-block: 12px 24px; }
   .columns { grid-template: 220px 260px / minmax(0, 1fr); }
 }
 `;

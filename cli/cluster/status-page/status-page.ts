@@ -2,9 +2,11 @@ import type { ControlRoutes, PublicFiles } from '#server/supervisor/control-serv
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { PROMETHEUS_TYPE, prometheusText } from '#server/store-process/prometheus-text';
 import { htmlBundle } from '#grader/output/html-bundle';
+import { HEAD_SCRIPT } from '#harness/look/frame';
+import { LOGO_FILE } from '#harness/look/logo';
 
 import type { ActivityLog } from './activity-log';
-import { ICON, PAGE, STYLE } from './page';
+import { PAGE, STYLE } from './page';
 import { pageState } from './page-state';
 import type { SampleLoad } from './sample-load';
 import type { StoreFaults } from './store-faults';
@@ -35,8 +37,9 @@ async function metricsText(cluster: LocalCluster): Promise<string> {
 const PAGE_FILES: PublicFiles = {
   '/': () => ({ type: 'text/html; charset=utf-8', content: PAGE }),
   '/style.css': () => ({ type: 'text/css; charset=utf-8', content: STYLE }),
+  '/look.js': () => ({ type: 'text/javascript; charset=utf-8', content: HEAD_SCRIPT }),
   '/script.js': () => ({ type: 'text/javascript; charset=utf-8', content: htmlBundle(SCRIPT) }),
-  '/icon.svg': () => ({ type: 'image/svg+xml', content: ICON }),
+  '/icon.svg': () => ({ type: 'image/svg+xml', content: LOGO_FILE }),
 };
 
 /** The HTTP routes that the page's script calls. */

@@ -24,23 +24,20 @@ links. You can always go back and try something else: the run that you leave is 
 <dt><kbd>?</kbd></dt><dd>this help</dd>
 </dl>`;
 
+/** The buttons in the top bar. */
+export const TOOLS = `<button type="button" id="to-story" hidden>Story</button>
+<button type="button" id="save" title="s">Save this run</button>
+<button type="button" id="help" title="?">Help</button>`;
+
 /** The static HTML of the debugger page. The page's script fills it in. */
 export const BODY = `<header>
-  <div class="what">
-    <p class="verdict"><strong class="badge" id="verdict"></strong> <span class="property" id="property"></span> \
+  <p class="verdict"><strong class="badge" id="verdict"></strong> <span class="property" id="property"></span> \
 <span class="test" id="test"></span></p>
-    <h1 id="title">The run is repeated …</h1>
-    <details><summary id="why-line"></summary><pre id="why-all"></pre></details>
-  </div>
-  <div class="tools">
-    <button type="button" id="to-story" hidden>Story</button>
-    <button type="button" id="save" title="s">Save this run</button>
-    <button type="button" id="help" title="?">Help</button>
-    <button type="button" id="theme" aria-label="Switch between light and dark"></button>
-  </div>
+  <h1 id="title">The run is repeated …</h1>
+  <details><summary id="why-line"></summary><pre id="why-all"></pre></details>
 </header>
 <section id="story" aria-label="The story of the failure" hidden>
-  <p><button type="button" id="to-run">Open the run</button> \
+  <p><button type="button" id="to-run" class="main">Open the run</button> \
 Go through its events, look at the state of each store, and decide what happens next.</p>
   <div id="story-steps"></div>
 </section>

@@ -2,7 +2,7 @@ import type { DebuggedRun } from '#cli/debug/messages';
 import { jsonForScript } from '#harness/story/html/escape';
 import { standalonePage } from '#harness/report/html/standalone-page';
 
-import { BODY } from './body';
+import { BODY, TOOLS } from './body';
 import { START_ID, WORKER_ID } from './ids';
 import { STYLE } from './style';
 
@@ -21,6 +21,7 @@ export function renderDebugger({ run, page, worker }: DebuggerParts): string {
   return standalonePage({
     title: run === undefined ? 'Debugger' : `Debugger: ${run.testId}`,
     style: STYLE,
+    tools: TOOLS,
     body: `${BODY}
 <script type="application/json" id="${START_ID}">${start}</script>
 <script type="application/json" id="${WORKER_ID}">${jsonForScript(worker)}</script>`,

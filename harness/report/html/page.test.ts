@@ -14,7 +14,7 @@ const dataOf = (page: string): string =>
 test('markup in any field of a report is escaped', () => {
   const page = renderReport(hostileReport(), '');
   expect(page).not.toContain('<img');
-  expect(page.match(/<\/script>/g)).toHaveLength(2);
+  expect(page.match(/<\/script>/g)).toHaveLength(3);
   expect(page).not.toContain('<!--');
   expect(dataOf(page)).not.toContain('\u2028');
 });
@@ -57,7 +57,7 @@ test('the page allows only its own script and style, and no requests', () => {
   const nonce = /script-src 'nonce-(\w+)'/.exec(page)![1]!;
   expect(page).toContain(`<script nonce="${nonce}">run()</script>`);
   expect(page).toContain("default-src 'none'");
-  expect(page).not.toMatch(/(src|href|style)=/);
+  expect(page).not.toMatch(/(src|href|style)=(?!"data:)/);
   expect(renderReport({ ...sampleReport(), seed: 1 }, '')).not.toContain(nonce);
 });
 

@@ -1,3 +1,4 @@
+import { copyButton } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
@@ -52,7 +53,6 @@ function header(report: FailureReport): string {
   const about = `${testId}, seed ${seed}, ${verdict}: ${property}`;
   return `<header>
   <p class="verdict"><strong class="badge">Failed</strong> ${text(about)}</p>
-  <button type="button" id="theme" aria-label="Switch between light and dark"></button>
   <h1>${text(title)}</h1>
   ${failureMessage(message)}
   ${notes(entryNotation(`${message}\n${JSON.stringify(story)}`))}
@@ -84,16 +84,18 @@ function notes(sentences: readonly string[]): string {
 /** What the reader can do next. */
 function nextActions(report: FailureReport, site: string | undefined): string {
   const { replay, debug, references, docs } = report;
-  const repeat = `${notes(shrunkRun(report))}<div class="command"><code id="replay">${text(replay || NO_REPLAY)}</code>
-    <span id="copied" role="status"></span>
-    <button type="button" id="copy" aria-label="Copy the command"${replay === '' ? ' hidden' : ''}>Copy</button></div>`;
+  const repeat = replay === '' ? text(NO_REPLAY) : command(replay);
   const actions = [
-    action('Repeat', repeat),
-    debug === undefined ? '' : action('Debug', `<code>${text(debug)}</code>`),
+    action('Repeat', notes(shrunkRun(report)) + repeat),
+    debug === undefined ? '' : action('Debug', command(debug)),
     report.hasHints === false ? '' : hintAction(report),
     action('Read', [docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')),
   ];
   return `<dl class="actions">${actions.join('\n')}</dl>`;
+}
+
+function command(words: string): string {
+  return `<div class="command"><code>${text(words)}</code>${copyButton('command')}</div>`;
 }
 
 function action(name: string, markup: string): string {
@@ -101,10 +103,10 @@ function action(name: string, markup: string): string {
 }
 
 function hintAction({ hint, testId, replay }: FailureReport): string {
-  const command = `<code>${text(hintCommand(testId, replay))}</code>`;
-  if (hint === undefined) return action('Hints', command);
+  const next = command(hintCommand(testId, replay));
+  if (hint === undefined) return action('Hints', next);
   if (hint.count === 1) return action('Hint', inline(hint.text));
-  return action(`Hint 1 of ${hint.count}`, `${inline(hint.text)}<p class="note">The next hint: ${command}</p>`);
+  return action(`Hint 1 of ${hint.count}`, inline(hint.text)) + action('Next hint', next);
 }
 
 /** @param docs `docs/lab1.md#requests` */

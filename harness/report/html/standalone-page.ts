@@ -1,9 +1,13 @@
+import { HEAD_SCRIPT, topBar } from '#harness/look/frame';
+import { FAVICON } from '#harness/look/logo';
 import { codeForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { RunningHash } from '#harness/trace/hash';
 
 export interface StandalonePage {
   readonly title: string;
   readonly style: string;
+  /** The HTML of the page's own buttons in the top bar. */
+  readonly tools?: string;
   /** The HTML of the body. Untrusted text in it must already be escaped. */
   readonly body: string;
   /** All untrusted text in the body. The nonce is derived from it. */
@@ -18,7 +22,8 @@ export interface StandalonePage {
 }
 
 /** A self-contained page that opens from disk and sends no requests. */
-export function standalonePage({ title, style, body, foreign, script, compilesCode = false }: StandalonePage): string {
+export function standalonePage(page: StandalonePage): string {
+  const { title, style, tools, body, foreign, script, compilesCode = false } = page;
   const nonce = nonceOf(foreign);
   const workers = compilesCode ? " blob: 'unsafe-eval'; worker-src blob:" : '';
   return `<!doctype html>
@@ -26,13 +31,16 @@ export function standalonePage({ title, style, body, foreign, script, compilesCo
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" \
-content="default-src 'none'; script-src 'nonce-${nonce}'${workers}; style-src 'nonce-${nonce}'">
+content="default-src 'none'; script-src 'nonce-${nonce}'${workers}; style-src 'nonce-${nonce}'; img-src data:">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <title>${text(title)}</title>
+${FAVICON}
 <style nonce="${nonce}">${style}</style>
+<script nonce="${nonce}">${HEAD_SCRIPT}</script>
 </head>
 <body>
+${topBar({ content: tools })}
 ${body}
 ${script === undefined ? '' : `<script nonce="${nonce}">${codeForScript(script)}</script>`}
 </body>

@@ -51,7 +51,6 @@ ${content}
   <nav aria-label="Sections">
     ${links}
   </nav>
-  <button type="button" id="theme" aria-label="Switch between light and dark"></button>
 </header>
 <main>
 ${body.join('\n')}

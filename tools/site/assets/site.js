@@ -1,39 +1,13 @@
 'use strict';
-/** The interactive elements of the pages: search, theme, and the menu on narrow screens. */
+/** The interactive elements of the pages: the search, and the list of pages. */
 (() => {
   const root = document.body.dataset.root;
   const find = (selector) => document.querySelector(selector);
   const input = find('#search');
   const results = find('#results');
-  for (const element of document.querySelectorAll('.search, .theme, .menu')) element.hidden = false;
+  for (const element of document.querySelectorAll('.search, .menu')) element.hidden = false;
 
-  // The switch between the light and the dark theme.
-
-  function darkNow() {
-    const chosen = document.documentElement.dataset.theme;
-    return chosen === undefined ? matchMedia('(prefers-color-scheme: dark)').matches : chosen === 'dark';
-  }
-
-  const themeButton = find('.theme');
-
-  function nameTheme() {
-    themeButton.textContent = darkNow() ? 'Light' : 'Dark';
-    themeButton.setAttribute('aria-label', `Change to the ${darkNow() ? 'light' : 'dark'} theme`);
-  }
-
-  themeButton.addEventListener('click', () => {
-    const theme = darkNow() ? 'light' : 'dark';
-    document.documentElement.dataset.theme = theme;
-    try {
-      localStorage.setItem('typekv-theme', theme);
-    } catch {
-      // Without storage, the choice applies to this page only.
-    }
-    nameTheme();
-  });
-  nameTheme();
-
-  // The menu on narrow screens.
+  // The button that opens the list of pages.
 
   const menu = find('.menu');
   menu.addEventListener('click', () => {

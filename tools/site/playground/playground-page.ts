@@ -26,6 +26,7 @@ export const REPORT_FRAME = `<!doctype html>
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Report</title>
 <link rel="stylesheet" href="report.css">
+<script src="../look.js"></script>
 </head>
 <body>
 <script src="report.js"></script>
@@ -37,6 +38,7 @@ export function playgroundPage(sidebar: readonly SidebarGroup[]): string {
   return pageShell({
     page: PLAYGROUND_PAGE,
     title: 'Playground',
+    sidebar,
     head: `<meta http-equiv="Content-Security-Policy" content="${PLAYGROUND_POLICY}">
 `,
     styles: ['assets/playground/style.css'],

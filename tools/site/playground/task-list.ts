@@ -8,7 +8,6 @@ import { outputPath } from '#cli/docs/output-path';
 import { testsOf } from '#grader/catalogue/suites';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
-import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part } from '#kit/parts';
 import type { Document, Heading } from '#tools/site/document';
@@ -94,10 +93,8 @@ function codeOf({ tokens }: Section, stubs: readonly Stub[]): Pick<Task, 'path' 
 function render({ tokens }: Section, { markdown }: Pages): string {
   const plain = tokens.map((token) => {
     if (token.type !== 'fence') return token;
-    // Do not highlight the code: the playground's content security policy forbids inline styles.
-    const code = token.content.replace(/^\$ npx typekv grade .*\n/gm, '');
-    const content = code === '' ? '' : `<pre tabindex="0"><code>${escapeMarkup(code)}</code></pre>\n`;
-    return Object.assign(Object.create(token) as Token, { type: 'html_block', content });
+    const content = token.content.replace(/^\$ npx typekv grade .*\n/gm, '');
+    return Object.assign(Object.create(token) as Token, { type: content === '' ? 'html_block' : 'fence', content });
   });
   return markdown.renderer.render(plain, markdown.options, {});
 }

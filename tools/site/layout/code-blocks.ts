@@ -1,0 +1,35 @@
+import { copyButton } from '#harness/look/copy-button';
+import { escapeMarkup } from '#harness/story/html/escape';
+import type { Markdown } from '#tools/site/markdown-types';
+
+/** A command of a `console` block: the text after `$ `, with the lines that a backslash joins to it. */
+const COMMAND = /^\$ ((?:.*\\\n)*.*)\n/m;
+
+/**
+ * Gives each command and each block of code a button that copies it. A `text` block is an output or a diagram, so it
+ * has none.
+ */
+export function addCopyButtons({ renderer }: Markdown): void {
+  const plain = renderer.rules['fence']!;
+  renderer.rules['fence'] = (tokens, index, ...rest) => {
+    const { info, content } = tokens[index]!;
+    const [language] = info.trim().split(/\s/);
+    if (language === 'console') return terminal(content);
+    const button = language === 'text' ? '' : copyButton('code');
+    return `<div class="code-block">${plain(tokens, index, ...rest).trimEnd()}${button}</div>\n`;
+  };
+}
+
+function terminal(session: string): string {
+  // `split` puts the matches of the pattern's group at the odd indexes.
+  const rows = session.split(COMMAND).map((text, i) => {
+    if (i % 2 === 1) return `<div class="command"><code>${unbrokenWords(text)}</code>${copyButton('command')}</div>`;
+    return text.trim() === '' ? '' : `<pre tabindex="0"><samp>${escapeMarkup(text.trimEnd())}</samp></pre>`;
+  });
+  return `<div class="terminal dark-theme">${rows.join('')}</div>\n`;
+}
+
+/** A long command wraps, but not within `--seed`. */
+function unbrokenWords(command: string): string {
+  return escapeMarkup(command).replace(/\S*-\S*/g, '<span>$&</span>');
+}
