@@ -1,6 +1,6 @@
 /**
- * Goal: the examples of output on the first pages are what the commands print. Method: run the commands, and look for
- * each line of the examples, in order. A line `…` stands for any lines. The widths of columns may differ.
+ * Goal: the excerpts of a grade's output and of its report on the first pages are real. Method: run the grade, and look
+ * for each line of the excerpts, in order. Pages that show the command too are followed by tests/pages instead.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -8,6 +8,7 @@ import { join, relative } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { breakReference } from '#grader/run/testing/broken-solution';
 
+import { difference } from '../pages/shown-output';
 import { runTypekv } from './testing/run-typekv';
 
 // The paths are short, as in the examples, because the terminal adapts its lines to their length.
@@ -25,30 +26,14 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** The example on a page that contains `text`. */
 function example(page: string, text: string): string[] {
   const blocks = readFileSync(join(PROJECT_ROOT, page), 'utf8').split(/^```.*$/m);
-  return squeezed(blocks.find((block, i) => i % 2 === 1 && block.includes(text))!).filter(
-    (line) => line !== '…' && !line.startsWith('$ '),
-  );
+  const lines = blocks.find((block, i) => i % 2 === 1 && block.includes(text))!.split('\n');
+  return lines.map((line) => line.trim()).filter((line) => !line.startsWith('$ '));
 }
 
-function squeezed(text: string): string[] {
-  return text.split('\n').flatMap(
-    (line) =>
-      line
-        .replace(/-{4,}|─+/g, '-')
-        .replace(/\s+/g, ' ')
-        .trim() || [],
-  );
-}
-
-/** Searches the output for the example's lines in order, and returns the first line that is not found. */
+/** Searches the output for the example's lines in order, and describes the first line that is not found. */
 function missing(lines: readonly string[], printed: string): string | undefined {
   const asInProject = printed.replaceAll(solution, 'labs').replaceAll(reports, 'reports');
-  const rest = squeezed(asInProject.replaceAll(/ (?:\\\n +)?--solution labs/g, ''));
-  return lines.find((line) => {
-    const at = rest.indexOf(line);
-    rest.splice(0, at + 1);
-    return at < 0;
-  });
+  return difference(lines, asInProject.replaceAll(/ (?:\\\n +)?--solution labs/g, ''));
 }
 
 function grade(...words: string[]): Promise<{ stdout: string }> {

@@ -70,10 +70,7 @@ async function shown(...words: string[]): Promise<string> {
   return stdout;
 }
 
-test('get returns what was put, and nothing after a delete', async () => {
-  expect(await shown('put', 'k1', 'two words')).toBe('OK\n');
-  expect(await shown('get', 'k1')).toBe('two words\n');
-  expect(await shown('delete', 'k1')).toBe('OK\n');
+test('a get of a key that does not exist says so, and fails', async () => {
   expect(await kv('get', 'k1')).toEqual({ status: EXIT.failed, stdout: '', stderr: 'Key "k1" does not exist.\n' });
 });
 

@@ -1,4 +1,4 @@
-/** Goal: SQL works on a real cluster, even while its leader dies, and behaves as the page "Your first table" says. */
+/** Goal: SQL works on a real cluster, with MariaDB's clients, and even while its leader dies. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,7 +10,6 @@ import { freePorts } from '#server/supervisor/free-ports';
 import { PROJECT_ROOT } from '#grader/root';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { readMutantsFolder } from '#grader/zoo/mutants-file';
-import { printTable } from '#sql/testing/print-table';
 import { SqlServerError, SqlClient } from '#sql/protocol/sql-client';
 
 import { ended, runTypekv, startTypekv } from './testing/run-typekv';
@@ -54,26 +53,6 @@ async function untilPrinted(child: ChildProcess, text: string): Promise<string> 
   return all;
 }
 
-const PAGE = readFileSync(join(PROJECT_ROOT, 'docs', 'sql.md'), 'utf8');
-const BLOCKS = [...PAGE.matchAll(/```sql\n([^]*?)```(?:\n\n```text\n([^]*?)```)?/g)].map(([, sql, expected]) => ({
-  sql: sql!,
-  expected,
-}));
-const INSERT_OF_LOOP = /-e "(INSERT [^"]+)"/.exec(PAGE)![1]!;
-
-test('the statements of the page "Your first table" print what it says', async () => {
-  const client = await SqlClient.connect(port);
-  expect(BLOCKS.length).toBeGreaterThan(3);
-  for (const { sql, expected } of BLOCKS) {
-    let printed = '';
-    for (const statement of sql.split(/;\n/).filter((text) => text.trim() !== ''))
-      printed += printTable(await client.query(statement));
-    if (expected !== undefined) expect(printed).toBe(expected);
-  }
-  expect((await client.query(INSERT_OF_LOOP)).affectedRows).toBe(1);
-  client.close();
-});
-
 const withMariadb = needing('mariadb (Debian: mariadb-client)', spawnSync('mariadb', ['--version']).status === 0);
 
 /** Runs a program of MariaDB's clients, which must succeed. @returns what it prints */
@@ -88,35 +67,6 @@ async function mariadb(program: string, words: readonly string[], input: string 
   if (status !== 0) throw new Error(`${program} has ended with ${status}: ${stderr}`);
   return Buffer.concat(chunks);
 }
-
-withMariadb.test(
-  'the client mariadb follows the page: it adds an index while a loop inserts, and reads a dump',
-  async () => {
-    await mariadb('mariadb', [], 'CREATE DATABASE page; CREATE DATABASE restored;');
-    let [isLooping, inserted] = [true, 0];
-    const insertAgainAndAgain = async (): Promise<void> => {
-      for (; isLooping; inserted++) await mariadb('mariadb', ['page', '-e', INSERT_OF_LOOP]);
-    };
-    let loop: Promise<void> | undefined;
-    try {
-      for (const { sql, expected } of BLOCKS) {
-        if (sql.startsWith('CREATE INDEX')) loop = insertAgainAndAgain();
-        const printed = await mariadb('mariadb', ['--table', 'page'], sql);
-        if (expected !== undefined) expect(String(printed)).toBe(expected);
-      }
-    } finally {
-      isLooping = false;
-      await loop;
-    }
-    expect(inserted).toBeGreaterThan(0);
-    await mariadb('mariadb', ['restored'], await mariadb('mariadb-dump', ['page', 'visits']));
-    const rows = 3 + inserted;
-    for (const database of ['page', 'restored'])
-      expect(String(await mariadb('mariadb', [database], BLOCKS.at(-1)!.sql))).toBe(
-        `by_index\tby_table\n${rows}\t${rows}\n`,
-      );
-  },
-);
 
 withMariadb.test('mariadb-dump and mariadb restore every byte, definition and counter', async () => {
   const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString('hex');
@@ -147,6 +97,10 @@ test('a student runs the server with some parts of lab6, and the reference provi
   const solution = join(directory, 'solution');
   cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(solution, 'lab1'), { recursive: true });
   cpSync(join(PROJECT_ROOT, 'reference', 'lab6a'), join(solution, 'lab6a'), { recursive: true });
+  const writer = await SqlClient.connect(port);
+  await writer.query('CREATE TABLE visits (id INT PRIMARY KEY)');
+  await writer.query('INSERT INTO visits VALUES (1), (2), (3)');
+  writer.close();
   const other = await freePorts(1);
   const printed = await start('Press Ctrl-C', 'sql', '--port', String(other), '--solution', solution);
   expect(printed).toContain('Your solution has no lab6b');

@@ -1,0 +1,30 @@
+/** Every page with a sequence of commands is in one of these lists. */
+import type { Walk } from './page-reader';
+
+const SITES = 'sql/sites.acceptance.test.ts installs WordPress, and writes a post';
+
+/** What `pages.acceptance.test.ts` follows, each entry in a fresh folder. */
+export const WALKS: readonly Walk[] = [
+  {
+    page: 'README.md',
+    skipped: { 'npm ci && npm test': 'CI runs it', 'npm ci && npx typekv grade': 'CI grades the whole reference' },
+  },
+  { page: 'docs/cluster.md' },
+  { page: 'docs/sql.md', needs: 'mariadb', skipped: { 'cp -rL': SITES, 'rm blog': SITES, PHP_CLI: SITES } },
+];
+
+/** The pages that `WALKS` does not have, each with the test that runs its commands, or the reason why none can. */
+export const NOT_WALKED: Readonly<Record<string, string>> = {
+  'CONTRIBUTING.md': 'a list of independent commands, which CI runs',
+  'docs/cluster-operation.md': 'tests/cli/several-machines.acceptance.test.ts',
+  'docs/course-file.md': 'tests/cli/course-file.acceptance.test.ts',
+  'docs/debugging.md': 'tests/cli/debugging.acceptance.test.ts and package.acceptance.test.ts',
+  'docs/gradebook.md': 'independent commands',
+  'docs/grading.md': 'independent commands',
+  'docs/instructors.md': 'tests/cli/class.acceptance.test.ts and edition.acceptance.test.ts',
+  'docs/lab6a.md': 'tests/cli/sql.acceptance.test.ts',
+  'docs/lab7a.md': 'independent commands',
+  'docs/start.md': 'tests/cli/edition.acceptance.test.ts and documented-outputs.acceptance.test.ts',
+  'docs/systems.md': 'it needs pnpm',
+  'docs/upgrading.md': 'tests/cli/edition.acceptance.test.ts',
+};

@@ -1,0 +1,188 @@
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join, resolve } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { callCluster } from '#server/supervisor/control-client';
+
+import { withoutNpm } from '../cli/testing/run-typekv';
+import { CommandsHere, keepsRunning } from './commands-here';
+import { readSteps, type Step } from './page-steps';
+import { difference } from './shown-output';
+import { type Shell, Terminal } from './terminal';
+
+/** A page, or some of its sections, with what a test must know to follow it. */
+export interface Walk {
+  /** The path of the page in the repository. */
+  readonly page: string;
+  /** The anchors of the sections. Default: the whole page. */
+  readonly sections?: readonly string[];
+  /** A program that must be installed. */
+  readonly needs?: string;
+  /** The folders of `labs/` that the reader has written, such as `lab2a`. The others have stubs. Default: all. */
+  readonly written?: readonly string[];
+  /** The commands that are not run, by their beginning, each with the reason. */
+  readonly skipped?: Readonly<Record<string, string>>;
+  /** What the reader does by hand before a command, by the beginning of that command. */
+  readonly before?: Readonly<Record<string, (reader: PageReader) => unknown>>;
+  /** More patterns for text that differs from run to run, with the flag `g`. */
+  readonly varying?: readonly RegExp[];
+}
+
+/** How long one step may take. It is shorter than the timeout of a test, so that the failure names the step. */
+const STEP_MS = 150_000;
+
+/** The process ids that pages use in `kill`: the leader first. */
+const PROCESSES = ['4712', '4711', '4713'];
+
+/** A reader who types the commands of pages in a fresh folder. Call `leave` in the end. */
+export class PageReader {
+  /** The folder in which the reader begins. */
+  readonly home: string;
+  private shell: Shell;
+  private readonly terminals: Terminal[] = [];
+  /** The terminals whose commands keep running, the newest last. */
+  private readonly servers: Terminal[] = [];
+  /** The command that opened the client into which the reader types SQL. */
+  private sqlClient: string | undefined;
+  /** The directory of the last cluster that was started, and the ids of the stores that `PROCESSES` stand for. */
+  private cluster: { readonly directory: string; storeIds?: readonly number[] } | undefined;
+
+  private constructor(
+    private readonly root: string,
+    readonly here: CommandsHere,
+  ) {
+    this.home = join(root, 'typekv');
+    const variables = Object.entries(withoutNpm()).filter(([name]) => !name.startsWith('TYPEKV_'));
+    const PATH = [dirname(process.execPath), process.env['PATH']].join(delimiter);
+    this.shell = { ...Object.fromEntries(variables), PATH, PWD: this.home };
+  }
+
+  static async arrive(written: readonly string[] = ['.']): Promise<PageReader> {
+    // Inside of the checkout, a script finds the packages and the settings of TypeScript.
+    mkdirSync(join(PROJECT_ROOT, '.cache'), { recursive: true });
+    const here = await CommandsHere.withFreePorts();
+    const reader = new PageReader(mkdtempSync(join(PROJECT_ROOT, '.cache', 'page-')), here);
+    const labs = join(reader.home, 'labs');
+    cpSync(join(PROJECT_ROOT, 'labs'), labs, { recursive: true });
+    for (const part of written) cpSync(join(PROJECT_ROOT, 'reference', part), join(labs, part), { recursive: true });
+    return reader;
+  }
+
+  /** @throws at the first step that does not do what the page says */
+  async follow({ page, sections, skipped = {}, before = {}, varying = [] }: Walk): Promise<void> {
+    const steps = readSteps(decodeText(readFileSync(join(PROJECT_ROOT, page))), sections);
+    const begins = (step: Step, start: string): boolean => step.kind === 'command' && step.text.startsWith(start);
+    for (const step of steps) {
+      for (const [start, act] of Object.entries(before)) if (begins(step, start)) await act(this);
+      if (Object.keys(skipped).some((start) => begins(step, start))) continue;
+      await this.take(step, varying).catch((error: Error) => {
+        throw new Error(`${page}:${step.line}: ${error.message}`);
+      });
+    }
+    for (const server of this.servers) this.assertRuns(server);
+  }
+
+  /** Runs a command as if a page had it, with the lines `shown` below it. Returns its output. */
+  async type(command: string, shown: readonly string[] = [], varying: readonly RegExp[] = []): Promise<string> {
+    const deadline = AbortSignal.timeout(STEP_MS);
+    const text = /^kill /.test(command) ? await this.withProcesses(command) : command;
+    if (/typekv cluster(?: --|$)/.test(text))
+      this.cluster = { directory: resolve(this.shell.PWD, /--directory (\S+)/.exec(text)?.[1] ?? '.cluster') };
+    const lastLook = Date.now() + STEP_MS / 2;
+    const isServer = keepsRunning(text);
+    const expected = shown.some((line) => line.trim() !== '') ? shown : ['…'];
+    const compare = (printed: string): string | undefined =>
+      difference(expected, this.here.output(printed), { varying, isWhole: !isServer });
+    for (;;) {
+      const terminal = this.open(text);
+      await terminal.until((printed) => isServer && compare(printed) === undefined, deadline);
+      const { status, printed } = terminal;
+      const problem = compare(printed);
+      if (problem !== undefined && status === 0 && text.includes('cluster status') && Date.now() < lastLook) continue;
+      if (problem !== undefined) throw this.failure(terminal, problem);
+      if (isServer) this.servers.push(terminal);
+      else if (status === undefined) throw this.failure(terminal, 'The command does not end.');
+      else if (status !== 0 && expected.every((line) => line.trim() === '…'))
+        throw this.failure(terminal, `The command has ended with exit code ${status}.`);
+      else this.shell = terminal.shell;
+      return this.here.output(printed);
+    }
+  }
+
+  /** Stops every process that the reader has started, and deletes the folder. */
+  async leave(): Promise<void> {
+    // The stores of a cluster end with their supervisor, but a stop also waits for them.
+    const files = readdirSync(this.root, { recursive: true, encoding: 'utf8' });
+    const directories = files.filter((file) => file.endsWith('control.json')).map(dirname);
+    await Promise.allSettled(directories.map((directory) => callCluster(join(this.root, directory), 'POST', '/stop')));
+    await Promise.all(this.terminals.map((terminal) => terminal.signal('SIGKILL')));
+    rmSync(this.root, { recursive: true, force: true, maxRetries: 3 });
+  }
+
+  private async take(step: Step, varying: readonly RegExp[]): Promise<void> {
+    switch (step.kind) {
+      case 'command':
+        if (/^mariadb (?!.*(?: -e |<))/.test(step.text)) this.sqlClient = step.text;
+        await this.type(step.text, step.shown, varying);
+        return;
+      case 'sql':
+        if (this.sqlClient === undefined) throw new Error('The page has opened no client for this SQL.');
+        await this.type(`${this.sqlClient} --table <<'SQL'\n${step.text}SQL`, step.shown, varying);
+        return;
+      case 'file': {
+        const path = resolve(this.shell.PWD, step.name);
+        mkdirSync(dirname(path), { recursive: true });
+        return writeFileSync(path, this.here.addresses(step.text));
+      }
+      case 'output': {
+        const server = this.lastServer();
+        const compare = (): string | undefined => difference(step.shown, this.here.output(server.printed), { varying });
+        await server.until(() => compare() === undefined, AbortSignal.timeout(STEP_MS));
+        const problem = compare();
+        if (problem !== undefined) throw this.failure(server, problem);
+        return;
+      }
+      case 'interrupt':
+        // Not SIGINT: a loop of bash misses it if it arrives just as a command ends.
+        await this.lastServer().signal('SIGTERM');
+        this.servers.pop();
+    }
+  }
+
+  private open(command: string): Terminal {
+    this.terminals.push(new Terminal(this.here.command(command, this.shell.PWD), this.shell));
+    return this.terminals.at(-1)!;
+  }
+
+  private lastServer(): Terminal {
+    const server = this.servers.at(-1);
+    if (server === undefined) throw new Error('No command of the page is running.');
+    this.assertRuns(server);
+    return server;
+  }
+
+  /** Replaces the process ids of a page with those of the reader's stores, so that no other process gets a signal. */
+  private async withProcesses(command: string): Promise<string> {
+    const status = this.cluster && (await callCluster<ClusterStatus>(this.cluster.directory, 'GET', '/status'));
+    if (status === undefined) throw new Error('The page has started no cluster whose stores it could kill.');
+    const leader = status.regions[0]?.leader ?? null;
+    if (leader === null && this.cluster!.storeIds === undefined) return this.withProcesses(command);
+    const others = status.stores.filter(({ id, process }) => id !== leader && process !== null).map(({ id }) => id);
+    const storeIds = (this.cluster!.storeIds ??= [leader!, ...others]);
+    return command.replace(/(?<= )\d+\b/g, (shown) => {
+      const pid = status.stores.find(({ id }) => id === storeIds[PROCESSES.indexOf(shown)])?.process;
+      if (typeof pid !== 'number') throw new Error(`${shown} is no running store. Use ${PROCESSES.join(', ')}.`);
+      return String(pid);
+    });
+  }
+
+  private assertRuns(server: Terminal): void {
+    if (server.status !== undefined) throw this.failure(server, 'The command should still be running.');
+  }
+
+  private failure({ command, printed }: Terminal, problem: string): Error {
+    return new Error(`${problem}\n$ ${command}\n${this.here.output(printed)}`);
+  }
+}

@@ -1,0 +1,20 @@
+/** Goal: the commands of a page work in their order, and print what the page shows. README.md has the method. */
+import { spawnSync } from 'node:child_process';
+
+import { needing } from '#harness/testing/missing-programs';
+
+import { WALKS } from './followed-pages';
+import { PageReader } from './page-reader';
+
+let reader: PageReader | undefined;
+
+afterEach(() => reader?.leave());
+
+for (const walk of WALKS) {
+  const { page, sections, written, needs = 'bash' } = walk;
+  const name = sections === undefined ? page : `${page}#${sections.join(', #')}`;
+  needing(needs, spawnSync(needs, ['--version']).error === undefined).test(`a reader can follow ${name}`, async () => {
+    reader = await PageReader.arrive(written);
+    await reader.follow(walk);
+  });
+}
