@@ -110,7 +110,9 @@ function missingAwait(early: EarlyAnswer | undefined, solution: readonly string[
   const answered = `${early.request} ${isFunction ? 'returned' : 'was answered'} before its write had completed.`;
   const dropped = frames.find((frame) => callInSource(frame)?.isDropped === true);
   if (dropped !== undefined) return [`${answered} Nothing awaits this call:`, dropped];
-  return [`${answered} Is an await missing? This call was still running:`, ...frames.slice(0, FRAMES_MAX)];
+  // The write may be right: a store that answers in a callback can be too early without any missing `await`.
+  const causes = 'The answer is sent too early, or an await is missing.';
+  return [`${answered} ${causes} This call was still running:`, ...frames.slice(0, FRAMES_MAX)];
 }
 
 /**

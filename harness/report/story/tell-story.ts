@@ -39,7 +39,7 @@ export function tellStory(run: FailedRun, subject: Subject, witness: Witness, al
   const told = witness.episodes.map((episode, i) =>
     draft(episode, subject, ticksBetween(witness.episodes[i - 1], episode, all)),
   );
-  const faults = networkFaults(run, witness).slice(0, STEPS_MAX - 1 - told.length);
+  const faults = networkFaults(run, subject, witness).slice(0, STEPS_MAX - 1 - told.length);
   const last = run.events.length - 1;
   const until = run.illegalOperations.length > 0 && witness.culprit !== undefined ? endIndex(witness.culprit) : last;
   // If the trace has no episode, the test has only called a function, and its message says with what.
@@ -132,14 +132,20 @@ function messagesIn(episode: Episode, subject: Subject): StoryMessage[] {
 }
 
 /** The faults of the network that hold during the witness. The trace has no event for their beginning. */
-function networkFaults({ faults, events }: FailedRun, { episodes }: Witness): Draft[] {
+function networkFaults({ faults, events }: FailedRun, subject: Subject, { episodes }: Witness): Draft[] {
   const [first] = episodes;
+  // A partition lists every client on its side. Those that the story does not mention would bury the stores.
+  const mentioned = new Set([...subject.actors, ...episodes.map(({ actor }) => actor)]);
+  const shortened = (label: string): string =>
+    label.replace(/, (client \d+)/g, (item, name: string) => (mentioned.has(name) ? item : ''));
   const matters = ({ kind, toMicros }: ReportFault): boolean =>
     /partition/.test(kind) && (toMicros ?? Infinity) > first!.events[0]!.at;
   return (first === undefined ? [] : faults.filter(matters))
     .flatMap(({ label, fromMicros }) => {
       const event = events.findIndex(({ at }) => at >= fromMicros);
-      return event < 0 ? [] : [{ say: `${capitalized(label)}.`, fault: 'partition', event, until: event - 1 }];
+      return event < 0
+        ? []
+        : [{ say: `${capitalized(shortened(label))}.`, fault: 'partition', event, until: event - 1 }];
     })
     .slice(-1);
 }
