@@ -88,7 +88,7 @@ function showHealth(text: string, isGood: boolean): void {
 
 function activityView({ at, kind }: Activity): { node: HTMLElement; show: (activity: Activity) => void } {
   const text = element('span');
-  const node = element('li', { class: kind }, element('time', {}, new Date(at).toLocaleTimeString('en-GB')), text);
+  const node = element('p', { class: kind }, element('time', {}, new Date(at).toLocaleTimeString('en-GB')), text);
   return { node, show: (activity) => setText(text, activity.text) };
 }
 

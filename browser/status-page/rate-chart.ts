@@ -19,6 +19,7 @@ export class RateChart {
   private rates: Rates[] = [];
   private readonly svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
   private readonly most = element('p', { class: 'most' });
+  private readonly legend = element('p', { class: 'marks', hidden: '' }, '┆ a store stops or starts');
 
   constructor() {
     this.svg.setAttribute('viewBox', `0 0 ${WIDTH} ${HEIGHT}`);
@@ -27,6 +28,7 @@ export class RateChart {
     byId('rates').append(
       this.svg,
       this.most,
+      this.legend,
       element('p', { class: 'from' }, '2 minutes ago'),
       element('p', { class: 'to' }, 'now'),
     );
@@ -45,6 +47,7 @@ export class RateChart {
       shape('polyline', { class: 'line', points }),
       ...marks.map(({ kind, at }) => shape('line', { class: `mark ${kind}`, x1: x(at), x2: x(at), y1: 0, y2: HEIGHT })),
     );
+    this.legend.hidden = marks.length === 0;
     setText(this.most, `${most.toLocaleString('en')} per second`);
     setText(byId('rate'), `${Math.round(latest.requests).toLocaleString('en')} now`);
   }

@@ -52,7 +52,9 @@ export class RegionMap {
     const ends = [0, 1].map(() => element('span'));
     const keys = ends.map((end) => element('div', { class: 'key' }, end));
     const cells = element('div');
-    const node = element('button', { type: 'button', class: 'region' }, range, ...keys, cells);
+    // The title is the button's name, because the labels make no sense without the picture.
+    const picture = element('div', { 'aria-hidden': 'true' }, range, ...keys, cells);
+    const node = element('button', { type: 'button', class: 'region' }, picture);
     node.addEventListener('click', () => this.select(regionId));
     return {
       node,
@@ -60,11 +62,10 @@ export class RegionMap {
         const isSelected = region.id === this.selected;
         const leader = region.leader === null ? 'no leader' : `leader store ${region.leader}`;
         node.setAttribute('aria-pressed', String(isSelected));
-        node.setAttribute('aria-label', `Region ${region.id}, ${leader}, keys ${keyRange(region)}`);
+        node.title = `Region ${region.id}, ${leader}, keys ${keyRange(region)}`;
         node.tabIndex = isSelected ? 0 : -1;
         range.className = region.leader === null ? 'range none' : 'range';
         setText(label, String(region.id));
-        node.title = `Region ${region.id}: keys ${keyRange(region)}`;
         rangeEnds(region).forEach((key, i) => setText(ends[i]!, key));
         this.showCells(cells, region);
       },

@@ -18,8 +18,7 @@ export const TRACE_COLORS = `
   --slow: var(--tint-3); --slow-soft: ${veil('tint-3')};
   --crash: var(--soft); --crash-soft: ${veil('soft')};
   --append: var(--blue); --vote: var(--tint-3); --snapshot: var(--tint-2); --operations: var(--tint-1);
-  --heartbeat: color-mix(in srgb, var(--edge) 70%, var(--card));
-  --other-1: var(--tint-4); --other-2: var(--tint-5); --other-3: var(--soft);
+  --heartbeat: var(--edge); --other-1: var(--tint-4); --other-2: var(--tint-5); --other-3: var(--soft);
 }
 .role { display: inline-block; padding: 0 7px; border-radius: var(--radius-box); white-space: nowrap; }
 .role-follower { background: var(--follower); color: var(--on-follower); }

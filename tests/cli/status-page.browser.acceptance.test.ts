@@ -10,6 +10,7 @@ import { type BrowserContext, chromium, type Page } from 'playwright-core';
 
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 import { freePorts } from '#server/supervisor/free-ports';
+import { accessibilityProblems } from '#tools/site/playground/testing/page-checks';
 
 import { runTypekv } from './testing/run-typekv';
 
@@ -53,11 +54,12 @@ describeInBrowser('the status page', () => {
   test('the death of a leader, the election and the return of the store are visible without a reload', async () => {
     const leader = page.locator('#regions .cell.leader');
     await leader.waitFor(SLOW);
-    const id = Number(/leader store (\d+)/.exec((await page.locator('.region').getAttribute('aria-label'))!)![1]);
+    const id = Number(/leader store (\d+)/.exec((await page.locator('.region').getAttribute('title'))!)![1]);
     await press(`Kill store ${id}`);
     await store(id).getByText('down').waitFor(SLOW);
-    await page.locator(`.region:not([aria-label*="store ${id}"]):not([aria-label*="no leader"])`).waitFor(SLOW);
+    await page.locator(`.region:not([title*="store ${id}"]):not([title*="no leader"])`).waitFor(SLOW);
     await page.locator('#activities').getByText(`Store ${id} was killed.`).waitFor(SLOW);
+    expect(await accessibilityProblems(page)).toEqual([]);
     await press(`Restart store ${id}`);
     await store(id).getByText('up').waitFor(SLOW);
     await page.locator('#activities').getByText(`Store ${id} was restarted.`).waitFor(SLOW);

@@ -46,7 +46,7 @@ ${topBar({ content: SUMMARY })}
     </section>
     <section aria-labelledby="activities-title">
       <h2 id="activities-title">What happened</h2>
-      <ol id="activities" role="log" tabindex="0" aria-labelledby="activities-title"></ol>
+      <div id="activities" role="log" tabindex="0" aria-labelledby="activities-title"></div>
     </section>
   </div>
 </main>
@@ -58,7 +58,7 @@ ${topBar({ content: SUMMARY })}
 export const STYLE = `${FRAME_STYLE}${TRACE_COLORS}
 body { --row: 20px; display: flex; flex-direction: column; max-width: 1500px; min-height: 100vh; margin: 0 auto;
   line-height: 1.45; }
-p, h1, h2, dl, dd, ol { margin: 0; }
+p, h1, h2, dl, dd { margin: 0; }
 
 .top { flex-wrap: wrap; gap: 0 14px; min-height: 48px; }
 .top .logo { margin: 0; }
@@ -143,11 +143,12 @@ h2 { margin-bottom: 3px; font-size: 16px; line-height: inherit; letter-spacing: 
 #rates .mark.resumed, #rates .mark.started { stroke: var(--green); }
 #rates p { position: absolute; padding: 2px 8px; color: var(--soft); font-size: 13px; }
 #rates .most { top: 0; left: 0; }
+#rates .marks { top: 0; right: 0; }
 #rates .from { bottom: 0; left: 0; }
 #rates .to { bottom: 0; right: 0; }
-#activities { padding: 6px 0; overflow: auto; list-style: none; border: 1px solid var(--line);
+#activities { padding: 6px 0; overflow: auto; border: 1px solid var(--line);
   border-radius: var(--radius-box); background: var(--card); }
-#activities li { display: flex; gap: 10px; padding: 1px 12px 1px 9px; border-left: 4px solid var(--line); }
+#activities p { display: flex; gap: 10px; padding: 1px 12px 1px 9px; border-left: 4px solid var(--line); }
 #activities time { color: var(--soft); font-variant-numeric: tabular-nums; }
 #activities .killed, #activities .ended, #activities .paused { border-left-color: var(--red); }
 #activities .started, #activities .resumed { border-left-color: var(--green); }

@@ -21,7 +21,7 @@ header { padding: 0 var(--gutter) 8px; border-bottom: 1px solid var(--line); }
 .badge.pass { background: var(--green); }
 .property { color: var(--red); font-weight: 600; }
 .test { color: var(--soft); font-size: 13px; overflow-wrap: anywhere; }
-h1 { margin: 4px 0 2px; font-size: 20px; }
+h1 { margin: 4px 0 2px; font-size: 18px; }
 header summary { overflow: hidden; color: var(--soft); text-overflow: ellipsis; white-space: nowrap; }
 /* The message of a failure is the first thing to read. */
 header.bad summary { max-height: 2.9em; white-space: normal; }
