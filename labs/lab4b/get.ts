@@ -7,13 +7,14 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { GetRequest, GetResponse } from '#kit/wire/kvrpc';
 
 /**
- * Returns the value of `request.key` that a transaction with the start
- * timestamp `request.version` reads. `notFound` is true if the key does not
- * exist at that timestamp; an empty value is found.
+ * Returns the value of `request.key` as a transaction with the start timestamp
+ * `request.version` sees it. `notFound` is true if the key does not exist at
+ * that timestamp. An empty value does exist.
  *
- * If the key has a lock with a start timestamp of at most `request.version`,
- * the response has the error `locked` and no value. No other lock stops the
- * read. (Percolator, section 2.2.)
+ * If the key has a lock whose start timestamp is at most `request.version`, the
+ * response has an empty value and the error `locked`, from
+ * `#kit/mvcc/key-errors`. A later lock does not stop the read. (Percolator,
+ * section 2.2.)
  */
 export function kvGet(
   store: MvccStore,

@@ -14,15 +14,17 @@ import { type ConfChange, ConfChangeType, type Entry } from '#kit/wire/raft';
 import { AdminCmdType, type ChangePeerRequest, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes a ChangePeer command as a membership change (`raft.proposeConfChange`), whose data is the encoded command,
- * and adds the proposal to `peer.proposals`. The host calls it on a leader, after `checkEpoch`.
+ * Proposes a ChangePeer command as a membership change (`peer.raft.proposeConfChange`), and adds the proposal to
+ * `peer.proposals`. The entry's data is the command, encoded with `encodeCommand` from `#kit/store/command`. The store
+ * calls this function on a leader, after `checkEpoch`.
  *
- * If the change is not possible, nothing is proposed, and the callback is answered at once, with the current term:
+ * If the change is not possible, nothing is proposed, and the callback is answered at once with a `refusal` that has
+ * the current term. Its error comes from `#kit/store/region-errors`:
  *
- * - `NotLeader` without a peer, if this leader is transferring its leadership;
- * - `NotLeader` with the other peer, if the leader of two peers is to be removed. A transfer to that peer has then
- *   started;
- * - `adminRefused`, if the store of a new peer already has a peer of the region, or if Raft refuses the change
+ * - `notLeader` without a peer, if this leader is transferring its leadership;
+ * - `notLeader` with the other peer, if the command removes the leader of two peers. In this case, start a transfer to
+ *   the other peer;
+ * - `adminRefused`, if the new peer's store already has a peer of the region, or if Raft refuses the change
  *   (`ConfChangeRefused`).
  *
  * @hint
@@ -67,14 +69,16 @@ function confChange(changeType: ConfChangeType, { id: nodeId }: Peer): ConfChang
 }
 
 /**
- * Applies a ChangePeer command. On return, `peer.region` and Raft's members (`raft.applyConfChange`) have changed
- * together, and `batch` has the region's record. The new region has its peers in ascending order of their ids, a
- * confVer that is higher by 1, and the same version. The old epoch object and the old list of peers are not modified.
+ * Applies a ChangePeer command. On return, both `peer.region` and Raft's members (`peer.raft.applyConfChange`) have
+ * changed, and `batch` has the region record (`putRegion` from `#kit/store/records`). The new region has its peers in
+ * ascending order of their ids, a confVer that is higher by 1, and the same version. Do not modify the old epoch object
+ * or the old list of peers.
  *
- * If this peer is not in the new region, its record is a tombstone (`putTombstone`) that names it, with the region's
- * range and the new epoch. That region is discarded (`peer.discard`), but not before the tombstone is on disk.
+ * If this peer is not in the new region, the batch gets a tombstone instead (`putTombstone`, from the same module). It
+ * names this peer, and has the region's range and the new epoch. Once the tombstone is on disk, the region is discarded
+ * (`peer.discard`).
  *
- * @returns the response with the new region
+ * @returns the response with the new region, and in `afterWrite` anything that has to wait until the batch is written
  *
  * @hint
  * Build a new region object, set `peer.region`, and call `raft.applyConfChange` at once: the next entry of the batch is

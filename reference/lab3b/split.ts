@@ -15,10 +15,14 @@ import type { HardState } from '#kit/wire/raft';
 import { AdminCmdType, type RaftCmdRequest, type SplitRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes a Split command with `proposeCommand`. The host calls it on a leader, after `checkEpoch`, so the split key is in the region.
+ * Proposes a Split command with `proposeCommand` from `#labs/lab2b/propose`. The store calls it on a leader, after
+ * `checkEpoch`, so the split key is in the region.
  *
- * The callback is answered at once with `adminRefused`, and nothing is proposed, if the split cannot be applied: the split key
- * is the start key, so the left half would be empty; or there is not exactly one new peer id per peer.
+ * In two cases nothing is proposed, and the callback is answered at once with `adminRefused` from
+ * `#kit/store/region-errors`:
+ *
+ * - The split key is the region's start key, so the left half would be empty.
+ * - There is not exactly one new peer id per peer.
  */
 export function proposeSplit(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
   const reason = refusalOf(peer.region, command.adminRequest!.split!);
@@ -33,25 +37,28 @@ function refusalOf({ id, startKey, peers }: Region, { splitKey, newPeerIds }: Sp
 }
 
 /**
- * Applies a Split command.
+ * Applies a Split command, which makes two regions out of `peer.region`.
  *
  * - The left half keeps the id, the peers and the log, and ends at the split key. On return, it is `peer.region`.
- * - The right half has the rest of the range. Its id and the ids of its peers are in the request: the new peer at a
- *   position is on the store of the old peer at that position. Its log starts as `initialLog` says.
- * - Both halves have a version that is higher by 1, and the old confVer.
+ * - The right half has the rest of the range. The request has its id and its peers' ids: the first new peer is on the
+ *   store of the first old peer, and so on. Its log starts as `initialLog` from `#kit/store/initial-peer` says, and
+ *   `putInitialPeer` from that module returns its records.
+ * - Both halves have the old confVer, and a version that is higher by 1.
  *
- * After a crash, a store has the whole region or both halves. The new peer starts (`peer.startPeer`) once its records
- * are on disk.
+ * After a crash, a store has either the whole region or both halves. The new peer starts (`peer.startPeer`) once its
+ * records are on disk.
  *
  * Other stores may have split earlier, so this store's peer of the right half can already have a past:
  *
- * - It may have voted (`peer.hardStateOf`). Its term is the higher of that term and the term of `initialLog`, and its
- *   vote is the one that it cast in that very term, if any. Its commit index is that of `initialLog`.
- * - It may have been removed (`peer.tombstoneOf`). Then it is not created. Its record is a tombstone that lists only
- *   this peer, with the right half's range and the old tombstone's epoch. That region is discarded once the tombstone
- *   is on disk.
+ * - It may have voted (`peer.hardStateOf`). If its stored term is not lower than that of `initialLog`, it keeps that
+ *   term and its vote. Otherwise it starts in the term of `initialLog`, without a vote. Its commit index is always that
+ *   of `initialLog`.
+ * - It may have been removed (`peer.tombstoneOf`). Then it is not created. Instead, the batch gets a tombstone that
+ *   lists only that peer, with the right half's range and the old tombstone's epoch. Once the tombstone is on disk,
+ *   that region is discarded (`peer.discard`).
  *
- * @returns the response with both halves, the left one first
+ * @returns the response with both halves, the left one first, and in `afterWrite` anything that has to wait until the
+ *   batch is written
  *
  * @hint
  * Add the records of both halves to `batch`, with `putRegion` and `putInitialPeer`, or with `putTombstone`. Start or

@@ -7,13 +7,15 @@ import type { RegionPeer } from '#kit/store/region-peer';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Starts the transfer of the leadership to the peer in the request (`raft.transferLeader`). The host calls it on a leader, after
- * `checkEpoch`. A transfer is not replicated: nothing is proposed, and the callback is answered at once.
+ * Starts to transfer the leadership to the peer that the command names (`peer.raft.transferLeader`). The store calls it
+ * on a leader, after `checkEpoch`. A transfer does not go through the log: nothing is proposed, and the callback is
+ * answered at once, with `success` or `refusal` from `#kit/store/command`.
  *
- * Success means that the transfer has started. It can still fail, for example because the other peer is down. The sender sees the
- * result in the leader that the region reports.
+ * Success means that the transfer has started. It can still fail, for example because the other peer is down. The
+ * sender finds out by looking at who leads the region later.
  *
- * If the region has no peer with that id, the answer is `adminRefused`, and no transfer starts.
+ * If the region has no peer with that id, no transfer starts, and the answer is `adminRefused` from
+ * `#kit/store/region-errors`.
  */
 export function transferLeader(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
   const target = command.adminRequest!.transferLeader!.peer!;

@@ -7,10 +7,12 @@ import { WriteKind } from '#kit/mvcc/write';
 import type { CommitRequest, CommitResponse, KeyError } from '#kit/wire/kvrpc';
 
 /**
- * Commits `request.keys` of the transaction `request.startVersion` at the timestamp `request.commitVersion`. (Percolator,
- * figure 6, `Commit`.) The client commits the primary key first, alone. That decides the outcome of the transaction.
+ * Commits `request.keys` of the transaction `request.startVersion` at the timestamp `request.commitVersion`.
+ * (Percolator, figure 6, `Commit`.) The client first commits the primary key on its own, which decides the
+ * transaction's outcome, and then the other keys.
  *
- * Each key is committed as `commitKey` says. If that fails for a key, the response has its error, and nothing is written.
+ * Each key is committed as `commitKey` describes. If that fails for any key, the response has its error, and nothing is
+ * written.
  *
  * @hint
  * Call `commitKey` for each key inside one `store.update`. At the first error, empty `transaction.batch`.
@@ -28,10 +30,12 @@ export function kvCommit(store: MvccStore, { startVersion, commitVersion, keys }
 }
 
 /**
- * Commits one key: replaces the lock of the transaction by a record with the kind of the lock. It writes nothing if the
- * transaction has committed the key before, or if it fails. It never changes the lock of another transaction.
+ * Commits one key: replaces the transaction's lock with a record of the lock's kind. It writes nothing if the
+ * transaction has committed the key before, and nothing if it fails. It never changes another transaction's lock.
  *
- * @returns `undefined` if the transaction has committed the key, now or earlier; otherwise the error `aborted`
+ * @returns `undefined` if the transaction has committed the key, in this call or earlier; otherwise an error, built
+ *   with `aborted` from `#kit/mvcc/key-errors`
+ *
  * @hint
  * Compare the start timestamp of the lock. If the key does not have the lock of this transaction, `currentWrite` decides.
  * A commit means that the request is repeated, and succeeds. A rollback or no record means `aborted`: the client must not

@@ -6,15 +6,19 @@ import { WriteKind, writeKindOf } from '#kit/mvcc/write';
 import { type KeyError, type Mutation, type PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
 
 /**
- * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores the values of those
- * that put. The writes become visible later, with the commit. (Percolator, figure 6, `Prewrite`.)
+ * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores the values of the
+ * puts. A lock's kind is `writeKindOf(mutation.op)`, from `#kit/mvcc/write`. The writes become visible later, with the
+ * commit. (Percolator, figure 6, `Prewrite`.)
  *
- * The response has one error per mutation that fails, in the order of the mutations. If there is one, nothing is written.
+ * The response has one error per mutation that fails, in the order of the mutations. If any mutation fails, nothing is
+ * written. The errors come from `#kit/mvcc/key-errors`:
  *
  * - `locked`: another transaction has a lock on the key. This error takes precedence.
- * - `conflict`: the key has a record at or after the start of this transaction. `conflictTs` is the newest one's timestamp.
+ * - `writeConflict`: the key has a record at or after this transaction's start. `conflictTs` is the commit timestamp of
+ *   the newest record.
  *
- * A request can be repeated. A key that already has the lock of this transaction succeeds, and stays as it is.
+ * A request can arrive twice. If a key already has this transaction's lock, its mutation succeeds, and the key stays as
+ * it is.
  *
  * @hint
  * Work inside one `store.update` with all keys. For each key, look for your own lock first, then for another lock, and
