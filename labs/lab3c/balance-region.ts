@@ -6,23 +6,25 @@ import { NotImplemented } from '#kit/errors';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 
 /**
- * Chooses the next move: one peer, from a full store to an emptier one. The
- * scheduler then adds a peer on the target, transfers the leadership if the old
- * peer has it, and removes the old peer. `input` is not modified.
+ * Chooses the next move of one peer, from a full store (the source) to an
+ * emptier one (the target). The scheduler then adds a peer on the target,
+ * transfers the leadership if the old peer has it, and removes the old peer. Do
+ * not modify `input`.
  *
  * A move is possible if both stores are up, the region has exactly
- * `input.maxReplicas` peers and none on the target, and the source is
- * afterwards still at least as full as the target. Among the possible moves,
- * this order decides:
+ * `input.maxReplicas` peers, one on the source and none on the target, and the
+ * source is still at least as full as the target afterwards. Choose among the
+ * possible moves in this order:
  *
- * - the fullest source, by `size`;
- * - the role of the peer on the source: pending, then follower, then leader;
- *   then the order of `input.regions`;
- * - the emptiest target.
+ * - Take the fullest source, by `size`.
+ * - Take the region by the role of its peer on the source: pending first, then
+ *   follower, then leader. Among equals, take the first in `input.regions`.
+ * - Take the emptiest target.
  *
- * Among stores of equal size, the lower id wins.
+ * Among stores of equal size, the lower id wins. `peerOnStore` comes from
+ * `#kit/store/region`, and `isPending` from `#kit/scheduler/region-info`.
  *
- * @returns `undefined` if no move is possible
+ * @returns the move, or `undefined` if no move is possible
  */
 export function balanceRegion(input: BalanceInput): RegionMove | undefined {
   throw new NotImplemented('lab3c: balanceRegion');

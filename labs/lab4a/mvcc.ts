@@ -4,11 +4,12 @@
  * Part 4a: multi-version concurrency control (MVCC). A transaction does not
  * change values in place: it adds a new version of each key. The functions here
  * read the versions and locks of one key, and add operations to the batch of a
- * request. The requests of lab4b and lab4c use only them.
+ * request. The requests of lab4b and lab4c are built from them.
  *
- * The keys of the three column families, and the encodings of locks and writes,
- * are given in kit/mvcc. The functions that write only add to
- * `transaction.batch`. Those that read do not see that batch.
+ * Each `key` here is a user key. `#kit/mvcc/keys` turns it into a stored key,
+ * `#kit/mvcc/lock` encodes locks, and `#kit/mvcc/write` encodes records. The
+ * functions that write only add to `transaction.batch`, and the functions that
+ * read do not see that batch.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -17,8 +18,8 @@ import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { CommittedWrite, Write } from '#kit/mvcc/write';
 
 /**
- * The lock of `key`, of whatever transaction; `undefined` if the key is not
- * locked.
+ * Returns the lock on `key`, whichever transaction holds it, or `undefined` if
+ * the key is not locked.
  */
 export async function getLock(
   { reader }: MvccTransaction,
@@ -27,7 +28,7 @@ export async function getLock(
   throw new NotImplemented('lab4a: getLock');
 }
 
-/** Locks `key`. Replaces the lock that it has. */
+/** Locks `key`. If the key has a lock already, the new one replaces it. */
 export function putLock(
   { batch }: MvccTransaction,
   key: Uint8Array,
@@ -36,17 +37,20 @@ export function putLock(
   throw new NotImplemented('lab4a: putLock');
 }
 
-/** Unlocks `key`. A key that has no lock is not an error. */
+/**
+ * Removes the lock on `key`, whichever transaction holds it. It is not an error
+ * if there is none.
+ */
 export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
   throw new NotImplemented('lab4a: deleteLock');
 }
 
 /**
- * The value of `key` that the transaction reads: that of the newest version
- * whose commit timestamp is at most the start timestamp of the transaction.
- * `undefined` if there is no such version, or if it is a delete. Puts and
- * deletes are versions. Other records and the lock of the key do not affect the
- * result.
+ * Returns the value of `key` as the transaction sees it: the value of the
+ * newest version whose commit timestamp is at most the transaction's start
+ * timestamp. The result is `undefined` if there is no such version, or if that
+ * version is a delete. Only puts and deletes are versions: other records do not
+ * affect the result, and neither does the key's lock.
  */
 export async function getValue(
   transaction: MvccTransaction,
@@ -56,8 +60,8 @@ export async function getValue(
 }
 
 /**
- * Stores a value that the transaction writes, under its start timestamp. No one
- * reads it before a record of kind `Put` names it.
+ * Stores `value` under the transaction's start timestamp. Nobody sees it until
+ * a record of kind `Put` points to it.
  */
 export function putValue(
   { batch, startTimestamp }: MvccTransaction,
@@ -68,8 +72,8 @@ export function putValue(
 }
 
 /**
- * Deletes the value that the transaction has stored. Values of other
- * transactions stay.
+ * Deletes the value that this transaction has stored for `key`. Other
+ * transactions' values stay.
  */
 export function deleteValue(
   { batch, startTimestamp }: MvccTransaction,
@@ -79,8 +83,9 @@ export function deleteValue(
 }
 
 /**
- * Adds a record that says what a transaction did to `key`.
- * @param commitTimestamp for a rollback: the start timestamp
+ * Adds a record that says how a transaction ended on `key`.
+ * @param commitTimestamp the timestamp in the record's stored key. For a
+ *   rollback, callers pass the start timestamp
  */
 export function putWrite(
   { batch }: MvccTransaction,
@@ -92,9 +97,10 @@ export function putWrite(
 }
 
 /**
- * The record of this transaction for `key`: the one with its start timestamp,
- * whatever the commit timestamp and the kind. `undefined` if the transaction
- * has neither committed the key nor rolled it back.
+ * Returns this transaction's own record of `key`: the one that has its start
+ * timestamp, whatever the record's kind and commit timestamp. The result is
+ * `undefined` if the transaction has neither committed the key nor been rolled
+ * back on it.
  */
 export function currentWrite(
   transaction: MvccTransaction,
@@ -104,8 +110,8 @@ export function currentWrite(
 }
 
 /**
- * The newest record for `key`, of any transaction and any kind; `undefined` if
- * there is none.
+ * Returns the newest record of `key`, of any transaction and any kind, or
+ * `undefined` if the key has no record.
  */
 export function mostRecentWrite(
   transaction: MvccTransaction,

@@ -8,12 +8,12 @@ import type { ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
 
 /**
  * Returns the first `request.limit` keys from `request.startKey` on that exist
- * at the timestamp `request.version`, with their values, in ascending order. A
- * scan sees what `kvGet` sees for each key of the region.
+ * at the timestamp `request.version`, with their values, in ascending order.
+ * For each key of the region, a scan sees what `kvGet` would see.
  *
- * A key for which `kvGet` answers `locked` is in the response too: with this
- * error and an empty value. It counts for the limit, and the scan continues
- * after it.
+ * If `kvGet` would answer `locked` for a key, the key is in the response too,
+ * with that error and an empty value. Such an entry counts toward the limit,
+ * and the scan continues after it.
  */
 export function kvScan(
   store: MvccStore,

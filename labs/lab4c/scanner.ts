@@ -6,8 +6,10 @@ import { NotImplemented } from '#kit/errors';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
 /**
- * The first user key from `start` on that has a lock or a record of a write,
- * whatever its timestamp; `undefined` if the region has none.
+ * Returns the first user key from `start` on that has a lock or a record,
+ * whatever their timestamps, or `undefined` if the region has no such key.
+ * `lockKey` and `decodeUserKey` from `#kit/mvcc/keys` convert between user keys
+ * and stored keys.
  */
 export async function nextKey(
   transaction: MvccTransaction,

@@ -15,13 +15,14 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { mayCampaign } from './membership';
 
 /**
- * Starts a transfer of the leadership to `target`. The host calls it on a leader only.
+ * Starts a transfer of the leadership to `target`. The host calls it only on a leader.
  *
- * The target is sent `MsgTimeoutNow` as soon as the leader knows that it has the whole log, and never earlier. A target
- * that lags is sent an append at once.
+ * The leader sends `MsgTimeoutNow` to the target as soon as it knows that the target has its whole log, and never
+ * earlier. Build the message with `makeMessage` from `#kit/raft/message`. If the target lags, the leader sends it an
+ * append at once.
  *
- * A request for this node, for a non-member or for the current target changes nothing, not even the time limit of a
- * running transfer. A request for another member replaces the running transfer, with a new time limit.
+ * If `target` is this node, a non-member or the current target, nothing changes, not even the time limit of a running
+ * transfer. Any other member replaces the running transfer's target, with a new time limit.
  *
  * @hint
  * Set `transferTarget`, and reset `transferElapsed`. The target has the whole log if its match is the last index. If it
@@ -57,9 +58,9 @@ function sendTimeoutNow(state: RaftState): void {
 }
 
 /**
- * One tick of a leader that is transferring its leadership. A transfer ends without success exactly `electionTicks`
- * ticks after it began. This node then still leads, and accepts proposals again. A transfer does not delay the quorum
- * check.
+ * Handles one tick of a leader that is transferring its leadership. If the transfer has not succeeded, it ends exactly
+ * `config.electionTicks` ticks after it began. This node then still leads, and accepts proposals again. A transfer does
+ * not delay the quorum check.
  *
  * @hint
  * Count in `transferElapsed`, because `electionElapsed` belongs to the quorum check. At the limit, set `transferTarget`

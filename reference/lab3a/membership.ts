@@ -2,7 +2,8 @@
  * Part 3a: membership changes (Raft, section 6; Raft thesis, chapter 4). Members are added and removed one at a time,
  * so a majority of the old members and a majority of the new ones always have a member in common.
  *
- * A change is an entry of the log (`EntryConfChange`). Its data is a command of the host; Raft does not read it. A
+ * A change is an entry of the log (`EntryConfChange`). Its data is a command of the host, the program
+ * around Raft; Raft does not read it. A
  * change takes effect on a node when the node applies its entry, as in etcd's raft: the host then calls
  * `applyConfChange`.
  */
@@ -14,11 +15,11 @@ import type { RaftState } from '#kit/raft/state';
 import { type ConfChange, ConfChangeType, EntryType, type Message, MessageType } from '#kit/wire/raft';
 
 /**
- * Appends an `EntryConfChange` for `change` to the leader's log. The members do not change yet. A refusal appends
- * nothing, sends nothing, and delays no later change.
+ * Appends an `EntryConfChange` for `change` to the leader's log, with `propose` from `#labs/lab2a/replication`. The
+ * members do not change yet. If the change is refused, nothing is appended or sent, and later changes are not delayed.
  *
- * @param data the command of the host; becomes the data of the entry
- * @returns the index and term of the entry
+ * @param data the host's command, which becomes the entry's data
+ * @returns the entry's index and term
  * @throws TypeKVError `NotLeader` if this node is not the leader, or is transferring its leadership, whatever the
  *   change is
  * @throws TypeKVError `ConfChangeRefused`, with the reason as its message, if an entry that could be an earlier change
@@ -57,15 +58,15 @@ function refusalOf({ config, members, log, pendingConfIndex }: RaftState, { chan
 }
 
 /**
- * Changes the members of this node. The host calls it when it applies the entry of `change`, and calls `advance` for
- * the entry afterwards. A change that was applied before changes nothing. `members` stays ascending.
+ * Changes this node's members, and keeps `state.members` in ascending order. The host calls it when it applies the
+ * entry of `change`, and calls `advance` for that entry afterwards. Applying a change a second time has no effect.
  *
- * An added member counts for no entry that it has not acknowledged. A leader probes it, and counts it as active in the
- * next quorum check.
+ * An added member does not count for an entry until it has acknowledged it. A leader probes the new member, and counts
+ * it as active in the next quorum check.
  *
- * A removed member is sent nothing, counts for nothing, and is no longer the target of a transfer. On return, a leader
- * has committed what a majority of the remaining members holds. A leader that removes itself sends the others a last
- * heartbeat in its term, and ends as a follower that knows no leader.
+ * A removed member is sent nothing, and counts for no commit, election or quorum check. A transfer to it ends. On
+ * return, a leader has committed the entries that a majority of the remaining members holds. A leader that removes
+ * itself sends the others a last heartbeat in its term, and then becomes a follower that knows no leader.
  *
  * @hint
  * A leader gives a new member this progress: match 0, next after the last entry, probing, and active. The response to
@@ -104,9 +105,9 @@ function leaveGroup(state: RaftState): void {
 }
 
 /**
- * Prepares a new leader: it accepts no change until it has applied the log with which it was elected, because any of
- * these entries could be a change of an earlier leader. The host calls this when a node has become leader, before the
- * no-op of its term.
+ * Prepares a new leader, so that it accepts no change until it has applied the whole log that it had at its election.
+ * Any of those entries could be an earlier leader's change. The host calls this function when a node has become leader,
+ * before the no-op entry of its term is appended.
  *
  * @hint
  * Set `pendingConfIndex` to the last index.
@@ -116,8 +117,8 @@ export function startTerm(state: RaftState): void {
 }
 
 /**
- * Whether this node may start an election: it is a member, and it has applied every change that it knows to be
- * committed. Nothing else delays an election.
+ * Returns whether this node may start an election. It may if it is a member, and has applied every change that it knows
+ * to be committed. Nothing else delays an election.
  *
  * The host asks before `campaign`, and before each tick of a follower or candidate. If the answer is no, it calls
  * `tickWithoutCampaign` instead of `tickElection`.
@@ -132,8 +133,8 @@ export function mayCampaign({ config, members, log }: RaftState): boolean {
 }
 
 /**
- * One tick of a node that may not campaign. When the election timeout has elapsed, the node no longer knows a leader,
- * and the timer restarts.
+ * Handles one tick of a node that may not campaign. When its election timeout has elapsed, the node forgets its leader,
+ * and its timer restarts. Its term stays the same.
  *
  * @hint
  * Count in `electionElapsed`, and call `becomeFollower` with the same term at `electionTimeout`. Otherwise the node
@@ -145,11 +146,12 @@ export function tickWithoutCampaign(state: RaftState): void {
 }
 
 /**
- * Whether `message` is a vote request of a non-member that would disturb a working leader (Raft thesis, section 4.2.3).
- * Such a request gets no response, and causes no new term. The host asks for each message, before `checkTerm`.
+ * Returns true if `message` is a vote request from a non-member, and this node has a working leader (Raft thesis,
+ * section 4.2.3). The host then drops the request, so it gets no response and causes no new term. The host asks for
+ * every message, before `checkTerm`.
  *
  * A node has a working leader if it leads, or if it knows a leader and its election timer restarted less than
- * `electionTicks` ticks ago.
+ * `config.electionTicks` ticks ago.
  *
  * @hint
  * Check the message's type first, then `members`, then `role`, `leader` and `electionElapsed`. A member's request is

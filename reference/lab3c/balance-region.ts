@@ -4,19 +4,23 @@ import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 
 /**
- * Chooses the next move: one peer, from a full store to an emptier one. The scheduler then adds a peer on the target,
- * transfers the leadership if the old peer has it, and removes the old peer. `input` is not modified.
+ * Chooses the next move of one peer, from a full store (the source) to an emptier one (the target). The scheduler then
+ * adds a peer on the target, transfers the leadership if the old peer has it, and removes the old peer. Do not modify
+ * `input`.
  *
- * A move is possible if both stores are up, the region has exactly `input.maxReplicas` peers and none on the target,
- * and the source is afterwards still at least as full as the target. Among the possible moves, this order decides:
+ * A move is possible if both stores are up, the region has exactly `input.maxReplicas` peers, one on the source and
+ * none on the target, and the source is still at least as full as the target afterwards. Choose among the possible
+ * moves in this order:
  *
- * - the fullest source, by `size`;
- * - the role of the peer on the source: pending, then follower, then leader; then the order of `input.regions`;
- * - the emptiest target.
+ * - Take the fullest source, by `size`.
+ * - Take the region by the role of its peer on the source: pending first, then follower, then leader. Among equals,
+ *   take the first in `input.regions`.
+ * - Take the emptiest target.
  *
- * Among stores of equal size, the lower id wins.
+ * Among stores of equal size, the lower id wins. `peerOnStore` comes from `#kit/store/region`, and `isPending` from
+ * `#kit/scheduler/region-info`.
  *
- * @returns `undefined` if no move is possible
+ * @returns the move, or `undefined` if no move is possible
  *
  * @hint
  * Sort two copies of the stores that are up. For each source, list its regions by role. For each region, find the

@@ -1,10 +1,11 @@
 /**
  * Part 4a: multi-version concurrency control (MVCC). A transaction does not change values in place: it adds a new version of each key. The
- * functions here read the versions and locks of one key, and add operations to the batch of a request. The requests of lab4b and lab4c use
- * only them.
+ * functions here read the versions and locks of one key, and add operations to the batch of a request. The requests of lab4b and lab4c are
+ * built from them.
  *
- * The keys of the three column families, and the encodings of locks and writes, are given in kit/mvcc. The functions that write only add to
- * `transaction.batch`. Those that read do not see that batch.
+ * Each `key` here is a user key. `#kit/mvcc/keys` turns it into a stored key, `#kit/mvcc/lock` encodes locks, and
+ * `#kit/mvcc/write` encodes records. The functions that write only add to `transaction.batch`, and the functions that read
+ * do not see that batch.
  */
 import type { KeyRange } from '#kit/engine';
 import { lockKey, decodeVersionKey, versionKey, versionRange } from '#kit/mvcc/keys';
@@ -12,26 +13,27 @@ import { type Lock, decodeLock, encodeLock } from '#kit/mvcc/lock';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type CommittedWrite, type Write, WriteKind, decodeWrite, encodeWrite } from '#kit/mvcc/write';
 
-/** The lock of `key`, of whatever transaction; `undefined` if the key is not locked. */
+/** Returns the lock on `key`, whichever transaction holds it, or `undefined` if the key is not locked. */
 export async function getLock({ reader }: MvccTransaction, key: Uint8Array): Promise<Lock | undefined> {
   const lock = await reader.get('lock', lockKey(key));
   return lock && decodeLock(lock);
 }
 
-/** Locks `key`. Replaces the lock that it has. */
+/** Locks `key`. If the key has a lock already, the new one replaces it. */
 export function putLock({ batch }: MvccTransaction, key: Uint8Array, lock: Lock): void {
   batch.push({ type: 'put', cf: 'lock', key: lockKey(key), value: encodeLock(lock) });
 }
 
-/** Unlocks `key`. A key that has no lock is not an error. */
+/** Removes the lock on `key`, whichever transaction holds it. It is not an error if there is none. */
 export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
   batch.push({ type: 'delete', cf: 'lock', key: lockKey(key) });
 }
 
 /**
- * The value of `key` that the transaction reads: that of the newest version whose commit timestamp is at most the start
- * timestamp of the transaction. `undefined` if there is no such version, or if it is a delete. Puts and deletes are
- * versions. Other records and the lock of the key do not affect the result.
+ * Returns the value of `key` as the transaction sees it: the value of the newest version whose commit timestamp is at
+ * most the transaction's start timestamp. The result is `undefined` if there is no such version, or if that version is
+ * a delete. Only puts and deletes are versions: other records do not affect the result, and neither does the key's
+ * lock.
  *
  * @hint
  * Iterate over the records of the key from the start timestamp on, the newest first, and skip those of the kinds
@@ -44,27 +46,28 @@ export async function getValue(transaction: MvccTransaction, key: Uint8Array): P
   return version?.kind === WriteKind.Put ? reader.get('default', versionKey(key, version.startTimestamp)) : undefined;
 }
 
-/** Stores a value that the transaction writes, under its start timestamp. No one reads it before a record of kind `Put` names it. */
+/** Stores `value` under the transaction's start timestamp. Nobody sees it until a record of kind `Put` points to it. */
 export function putValue({ batch, startTimestamp }: MvccTransaction, key: Uint8Array, value: Uint8Array): void {
   batch.push({ type: 'put', cf: 'default', key: versionKey(key, startTimestamp), value });
 }
 
-/** Deletes the value that the transaction has stored. Values of other transactions stay. */
+/** Deletes the value that this transaction has stored for `key`. Other transactions' values stay. */
 export function deleteValue({ batch, startTimestamp }: MvccTransaction, key: Uint8Array): void {
   batch.push({ type: 'delete', cf: 'default', key: versionKey(key, startTimestamp) });
 }
 
 /**
- * Adds a record that says what a transaction did to `key`.
- * @param commitTimestamp for a rollback: the start timestamp
+ * Adds a record that says how a transaction ended on `key`.
+ * @param commitTimestamp the timestamp in the record's stored key. For a rollback, callers pass the start timestamp
  */
 export function putWrite({ batch }: MvccTransaction, key: Uint8Array, commitTimestamp: bigint, write: Write): void {
   batch.push({ type: 'put', cf: 'write', key: versionKey(key, commitTimestamp), value: encodeWrite(write) });
 }
 
 /**
- * The record of this transaction for `key`: the one with its start timestamp, whatever the commit timestamp and the kind.
- * `undefined` if the transaction has neither committed the key nor rolled it back.
+ * Returns this transaction's own record of `key`: the one that has its start timestamp, whatever the record's kind and
+ * commit timestamp. The result is `undefined` if the transaction has neither committed the key nor been rolled back on
+ * it.
  *
  * @hint
  * The commit timestamp is unknown, so search from the newest record down to the start timestamp. Records of other
@@ -76,7 +79,7 @@ export function currentWrite(transaction: MvccTransaction, key: Uint8Array): Pro
   return findWrite(transaction, key, { oldest: startTimestamp }, (write) => write.startTimestamp === startTimestamp);
 }
 
-/** The newest record for `key`, of any transaction and any kind; `undefined` if there is none. */
+/** Returns the newest record of `key`, of any transaction and any kind, or `undefined` if the key has no record. */
 export function mostRecentWrite(transaction: MvccTransaction, key: Uint8Array): Promise<CommittedWrite | undefined> {
   return findWrite(transaction, key, {}, () => true);
 }

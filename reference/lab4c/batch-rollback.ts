@@ -7,8 +7,8 @@ import { WriteKind } from '#kit/mvcc/write';
 import type { BatchRollbackRequest, BatchRollbackResponse, KeyError } from '#kit/wire/kvrpc';
 
 /**
- * Rolls back `request.keys` of the transaction `request.startVersion`, each as `rollbackKey` says. If that fails for a
- * key, the response has its error, and nothing is written.
+ * Rolls back the transaction `request.startVersion` on all of `request.keys`, each as `rollbackKey` describes. If that
+ * fails for any key, the response has its error, and nothing is written.
  *
  * @hint
  * Call `rollbackKey` for each key inside one `store.update`. At the first error, empty `transaction.batch`.
@@ -26,11 +26,13 @@ export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchR
 }
 
 /**
- * Rolls back one key. Afterwards the key has no lock and no value of the transaction, and a record of kind `Rollback` at
- * its start timestamp: the transaction can never lock or commit the key again. What other transactions have on the key
- * stays. A repeated rollback writes nothing.
+ * Rolls back the transaction on one key. Afterwards the key has neither a lock nor a value of this transaction. It has
+ * a record of kind `Rollback` at the transaction's start timestamp, so the transaction can never lock or commit the key
+ * again. Other transactions' locks, values and records stay. A repeated rollback writes nothing.
  *
- * @returns `aborted` if the transaction has committed the key, which nobody can undo; `undefined` if it is rolled back
+ * @returns `undefined` if the key is rolled back; or, if the transaction has committed the key, which nobody can undo,
+ *   an error built with `aborted` from `#kit/mvcc/key-errors`
+ *
  * @hint
  * Ask `currentWrite` first: if the transaction has a record, it has ended on this key. Otherwise delete the lock and the
  * value if the lock is that of this transaction. Add the record even without such a lock: the prewrite may still be in

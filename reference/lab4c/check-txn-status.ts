@@ -9,18 +9,20 @@ import { Action, type CheckTxnStatusRequest, type CheckTxnStatusResponse } from 
 import { rollbackKey } from './batch-rollback';
 
 /**
- * The status of the transaction `request.lockTs`, judged by its primary key `request.primaryKey`. Clients that meet a lock
- * of the transaction ask for it. The response is one of three, and its unused fields are 0:
+ * Reports what became of the transaction `request.lockTs`, judging by its primary key `request.primaryKey`. A client
+ * sends this request when it meets one of the transaction's locks. There are three responses, and the fields that a
+ * response does not use are 0:
  *
- * - `lockTtl`, the whole TTL of the lock: the transaction holds a lock that is not expired.
- * - `commitVersion`: the transaction has committed at this timestamp.
- * - Neither: the transaction is rolled back, and can never commit.
+ * - `lockTtl` is the lock's whole TTL: the transaction holds a lock that has not expired.
+ * - `commitVersion` is the commit timestamp: the transaction has committed.
+ * - Both are 0: the transaction is rolled back, and can never commit.
  *
- * `action` says whether this request rolled the transaction back: `TTLExpireRollback` if it removed an expired lock,
- * `LockNotExistRollback` if there was no lock to remove. With `NoAction`, nothing is written.
+ * `action` says whether this request is the one that rolled the transaction back: `Action.TTLExpireRollback` if it
+ * removed an expired lock, and `Action.LockNotExistRollback` if there was no lock to remove. Otherwise it is
+ * `Action.NoAction`, and nothing is written. `Action` comes from `#kit/wire/kvrpc`.
  *
- * A lock is **expired** if more milliseconds than its TTL have passed between the physical parts of its start timestamp
- * and of `request.currentTs`.
+ * A lock has **expired** if more milliseconds than its TTL lie between its start timestamp and `request.currentTs`.
+ * `decomposeTimestamp` from `#kit/timestamp` returns the milliseconds of a timestamp as `physicalMs`.
  *
  * @hint
  * Read and decide inside `store.update`. The lock of another transaction counts as no lock. There are five cases:

@@ -4,8 +4,9 @@ import { decodeUserKey, lockKey } from '#kit/mvcc/keys';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
 /**
- * The first user key from `start` on that has a lock or a record of a write, whatever its timestamp; `undefined` if the
- * region has none.
+ * Returns the first user key from `start` on that has a lock or a record, whatever their timestamps, or `undefined` if
+ * the region has no such key. `lockKey` and `decodeUserKey` from `#kit/mvcc/keys` convert between user keys and stored
+ * keys.
  *
  * @hint
  * Take the first entry of `lock` and that of `write`, and return the smaller user key. Both column families count: the
