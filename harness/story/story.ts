@@ -15,6 +15,7 @@ export const STEPS_MAX = 7;
 export const SENTENCE_MAX = 200;
 export const MESSAGES_MAX = 2;
 export const ACTORS_MAX = 5;
+export const TINTS = 5;
 
 export interface Actor {
   /** The name in the trace: `client 1`, `store 2`, `node 3`. Unique in a story. */
@@ -25,8 +26,12 @@ export interface Actor {
 }
 
 export interface ActorState {
-  /** A few words beside the name: `leader, term 2`, `restarted`. */
+  /** Shown instead of the actor's name, for example when a client begins another transaction. */
+  readonly title?: string;
+  /** A few words beside the name: `leader, term 2`, `restarted`. `leader` or `leads` at its start marks a leader. */
   readonly standing?: string;
+  /** A line below the name: `term 2`. */
+  readonly detail?: string;
   /** Whether the actor is down or paused. `standing` says which. */
   readonly isOff?: boolean;
   /**
@@ -34,6 +39,22 @@ export interface ActorState {
    * has the empty label.
    */
   readonly rows?: Readonly<Record<string, readonly Cell[]>>;
+  /** The regions of a store. They are drawn as ranges of keys, from top to bottom. */
+  readonly regions?: readonly RegionState[];
+}
+
+export interface RegionState {
+  /** `region 7` */
+  readonly name: string;
+  /** The first key, and the first key after the range. An empty key means that the range is open at that end. */
+  readonly start: string;
+  readonly end: string;
+  readonly tint: number;
+  /** Short lines below the range: `version 5`, `leader`. */
+  readonly facts: readonly Cell[];
+  readonly log?: readonly Cell[];
+  /** The keys in the range, with their values. */
+  readonly data?: readonly Cell[];
 }
 
 export interface Cell {
@@ -43,6 +64,12 @@ export interface Cell {
   readonly note?: string;
   /** `pending` is not final, `safe` is durable or committed, `lost` is gone, and `bad` violates the property. */
   readonly is?: 'pending' | 'safe' | 'lost' | 'bad';
+  /** The cell's index in a log. In a figure, the cells of all actors with the same index are level. */
+  readonly index?: number;
+  /** From 1 to `TINTS`. It tells terms or regions apart, and means nothing else. */
+  readonly tint?: number;
+  /** Whether the cell is the reason for what happens in this step, such as the lock that a request meets. */
+  readonly isBlamed?: boolean;
 }
 
 export interface Step {
@@ -50,7 +77,7 @@ export interface Step {
   readonly say: string;
   /** The changes of this step, by the name of the actor. A field or row that is missing keeps its value. */
   readonly state?: Readonly<Record<string, ActorState>>;
-  /** At most `MESSAGES_MAX`. */
+  /** At most `MESSAGES_MAX`. Equal messages with the same sender or receiver count as one: see `bundleMessages`. */
   readonly messages?: readonly StoryMessage[];
   /** A fault that the test injects in this step, in two or three words: `power fails`. */
   readonly fault?: string;
@@ -58,6 +85,24 @@ export interface Step {
   readonly isBroken?: boolean;
   /** The index of the event in the report that this step tells of. */
   readonly event?: number;
+  /** The number of the step that this one continues, from 1. Default: the previous step. */
+  readonly after?: number;
+  /** The label of the button that leads to this step, if the reader causes it: `Kill the leader`. */
+  readonly button?: string;
+  /** A question that the reader of a figure answers before the next step is shown. */
+  readonly ask?: Question;
+}
+
+export interface Question {
+  readonly question: string;
+  readonly choices: readonly Choice[];
+}
+
+export interface Choice {
+  readonly text: string;
+  /** What the reader is told after this choice, together with the next step. */
+  readonly reply: string;
+  readonly isRight?: boolean;
 }
 
 export interface StoryMessage {
@@ -68,15 +113,18 @@ export interface StoryMessage {
   readonly is?: 'ok' | 'refused' | 'lost';
 }
 
+type States = ReadonlyMap<string, ActorState>;
+
 /** The state of each actor, by name, after each step. */
-export function statesAfterSteps({ actors, steps }: Story): ReadonlyMap<string, ActorState>[] {
-  let states = new Map(actors.map(({ name, state }) => [name, state]));
-  return steps.map((step) => {
-    states = new Map(states);
+export function statesAfterSteps({ actors, steps }: Story): States[] {
+  const all: States[] = [new Map(actors.map(({ name, state }) => [name, state]))];
+  for (const [index, step] of steps.entries()) {
+    const states = new Map(all[step.after ?? index]);
     for (const [name, change] of Object.entries(step.state ?? {})) {
       const before = states.get(name);
       states.set(name, { ...before, ...change, rows: { ...before?.rows, ...change.rows } });
     }
-    return states;
-  });
+    all.push(states);
+  }
+  return all.slice(1);
 }

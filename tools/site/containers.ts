@@ -3,7 +3,7 @@ import { escapeMarkup } from '#harness/story/html/escape';
 import { RENAMED_EXPORTS } from '#releases/first-release';
 import { gradedTestsTable, partsTable } from './catalogue-tables';
 import { fieldTable } from './field-table';
-import { figureStart } from './figures';
+import { figureHtml, figureStart } from './figures';
 import { codeCell, htmlTable } from './html-table';
 import type { Markdown, Token } from './markdown-types';
 
@@ -63,6 +63,9 @@ function addFigure(markdown: Markdown): void {
   markdown.use(container, 'simulation', {
     render(tokens: Token[], index: number): string {
       const { nesting, info } = tokens[index]!;
+      const opening = tokens.findLast((token, i) => i <= index && token.type === 'container_simulation_open')!;
+      const html = figureHtml(opening.info.trim().split(/\s+/).slice(1));
+      if (html !== undefined) return nesting === 1 ? html : '';
       return nesting === 1 ? figureStart(info.trim().split(/\s+/)[1]!) : '</figcaption></figure>\n';
     },
   });

@@ -7,7 +7,12 @@ import type { Recording } from '#browser/figures/recording/pack';
 import { SCENES } from '#browser/figures/scenes/all';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
+import { FIGURE_STYLE } from '#harness/story/html/figure-style';
+import { renderFigure } from '#harness/story/html/render-figure';
+import { renderStory } from '#harness/story/html/render-story';
+import { STORY_STYLE } from '#harness/story/html/style';
 import { decodeText } from '#kit/decode-text';
+import { readFigure, stripOf } from '#tools/figures/figure-files';
 
 /** The site path of the script that runs a page's figures. */
 const PAGE_PROGRAM = 'assets/figures.js';
@@ -21,7 +26,15 @@ export function isFigurePicture(address: string): boolean {
 }
 
 export function isScene(name: string | undefined): boolean {
-  return SCENES.some((scene) => scene.name === name);
+  return SCENES.some((scene) => scene.name === name) || readFigure(name ?? '') !== undefined;
+}
+
+/** The HTML of a block `::: simulation NAME`, or of `::: simulation NAME strip`, which shows it as a report would. */
+export function figureHtml([name = '', mode]: readonly string[]): string | undefined {
+  const figure = readFigure(name);
+  if (figure === undefined) return undefined;
+  if (mode === 'strip') return renderStory(stripOf(figure));
+  return renderFigure(figure, 'Try it yourself in the debugger.');
 }
 
 /**
@@ -50,7 +63,7 @@ export type FigureKind = 'live' | 'recorded';
 
 /** Whether a page needs the programs of figures. */
 export function hasFigure(body: string): boolean {
-  return body.includes('<figure data-simulation=');
+  return body.includes('<figure data-simulation=') || body.includes('<div class="story">');
 }
 
 /**
@@ -58,7 +71,8 @@ export function hasFigure(body: string): boolean {
  * @param to converts a path in the site to a URL relative to the page
  */
 export function figureScript(to: (path: string) => string): string {
-  return `<script src="${to(PAGE_PROGRAM)}" data-assets="${to('assets')}"></script>\n`;
+  return `<script src="${to('assets/player.js')}"></script>
+<script src="${to(PAGE_PROGRAM)}" data-assets="${to('assets')}"></script>\n`;
 }
 
 /**
@@ -67,9 +81,13 @@ export function figureScript(to: (path: string) => string): string {
  */
 export async function figureAssets(kind: FigureKind): Promise<ReadonlyMap<string, string>> {
   const page = [PAGE_PROGRAM, await bundle(`browser/figures/page/${kind}.ts`)] as const;
-  if (kind === 'recorded') return new Map([page, ...SCENES.map(({ name }) => recordingScript(name))]);
+  const own = [
+    ['assets/figures.css', STORY_STYLE + FIGURE_STYLE],
+    ['assets/player.js', await bundle('browser/figures/player.ts')],
+  ] as const;
+  if (kind === 'recorded') return new Map([...own, page, ...SCENES.map(({ name }) => recordingScript(name))]);
   const worker = await bundle('browser/figures/worker/worker.ts');
-  return new Map([page, ['assets/figure-worker.js', `figureProgram = ${JSON.stringify(worker)};\n`]]);
+  return new Map([...own, page, ['assets/figure-worker.js', `figureProgram = ${JSON.stringify(worker)};\n`]]);
 }
 
 function recordingScript(name: string): readonly [path: string, text: string] {

@@ -74,7 +74,8 @@ export interface ShellParts extends Pick<PageParts, 'page' | 'title' | 'sidebar'
 /** What all pages have: the top bar with the search. */
 export function pageShell({ page, title, sidebar, content, head = '', styles = [] }: ShellParts): string {
   const to = (target: string): string => escapeMarkup(relativeAddress(page, target));
-  const sheets = ['assets/look.css', 'assets/style.css', 'assets/text.css', ...styles];
+  const ofFigures = hasFigure(content) ? ['assets/figures.css'] : [];
+  const sheets = ['assets/look.css', 'assets/style.css', 'assets/text.css', ...ofFigures, ...styles];
   return `<!doctype html>
 <html lang="en">
 <head>

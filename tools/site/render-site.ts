@@ -1,6 +1,3 @@
-import { join } from 'node:path';
-
-import { updateFigures } from '#browser/figures/figure-files';
 import type { RenderOptions } from '#cli/checkout';
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { printError } from '#cli/print';
@@ -13,7 +10,7 @@ import { playgroundAssets } from './playground/playground-assets';
 import { updateTables } from './table-copies';
 
 /**
- * Renders the pages of a checkout, and writes the generated tables, pictures and recordings into their files.
+ * Renders the pages of a checkout, and writes the generated tables into their files.
  *
  * @returns the number of pages; `undefined` if a page cannot be published. Then each problem was printed with its file
  *   and line.
@@ -24,7 +21,6 @@ export async function renderSite({ output, check, withoutSolutions }: RenderOpti
   try {
     if (check === true) return await buildSite({ output: undefined, edition });
     updateTables(PROJECT_ROOT, DOCUMENTS);
-    if (own.reference.size > 0) await updateFigures(join(PROJECT_ROOT, 'docs', 'figures'));
     return await buildSite({ output, edition, playground: () => playgroundAssets(edition.reference.size > 0) });
   } catch (error) {
     if (!(error instanceof BrokenDocs)) throw error;

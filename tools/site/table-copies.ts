@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
+import { figureMarkdown, readFigure } from '#tools/figures/figure-files';
 
 import { TABLES } from './containers';
 import { kitSections } from './kit/kit-sections';
@@ -23,6 +24,7 @@ export function withTables(page: string): string {
 function generated(name: string, words: readonly string[]): string | undefined {
   // The sections of the kit have headings and links, so the site renders their copy like any other Markdown.
   if (name === 'kit') return kitSections(words);
+  if (name === 'simulation') return figureMarkdown(words);
   const table = TABLES[name];
   return table && markdownTable(table(words));
 }
@@ -30,7 +32,9 @@ function generated(name: string, words: readonly string[]): string | undefined {
 /** Removes the copies of the generated tables from a page. Line numbers are preserved. */
 export function withoutTables(page: string): string {
   return page.replace(BLOCK, (block: string, name: string, words: string, content: string) =>
-    name in TABLES ? `::: ${name}${words}\n${content.replace(/.+/g, '')}:::` : block,
+    name in TABLES || (name === 'simulation' && readFigure(words.trim().split(' ')[0]!))
+      ? `::: ${name}${words}\n${content.replace(/.+/g, '')}:::`
+      : block,
   );
 }
 

@@ -1,3 +1,4 @@
+import { type SceneSize, boxesAt } from '#harness/story/boxes';
 import type { Clue } from '#harness/story/clue';
 import { STEPS_MAX, type Story, statesAfterSteps } from '#harness/story/story';
 
@@ -40,16 +41,16 @@ aria-label="Show step ${index + 1} in the trace">in the trace</button>`;
   return `<li ${classes('step', isBroken && 'broken')}><div class="story-caption">\
 <span class="story-number">${spoken('Step ')}${index + 1}</span>\
 <p>${inline(say)}${isBroken ? spoken(' This step violates the property.') : ''}</p>${link}</div>\
-${renderScene(story, index)}</li>`;
+${renderScene(story, index, 'strip')}</li>`;
 }
 
 /** The clients are above the machines, and the gap between them belongs to the messages and the fault. */
-function renderScene(story: Story, index: number): string {
+export function renderScene(story: Story, index: number, size: SceneSize): string {
   if (story.actors.length === 0 && story.steps[index]!.fault === undefined) return '';
   const parts = [
-    renderActors(story, 'client', index),
-    renderMessages(story.actors, story.steps[index]!),
-    renderActors(story, 'machine', index),
+    renderActors(boxesAt(story, 'client', index), 'client', size),
+    renderMessages(story.actors, story.steps[index]!, size),
+    renderActors(boxesAt(story, 'machine', index), 'machine', size),
   ];
   return `<div class="story-scene">${parts.join('')}</div>`;
 }

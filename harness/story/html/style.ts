@@ -7,11 +7,11 @@ export const LINE_WIDTH = 1206;
 export const LABEL_POSITIONS = 40;
 
 /** One class for each value of a variable: `.story-count-3 { --count: 3; }`. */
-function variable(name: string, values: readonly number[]): string {
+export function variable(name: string, values: readonly number[]): string {
   return values.map((value) => `.story-${name}-${value} { --${name}: ${value}; }`).join('\n');
 }
 
-const upTo = (last: number): number[] => Array.from({ length: last }, (_, i) => i + 1);
+export const upTo = (last: number): number[] => Array.from({ length: last }, (_, i) => i + 1);
 
 /** The style sheet of a story. The page also needs `TOKENS`, which says what each colour means. */
 export const STORY_STYLE = `
@@ -62,16 +62,22 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
   border: 1.5px solid var(--edge); border-radius: 10px; background: var(--card); }
 .story-clients .story-actor { border-radius: 22px; text-align: center; }
 .story-actor.story-off { border: 1.5px dashed var(--red); background: none; }
+.story-actor.story-leader { border-color: var(--ink); box-shadow: 0 0 0 1px var(--ink); }
 .story-part { display: grid; grid-template-columns: minmax(0, 1fr); align-items: start; }
 .story-part > * { grid-area: 1 / 1; }
 .story-space { visibility: hidden; }
 .story-head { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 0 6px; }
 .story-clients .story-head { justify-content: center; }
 .story-standing { padding: 1px 4px; border-radius: 9px; color: var(--soft); font-size: 12px; line-height: 16px; }
+.story-standing:is(.story-down, .story-leads) { padding-inline: 6px; }
+.story-standing.story-leads { background: var(--ink); color: var(--on); font-weight: 700; }
+.story-standing.story-leads.story-changed { box-shadow: 0 0 0 2px var(--yellow); }
 .story-standing.story-down { background: var(--red); color: var(--on); font-weight: 700; }
 .story-row { padding-top: 5px; }
-.story-label { display: block; width: fit-content; margin-bottom: 2px; border-radius: 4px; color: var(--soft);
-  font-size: 12px; line-height: 16px; }
+.story-icon { flex: none; width: 14px; height: 14px; fill: none; stroke: currentColor; stroke-width: 1.5;
+  stroke-linecap: round; stroke-linejoin: round; }
+.story-label { display: flex; align-items: center; gap: 4px; width: fit-content; margin-bottom: 2px;
+  border-radius: 4px; color: var(--soft); font-size: 12px; line-height: 16px; }
 .story-cells { display: flex; flex-wrap: wrap; gap: 4px; }
 .story-cell, .story-empty { position: relative; display: flex; flex: auto; flex-direction: column;
   justify-content: center; min-height: 28px; padding: 3px 4px; border: 1.5px solid var(--edge);
@@ -89,13 +95,16 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-cell.story-pending { border-style: dashed; outline: 0; }
 .story-cell.story-safe { border-color: var(--green); background: var(--green-soft);
   color: var(--green); }
+.story-cell.story-safe.story-changed { border-color: var(--yellow); }
 .story-cell:is(.story-lost, .story-bad) { border-color: var(--red); outline-color: var(--red);
   background: var(--red-soft); color: var(--red); }
 .story-cell.story-lost b { text-decoration: line-through 1px; }
 .story-beliefs { justify-content: center; padding-top: 3px; }
 .story-beliefs .story-cell { flex: 0 1 auto; min-height: 0; padding: 1px 6px; border: 0; outline: 0; }
 .story-beliefs .story-cell b { font: inherit; font-size: 13px; line-height: 18px; }
-.story-beliefs .story-bad b { font-weight: 700; }
+.story-beliefs .story-cell:not(.story-changed) { background: none; }
+.story-beliefs .story-cell.story-changed { background: var(--yellow-soft); }
+.story-beliefs :is(.story-bad, .story-safe) b { font-weight: 700; }
 
 .story-gap { position: relative; display: flex; flex: 1; flex-direction: column; justify-content: center; gap: 5px;
   overflow: hidden; padding: 16px 0; }
@@ -103,7 +112,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-steps:not(:has(.story-gap > *)) .story-scene { gap: 5px; }
 .story-fault { z-index: 1; display: flex; align-items: center; align-self: center; gap: 6px; padding: 0 4px;
   background: var(--stage); color: var(--red); font-size: 14px; font-weight: 700; }
-.story-fault svg { flex: none; width: 18px; height: 18px; fill: currentColor; }
+.story-fault .story-icon { width: 20px; height: 20px; fill: currentColor; }
 .story-message { --wire: var(--blue); }
 .story-message.story-ok { --wire: var(--green); }
 .story-message:is(.story-refused, .story-lost) { --wire: var(--red); }
@@ -111,7 +120,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
   stroke: var(--wire); stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }
 .story-wire svg { overflow: visible; }
 .story-wire circle { fill: var(--wire); }
-.story-lost line { stroke-dasharray: 2 5; }
+.story-lost .story-lane .story-wire { stroke-dasharray: 2 5; }
 /* The spaces beside a label shrink by the same length, so it stays centred on its arrow until it meets an edge. */
 .story-lane { position: relative; display: flex; }
 .story-lane::before { content: ''; --share: var(--at); }

@@ -1,0 +1,59 @@
+/** The recorded figures in `docs/figures/`, and their blocks in the Markdown of the pages. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { type Figure, stillStep } from '#harness/story/figure';
+import { answerTo } from '#harness/story/html/render-figure';
+import type { Story } from '#harness/story/story';
+import { decodeText } from '#kit/decode-text';
+import { PARTS } from '#kit/parts';
+
+import { compareWithLesson } from './check-figure';
+
+export const FIGURES_FOLDER = join(PROJECT_ROOT, 'docs', 'figures');
+
+/** `undefined` if no figure has this name. */
+export function readFigure(name: string): Figure | undefined {
+  const file = join(FIGURES_FOLDER, `${name}.json`);
+  const figure = existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as Figure) : undefined;
+  return figure?.steps && figure;
+}
+
+/** A figure as a report would tell it: the steps up to the one that violates a property. */
+export function stripOf({ actors, steps }: Story): Story {
+  return { actors, steps: steps.slice(0, steps.findIndex(({ isBroken }) => isBroken) + 1 || undefined) };
+}
+
+/**
+ * The content of a block `::: simulation NAME`, for readers of the Markdown. The steps after the question are in a
+ * closed block.
+ * @returns `undefined` if no figure has this name
+ */
+export function figureMarkdown([name = '', mode]: readonly string[]): string | undefined {
+  const figure = readFigure(name);
+  if (figure === undefined) return undefined;
+  const steps = figure.steps.map(({ say }, i) => `${i + 1}. ${say}`);
+  if (mode === 'strip') return steps.slice(0, stripOf(figure).steps.length).join('\n');
+  const shown = stillStep(figure) + 1;
+  const { say, ask } = figure.steps[shown - 1]!;
+  const opening = [
+    `**${figure.title}**`,
+    steps.slice(0, shown).join('\n'),
+    `![Step ${shown}: ${say.replaceAll('`', '')}](figures/${name}.svg)`,
+  ];
+  if (ask === undefined) return opening.join('\n\n');
+  const closed = ['<details>\n<summary>The answer, and the remaining steps</summary>', answerTo(ask)];
+  return [...opening, `**${ask.question}**`, ...closed, steps.slice(shown).join('\n'), '</details>'].join('\n\n');
+}
+
+/** One line for each name or number that a figure uses, but a lesson with that figure does not. */
+export function differencesFromLessons(name: string): string[] {
+  const files = [...new Set(PARTS.map(({ page }) => `docs/${page}.md`))];
+  return files.flatMap((file) => {
+    const page = decodeText(readFileSync(join(PROJECT_ROOT, file)));
+    if (!page.includes(`::: simulation ${name}\n`)) return [];
+    const prose = page.split('\n## The contract')[0]!.replace(/^::: simulation [^]*?^:::$/gm, '');
+    return compareWithLesson(readFigure(name)!, prose).map((difference) => `${file}, figure ${name}: ${difference}`);
+  });
+}

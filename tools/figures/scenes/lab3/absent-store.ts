@@ -1,0 +1,77 @@
+import { putOf, splitOf } from '#cluster/store/testing/driven-cluster';
+import { sampleRegion } from '#cluster/store/testing/sample-region';
+import { MessageType } from '#kit/wire/raft';
+import type { Scene } from '#tools/figures/stage';
+import { RegionStores } from '#tools/figures/systems/region-stores';
+
+export const scene: Scene = {
+  title: 'A region splits while Alice’s put waits',
+  freePlay: 'lab3b',
+  async run(stage) {
+    const whole = sampleRegion({ regionEpoch: { confVer: 1, version: 4 } });
+    const [alice, bob] = [stage.client('Alice', 'knows version 4'), stage.client('Bob')];
+    const stores = await RegionStores.start(stage, {
+      stores: 3,
+      config: { regions: [whole] },
+      // The put that prepares `x` is not part of the story.
+      region: (region) => ({ ...region, log: region.log!.filter(({ text }) => text !== 'x=0') }),
+    });
+    const { cluster } = stores;
+    const leader = await cluster.elect(1);
+    await cluster.put(7, 'x', '0');
+    await cluster.tick();
+    const splitIndex = leader.status().lastIndex + 1;
+    /** Region 7 commits no entry after `index` while the responses to its appends wait in the network. */
+    const commitUpTo = (index: number): Promise<void> => {
+      stores.holds = ({ regionId, message }) =>
+        regionId === 7 && message?.msgType === MessageType.MsgAppendResponse && message.index > index;
+      return stores.release();
+    };
+    const valuesOfX = (): string => [1, 2, 3].map((id) => stores.data(id)[0]![1]).join('');
+    await commitUpTo(splitIndex - 1);
+    stage.begin();
+
+    void cluster.store(1).execute(splitOf(whole, 'm', 8));
+    await cluster.settle();
+    stage.step('Region 7 holds all keys, and a split at `m` waits in its log, dashed until it is applied.');
+
+    const put = await stores.send(alice, 1, putOf(whole, 'x', '1'));
+    alice.knows = 'sent with version 4';
+    stage.step('Alice’s put of `x` is still valid, so it joins the log behind the split.', { show: ['Alice'] });
+
+    stores.cutOff.add(3);
+    await commitUpTo(splitIndex);
+    await cluster.until(() => cluster.leader(8) !== undefined && cluster.peer(2, 7)!.region.endKey.length > 0);
+    const { region: right, self } = cluster.leader(8)!;
+    stage.step('Store 3 is cut off, and stores 1 and 2 apply the split: `x` now belongs to the new region 8.', {
+      show: [],
+    });
+
+    await stores.send(bob, self.storeId, putOf(right, 'x', '2'));
+    await cluster.until(() => valuesOfX() === '220');
+    bob.knows = { text: 'wrote x = 2', is: 'safe' };
+    stage.step('Bob writes `x` in region 8, which has its own log and does not wait for region 7.', { show: ['Bob'] });
+    const verify = stage.ask('Alice’s put is next in the log of region 7. Should it change `x`?', [
+      { text: 'Yes', reply: 'Nothing orders two logs, so another store could apply her put before Bob’s.' },
+      { text: 'No', reply: 'Nothing orders two logs, so the stores could end with different values.', isRight: true },
+    ]);
+
+    await commitUpTo(Infinity);
+    await cluster.until(() => cluster.peer(2, 7)!.status().applied > splitIndex);
+    verify(put.response?.header?.error?.epochNotMatch !== undefined && valuesOfX() === '220' ? 'No' : 'Yes');
+    alice.knows = { text: 'version 4 is stale', is: 'bad' };
+    stage.step('Alice’s put is stale: it carries version 4 and meets version 5, so both stores refuse it.', {
+      show: ['Alice'],
+      blame: ['region 7: version 5'],
+    });
+
+    stores.cutOff.clear();
+    await cluster.until(() => valuesOfX() === '222');
+    stage.step('Store 3 returns, applies the same entries, and decides alike, so all copies agree.', { show: [] });
+
+    await stores.send(alice, self.storeId, putOf(right, 'x', '1'));
+    await cluster.until(() => valuesOfX() === '111');
+    alice.knows = { text: 'wrote x = 1', is: 'safe' };
+    stage.step('Alice tries again in region 8, where one log puts both writes in order.', { show: ['Alice'] });
+  },
+};

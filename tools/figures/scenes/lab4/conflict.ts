@@ -1,0 +1,64 @@
+import type { Scene } from '#tools/figures/stage';
+import { VersionedKeys } from '#tools/figures/systems/versioned-keys';
+
+const AMOUNT = 10;
+
+export const scene: Scene = {
+  title: 'Two clients take 10 from Alice at the same time',
+  freePlay: 'lab4c',
+  async run(stage) {
+    const [first, second] = [stage.client('Transaction 7', 'starts'), stage.client('Transaction 8', 'starts')];
+    const keys = new VersionedKeys(stage);
+    await keys.add('alice', 30, 6n);
+    stage.given(AMOUNT);
+    stage.begin();
+
+    const [read7, read8] = [Number(await keys.get(first, 'alice', 7n)), Number(await keys.get(second, 'alice', 8n))];
+    [first.knows, second.knows] = [`read ${read7}, as of 7`, `read ${read8}, as of 8`];
+    stage.step('Two transactions each want to take 10 from Alice, and both read that she has 30.', {
+      show: ['alice is'],
+    });
+
+    await keys.prewrite(first, { key: 'alice', value: read7 - AMOUNT, start: 7n });
+    first.knows = 'holds the lock';
+    stage.step('Transaction 7 prewrites: it locks `alice` and stores the new value 20, which nobody can read yet.');
+
+    const prewrite = { key: 'alice', value: read8 - AMOUNT, start: 8n };
+    stage.check((await keys.prewrite(second, prewrite))?.locked !== undefined, 'the prewrite meets the lock');
+    second.knows = 'waits';
+    stage.step('The prewrite of transaction 8 meets that lock, and has to wait.', { blame: ['alice: transaction 7'] });
+
+    await keys.commit(first, 'alice', 7n, 9n);
+    first.knows = { text: 'committed at 9', is: 'safe' };
+    stage.step('Transaction 7 commits at 9, and its lock is replaced with a version.');
+
+    let verify = (_: string): void => undefined;
+    const onItsWay = (): void => {
+      second.knows = `read ${read8}, as of 8`;
+      stage.step('The lock is gone, so transaction 8 sends its prewrite again.');
+      verify = stage.ask('Nobody holds a lock now. Should the store accept this prewrite?', [
+        { text: 'Accept it', reply: 'If it did, Alice would pay twice and still have 20: a lost update.' },
+        {
+          text: 'Refuse it',
+          reply: 'If the store accepted it, Alice would pay twice and still have 20.',
+          isRight: true,
+        },
+      ]);
+    };
+    const error = await keys.prewrite(second, { ...prewrite, onItsWay });
+    verify(error?.conflict === undefined ? 'Accept it' : 'Refuse it');
+    second.knows = { text: 'must start again', is: 'bad' };
+    stage.step('The store refuses, because the version at 9 is newer than what transaction 8 has read.', {
+      blame: ['alice: 20, committed at 9'],
+    });
+
+    const read10 = Number(await keys.get(second, 'alice', 10n));
+    await keys.prewrite(second, { key: 'alice', value: read10 - AMOUNT, start: 10n });
+    stage.check((await keys.commit(second, 'alice', 10n, 11n)) === undefined, 'the second attempt commits');
+    second.title = 'Transaction 10';
+    second.knows = { text: 'committed at 11', is: 'safe' };
+    stage.step('The client starts again as transaction 10, reads 20, and commits 10, so both payments count.', {
+      show: ['alice is', 'commit at'],
+    });
+  },
+};
