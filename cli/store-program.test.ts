@@ -15,3 +15,8 @@ test('reads go through the log as long as a solution has no lab5b, or stubs in i
   const found = ['reference', 'labs', FIRST_RELEASE].map((solution) => storeProgram(solution).readsWithoutLog);
   expect(found).toEqual([true, false, false]);
 });
+
+test('logs are not compacted while lab2c has stubs, so a solution that ends with lab2b runs as a cluster', () => {
+  const found = ['reference', 'labs', FIRST_RELEASE].map((solution) => storeProgram(solution).compacts);
+  expect(found).toEqual([true, false, true]);
+});

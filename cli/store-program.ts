@@ -28,9 +28,10 @@ export interface StoreProgramOptions {
 }
 
 /**
- * How to run a store with the code of a solution. The features depend on the implemented parts. Without lab3, the
- * cluster has one region and no scheduler; without lab4, it has no transactions; without lab5a, elections have no
- * pre-vote; without lab5b, reads go through the log; without lab5c, regions change one peer at a time.
+ * How to run a store with the code of a solution. The features depend on the implemented parts. Without lab2c, logs
+ * are never compacted; without lab3, the cluster has one region and no scheduler; without lab4, it has no transactions;
+ * without lab5a, elections have no pre-vote; without lab5b, reads go through the log; without lab5c, regions change one
+ * peer at a time.
  *
  * @param solution the value of `--solution`
  */
@@ -46,6 +47,7 @@ export function storeProgram(
   const folders = foldersFor(found, parts, assumed);
   const has = (part: string): boolean => folders[part] !== undefined && !hasStubs(folders[part]);
   return {
+    compacts: has('lab2c'),
     changesRegions: REGION_PARTS.every(has),
     preVote: has('lab5a'),
     readsWithoutLog: has('lab5b'),

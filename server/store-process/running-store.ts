@@ -113,6 +113,7 @@ export async function runStore(
     machine: machineName({ address, listen }),
     regions: [wholeRegion(member ? Math.min(member.replicas, member.founders.length) : addresses.size)],
     wasInitialized,
+    compacts: options.compacts ?? true,
     changesRegions: scheduler !== undefined,
     ...productionConfig(options.raft),
     ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),

@@ -28,6 +28,8 @@ export interface StoreProcessOptions {
   readonly regionMaxBytes?: number;
   /** The optional Raft features to use. Default: see `productionConfig`. */
   readonly raft?: RaftFeatures;
+  /** Whether the store compacts its logs, which needs lab2c. Default true. */
+  readonly compacts?: boolean;
   /**
    * The options of this store's replica of the scheduler. Without them, the cluster has one region, which never
    * changes.

@@ -136,6 +136,7 @@ export class LocalCluster {
       ...(log && { log: { ...log, file: join(directory, `store-${storeId}.log`) } }),
       wasInitialized: initialized.has(storeId),
       ...(scheduler?.regionMaxBytes !== undefined && { regionMaxBytes: scheduler.regionMaxBytes }),
+      compacts: this.options.program.compacts,
       raft: raftFeatures(this.raftKind(this.record), this.options.program),
       ...(scheduler && { scheduler: this.schedulerOptions(storeId, scheduler) }),
     };

@@ -27,6 +27,7 @@ function storeOnWindows(source: string): StoreProcess {
   const program = {
     script,
     words: [],
+    compacts: false,
     changesRegions: false,
     preVote: false,
     readsWithoutLog: false,

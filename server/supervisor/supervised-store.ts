@@ -18,6 +18,8 @@ export interface StoreProgram {
   readonly script: string;
   /** The command-line arguments for the script, which follow the JSON argument with the store's options. */
   readonly words: readonly string[];
+  /** Whether the code can compact logs and send snapshots (lab2c). Otherwise the stores keep all entries. */
+  readonly compacts: boolean;
   /** Whether the code can split and move regions. Otherwise the cluster has one region and no scheduler. */
   readonly changesRegions: boolean;
   /** Whether the code has PreVote (lab5a). */
