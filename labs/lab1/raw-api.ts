@@ -1,17 +1,19 @@
 // Part lab1: write the functions that throw NotImplemented, then run
 // `npx typekv grade lab1`. `npx typekv docs lab1` opens the lesson.
 /**
- * The raw requests: gets, puts, deletes and scans, without transactions.
+ * The four requests of a client: get, put, delete and scan. They are called raw
+ * because they use no transactions.
  *
- * For all of them:
+ * These rules hold for all four:
  *
  * - `cf` names the column family; the empty string means
- *   `DEFAULT_COLUMN_FAMILY`.
+ *   `DEFAULT_COLUMN_FAMILY` (from `#kit/column-family`).
  * - Keys and values are arbitrary bytes; the empty key and the empty value are
  *   valid.
- * - If the storage throws a `TypeKVError`, the handler does not throw: it
- *   returns a response whose `error` is the error's `errorText`. Any other
- *   exception is a bug and passes through to the caller.
+ * - If the storage throws a `TypeKVError`, the function returns a response
+ *   whose `error` is `errorText(error)`; both come from `#kit/errors`. Any
+ *   other exception is a bug, and passes through to the caller. Without an
+ *   error, `error` is ''.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -28,8 +30,8 @@ import type {
 } from '#kit/wire/kvrpc';
 
 /**
- * Returns the value of `request.key`. `notFound` is true only if the key does
- * not exist; an empty value is found.
+ * Returns the value of `request.key`. If the key does not exist, `notFound` is
+ * true and `value` is empty. A key whose value is empty does exist.
  */
 export async function rawGet(
   storage: Storage,
@@ -40,7 +42,7 @@ export async function rawGet(
 
 /**
  * Sets `request.key` to `request.value`, whether or not the key exists.
- * Responds only when the write survives a crash.
+ * Responds only when the write is durable.
  */
 export async function rawPut(
   storage: Storage,
@@ -51,7 +53,7 @@ export async function rawPut(
 
 /**
  * Deletes `request.key`. A key that does not exist is not an error. Responds
- * only when the deletion survives a crash.
+ * only when the deletion is durable.
  */
 export async function rawDelete(
   storage: Storage,
@@ -61,10 +63,10 @@ export async function rawDelete(
 }
 
 /**
- * Returns the first `request.limit` entries of the column family whose key is
- * at least `request.startKey`, in ascending order of bytes. All entries are
- * from one snapshot. Returns fewer entries if there are no more, and none for a
- * limit of 0.
+ * Returns the first `request.limit` entries of the column family whose keys are
+ * at or after `request.startKey`, in ascending order. All entries show the same
+ * moment. Returns fewer entries if there are no more, and none for a limit
+ * of 0.
  */
 export async function rawScan(
   storage: Storage,

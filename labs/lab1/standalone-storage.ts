@@ -6,8 +6,8 @@ import { NotImplemented } from '#kit/errors';
 import type { Storage, StorageReader } from '#kit/storage';
 
 /**
- * A storage on a single engine, without replication. The request handlers of
- * lab1 use it.
+ * A storage that keeps its data in one engine, on one machine. The requests in
+ * `raw-api.ts` use it.
  *
  * It guarantees these properties, and the tests check them:
  *
@@ -16,9 +16,10 @@ import type { Storage, StorageReader } from '#kit/storage';
  *   families, even if a crash interrupts it.
  * - **Isolation.** A reader is a snapshot: it never sees a write that came
  *   after it was opened.
- * - **A rejected batch changes nothing.** Every key stays as it was.
+ * - **A refused batch changes nothing.** Every key stays as it was.
  * - **Buffers are copied.** The caller may modify the bytes of a batch as soon
- *   as `write` was called, and the bytes that it was given at any time.
+ *   as it has called `write`, and it may modify the bytes that it has read at
+ *   any time.
  *
  * Many calls can be in flight at the same time. The storage keeps no data of
  * its own: after a crash, a new `StandaloneStorage` on the same disk must find
@@ -26,8 +27,8 @@ import type { Storage, StorageReader } from '#kit/storage';
  */
 export class StandaloneStorage implements Storage {
   /**
-   * @param engine not open yet. The storage opens and closes it; nothing else
-   *   uses it
+   * @param engine is not open yet. The storage opens and closes it, and nothing
+   *   else uses it
    */
   constructor(engine: Engine) {
     throw new NotImplemented('lab1: StandaloneStorage.constructor');
@@ -44,8 +45,8 @@ export class StandaloneStorage implements Storage {
   }
 
   /**
-   * Releases all resources. Writes in flight complete first; open readers are
-   * closed.
+   * Stops the storage and closes its engine. Writes in flight complete first,
+   * and open readers are closed.
    *
    * From this call on, `write` rejects and `reader` throws a TypeKVError with
    * the code `Stopped`. A second call is allowed.
@@ -56,11 +57,11 @@ export class StandaloneStorage implements Storage {
 
   /**
    * Applies the operations of `batch` in order, all of them or none. Completes
-   * when they survive a crash.
+   * when they are durable.
    *
-   * @throws TypeKVError, as a rejection and with nothing changed:
-   *   `UnknownColumnFamily`; `KeyTooLarge` for a key longer than
-   *   `MAX_KEY_BYTES` (kit/limits); `NotStarted`; `Stopped`
+   * @throws TypeKVError `UnknownColumnFamily`, `NotStarted`, `Stopped`, or
+   *   `KeyTooLarge` for a key that is longer than `MAX_KEY_BYTES` (from
+   *   `#kit/limits`). The promise then rejects, and nothing has changed
    */
   async write(batch: WriteBatch): Promise<void> {
     throw new NotImplemented('lab1: StandaloneStorage.write');

@@ -3,9 +3,9 @@
 /**
  * Part 2aa: leader election (Raft, sections 5.1, 5.2 and 5.4.1) and heartbeats.
  *
- * The inputs are ticks and messages. Each function changes `state` and appends
- * outgoing messages to `state.messages`. The host (cluster/raft-node) fills in
- * their `from` and `term`.
+ * The inputs are ticks and messages. Each function changes `state`. To send a
+ * message, build it with `makeMessage` (from `#kit/raft/message`) and add it to
+ * `state.messages`. The host fills in its `from` and `term`.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -21,9 +21,9 @@ export function quorum(state: RaftState): number {
 }
 
 /**
- * Becomes a follower of `leader` in `term`. Afterwards nothing is left of a
- * candidacy or a leadership (`votes`, `progress`, `transferTarget`), and the
- * election timer has restarted. The node still has one vote per term.
+ * Becomes a follower of `leader` in `term`. Afterwards `votes` and `progress`
+ * are empty, `transferTarget` is 0, and the election timer has restarted.
+ * Changing its role does not give the node a second vote in the same term.
  *
  * @param term at least the current term
  * @param leader the leader's id; 0 if it is not known
@@ -37,8 +37,8 @@ export function becomeFollower(
 }
 
 /**
- * Becomes a candidate: increments the term and votes for itself (section 5.2).
- * Sends nothing; see `campaign`.
+ * Becomes a candidate in the next term, and votes for itself (section 5.2).
+ * Sends nothing: `campaign` does that.
  */
 export function becomeCandidate(state: RaftState): void {
   throw new NotImplemented('lab2a: becomeCandidate');
@@ -55,16 +55,16 @@ export function becomeLeader(state: RaftState): void {
 }
 
 /**
- * Restarts the election timer with a new random timeout from [electionTicks, 2
- * · electionTicks), in ticks (section 5.2).
+ * Restarts the election timer with a new random timeout of at least
+ * `electionTicks` ticks, and less than twice as many (section 5.2).
  */
 export function resetElectionTimer(state: RaftState): void {
   throw new NotImplemented('lab2a: resetElectionTimer');
 }
 
 /**
- * One tick of a follower or candidate. Starts an election when the election
- * timeout has elapsed (section 5.2).
+ * Handles one tick of a follower or candidate. Starts an election when the
+ * election timeout has elapsed (section 5.2).
  */
 export function tickElection(state: RaftState): void {
   throw new NotImplemented('lab2a: tickElection');
@@ -82,8 +82,8 @@ export function campaign(state: RaftState): void {
 /**
  * Applies the rules for terms to an incoming message, before the message is
  * handled (section 5.1). Afterwards this node's term is at least that of the
- * message. A stale message changes nothing, but the sender of a stale request
- * is told the current term.
+ * message. A message of an earlier term changes nothing. If it is a request, it
+ * is rejected, which tells its sender the current term.
  *
  * @returns true if the caller should handle the message
  */
@@ -93,8 +93,8 @@ export function checkTerm(state: RaftState, message: Message): boolean {
 
 /**
  * Recognizes `leader` as the leader of the current term, because a message from
- * it arrived. A candidate returns to follower (section 5.2). The election timer
- * restarts.
+ * it has arrived. A candidate becomes a follower (section 5.2). The election
+ * timer restarts.
  */
 export function recognizeLeader(state: RaftState, leader: number): void {
   throw new NotImplemented('lab2a: recognizeLeader');
@@ -103,8 +103,9 @@ export function recognizeLeader(state: RaftState, leader: number): void {
 /**
  * Handles a vote request of the current term, in any role, and responds. The
  * vote is granted unless that could give this term a second leader (section
- * 5.2), or the candidate's log is less up to date (section 5.4.1). A request
- * can arrive twice. Only a granted vote restarts the election timer.
+ * 5.2), or the candidate's log is less up to date than this node's (section
+ * 5.4.1). A request can arrive twice. Only a granted vote restarts the election
+ * timer.
  */
 export function handleRequestVote(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleRequestVote');
@@ -112,9 +113,9 @@ export function handleRequestVote(state: RaftState, message: Message): void {
 
 /**
  * Handles a response to a vote request, in any role. A candidate becomes leader
- * if a majority of the members has granted its vote, and follower if a majority
- * has rejected it. Responses can arrive twice. A member's vote outweighs its
- * rejection, in either order.
+ * if a majority of the members has voted for it, and follower if a majority has
+ * rejected it. Responses can arrive twice. If both a vote and a rejection
+ * arrive from one member, in either order, the vote counts.
  */
 export function handleRequestVoteResponse(
   state: RaftState,
@@ -124,9 +125,10 @@ export function handleRequestVoteResponse(
 }
 
 /**
- * One tick of a leader. Sends heartbeats every `heartbeatTicks` ticks. With
- * `checkQuorum`, every `electionTicks` ticks it steps down unless it heard from
- * a majority since the last check, itself included (Raft thesis, section 6.2).
+ * Handles one tick of a leader. Sends heartbeats every `heartbeatTicks` ticks.
+ * With `checkQuorum`, every `electionTicks` ticks it steps down unless it heard
+ * from a majority since the last check, itself included (Raft thesis, section
+ * 6.2).
  */
 export function tickHeartbeat(state: RaftState): void {
   throw new NotImplemented('lab2a: tickHeartbeat');
@@ -134,8 +136,8 @@ export function tickHeartbeat(state: RaftState): void {
 
 /**
  * Sends a heartbeat to every other member and restarts the heartbeat interval.
- * Each heartbeat carries the highest commit index that its receiver is known to
- * be able to adopt safely.
+ * A follower cannot check a heartbeat's `commit`, so each heartbeat carries the
+ * highest commit index that is safe for its receiver.
  */
 export function broadcastHeartbeat(state: RaftState): void {
   throw new NotImplemented('lab2a: broadcastHeartbeat');
@@ -144,7 +146,8 @@ export function broadcastHeartbeat(state: RaftState): void {
 /**
  * Handles a heartbeat of the current term, and responds. Afterwards the node
  * follows the sender, and its commit index is at least that of the message. In
- * part 2aa this must work while `commitTo` (part 2ab) is not written.
+ * part 2aa, `commitTo` is still a stub, so call it only if the commit index
+ * increases.
  */
 export function handleHeartbeat(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleHeartbeat');

@@ -1,9 +1,10 @@
 // Part lab2a: write the functions that throw NotImplemented, then run
 // `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the lesson.
 /**
- * The log: functions on `LogState` (kit/raft/state). A log can be compacted:
- * its first entries were discarded, and only the index and term of the last
- * discarded entry are known (`snapshotIndex`, `snapshotTerm`).
+ * The functions on a node's log, a `LogState` (from `#kit/raft/state`). A log
+ * can be compacted: then its first entries were discarded, and only the index
+ * and term of the last discarded entry are known (`snapshotIndex`,
+ * `snapshotTerm`).
  *
  * Each function names its part. Part 2aa has the functions that elections read;
  * part 2ab has the others.
@@ -14,26 +15,27 @@ import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
 /**
- * The index of the last entry. `snapshotIndex` if there are no entries after
- * it. (2aa)
+ * The index of the last entry. If `entries` is empty, that is `snapshotIndex`.
+ * (2aa)
  */
 export function lastIndex(log: LogState): number {
   throw new NotImplemented('lab2a: lastIndex');
 }
 
 /**
- * The term of the last entry. `snapshotTerm` if there are no entries after the
- * snapshot; so 0 in a new log. (2aa)
+ * The term of the last entry. If `entries` is empty, that is `snapshotTerm`,
+ * which is 0 in a new log. (2aa)
  */
 export function lastTerm(log: LogState): number {
   throw new NotImplemented('lab2a: lastTerm');
 }
 
 /**
- * The term of the entry at `index`. Known for every index from `snapshotIndex`
- * to the last index. (2aa)
+ * The term of the entry at `index`. It is known for every index from
+ * `snapshotIndex` to the last index. (2aa)
  *
- * @returns `undefined` if the entry was discarded, or does not exist yet
+ * @returns `undefined` for an index before `snapshotIndex` or after the last
+ *   index
  */
 export function termAt(log: LogState, index: number): number | undefined {
   throw new NotImplemented('lab2a: termAt');
@@ -53,7 +55,8 @@ export function isUpToDate(
 
 /**
  * The entries starting at index `from`, as many as fit into `maxBytes` bytes of
- * data. At least one entry, if there is one, even if it alone is larger. (2ab)
+ * data. If there is an entry at `from`, it is returned even if it alone is
+ * larger. (2ab)
  *
  * @param from greater than `snapshotIndex`
  */
@@ -83,16 +86,17 @@ export function append(log: LogState, entries: readonly Entry[]): void {
 }
 
 /**
- * A follower receives `entries` of the leader, which follow the entry with
- * `previousIndex` and `previousTerm` (section 5.3). The append can be old or a
- * duplicate. Entries before `snapshotIndex` match; at it, the term counts.
- * (2ab)
+ * Adds the `entries` of an append to a follower's log, if they fit. In the
+ * leader's log, they follow the entry with `previousIndex` and `previousTerm`
+ * (section 5.3). The append can be old or a duplicate. A previous entry before
+ * `snapshotIndex` counts as matching. At `snapshotIndex`, the terms are
+ * compared as usual. (2ab)
  *
  * If the log lacks the previous entry, the append is rejected and nothing
- * changes. Otherwise the log has the entries afterwards. It has lost only
- * entries that this append proves wrong, and `stable` covers only entries that
- * are on disk. Committed entries stay in any case; a conflict with one may fail
- * an assertion.
+ * changes. Otherwise the log has the entries afterwards. It has lost only the
+ * entries from the first conflict on, and `stable` covers only entries that are
+ * on disk. Committed entries stay in any case; if one conflicts, you may fail
+ * with `assert` (from `#kit/assert`).
  *
  * @returns the last index up to which this append proves a match with the
  *   leader's log, at least `snapshotIndex`; `undefined` if the append is
@@ -108,12 +112,14 @@ export function maybeAppend(
 }
 
 /**
- * The last entry of `log` that can match a log which has an entry `index` of
- * term `term`: the last one at or before `index` whose term is at most `term`
- * (the optimization at the end of section 5.3). (2ab)
+ * Finds the last entry at or before `index` whose term is at most `term`. No
+ * later entry up to `index` can match a log that has an entry of `term` at
+ * `index` (end of section 5.3). For example, with the log `1@1 2@1 3@3 4@3`,
+ * index 4 and term 2 give `2@1`. (2ab)
  *
- * @returns its index and term. If no entry from `snapshotIndex` on qualifies:
- *   an index before `snapshotIndex`, at most `index`, and term 0
+ * @returns the index and term of that entry. If the search gets to an index
+ *   before `snapshotIndex`, where the terms are unknown, it returns that index
+ *   with term 0
  */
 export function findConflictByTerm(
   log: LogState,
@@ -143,9 +149,9 @@ export function compact(log: LogState, index: number): void {
 }
 
 /**
- * Replaces the log by an empty one that starts after a snapshot. The snapshot's
- * last entry has this index and term. `committed`, `applied` and `stable`
- * become `index`. (2ab)
+ * Replaces the log with an empty one that begins after the entry with this
+ * index and term, as a snapshot does (lab2c). `committed`, `applied` and
+ * `stable` become `index`. (2ab)
  */
 export function resetTo(log: LogState, index: number, term: number): void {
   throw new NotImplemented('lab2a: resetTo');

@@ -1,12 +1,12 @@
 // Part lab2a: write the functions that throw NotImplemented, then run
 // `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the lesson.
 /**
- * Part 2ac: the interface between Raft and its host (`Ready`, kit/raft/ready),
- * as in etcd's raft.
+ * Part 2ac: how Raft hands work to its host, in a `Ready` (from
+ * `#kit/raft/ready`).
  *
- * The core does no I/O. It collects the state to persist, the messages to send
- * and the entries to apply. The host takes them with `ready`, processes them,
- * and then calls `advance`.
+ * Raft itself uses neither disk nor network. It collects the state to persist,
+ * the messages to send and the entries to apply. The host takes them with
+ * `ready`, processes them, and then calls `advance`.
  */
 
 import { NotImplemented } from '#kit/errors';

@@ -8,6 +8,9 @@
  * follower accepts one. Then it pipelines: it sends new entries at once,
  * without waiting for responses, with at most `maxInflightAppends` appends in
  * flight.
+ *
+ * `makeEntry` and `makeMessage` come from `#kit/raft/message`, and
+ * `TypeKVError` from `#kit/errors`.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -18,10 +21,10 @@ import type { EntryType, Message } from '#kit/wire/raft';
  * Appends an entry with `data` to the leader's log and sends it to the
  * followers.
  *
- * @returns the index and term of the new entry. It is committed if the entry
- *   that is committed at this index has this term
- * @throws TypeKVError `NotLeader` if this node is not the leader, or is
- *   transferring its leadership; nothing is appended
+ * @returns the index and term of the new entry. The proposal has succeeded if
+ *   the entry that is later committed at this index has this term
+ * @throws TypeKVError `NotLeader` if this node is not the leader, or if its
+ *   `transferTarget` is not 0; nothing is appended then
  */
 export function propose(
   state: RaftState,
@@ -40,8 +43,8 @@ export function appendNoop(state: RaftState): void {
 }
 
 /**
- * Sends every follower the entries that were not yet sent to it, as far as its
- * progress allows.
+ * Sends every follower the entries that were not yet sent to it, as far as the
+ * limit of appends in flight allows.
  */
 export function broadcastAppend(state: RaftState): void {
   throw new NotImplemented('lab2a: broadcastAppend');
@@ -52,7 +55,7 @@ export function broadcastAppend(state: RaftState): void {
  * 2). Afterwards the node follows the sender, even if it rejects the append.
  *
  * - Accepted: the response has the last index that this append proves to match.
- *   The commit index has followed the leader's as far as is safe.
+ *   The commit index rises to the append's `commit`, but not beyond that index.
  * - Rejected: the response has the index and term of the last entry that could
  *   match.
  */
@@ -64,8 +67,8 @@ export function handleAppend(state: RaftState, message: Message): void {
  * Handles a response to an append or a snapshot. Afterwards the follower's
  * progress and the commit index reflect what it proves, and everything that may
  * now be sent to this follower is sent. Responses can arrive late, twice, and
- * in any order. Each one counts for the quorum check. A node without progress
- * is not a member; its response is ignored.
+ * in any order. Each one counts for the quorum check. A response from a node
+ * that has no record in `progress` is ignored.
  */
 export function handleAppendResponse(state: RaftState, message: Message): void {
   throw new NotImplemented('lab2a: handleAppendResponse');

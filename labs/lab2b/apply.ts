@@ -1,8 +1,12 @@
 // Part lab2b: write the functions that throw NotImplemented, then run
 // `npx typekv grade lab2b`. `npx typekv docs lab2b` opens the lesson.
 /**
- * Part 2b: applies committed entries to the data and answers the clients that
+ * Part 2b: applies committed entries to the data, and answers the clients that
  * wait for them.
+ *
+ * `decodeCommand`, `success` and `refusal` come from `#kit/store/command`,
+ * `putApplyState` from `#kit/store/records`, and `staleCommand` from
+ * `#kit/store/region-errors`.
  */
 
 import type { Engine } from '#kit/engine';
@@ -29,18 +33,20 @@ export interface Committed {
  * `afterWrite` of its result runs after the write and before the command's
  * answer.
  *
- * Each proposal whose outcome these entries settle leaves `peer.proposals` and
- * is answered once, in the order of the entries, when a new reader sees their
- * effects:
+ * These entries can decide the outcome of waiting proposals. Each such proposal
+ * leaves `peer.proposals`, and is answered once, in the order of the entries,
+ * as soon as a new reader would see their effects:
  *
  * - with success, or the error of `checkApply`, if its own entry was applied;
  * - with `StaleCommand`, if its entry can never be applied;
- * - with outcome unknown, if its index was skipped, which only a snapshot does.
+ * - with `outcomeUnknown`, if its index was skipped, which only a snapshot
+ *   does.
  *
  * The answer to a read has a reader of its own, which sees the effects of all
  * earlier entries.
  *
- * @throws TypeKVError `DiskError` of the engine; nothing is answered then
+ * @throws TypeKVError `DiskError` if the engine's write fails; nothing is
+ *   answered then
  */
 export async function applyCommitted(
   engine: Engine,

@@ -10,10 +10,11 @@ import { NotImplemented } from '#kit/errors';
 import type { StorePeer } from '#kit/store/store-peer';
 
 /**
- * Takes one ready from each peer's Raft node (`Ready`, kit/raft/ready), and
- * completes when all its work is done: its snapshot (`peer.installSnapshot`),
- * entries and hard state are stored, its messages are sent, its committed
- * entries are applied, and the node has been told so with `advance`.
+ * Runs one round: takes one ready from each peer's Raft node
+ * (`peer.raft.ready()`), and completes when all its work is done: its snapshot
+ * (`peer.installSnapshot`), entries and hard state are stored, its messages are
+ * sent, its committed entries are applied, and the node has been told so with
+ * `advance`.
  *
  * No message or answer depends on state that a crash could undo. All peers
  * share at most one synced write, and there is none if there is nothing to
@@ -24,8 +25,8 @@ import type { StorePeer } from '#kit/store/store-peer';
  * for the next call.
  *
  * @param peers every peer with pending work, in ascending order of region ids
- * @throws TypeKVError `DiskError` of the engine, passed through. The state of
- *   the disk is then unknown, so nothing is sent or answered after it. The
+ * @throws TypeKVError `DiskError` if a write of the engine fails. The state of
+ *   the disk is then unknown, so nothing is sent or answered after it, and the
  *   store stops
  */
 export async function handleReadies(

@@ -1,8 +1,9 @@
 // Part lab2b: write the functions that throw NotImplemented, then run
 // `npx typekv grade lab2b`. `npx typekv docs lab2b` opens the lesson.
 /**
- * Part 2b: persists the entries and the hard state of a ready. The keys and
- * records are given (kit/store/records).
+ * Part 2b: persists the entries and the hard state of a ready. `putEntry`,
+ * `deleteEntry` and `putRaftState`, from `#kit/store/records`, build the
+ * operations for you.
  */
 
 import type { WriteOperation } from '#kit/engine';
@@ -16,9 +17,9 @@ import type { StorePeer } from '#kit/store/store-peer';
  *
  * Once the batch is written, the disk has exactly the log and the hard state
  * that Raft had when it made the ready, and the stored `lastIndex` and
- * `lastTerm` are those of the last entry. A ready whose `hardState` is
- * `undefined` has no change of the hard state. If the ready has neither entries
- * nor a hard state, nothing is added.
+ * `lastTerm` are those of the last entry. If the ready's `hardState` is
+ * `undefined`, the stored hard state stays as it is. If the ready has neither
+ * entries nor a hard state, nothing is added.
  */
 export function persistReady(
   peer: StorePeer,

@@ -12,15 +12,17 @@ import type { AdminResponse, CompactLogRequest } from '#kit/wire/raft-command';
 
 /**
  * Applies a CompactLog command: discards the entries up to and including
- * `compactIndex`, whose term is `compactTerm`. They leave the disk through
- * `batch`, and memory through `peer.raft.compact`. `peer.applyState` records
- * the truncation; the caller writes it at the end of the batch.
+ * `compactIndex`, whose term is `compactTerm`. It adds their deletion to
+ * `batch` (`deleteEntry`, from `#kit/store/records`), and removes them from
+ * memory with `peer.raft.compact`. It sets the truncated index and term in
+ * `peer.applyState`, whose record the caller writes.
  *
  * A command changes nothing if it has no entry left to discard, or if it would
  * discard an entry that is not applied. The batch does not grow with the number
  * of entries that were discarded before.
  *
- * @returns the response for the client, in every case
+ * @returns a response of the type `AdminCmdType.CompactLog` (from
+ *   `#kit/wire/raft-command`), even if nothing has changed
  */
 export function applyCompactLog(
   peer: StorePeer,

@@ -3,6 +3,10 @@
 /**
  * Part 2c, in the store: installs a snapshot, which replaces a peer's data and
  * log.
+ *
+ * `decodeSnapshotData` and `rangeOf` come from `#kit/store/snapshot-data`.
+ * `deleteEntry`, `putRaftState`, `putApplyState` and `putRegion` come from
+ * `#kit/store/records`.
  */
 
 import type { Engine, WriteOperation } from '#kit/engine';
@@ -18,11 +22,11 @@ import type { Snapshot } from '#kit/wire/raft';
  * `peer.applyState` agree with the disk. The hard state, other regions and open
  * readers are not affected.
  *
- * Proposals up to the snapshot's index are removed, and get the answer for a
- * skipped index.
+ * Proposals up to the snapshot's index leave `peer.proposals`, and are answered
+ * with `outcomeUnknown`.
  *
- * @param snapshot with its complete `data`; see kit/store/snapshot-data
- * @throws TypeKVError `DiskError` of the engine
+ * @param snapshot has its `metadata` and its complete `data`
+ * @throws TypeKVError `DiskError` if a read of the engine fails
  */
 export async function installSnapshot(
   engine: Engine,

@@ -3,7 +3,8 @@
 /**
  * Part 2c, in Raft: snapshots (Raft, section 7). If a follower needs entries
  * that the leader has discarded, the leader sends a snapshot, and the follower
- * replaces its state by the snapshot's.
+ * replaces its state with the snapshot's. Import the helpers that you wrote in
+ * lab2a from `#labs/lab2a/election` and `#labs/lab2a/log`.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -19,17 +20,17 @@ import type { Message, Snapshot } from '#kit/wire/raft';
  * the members. Its data is empty: the host adds the data when it sends the
  * message. If the data is newer by then, the host also updates the metadata.
  *
- * The snapshot counts as one append in flight, up to its index, and the
- * follower is probed.
+ * The snapshot counts as a probe: afterwards the follower's `probing` is true,
+ * and its `inflight` has just the snapshot's index.
  */
 export function sendSnapshots(state: RaftState): void {
   throw new NotImplemented('lab2c: sendSnapshots');
 }
 
 /**
- * A follower handles a snapshot of the current term, as a message from its
- * leader. Afterwards everything up to the snapshot's index is committed. The
- * snapshot replaces the log (`restore`) only if the follower lacks an entry
+ * Handles a snapshot of the current term. As with an append, the node follows
+ * the sender. Afterwards everything up to the snapshot's index is committed.
+ * The snapshot replaces the log (`restore`) only if the follower lacks an entry
  * that the snapshot stands for. The commit index never decreases.
  *
  * The follower always responds with a `MsgAppendResponse` that has its commit
