@@ -92,7 +92,7 @@ test.each([
   ],
   [
     'a reader that is no snapshot',
-    /^At which line of your code is the moment fixed/,
+    /^Which line of your code decides the moment/,
     hintFor('readers', 'snapshot', 'the reader: expected "old", found "new".'),
   ],
   [
