@@ -9,6 +9,13 @@ export const WALKS: readonly Walk[] = [
     page: 'README.md',
     skipped: { 'npm ci && npm test': 'CI runs it', 'npm ci && npx typekv grade': 'CI grades the whole reference' },
   },
+  {
+    page: 'docs/lab2b.md',
+    sections: ['run-your-own-cluster'],
+    written: ['lab1', 'lab2a', 'lab2b'],
+    // The reader kills the leader on the status page.
+    before: { 'npx typekv kv get': (reader) => reader.type('kill -9 4712') },
+  },
   { page: 'docs/cluster.md' },
   { page: 'docs/sql.md', needs: 'mariadb', skipped: { 'cp -rL': SITES, 'rm blog': SITES, PHP_CLI: SITES } },
 ];
