@@ -37,11 +37,11 @@ export const optionRules: OptionRules<DocsFlags> = {
 };
 
 /** Shows the documentation in a student's project. The npm package contains the pages already rendered. */
-function docsOfProject(page: string | undefined, flags: DocsFlags): ExitCode {
+async function docsOfProject(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
   const { output, check, withoutSolutions } = flags;
   if (check === true) requireCheckout('--check');
   if (withoutSolutions === true) requireCheckout('--without-solutions');
-  const files = projectSite(join(PROJECT_ROOT, 'dist', 'site'), '.');
+  const files = await projectSite(join(PROJECT_ROOT, 'dist', 'site'), '.');
   const address = findPage(page ?? 'index', [...files.keys()]);
   if (filesOfSite(output).length === 0 && [...files.keys()].some((path) => existsSync(join(output, path))))
     throw new UsageError(

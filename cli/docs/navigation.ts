@@ -75,7 +75,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const CHECKOUT_PAGES = 'architecture|course-file|gradebook|instructors|performance|playground|submissions|decisions/.*';
+const CHECKOUT_PAGES = 'architecture|course-file|gradebook|instructors|performance|submissions|decisions/.*';
 const FOR_CHECKOUTS = new RegExp(`^(?:docs/(?:${CHECKOUT_PAGES})|CONTRIBUTING|SECURITY)\\.md$`);
 
 /** The pages of the npm package: those for students. */

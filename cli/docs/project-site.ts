@@ -1,15 +1,17 @@
 /**
  * Builds the documentation site for a student's project. It uses the prerendered pages of the npm package, and inserts
- * the student's own files into the pages that show `labs/`.
+ * the student's own files into the pages that show `labs/`. It also completes the playground.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { thisEdition } from '#grader/edition';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 
 import { fileOfSourcePage } from './output-path';
+import { withPlaygroundData } from './playground-data';
 import { filesOfSite } from './write-site';
 
 /** In a prerendered page of the package, this placeholder marks where the student's file is inserted. */
@@ -19,12 +21,12 @@ export const OWN_FILE = '<!-- the file in your project -->';
  * @param rendered the folder of the package's site
  * @returns the files of the site, by their paths in it
  */
-export function projectSite(rendered: string, project: string): ReadonlyMap<string, string> {
+export function projectSite(rendered: string, project: string): Promise<ReadonlyMap<string, string>> {
   const files = filesOfSite(rendered).map((path) => {
     const text = decodeText(readFileSync(join(rendered, path)));
     return [path, text.replace(OWN_FILE, () => ownFile(resolve(project, fileOfSourcePage(path))))] as const;
   });
-  return new Map(files);
+  return withPlaygroundData(new Map(files), thisEdition().reference);
 }
 
 /**

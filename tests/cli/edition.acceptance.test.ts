@@ -18,6 +18,7 @@ import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 import { LABS } from '#kit/parts';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SECRET } from '#teach/own-tests/testing/sample-course';
+import { paste } from '#tools/site/playground/testing/playground-site';
 
 import { STUDENT, copySolution, installEdition, removeEdition } from './testing/installed-edition';
 import { pageScripts } from './testing/user-folder';
@@ -45,15 +46,17 @@ function isInstalled(name: string, importer: string): boolean {
 
 describe('a new project', () => {
   test('no file has a line of the bodies of the reference', () => {
-    const given = ['labs', 'kit', 'cluster', 'server']
-      .flatMap((folder) => textsIn(join(home, folder), /\.ts$/))
-      .join('\n');
+    // The stubs have the signatures of the reference, but break their lines in other places.
+    const squeezed = (code: string): string => code.replace(/[\s,;]+/g, '');
+    const given = squeezed(
+      ['labs', 'kit', 'cluster', 'server'].flatMap((folder) => textsIn(join(home, folder), /\.ts$/)).join(''),
+    );
     const reference = textsIn(REFERENCE, /(?<!\.test)\.ts$/).flatMap((text) =>
       text.split('\n').map((line) => line.trim()),
     );
     // Ignore short lines, which are common idioms, and imports and comments, which the stubs have too.
     const secret = [...new Set(reference)].filter(
-      (line) => line.length >= 40 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line),
+      (line) => line.length >= 40 && !/^(?:\/|\*|import)/.test(line) && !given.includes(squeezed(line)),
     );
     expect(secret.length).toBeGreaterThan(300);
     const texts = textsIn(home, /\.(?:[jt]s|json|map|md)$/).join('\n');
@@ -175,6 +178,28 @@ describe('a new project', () => {
         await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
         await page.getByText(join(project.path, 'labs', 'lab1', 'raw-api.ts')).waitFor();
         expect(await page.locator('pre').textContent()).toContain('// My <b>own</b> $& line.');
+      } finally {
+        await browser.close();
+      }
+    });
+
+    test('a lesson leads to the playground, which has the stubs and no reference, and grades and checks code', async () => {
+      const [address] = /^file:.*$/m.exec(await project.output('npx typekv docs lab1')) ?? [];
+      expect(readdirSync(join(project.path, 'site', 'assets', 'playground'))).not.toContain('reference.js');
+      const browser = await chromium.launchPersistentContext(join(student.path, 'profile'), CHROMIUM);
+      try {
+        browser.setDefaultTimeout(120_000);
+        const page = await browser.newPage();
+        await page.goto(address!);
+        await page.getByRole('link', { name: 'Write this part in the browser' }).click();
+        await page.getByRole('button', { name: 'Test this task' }).click();
+        await page
+          .getByRole('region', { name: 'Results' })
+          .getByText('StandaloneStorage.constructor')
+          .first()
+          .waitFor();
+        await paste(page, 'raw-api.ts', "export const wrong: number = 'text';");
+        await page.locator('.cm-lintRange-error').first().waitFor();
       } finally {
         await browser.close();
       }

@@ -7,21 +7,27 @@ import { guidedStubs } from '#cli/pack/stub-texts';
 import { GUIDED_STUBS } from '#grader/next/hints-of-part';
 import type { Edition } from '#grader/edition';
 import { buildSite } from '#tools/site/build-site';
+import { playgroundAssets } from '#tools/site/playground/playground-assets';
+import { tasksScript } from '#tools/site/playground/task-list';
+import type { Library } from '#tools/site/read-documents';
 
 import { compilePrograms } from './build';
 
 /**
- * Builds what only the npm package has: compiled programs, the rendered pages, and the guided stubs.
+ * Builds what only the npm package has: compiled programs, the rendered pages with the playground, and the guided stubs.
  *
  * @param dist the folder, as an absolute path. Its files are replaced.
  */
 export async function buildDist(dist: string, edition: Edition): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
   compilePrograms(dist);
+  // The tasks refer to the generated stubs, because `labs/` may have been edited.
+  const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
+    new Map([...(await playgroundAssets()), tasksScript(library, await guidedStubs())]);
   // These run in parallel, because esbuild bundles in another process.
   const [{ page, worker }] = await Promise.all([
     debuggerPrograms(),
-    buildSite({ output: join(dist, 'site'), edition }),
+    buildSite({ output: join(dist, 'site'), edition, playground }),
   ]);
   writeFileSync(join(dist, BUILT.page), page);
   writeFileSync(join(dist, BUILT.worker), worker);

@@ -8,9 +8,8 @@ import { BrokenDocs } from './broken-docs';
 import { figureAssets, hasFigure } from './figures';
 import { type Highlighter, shikiHighlighter } from './markdown';
 import { redirectPages } from './old-links/redirects';
-import { readDocuments } from './read-documents';
+import { type Library, readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
-import { tasksScript } from './playground/task-list';
 import { renderPages } from './render-pages';
 import { PLAYGROUND_PAGE, sidebarOf } from './sidebar';
 import { siteAssets } from './site-assets';
@@ -33,7 +32,7 @@ export interface BuildOptions {
    * Makes the files that the page of the playground loads, by their paths in the site. Default: the site has no
    * playground.
    */
-  readonly playground?: () => Promise<ReadonlyMap<string, string>>;
+  readonly playground?: (library: Library) => Promise<ReadonlyMap<string, string>>;
 }
 
 /**
@@ -58,7 +57,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const figures = [...pages.values()].some(hasFigure)
     ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded')
     : [];
-  const loaded = playground === undefined ? [] : [...(await playground()), tasksScript(library)];
+  const loaded = playground === undefined ? [] : await playground(library);
   const redirects = redirectPages(library.moves);
   writeSite(output, new Map([...pages, ...redirects, ...siteAssets(library.published), ...figures, ...loaded]));
   return pages.size;

@@ -1,5 +1,6 @@
 import type { RenderOptions } from '#cli/checkout';
 import { DOCUMENTS } from '#cli/docs/navigation';
+import { withPlaygroundData } from '#cli/docs/playground-data';
 import { printError } from '#cli/print';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
@@ -7,6 +8,8 @@ import { PROJECT_ROOT } from '#grader/root';
 import { BrokenDocs } from './broken-docs';
 import { buildSite } from './build-site';
 import { playgroundAssets } from './playground/playground-assets';
+import { tasksScript } from './playground/task-list';
+import type { Library } from './read-documents';
 import { updateTables } from './table-copies';
 
 /**
@@ -21,7 +24,9 @@ export async function renderSite({ output, check, withoutSolutions }: RenderOpti
   try {
     if (check === true) return await buildSite({ output: undefined, edition });
     updateTables(PROJECT_ROOT, DOCUMENTS);
-    return await buildSite({ output, edition, playground: () => playgroundAssets(edition.reference.size > 0) });
+    const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
+      withPlaygroundData(new Map([...(await playgroundAssets()), tasksScript(library)]), edition.reference);
+    return await buildSite({ output, edition, playground });
   } catch (error) {
     if (!(error instanceof BrokenDocs)) throw error;
     printError(error.message);

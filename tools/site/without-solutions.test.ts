@@ -1,11 +1,12 @@
 /** Goal: an instructor can publish a site without solutions: `npx typekv docs --without-solutions`. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { inflateSync } from 'node:zlib';
 
+import { codeScripts } from '#cli/docs/playground-data';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { figureAssets } from './figures';
-import { codeScripts } from './playground/playground-assets';
 
 /** The names of all functions and methods in the TypeScript files of a folder. */
 function functionsIn(folder: string): ReadonlySet<string> {
@@ -27,9 +28,14 @@ test('figures play recorded runs, and their programs have no function that only 
   expect(solutions.filter((name) => !helpers.has(name) && new RegExp(`\\b${name}\\(`).test(text))).toEqual([]);
 });
 
-test('the playground has the stubs only', () => {
-  expect(codeScripts(true).map(([path]) => path)).toContain('assets/playground/reference.js');
-  const [[path, text] = [], ...others] = codeScripts(false);
-  expect([path, others]).toEqual(['assets/playground/files.js', []]);
-  expect(text).toContain('TYPEKV_HAS_REFERENCE = false');
+test('the playground has the reference of the chosen parts, and of no other', () => {
+  const referenceIn = (folders: readonly string[]): string[] => {
+    const script = new Map(codeScripts(new Set(folders))).get('assets/playground/reference.js');
+    const packed = script?.split("'")[1];
+    return packed === undefined
+      ? []
+      : Object.keys(JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString()) as object);
+  };
+  expect(referenceIn([])).toEqual([]);
+  expect(referenceIn(['lab1'])).toEqual(['lab1/raw-api.ts', 'lab1/standalone-storage.ts']);
 });

@@ -7,8 +7,8 @@ import { PARTS, type Part } from '#kit/parts';
 import type { Files } from '../program/interface';
 
 declare global {
-  /** Set by `files.js`: whether the site has the reference solution. */
-  var TYPEKV_HAS_REFERENCE: boolean;
+  /** Set by `files.js`: the folders of the parts whose reference solution the site has. */
+  var TYPEKV_REFERENCE_FOLDERS: readonly string[];
   /** Set by `reference.js`: the reference solution, compressed, so that nobody reads it by accident. */
   var TYPEKV_REFERENCE: string;
 }
@@ -38,7 +38,7 @@ export class AssumedParts {
    * solution.
    */
   showPart(part: Part): void {
-    this.choice.hidden = !TYPEKV_HAS_REFERENCE || before(part).length === 0;
+    this.choice.hidden = before(part).length === 0;
   }
 
   get isChosen(): boolean {
@@ -54,7 +54,9 @@ export class AssumedParts {
   }
 }
 
-/** The parts that precede `part` in the course, except those that share its folder. */
+/** The parts that precede `part` in the course and whose reference the site has, except those in its folder. */
 function before(part: Part): readonly Part[] {
-  return PARTS.slice(0, PARTS.indexOf(part)).filter(({ folder }) => folder !== part.folder);
+  return PARTS.slice(0, PARTS.indexOf(part)).filter(
+    ({ folder }) => folder !== part.folder && TYPEKV_REFERENCE_FOLDERS.includes(folder),
+  );
 }

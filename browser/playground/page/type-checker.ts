@@ -3,8 +3,8 @@ import type { Files } from '../program/interface';
 import type { FromTypes, ToTypes, TypeRequests } from '../types/messages';
 
 declare global {
-  /** Set by `types.js`: the program of the worker, and the files that the compiler needs. */
-  var TYPEKV_TYPES: { readonly program: string; readonly files: Files };
+  /** Set by `types.js`: the program of the worker, the compiler, and the files that the compiler needs. */
+  var TYPEKV_TYPES: { readonly program: string; readonly compiler: string; readonly files: Files };
 }
 
 /** The TypeScript compiler, in a worker of its own. */
@@ -15,7 +15,9 @@ export class TypeChecker {
   private changed: Record<string, string | undefined>;
 
   private constructor(solution: Files) {
-    this.worker = new Worker(URL.createObjectURL(new Blob([TYPEKV_TYPES.program], { type: 'text/javascript' })));
+    // The compiler's script defines the variable `ts`, and the program gets it with `require('typescript')`.
+    const script = [TYPEKV_TYPES.compiler, '\n;((require) => {\n', TYPEKV_TYPES.program, '\n})(() => ts);'];
+    this.worker = new Worker(URL.createObjectURL(new Blob(script, { type: 'text/javascript' })));
     this.worker.onmessage = ({ data }: MessageEvent<FromTypes>) => {
       this.waiting.get(data.id)?.(data.answer);
       this.waiting.delete(data.id);

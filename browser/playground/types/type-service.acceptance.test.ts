@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 
 import { below, sourcesIn } from '#cli/debug/solution-files';
-import { typeFiles } from '#browser/build/type-files';
+import { typeFiles } from '#cli/docs/playground-data';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { TypeService } from './type-service';

@@ -11,10 +11,9 @@ import type { Locator, Page } from 'playwright-core';
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
-import { assetsWithoutTypes } from './playground-assets';
 import { accessibilityProblems, overflowOf } from './testing/page-checks';
 import { readPickedFolder, saveInFolder } from './testing/picked-folder';
-import { GRADED_TEST, PlaygroundSite, SOLUTION, paste } from './testing/playground-site';
+import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles } from './testing/playground-site';
 
 const MISTAKE = "throw new Error('a <b>mistake</b>');";
 
@@ -31,7 +30,9 @@ describeInBrowser('the playground', () => {
   let page: Page;
 
   beforeAll(async () => {
-    site = await PlaygroundSite.start(new Map([...(await assetsWithoutTypes(true)), NO_TYPES]));
+    site = await PlaygroundSite.start(
+      new Map([...(await playgroundFiles({ hasReference: true, hasTypes: false })), NO_TYPES]),
+    );
     page = await site.openTab();
   });
   afterAll(() => site.close());

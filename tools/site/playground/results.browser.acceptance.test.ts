@@ -6,8 +6,7 @@ import type { Locator, Page } from 'playwright-core';
 
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
-import { playgroundAssets } from './playground-assets';
-import { GRADED_TEST, PlaygroundSite, SOLUTION, paste } from './testing/playground-site';
+import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles } from './testing/playground-site';
 
 const OUTDATED = 'These results are about older code';
 
@@ -19,7 +18,9 @@ describeInBrowser('the results in the playground', () => {
   const results = (): Locator => page.getByRole('region', { name: 'Results' });
   const points = (): Locator => page.getByText(/^\d+ of \d+ points/);
 
-  beforeAll(async () => (site = await PlaygroundSite.start(await playgroundAssets(false))));
+  beforeAll(
+    async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false, hasTypes: true }))),
+  );
   afterEach(() => site.reset());
   afterAll(() => site.close());
 

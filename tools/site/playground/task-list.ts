@@ -29,13 +29,21 @@ interface Stub {
 }
 
 /** The script that gives the tasks to the playground, and its path in the site. */
-export function tasksScript(pages: Pages): readonly [path: string, text: string] {
-  return ['assets/playground/tasks.js', `globalThis.TYPEKV_TASKS = ${JSON.stringify(taskList(pages))};\n`];
+export function tasksScript(
+  pages: Pages,
+  stubFiles?: ReadonlyMap<string, string>,
+): readonly [path: string, text: string] {
+  return ['assets/playground/tasks.js', `globalThis.TYPEKV_TASKS = ${JSON.stringify(taskList(pages, stubFiles))};\n`];
 }
 
-export function taskList(pages: Pages): Tasks {
-  const stubs = Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs'))).flatMap(([path, source]) =>
-    [...source.matchAll(/NotImplemented\('([^']*)'\)/g)].map(([, text]) => ({ path, text: text! })),
+/** @param stubFiles the text of each stub, by its path: `labs/lab1/raw-api.ts`. Default: the files in `labs/` */
+export function taskList(pages: Pages, stubFiles?: ReadonlyMap<string, string>): Tasks {
+  const files = stubFiles ?? Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs')));
+  const stubs = [...files].flatMap(([path, source]) =>
+    [...source.matchAll(/NotImplemented\('([^']*)'\)/g)].map(([, text]) => ({
+      path: path.replace(/^labs\//, ''),
+      text: text!,
+    })),
   );
   const steps = sectionsOf(documentOf(pages, 'playground')).find(({ level }) => level === 2)!;
   return {

@@ -11,8 +11,7 @@ import type { Page } from 'playwright-core';
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
-import { assetsWithoutTypes } from './playground-assets';
-import { PlaygroundSite, type TabOptions, codeIn, paste, untilShown } from './testing/playground-site';
+import { PlaygroundSite, type TabOptions, codeIn, paste, untilShown, playgroundFiles } from './testing/playground-site';
 import { readPickedFolder, saveInFolder, writePickedFolder } from './testing/picked-folder';
 
 const API = 'labs/lab1/raw-api.ts';
@@ -70,7 +69,9 @@ describeInBrowser('written code in the playground', () => {
   const openTab = (options: TabOptions = {}): Promise<Page> => site.openTab({ without: ['grader.js'], ...options });
   const showRequests = (tab: Page): Promise<void> => tab.getByRole('tab', { name: 'raw-api.ts' }).click();
 
-  beforeAll(async () => (site = await PlaygroundSite.start(await assetsWithoutTypes(false))));
+  beforeAll(
+    async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false, hasTypes: false }))),
+  );
   afterEach(() => site.reset());
   afterAll(() => site.close());
 

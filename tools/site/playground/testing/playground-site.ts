@@ -5,10 +5,13 @@ import { pathToFileURL } from 'node:url';
 
 import { type BrowserContext, type Page, chromium } from 'playwright-core';
 
+import { withPlaygroundData } from '#cli/docs/playground-data';
 import { writeSite } from '#cli/docs/write-site';
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM } from '#harness/report/testing/chromium';
 import { decodeText } from '#kit/decode-text';
+import { PART_FOLDERS } from '#kit/parts';
+import { playgroundAssets } from '#tools/site/playground/playground-assets';
 import { playgroundPage } from '#tools/site/playground/playground-page';
 import { tasksScript } from '#tools/site/playground/task-list';
 import { siteAssets } from '#tools/site/site-assets';
@@ -46,6 +49,18 @@ export interface TabOptions {
   readonly without?: readonly string[];
   /** A script that runs before those of the page. Default: none. */
   readonly prepare?: string;
+}
+
+/**
+ * The files of the playground besides its page.
+ * Without `hasTypes` they lack the compiler, so the playground starts faster but shows no type errors.
+ */
+export async function playgroundFiles(options: {
+  hasReference: boolean;
+  hasTypes: boolean;
+}): Promise<ReadonlyMap<string, string>> {
+  const programs = [...(await playgroundAssets())].filter(([path]) => options.hasTypes || !path.endsWith('/types.js'));
+  return withPlaygroundData(new Map(programs), new Set(options.hasReference ? PART_FOLDERS : []));
 }
 
 /** A site that has only the playground, and a Chromium that opens it. */

@@ -1,0 +1,85 @@
+/**
+ * Completes the playground with what it takes from the files of this TypeKV: stubs, given code, lessons, the compiler,
+ * and the reference. The npm package has only the playground's programs, and `docs` adds the rest in the student's
+ * project. So the package contains nothing twice, and its playground cannot have more of the reference than it has.
+ *
+ * The results are scripts, because a page that was opened from disk can load nothing else.
+ */
+import { readFileSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { deflateSync } from 'node:zlib';
+
+import { renderDebugger } from '#cli/debug/html/page';
+import { loadPrograms } from '#cli/debug/programs';
+import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+import { PARTS } from '#kit/parts';
+
+import { pageFor } from './edition-page';
+
+export const PLAYGROUND_FOLDER = 'assets/playground';
+
+/**
+ * @param programs files of a site by their paths, among them the programs of the playground
+ * @param reference the folders of the parts that students can take from the reference
+ * @returns these files, and those that complete the playground
+ */
+export async function withPlaygroundData(
+  programs: ReadonlyMap<string, string>,
+  reference: ReadonlySet<string>,
+): Promise<ReadonlyMap<string, string>> {
+  const files = new Map([...programs, ...codeScripts(reference)]);
+  const extend = (name: string, variable: string, data: () => object): void => {
+    const program = files.get(`${PLAYGROUND_FOLDER}/${name}`);
+    if (program !== undefined)
+      files.set(`${PLAYGROUND_FOLDER}/${name}`, `${program}Object.assign(${variable}, ${JSON.stringify(data())});\n`);
+  };
+  extend('grader.js', 'TYPEKV_GRADER', () => ({ given: givenSources(PROJECT_ROOT), pages: pages() }));
+  extend('types.js', 'TYPEKV_TYPES', () => ({ compiler: read(require.resolve('typescript')), files: typeFiles() }));
+  files.set(`${PLAYGROUND_FOLDER}/debugger.html`, renderDebugger({ run: undefined, ...(await loadPrograms()) }));
+  return files;
+}
+
+/** The stubs, and the reference of the parts in `reference`. */
+export function codeScripts(reference: ReadonlySet<string>): readonly (readonly [path: string, text: string])[] {
+  const stubs = JSON.stringify(sourcesIn(join(PROJECT_ROOT, 'labs')));
+  const folders = JSON.stringify([...reference]);
+  const files = `globalThis.TYPEKV_STUBS = ${stubs};\nglobalThis.TYPEKV_REFERENCE_FOLDERS = ${folders};\n`;
+  if (reference.size === 0) return [[`${PLAYGROUND_FOLDER}/files.js`, files]];
+  const sources = [...reference].flatMap((folder) =>
+    Object.entries(below(folder, sourcesIn(join(PROJECT_ROOT, 'reference', folder)))),
+  );
+  const packed = deflateSync(JSON.stringify(Object.fromEntries(sources))).toString('base64');
+  return [
+    [`${PLAYGROUND_FOLDER}/files.js`, files],
+    [`${PLAYGROUND_FOLDER}/reference.js`, `globalThis.TYPEKV_REFERENCE = '${packed}';\n`],
+  ];
+}
+
+/** The pages of the parts as students get them, without answers, for `next` and the hints. */
+function pages(): Readonly<Record<string, string>> {
+  const names = [...new Set([...PARTS.map(({ page }) => `${page}.md`), 'debugging.md'])];
+  const edition = { isCheckout: false, reference: new Set<string>() };
+  return Object.fromEntries(names.map((name) => [name, pageFor(edition, read(join(PROJECT_ROOT, 'docs', name)))]));
+}
+
+/** Matches TypeScript's declaration files for the language itself, without those for the DOM. */
+const LANGUAGE = /^lib\.(?:es\d+(?:\..+)?|decorators(?:\.legacy)?)\.d\.ts$/;
+
+/**
+ * The files that the compiler needs to type-check a solution: TypeScript's standard library declarations, and the given
+ * code in `kit/`.
+ */
+export function typeFiles(): Readonly<Record<string, string>> {
+  const folder = dirname(require.resolve('typescript'));
+  const library = readdirSync(folder).filter((name) => LANGUAGE.test(name));
+  return {
+    ...Object.fromEntries(library.map((name) => [name, read(join(folder, name))])),
+    ...below('kit', sourcesIn(join(PROJECT_ROOT, 'kit'))),
+  };
+}
+
+function read(file: string): string {
+  return decodeText(readFileSync(file));
+}
