@@ -134,7 +134,7 @@ export class RegionStores {
   }
 }
 
-function describeEntry(entry: Entry): string {
+export function describeEntry(entry: Entry): string {
   return entry.data.length === 0 ? 'no-op' : describeCommand(decodeCommand(commandOf(entry)));
 }
 
@@ -146,5 +146,6 @@ function describeCommand({ requests: [request], adminRequest }: RaftCmdRequest):
   if (changePeer !== undefined)
     return `${changePeer.changeType === ConfChangeType.AddNode ? 'add' : 'remove'} ${changePeer.peer!.storeId}`;
   if (request?.put !== undefined) return `${textOf(request.put.key)}=${textOf(request.put.value)}`;
+  if (request?.delete !== undefined) return `delete ${textOf(request.delete.key)}`;
   return request?.snap === undefined ? 'command' : 'read';
 }
