@@ -23,10 +23,13 @@ interface Sample {
   readonly suffix?: string;
 }
 
-interface Family {
+interface Metric {
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly help: string;
+}
+
+interface Family extends Metric {
   /** The samples of a store that answers. */
   readonly of: (metrics: StoreMetrics, store: number) => readonly Sample[];
 }
@@ -77,20 +80,33 @@ const FAMILIES: readonly Family[] = [
   ),
 ];
 
+/** The gauges that a store has even if it does not answer. */
+const GAUGES_OF_ALL: readonly (Metric & { readonly of: (store: MeasuredStore) => number })[] = [
+  {
+    name: 'typekv_store_up',
+    type: 'gauge',
+    help: 'Whether the store answers.',
+    of: ({ metrics }) => (metrics === undefined ? 0 : 1),
+  },
+  { name: 'typekv_regions', type: 'gauge', help: 'Regions with a replica on the store.', of: ({ regions }) => regions },
+  { name: 'typekv_regions_led', type: 'gauge', help: 'Regions that the store leads.', of: ({ leaders }) => leaders },
+];
+
+/** All metrics, for the manual. */
+export const METRICS: readonly Metric[] = [...GAUGES_OF_ALL, ...FAMILIES];
+
 /**
  * The metrics of a cluster in Prometheus's text format. A store that does not answer has only the gauges for being up,
  * regions and leaders.
  */
 export function prometheusText(stores: readonly MeasuredStore[]): string {
-  const ofAll = (name: string, help: string, valueOf: (store: MeasuredStore) => number): string =>
-    family(
-      { name, type: 'gauge', help },
-      stores.map((store) => ({ labels: { store: store.id }, value: valueOf(store) })),
-    );
   return [
-    ofAll('typekv_store_up', 'Whether the store answers.', ({ metrics }) => (metrics === undefined ? 0 : 1)),
-    ofAll('typekv_regions', 'Regions with a replica on the store.', ({ regions }) => regions),
-    ofAll('typekv_regions_led', 'Regions that the store leads.', ({ leaders }) => leaders),
+    ...GAUGES_OF_ALL.map((known) =>
+      family(
+        known,
+        stores.map((store) => ({ labels: { store: store.id }, value: known.of(store) })),
+      ),
+    ),
     ...FAMILIES.map((known) =>
       family(
         known,
@@ -118,7 +134,7 @@ function durations({ requests }: StoreMetrics, store: number): Sample[] {
 }
 
 /** Formats one metric family. Labels need no escaping, because they are only numbers and method names. */
-function family({ name, type, help }: Omit<Family, 'of'>, samples: readonly Sample[]): string {
+function family({ name, type, help }: Metric, samples: readonly Sample[]): string {
   const lines = samples.map(({ suffix = '', labels, value }) => {
     const named = Object.entries(labels).map(([label, text]) => `${label}="${text}"`);
     return `${name}${suffix}{${named.join(',')}} ${value}\n`;

@@ -1,9 +1,10 @@
 /** The clauses that the parser accepts although they have no effect. All others have their effect, or are refused. */
 import type { TokenStream } from './token-stream';
 
-/** Each group of clauses, with the reason why it is harmless to ignore. */
+/** Each group of clauses, with its place in a statement, and the reason why it is harmless to ignore. */
 export const IGNORED = {
   storage: {
+    place: 'a table',
     reason: 'All tables are stored in the same way, and have transactions.',
     clauses: [
       'ENGINE',
@@ -21,22 +22,30 @@ export const IGNORED = {
       'STATS_SAMPLE_PAGES',
     ],
   },
-  indexType: { reason: 'Every index is sorted.', clauses: ['USING BTREE', 'USING HASH'] },
-  indexDirection: { reason: 'Every index can be read in both directions.', clauses: ['ASC', 'DESC'] },
+  indexType: { place: 'an index', reason: 'Every index is sorted.', clauses: ['USING BTREE', 'USING HASH'] },
+  indexDirection: {
+    place: 'an index',
+    reason: 'Every index can be read in both directions.',
+    clauses: ['ASC', 'DESC'],
+  },
   indexVisibility: {
+    place: 'an index',
     reason: 'The planner can use every index. The result is the same.',
     clauses: ['INVISIBLE', 'IGNORED'],
   },
   alterMethod: {
+    place: 'ALTER TABLE',
     reason: 'The server chooses how it changes a table. The result is the same.',
     clauses: ['ALGORITHM', 'LOCK', 'FORCE', 'DISABLE KEYS', 'ENABLE KEYS'],
   },
-  dropBehavior: { reason: 'MySQL ignores them after DROP, too.', clauses: ['RESTRICT', 'CASCADE'] },
+  dropBehavior: { place: 'DROP', reason: 'MySQL ignores them after DROP, too.', clauses: ['RESTRICT', 'CASCADE'] },
   viewOptions: {
+    place: 'a view',
     reason: 'There are no users, and the planner chooses how it reads a view.',
     clauses: ['ALGORITHM', 'DEFINER', 'SQL SECURITY'],
   },
   queryHints: {
+    place: 'a query',
     reason: 'They change only how MySQL computes a result.',
     clauses: [
       'HIGH_PRIORITY',
@@ -49,14 +58,17 @@ export const IGNORED = {
     ],
   },
   indexHints: {
+    place: 'a query',
     reason: 'The planner chooses the index. The result is the same.',
     clauses: ['USE INDEX', 'USE KEY', 'FORCE INDEX', 'FORCE KEY', 'IGNORE INDEX', 'IGNORE KEY'],
   },
   writeHints: {
+    place: 'a write',
     reason: 'InnoDB ignores them, too.',
     clauses: ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'QUICK'],
   },
   flush: {
+    place: 'FLUSH',
     reason: 'There are no caches of tables, no logs and no rights. FLUSH only commits the open transaction.',
     clauses: ['TABLES', 'TABLE', 'LOGS', 'BINARY LOGS', 'PRIVILEGES'],
   },

@@ -18,7 +18,7 @@ const WITHOUT_PARENTHESES = [
   'UTC_TIME',
 ];
 
-const AGGREGATES = (
+export const AGGREGATES = (
   'COUNT SUM AVG MIN MAX GROUP_CONCAT BIT_AND BIT_OR BIT_XOR STD STDDEV STDDEV_POP STDDEV_SAMP VARIANCE VAR_POP ' +
   'VAR_SAMP ANY_VALUE JSON_ARRAYAGG'
 ).split(' ');
@@ -108,7 +108,7 @@ function keyword(word: string): ExpressionNode {
 }
 
 /** Parsers for functions with a special argument syntax, such as `CAST(x AS type)`. */
-const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionNode | undefined>> = {
+export const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionNode | undefined>> = {
   CAST(parser) {
     const operand = parser.expression();
     parser.tokens.expect('AS');

@@ -3,53 +3,23 @@
  * commands as they are written. Each machine is imitated by a folder and a loopback address: 127.77.0.1 instead of
  * 10.0.0.1.
  */
-import { spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { REFRESH_MS } from '#cluster/members/discovery';
 import { connect, textOf } from '#server/connect/connect';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
-import { PROJECT_ROOT } from '#grader/root';
 
-import { type Ended, ended } from './testing/run-typekv';
-const folder = mkdtempSync(join(tmpdir(), 'typekv-machines-'));
-const machine = (i: number): string => join(folder, String(i));
+import { PageReader } from '../pages/page-reader';
 
-/** Runs a command of the page on a machine. */
-function run(command: string, on: number): Promise<Ended> {
-  const here = command
-    .replaceAll('10.0.0.', '127.77.0.')
-    .replaceAll('npx typekv', `"${process.execPath}" "${join(PROJECT_ROOT, 'typekv')}"`);
-  return ended(spawn('bash', ['-e', '-c', here], { cwd: machine(on) }));
-}
+let reader: PageReader;
+const machine = (i: number): string => join(reader.home, String(i));
 
-async function done(command: string, on: number): Promise<string> {
-  const { status, stdout, stderr } = await run(command, on);
-  if (status !== 0) throw new Error(`${command}\n${stdout}${stderr}`);
-  return stdout;
-}
-
-/** The commands of each example of the page's section, and the output that it shows. */
-function examples(): { readonly commands: string; readonly output: string }[] {
-  const page = readFileSync(join(PROJECT_ROOT, 'docs/cluster-operation.md'), 'utf8');
-  const section = page.split(/^## /m).find((text) => text.startsWith('Several machines'))!;
-  return [...section.matchAll(/^```console\n(.*?)^```/gms)].map(([, text]) => {
-    const lines = text!.split('\n').slice(0, -1);
-    const isCommand = (line: string): boolean => /^(\$| {2})/.test(line);
-    return {
-      commands: lines
-        .filter(isCommand)
-        .map((line) => line.replace(/^\$ /, ''))
-        .join('\n'),
-      output: lines
-        .filter((line) => !isCommand(line))
-        .map((line) => `${line}\n`)
-        .join(''),
-    };
-  });
+/** Makes a machine with the files that the page tells the reader to copy, and changes to it. */
+function goToNew(i: number): Promise<string> {
+  const files = `token ca.pem store-${i}.pem store-${i}-key.pem`;
+  return reader.type(`cd "${reader.home}"; mkdir ${i}; cp ${files} ${i}; cd ${i}`);
 }
 
 /** Calls the supervisor of a machine. That costs much less than a command. */
@@ -75,32 +45,41 @@ const isReplicated = ({ regions, schedulerMembers }: ClusterStatus): boolean =>
       stores.length === 3 && pending.length + learners.length === 0 && leader !== null,
   );
 
-afterAll(async () => {
-  await Promise.allSettled([1, 2, 3].map((i) => ask(i, 'POST', '/stop')));
-  rmSync(folder, { recursive: true });
-});
+beforeAll(async () => (reader = await PageReader.arrive()));
+
+afterAll(() => reader.leave());
 
 test("three machines form a cluster with the page's commands, and two continue without the first", async () => {
-  const [certificates, first, second, third, client] = examples();
-  for (const i of [1, 2, 3]) mkdirSync(machine(i));
-  await done(certificates!.commands, 1);
-  for (const i of [2, 3])
-    for (const file of ['token', 'ca.pem', `store-${i}.pem`, `store-${i}-key.pem`])
-      cpSync(join(machine(1), file), join(machine(i), file));
-  await done(first!.commands, 1);
-  const [ca, tokenFile] = ['ca.pem', 'token'].map((file) => join(machine(1), file));
-  // This client is told only of the first machine, and is idle until that machine is gone.
-  const database = await connect({ address: '127.77.0.1:20160', ca: ca!, tokenFile: tokenFile! });
-  const recordedBeforeJoins = readFileSync(join(machine(1), '.cluster/cluster.json'));
-  await Promise.all([done(second!.commands, 2), done(third!.commands, 3)]);
-  expect(await done(client!.commands, 3)).toBe(client!.output);
+  let database!: Awaited<ReturnType<typeof connect>>;
+  let recordedBeforeJoins!: Buffer;
+  await reader.follow({
+    page: 'docs/cluster-operation.md',
+    sections: ['several-machines'],
+    before: {
+      'npx typekv cluster --detach': () => goToNew(1),
+      'npx typekv cluster join': async () => {
+        // This client is told only of the first machine, and is idle until that machine is gone.
+        const files = { ca: join(machine(1), 'ca.pem'), tokenFile: join(machine(1), 'token') };
+        database = await connect({ address: reader.here.addresses('10.0.0.1:20160'), ...files });
+        recordedBeforeJoins = readFileSync(join(machine(1), '.cluster/cluster.json'));
+        await goToNew(2);
+      },
+      'export ': async () => {
+        await goToNew(3);
+        await reader.type(
+          'npx typekv cluster join 10.0.0.1:20160 --detach --solution reference --listen 10.0.0.3 ' +
+            '--ca ca.pem --cert store-3.pem --key store-3-key.pem --token-file token',
+        );
+      },
+    },
+  });
 
   const { stores } = await until(isReplicated, 2);
   expect(stores.map(({ address, state }) => `${address} ${state}`).sort()).toEqual(
-    [1, 2, 3].map((i) => `127.77.0.${i}:20160 up`),
+    [1, 2, 3].map((i) => reader.here.addresses(`10.0.0.${i}:20160 up`)),
   );
   const token = readFileSync(join(machine(1), 'token'), 'latin1').trim();
-  const processes = await done(`ps -eo args; cat .cluster/output.txt .cluster/cluster.json`, 2);
+  const processes = await reader.type('ps -eo args; cat .cluster/output.txt .cluster/cluster.json');
   expect(processes).not.toContain(token);
 
   await new Promise((resolve) => setTimeout(resolve, 2 * REFRESH_MS));
@@ -111,6 +90,7 @@ test("three machines form a cluster with the page's commands, and two continue w
 
   // The machine comes back with the options of its last start, even if it has not recorded the joins.
   writeFileSync(join(machine(1), '.cluster/cluster.json'), recordedBeforeJoins);
-  await done('npx typekv cluster --detach --solution reference', 1);
-  expect(await done('npx typekv kv get greeting', 1)).toBe('hello\n');
+  await reader.type(`unset TYPEKV_ADDRESS TYPEKV_CA TYPEKV_TOKEN_FILE; cd "${machine(1)}"`);
+  await reader.type('npx typekv cluster --detach --solution reference');
+  await reader.type('npx typekv kv get greeting', ['hello']);
 });

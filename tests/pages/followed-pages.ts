@@ -1,5 +1,10 @@
 /** Every page with a sequence of commands is in one of these lists. */
-import type { Walk } from './page-reader';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { callCluster } from '#server/supervisor/control-client';
+
+import type { PageReader, Walk } from './page-reader';
 
 const SITES = 'sql/sites.acceptance.test.ts installs WordPress, and writes a post';
 
@@ -17,13 +22,28 @@ export const WALKS: readonly Walk[] = [
     before: { 'npx typekv kv get': (reader) => reader.type('kill -9 4712') },
   },
   { page: 'docs/cluster.md' },
+  {
+    page: 'docs/cluster-operation.md',
+    sections: [
+      'back-up-the-data',
+      'add-and-remove-stores',
+      'restart-a-store',
+      'if-a-disk-fails',
+      'if-a-majority-is-lost',
+    ],
+    before: {
+      'npx typekv kv put': (reader) => reader.type('npx typekv cluster --detach --solution reference'),
+      'npx typekv cluster replace-store': (reader) => loseStore(reader, 3),
+      'npx typekv cluster recover': (reader) => reader.type('rm -r .cluster/{store,scheduler}-{4,5}'),
+    },
+  },
   { page: 'docs/sql.md', needs: 'mariadb', skipped: { 'cp -rL': SITES, 'rm blog': SITES, PHP_CLI: SITES } },
 ];
 
-/** The pages that `WALKS` does not have, each with the test that runs its commands, or the reason why none can. */
+/** The pages and sections that `WALKS` lacks, each with the test that runs its commands, or the reason why none can. */
 export const NOT_WALKED: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': 'a list of independent commands, which CI runs',
-  'docs/cluster-operation.md': 'tests/cli/several-machines.acceptance.test.ts',
+  'docs/cluster-operation.md#several-machines': 'tests/cli/several-machines.acceptance.test.ts',
   'docs/course-file.md': 'tests/cli/course-file.acceptance.test.ts',
   'docs/debugging.md': 'tests/cli/debugging.acceptance.test.ts and package.acceptance.test.ts',
   'docs/gradebook.md': 'independent commands',
@@ -35,3 +55,10 @@ export const NOT_WALKED: Readonly<Record<string, string>> = {
   'docs/systems.md': 'it needs pnpm',
   'docs/upgrading.md': 'tests/cli/edition.acceptance.test.ts',
 };
+
+/** Ends the process of a store, and deletes its folder. */
+async function loseStore({ home }: PageReader, storeId: number): Promise<void> {
+  const directory = join(home, '.cluster');
+  await callCluster(directory, 'POST', `/stores/${storeId}/kill`);
+  rmSync(join(directory, `store-${storeId}`), { recursive: true });
+}

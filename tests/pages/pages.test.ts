@@ -18,8 +18,13 @@ function commands(page: string, sections?: readonly string[]): { line: number; t
 }
 
 test('every sequence of commands is in followed-pages.ts', () => {
-  const forgotten = DOCUMENTS.filter((page) => !(page in NOT_WALKED)).flatMap((page) => {
-    const walked = WALKS.filter((walk) => walk.page === page).flatMap(({ sections }) => commands(page, sections));
+  const elsewhere = Object.keys(NOT_WALKED).map((place) => {
+    const [page, anchor] = place.split('#');
+    return { page, sections: anchor === undefined ? undefined : [anchor] };
+  });
+  const forgotten = DOCUMENTS.flatMap((page) => {
+    const listed = [...WALKS, ...elsewhere].filter((walk) => walk.page === page);
+    const walked = listed.flatMap(({ sections }) => commands(page, sections));
     const others = commands(page).filter(
       ({ line, text }) => !INDEPENDENT.test(text) && !walked.some((command) => command.line === line),
     );

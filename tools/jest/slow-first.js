@@ -4,7 +4,7 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 
 /** The test files that take longest, the longest first. */
 const SLOW = `
-  edition two-sided package production results variations written-code playground figures equal-results docs cheats
+  edition pages two-sided package production results variations written-code playground figures equal-results docs cheats
   sql shrunk next cluster-changes bad-solutions class cluster kv primary-backup elsewhere cluster-bench`.match(/\S+/g);
 
 /**

@@ -2,6 +2,7 @@ import container from 'markdown-it-container';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { RENAMED_EXPORTS } from '#releases/first-release';
 import { gradedTestsTable, partsTable } from './catalogue-tables';
+import { DATABASE_TABLES } from './database-tables';
 import { fieldTable } from './field-table';
 import { figureHtml, figureStart } from './figures';
 import { codeCell, htmlTable } from './html-table';
@@ -18,6 +19,7 @@ import type { Markdown, Token } from './markdown-types';
  * - `graded-tests PART` becomes a table of the part's tests.
  * - `fields FILE INTERFACE` becomes a table of the interface's fields.
  * - `renamed-exports` becomes a table of the names that exports had in the first release.
+ * - `metrics` and `sql-…` become the tables of `DATABASE_TABLES`.
  */
 export function addContainers(markdown: Markdown): void {
   add(markdown, 'note', 'Note', (title) => [
@@ -44,6 +46,7 @@ export const TABLES: Readonly<Record<string, (words: readonly string[]) => strin
   'graded-tests': ([part = '']) => gradedTestsTable(part),
   fields: ([file = '', name = '']) => fieldTable(file, name),
   'renamed-exports': renamedExportsTable,
+  ...DATABASE_TABLES,
 };
 
 type Tags = readonly [open: string, close: string];

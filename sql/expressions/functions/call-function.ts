@@ -25,16 +25,19 @@ const FLOW_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   ISNULL: { count: [1, 1], call: ([operand], session) => buildIsTest(operand!, 'NULL', session) },
 };
 
+/** The scalar functions, by the subjects under which the manual lists them. */
+export const FUNCTIONS_BY_SUBJECT: Readonly<Record<string, Readonly<Record<string, SqlFunction>>>> = {
+  conditions: FLOW_FUNCTIONS,
+  session: SESSION_FUNCTIONS,
+  text: TEXT_FUNCTIONS,
+  bytes: BYTE_FUNCTIONS,
+  JSON: JSON_FUNCTIONS,
+  numbers: NUMBER_FUNCTIONS,
+  dates: DATE_FUNCTIONS,
+};
+
 const FUNCTIONS: ReadonlyMap<string, SqlFunction> = new Map(
-  Object.entries({
-    ...FLOW_FUNCTIONS,
-    ...SESSION_FUNCTIONS,
-    ...TEXT_FUNCTIONS,
-    ...BYTE_FUNCTIONS,
-    ...JSON_FUNCTIONS,
-    ...NUMBER_FUNCTIONS,
-    ...DATE_FUNCTIONS,
-  }),
+  Object.values(FUNCTIONS_BY_SUBJECT).flatMap((functions) => Object.entries(functions)),
 );
 
 /**

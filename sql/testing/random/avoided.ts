@@ -1,6 +1,7 @@
 /**
- * The pairs of operands that the generator avoids. There are only three reasons: `docs/sql-reference.md` states the
- * difference, MariaDB contradicts itself, or SQL leaves the result open. Any other difference is a bug of the server.
+ * The pairs of operands that the generator avoids. There are only three reasons: `docs/sql-reference.md` or
+ * `sql/README.md` states the difference, MariaDB contradicts itself, or SQL leaves the result open. Any other
+ * difference is a bug of the server.
  */
 import type { RandomType } from './random-values';
 
