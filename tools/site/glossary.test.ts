@@ -10,11 +10,11 @@ const ENTRIES = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'glossary.md'
   .filter((paragraph) => paragraph.startsWith('**'));
 
 test('the glossary has each term once, in alphabetical order', () => {
-  const terms = ENTRIES.map((entry) => entry.slice(2, entry.indexOf('.**')).toLowerCase());
+  const terms = ENTRIES.map((entry) => entry.slice(3, entry.indexOf('](')).toLowerCase());
   expect(terms).toContain('seed');
   expect(terms).toEqual([...new Set(terms)].sort());
 });
 
-test('each term of the glossary has a link', () => {
-  expect(ENTRIES.filter((entry) => !entry.includes(']('))).toEqual([]);
+test('each term of the glossary is a link', () => {
+  expect(ENTRIES.filter((entry) => !entry.startsWith('**['))).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /**
- * Goal: a compare-and-swap that follows the tour's recipe is atomic. Method: take the code from the page, and run it on
+ * Goal: a compare-and-swap that follows the recipe of cluster/services/README.md is atomic. Method: run the example on
  * three stores in the simulation. Each precaution of the recipe is also removed once, to show that a test needs it.
  */
 import { readFileSync } from 'node:fs';
@@ -13,8 +13,7 @@ import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 import { bytesOf } from '#kit/bytes';
 import { decodeText } from '#kit/decode-text';
 
-const TOUR = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'tour.md')));
-const RECIPE = /^### A request that reads and then writes$.*?^```ts\n(.*?)^```$/ms.exec(TOUR)![1]!;
+const RECIPE = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'examples', 'latched-kv-service.ts')));
 
 interface Service extends Pick<KvService, 'rawPut' | 'rawDelete'> {
   rawCompareAndSwap(request: object): Promise<{ swapped: boolean }>;
