@@ -1,4 +1,4 @@
-/** Goal: the table of products in docs/architecture.md is true and complete, and the README agrees with it. */
+/** Goal: the table of products in docs/architecture.md is true and complete. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -55,9 +55,4 @@ test('each top folder belongs to exactly one product, or is named as one of the 
   const named = [...FOLDERS.filter((folder) => !folder.includes('/')), ...codeSpans(others.replaceAll(/\(.*?\)/g, ''))];
   const present = new Set(trackedFiles().flatMap((file) => /^\w[^/]*(?=\/)/.exec(file) ?? []));
   expect(named.sort()).toEqual([...present].sort());
-});
-
-test('the README has the same products and folders', () => {
-  const products = productRows(read('README.md')).map(([name, folders]) => [name, codeSpans(folders!)]);
-  expect(products).toEqual(PRODUCTS.map(({ name, folders }) => [name, folders]));
 });

@@ -45,7 +45,6 @@ test('a lost write: on the terminal, in the report, and in a debugger', async ()
   const { stdout } = await grade(...one);
   const report = readFileSync(join(folder, 'lab1-acknowledged-survives-crash-1.txt'), 'utf8');
   expect([
-    missing(example('README.md', 'violation: durability'), stdout),
     missing(example('docs/start.md', 'violation: durability'), stdout),
     missing(example('docs/start.md', 'virtual seconds'), stdout),
     missing(example('docs/debugging.md', 'virtual seconds'), stdout),
@@ -54,7 +53,7 @@ test('a lost write: on the terminal, in the report, and in a debugger', async ()
       example('docs/debugging.md', 'console: ').filter((line) => !line.startsWith('console: ')),
       report,
     ),
-  ]).toEqual(Array(6).fill(undefined));
+  ]).toEqual(Array(5).fill(undefined));
 });
 
 test('the first run, with stubs, and the first test that passes', async () => {

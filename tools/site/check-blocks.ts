@@ -5,6 +5,7 @@ import type { Document } from './document';
 import type { Token } from './markdown-types';
 import { fieldsOf } from './field-table';
 import { isFigurePicture, isScene } from './figures';
+import { ILLUSTRATIONS } from './layout/illustrations';
 import { LANGUAGES } from './markdown';
 
 /** Finds mistakes in a page: a missing title; an unknown container, part or code language; or an image. */
@@ -21,6 +22,7 @@ export function checkBlocks({ file, headings, tokens }: Document): Problem[] {
 function problemOf({ type, content, info, children }: Token): string | undefined {
   if (type === 'inline' && content.startsWith(':::')) return `unknown container: ${content.split('\n')[0]}`;
   if (type === 'container_simulation_open') return problemOfFigure(info.trim().split(/\s+/)[1]);
+  if (type === 'container_tile_open') return problemOfTile(info.trim().split(/\s+/)[1]);
   if (type === 'container_graded-tests_open') return problemOfPart(info.trim().split(/\s+/)[1] ?? '');
   if (type === 'container_fields_open') return problemOfFields(info.trim().split(/\s+/).slice(1));
   if (type === 'fence' && !isKnown(info)) {
@@ -34,6 +36,11 @@ function problemOf({ type, content, info, children }: Token): string | undefined
 
 function problemOfFigure(name: string | undefined): string | undefined {
   return isScene(name) ? undefined : `there is no scene '${name}' in browser/figures/scenes/all.ts`;
+}
+
+function problemOfTile(name: string | undefined): string | undefined {
+  const isKnownName = name === undefined || name in ILLUSTRATIONS;
+  return isKnownName ? undefined : `there is no illustration '${name}' in tools/site/layout/illustrations.ts`;
 }
 
 function problemOfPart(part: string): string | undefined {

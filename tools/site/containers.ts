@@ -6,6 +6,7 @@ import { DATABASE_TABLES } from './database-tables';
 import { fieldTable } from './field-table';
 import { figureHtml, figureStart } from './figures';
 import { codeCell, htmlTable } from './html-table';
+import { ILLUSTRATIONS } from './layout/illustrations';
 import type { Markdown, Token } from './markdown-types';
 
 /**
@@ -15,6 +16,7 @@ import type { Markdown, Token } from './markdown-types';
  *   until the reader opens it.
  * - `kit MODULE…` contains the generated sections about these modules of the kit.
  * - `simulation NAME` begins with a small running system.
+ * - `tile` is a block of the first page, and `tile NAME` one that begins with an illustration.
  * - `parts` becomes a table of the parts with their points, and `parts optional` a table of the optional parts.
  * - `graded-tests PART` becomes a table of the part's tests.
  * - `fields FILE INTERFACE` becomes a table of the interface's fields.
@@ -36,6 +38,7 @@ export function addContainers(markdown: Markdown): void {
     '</details>\n',
   ]);
   add(markdown, 'kit', '', () => ['', '']);
+  add(markdown, 'tile', '', (name) => [`<div class="tile">${ILLUSTRATIONS[name] ?? ''}\n`, '</div>\n']);
   addFigure(markdown);
   for (const [name, table] of Object.entries(TABLES)) addTable(markdown, name, table);
 }

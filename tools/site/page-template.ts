@@ -55,8 +55,7 @@ ${pagesMenu(sidebar, page)}
 <main id="content">
 <div class="opening">
 ${opening}</div>
-<article>
-${sections.join('')}</article>
+${sections.map((section) => `<section>\n${section}</section>\n`).join('')}\
 </main>
 </div>`;
   return pageShell({ page, title, sidebar, content, styles: ['assets/first-page.css'] });

@@ -1,5 +1,5 @@
 /**
- * Goal: a visitor can start from the first screen, finds lessons, and meets no barrier and no error.
+ * Goal: a visitor can start from the first screen, finds their way in the lessons, and meets no barrier or error.
  * Method: build our site, open its pages from disk in a browser, and check them with axe.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -15,13 +15,14 @@ import { buildSite } from './build-site';
 import { accessibilityProblems, overflowOf, watchConsole } from './playground/testing/page-checks';
 
 const PHONE = { width: 390, height: 664 };
+const LAPTOP = { width: 1280, height: 720 };
 
 describeInBrowser('the site', () => {
   const complaints: string[] = [];
   let output: string;
   let browser: Browser;
   let page: Page;
-  const open = (path: string): Promise<unknown> => page.goto(pathToFileURL(join(output, path)).href);
+  const open = (path: string): Promise<unknown> => page.goto(`${pathToFileURL(output).href}/${path}`);
 
   beforeAll(async () => {
     output = mkdtempSync(join(tmpdir(), 'typekv-site-'));
@@ -46,12 +47,55 @@ describeInBrowser('the site', () => {
     },
   );
 
-  test('the first screen of a phone has the three ways to start, and the beginning of the figure', async () => {
+  test('the first screen of a laptop has the button of the story, and the three ways to start', async () => {
+    await page.setViewportSize(LAPTOP);
     await open('index.html');
     const ways = await page.locator('.opening > ul a').all();
     const addresses = await Promise.all(ways.map((way) => way.getAttribute('href')));
+    const boxes = await Promise.all(
+      [page.locator('.opening button:visible'), ...ways].map((each) => each.boundingBox()),
+    );
+    await page.setViewportSize(PHONE);
     expect(addresses).toEqual(['playground.html', 'start.html', 'instructors.html']);
-    expect((await page.locator('.opening > ul + figure').boundingBox())!.y).toBeLessThan(PHONE.height - 150);
+    expect(Math.max(...boxes.map((box) => box!.y + box!.height))).toBeLessThan(LAPTOP.height);
+  });
+
+  test('on a phone, a bar names the section in view, and leads to the others', async () => {
+    await open('lab2a.html#the-contract');
+    await page.locator('.contents').getByRole('button', { name: 'The contract' }).click();
+    await page.locator('.contents').getByRole('link', { name: 'The problem', exact: true }).click();
+    await page.locator('.contents').getByRole('button', { name: 'The problem', expanded: false }).waitFor();
+  });
+
+  test('on a phone, no table squeezes a sentence into a narrow column', async () => {
+    for (const path of ['lab2a.html', 'grading.html']) {
+      await open(path);
+      const widths = await page.evaluate<number[]>(
+        `[...document.querySelectorAll('td')].filter((cell) => cell.textContent.length > 40 && cell.checkVisibility())
+          .map((cell) => cell.offsetWidth)`,
+      );
+      expect(widths.length).toBeGreaterThan(0);
+      expect(Math.min(...widths)).toBeGreaterThan(PHONE.width / 3);
+    }
+  });
+
+  test('a button copies its command', async () => {
+    await open('index.html');
+    await page.locator('.command', { hasText: 'typekv cluster' }).getByRole('button').click();
+    await page.getByText('Copied').waitFor();
+    await page.getByRole('combobox').press('ControlOrMeta+v');
+    expect(await page.getByRole('combobox').inputValue()).toBe('npx typekv cluster');
+  });
+
+  test('the chosen theme applies to the next page, and is stored as released versions store it', async () => {
+    await open('index.html');
+    await page.locator('#theme').click();
+    await open('course.html');
+    const themes = await page.evaluate(
+      `[localStorage.getItem('typekv-theme'), document.documentElement.dataset.theme]`,
+    );
+    await page.evaluate('localStorage.clear()');
+    expect(themes).toEqual(['dark', 'dark']);
   });
 
   test('the first result of a search is in the lesson that teaches the term', async () => {

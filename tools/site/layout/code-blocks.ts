@@ -2,8 +2,8 @@ import { copyButton } from '#harness/look/copy-button';
 import { escapeMarkup } from '#harness/story/html/escape';
 import type { Markdown } from '#tools/site/markdown-types';
 
-/** A command of a `console` block: the text after `$ `, with the lines that a backslash joins to it. */
-const COMMAND = /^\$ ((?:.*\\\n)*.*)\n/m;
+/** A command of a `console` block: the text after `$ `. It continues after a backslash, and from `do` to `done`. */
+const COMMAND = /^\$ (.*; do\n[^]*?^ *done\b.*|(?:.*\\\n)*.*)\n/m;
 
 /**
  * Gives each command and each block of code a button that copies it. A `text` block is an output or a diagram, so it
