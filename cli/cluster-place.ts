@@ -15,9 +15,16 @@ import { type OptionRules, always, sameRule } from './option-rules';
  */
 export function addPlaceOptions(command: Command): Command {
   return command
-    .option('--directory <dir>', 'where the data of the cluster are stored', '.cluster')
+    .option(
+      '--directory <dir>',
+      'where the data of the cluster are stored; it takes precedence over TYPEKV_ADDRESS',
+      '.cluster',
+    )
     .addOption(
-      new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'),
+      new Option(
+        '--address <address>',
+        'a store of the cluster, on any machine: host:port, or several with commas',
+      ).env('TYPEKV_ADDRESS'),
     )
     .hook('preAction', () => {
       const { directory, address } = command.opts<ClusterPlace>();

@@ -42,10 +42,3 @@ test('the package leaves out the files of exactly the commands that a project do
   const isPacked = (name: string): boolean => files.some((folder) => fileOf(name, 'project').startsWith(`#${folder}/`));
   expect([...ofProject, ...others].filter(isPacked)).toEqual(ofProject);
 });
-
-test('docs/grading.md names the commands that only a checkout has', () => {
-  const page = readFileSync(join(PROJECT_ROOT, 'docs', 'grading.md'), 'utf8');
-  const [, table = ''] = /^\*\*Only in a checkout\*\*.*?\n\n(.*?)\n\n/ms.exec(page) ?? [];
-  const names = [...table.matchAll(/\[`(\w+)`\]/g)].map(([, name]) => name);
-  expect(names.sort()).toEqual([...others].sort());
-});

@@ -37,9 +37,7 @@ const GROUPS = {
     changefeed: 'Print what transactions change, or copy it into another cluster.',
     serve: 'Serve the raw requests of lab1 over gRPC.',
     torture: 'Kill processes of a test cluster, and check that no data are lost.',
-    bench: IS_INSTALLED
-      ? 'Compare the speed of your engine of lab7a with that of LevelDB.'
-      : 'Measure the figures of docs/performance.md.',
+    bench: 'Measure speed, such as that of your lab7a engine beside LevelDB.',
   },
   contributors: {
     zoo: 'Inject known bugs (mutants), and report which test kills each.',
@@ -94,6 +92,8 @@ export interface CommandFile {
   readonly define: (command: Command) => Action;
   /** One rule for each option. A command without options needs none. */
   readonly optionRules?: Readonly<Record<string, OptionRule<never>>>;
+  /** For the pages: what the first argument can select, as in `{ 'get <key>': 'print the value of a key' }`. */
+  readonly operations?: Descriptions;
 }
 
 /** The import name of the file of a command. */

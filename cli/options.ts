@@ -4,18 +4,47 @@ import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { IS_INSTALLED } from '#grader/root';
 import type { TestTexts } from '#grader/run/plan/plan';
 
-/** The option `--solution`. Only its default differs between commands. */
-export function solutionOption(defaultValue: 'labs' | 'reference'): Option {
-  const values = thisEdition().reference.size > 0 ? 'labs|reference|PATH' : 'labs|PATH';
-  return new Option(`--solution <${values}>`, 'whose code').default(defaultValue);
+import { pageFor } from './docs/edition-page';
+
+/** An option as the pages describe it. They are written once for all editions: see `cli/docs/edition-page.ts`. */
+interface PageDescription {
+  /** It may have the comments for editions, and so may `defaultText`. */
+  readonly description: string;
+  readonly defaultText?: string | undefined;
+  /** The editions that offer the option. Default: all. */
+  readonly condition?: 'checkout' | 'reference';
+}
+
+/** What the pages say about the options that differ between editions. */
+const ON_PAGES = new WeakMap<Option, Partial<PageDescription>>();
+
+function onPages(option: Option, page: Partial<PageDescription>): Option {
+  ON_PAGES.set(option, page);
+  return option;
+}
+
+export function describeForPages(option: Option): PageDescription {
+  const value = option.defaultValue as string | number | undefined;
+  const defaultText = option.defaultValueDescription ?? value?.toString();
+  return { description: option.description, defaultText, ...ON_PAGES.get(option) };
+}
+
+const SOLUTIONS = 'labs, <!-- if reference -->reference, <!-- end -->or the path of a folder that has lab1/ or labs/';
+
+export function solutionOption(defaultValue: 'labs' | 'reference', purpose = 'whose code to run'): Option {
+  const description = `${purpose}: ${SOLUTIONS}`;
+  const option = new Option('--solution <CODE>', pageFor(thisEdition(), description)).default(defaultValue);
+  return onPages(option, { description });
 }
 
 /**
  * The option `--solution` for commands that need working code.
  * @param part the part that the command needs; this edition of the course may lack its reference
  */
-export function workingSolutionOption(part: string): Option {
-  return solutionOption(hasReferenceOf([part]) ? 'reference' : 'labs');
+export function workingSolutionOption(part: string, purpose: string): Option {
+  const option = solutionOption(hasReferenceOf([part]) ? 'reference' : 'labs', purpose);
+  const defaultText = `<!-- if reference ${part} -->reference<!-- else: labs -->`;
+  return onPages(option, { ...describeForPages(option), defaultText });
 }
 
 export function workersOption(): Option {
@@ -38,7 +67,8 @@ export function repeatable<Value>(
 
 /** `--test`: a text, or a list if the option is repeated. */
 export function testOption(): Option {
-  return repeatable<TestTexts>('--test <text>', 'only tests whose name or title contains this text', (text, before) =>
+  const description = 'only the test with this name, or else all tests whose name or title contains this text';
+  return repeatable<TestTexts>('--test <text>', description, (text, before) =>
     before === undefined ? text : [before, text].flat(),
   );
 }
@@ -49,14 +79,14 @@ export function listOption(flags: string, description: string): Option {
 }
 
 export function assumeOption(): Option {
-  return listOption('--assume <parts>', 'take these parts (comma-separated) from the reference').hideHelp(
-    thisEdition().reference.size === 0,
-  );
+  const description = 'take these parts (comma-separated) from the reference; they earn no points and are not counted';
+  const option = listOption('--assume <parts>', description).hideHelp(thisEdition().reference.size === 0);
+  return onPages(option, { condition: 'reference' });
 }
 
 /** An option that only a checkout accepts: see `requireCheckout`. The help of the package does not offer it. */
 export function checkoutOption(flags: string, description: string): Option {
-  return new Option(flags, description).hideHelp(IS_INSTALLED);
+  return onPages(new Option(flags, description).hideHelp(IS_INSTALLED), { condition: 'checkout' });
 }
 
 /** If a non-repeatable option is given several times, the last value wins. Calls `warn` for each ignored value. */

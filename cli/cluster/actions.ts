@@ -17,6 +17,8 @@ import { addStore, removeStore, replaceStore, restartStore } from './store-actio
 
 /** A subcommand of `typekv cluster` that works on an existing cluster. */
 interface ClusterAction {
+  /** What it does, for the page about the command line. */
+  readonly help: string;
   /** Whether the action takes a store id as its argument. */
   readonly takesStore?: boolean;
   /** Whether the action opens the stores' folders itself, so that it may need the code of an engine of lab7a. */
@@ -26,14 +28,30 @@ interface ClusterAction {
 
 /** The actions of `npx typekv cluster ACTION`. */
 export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
-  status: { run: status },
-  open: { run: openPage },
-  'add-store': { run: addStore },
-  'remove-store': { takesStore: true, run: removeStore },
-  'replace-store': { takesStore: true, run: replaceStore },
-  'restart-store': { takesStore: true, run: restartStore },
-  stop: { run: stop },
-  recover: { opensDisks: true, run: recover },
+  status: { help: 'print the stores and regions, and warn if the cluster depends on one machine', run: status },
+  open: { help: 'print the address of the status page', run: openPage },
+  'add-store': { help: 'start a new store, to which regions move', run: addStore },
+  'remove-store': {
+    help: 'move the regions of a store to others, then end its process',
+    takesStore: true,
+    run: removeStore,
+  },
+  'replace-store': {
+    help: 'add a new store, then remove this one, even if it is lost or damaged',
+    takesStore: true,
+    run: replaceStore,
+  },
+  'restart-store': {
+    help: 'start a store that has stopped, or stop and start one that runs',
+    takesStore: true,
+    run: restartStore,
+  },
+  stop: { help: 'stop all stores', run: stop },
+  recover: {
+    help: 'make a new cluster from the remaining disks of a stopped one; a lab7a engine needs --solution',
+    opensDisks: true,
+    run: recover,
+  },
 };
 
 /** Runs an action. If the cluster refuses it, prints the reason and returns exit code 1. */

@@ -17,7 +17,10 @@ export function define(command: Command): Action {
       'begin after this timestamp; 0: with the first change (default: now; with --copy-to: 0)',
       timestamp,
     )
-    .option('--position <file>', 'continue where the last feed with this file has ended')
+    .option(
+      '--position <file>',
+      'remember in this file how far the feed was printed, and continue there, unless --from is later',
+    )
     .option('--prefix <key>', 'only keys that begin with this text')
     .addOption(
       new Option('--table <name>', 'the rows of a SQL table, as in test.users').conflicts(['prefix', 'copyTo', 'hex']),
@@ -28,11 +31,12 @@ export function define(command: Command): Action {
     .addOption(
       new Option(
         '--copy-to <cluster>',
-        'apply the changes to another cluster: its directory, or the address of a store',
+        'apply the changes to another cluster: its directory, or the address of a store. It remembers the ' +
+          'position, too',
       ).conflicts('position'),
     )
     .option('--hex', 'keys and values are hexadecimal')
-    .addOption(workingSolutionOption('lab6c'));
+    .addOption(workingSolutionOption('lab6c', 'whose lab6c merges the changes, and whose lab6a reads the rows'));
   return (flags: ChangefeedFlags) => changefeed(flags);
 }
 

@@ -26,7 +26,7 @@ export function define(command: Command): Action {
     .addOption(
       new Option('--stores <n>', 'number of stores (default: as in the directory, or 3)').argParser(positiveInteger),
     )
-    .option('--directory <dir>', 'where the data are stored', '.cluster')
+    .option('--directory <dir>', 'where the data are stored; it is created if it does not exist', '.cluster')
     .addOption(
       new Option(
         '--base-port <n>',
@@ -67,10 +67,10 @@ export function define(command: Command): Action {
     )
     .option('--listen <address>', 'where store 1 listens: host or host:port (default: as last time, or 127.0.0.1)')
     .option('--advertise <address>', 'where other machines reach store 1, if it is another address')
-    .option('--ca <file>', 'the certificate of the authority that signs those of the stores')
-    .option('--cert <file>', 'the certificate of the stores of this machine')
-    .option('--key <file>', 'the key of this certificate')
-    .option('--token-file <file>', 'a file with the token that stores and clients share')
+    .option('--ca <file>', 'the certificate of the authority that signs those of the stores (default: as last time)')
+    .option('--cert <file>', 'the certificate of the stores of this machine (default: as last time)')
+    .option('--key <file>', 'the private key of --cert')
+    .option('--token-file <file>', 'a file with the token that stores and clients share (default: as last time)')
     .addOption(
       new Option('--log-level <level>', 'the least important events in the logs of the stores')
         .choices(LOG_LEVELS)
@@ -92,6 +92,13 @@ export const optionRules: OptionRules<Flags> = {
   ...sameRule(['stores', 'replicas'], onlyWithoutJoin),
   basePort: basePortRule,
   json: (_, [name]) => name !== 'status' && 'without the action status',
+};
+
+export const operations = {
+  'join <address>': 'start a store that joins a cluster on other machines',
+  ...Object.fromEntries(
+    Object.entries(ACTIONS).map(([name, { takesStore, help }]) => [takesStore === true ? `${name} <id>` : name, help]),
+  ),
 };
 
 const ACTION_NAMES = ['join', ...Object.keys(ACTIONS)].join(', ');

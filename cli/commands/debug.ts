@@ -39,13 +39,17 @@ export function define(command: Command): Action {
     .argument('[part]', 'the part of the test')
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
-    .option('--replay <file>', 'the run in this file, which is written with a report')
+    .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
     .option('--test <text>', 'the test whose name or title contains this text')
     .option('--seed <n>', 'the seed of the run (default: one that fails, or 1)', integer)
-    .option('--stores <n>', 'no test, but so many stores with which you try things: 1 to 9', positiveInteger)
+    .option(
+      '--stores <n>',
+      'a free run with this many stores (1 to 9) instead of a test; from lab2ac on',
+      positiveInteger,
+    )
     .option('--clients <n>', 'with --stores: the number of clients, 1 to 9 (default: 2)', positiveInteger)
     .option('--output <file>', 'the page to write (default: in reports/)')
-    .option('--no-open', 'do not open the page');
+    .option('--no-open', 'do not open the page, even if the output is a terminal');
   return debug;
 }
 

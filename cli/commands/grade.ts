@@ -1,6 +1,5 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 
-import { IS_INSTALLED } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -8,27 +7,51 @@ import type { ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
 import type * as GradingFile from '#cli/grade/grading';
-import { assumeOption, integer, positiveInteger, solutionOption, testOption, workersOption } from '#cli/options';
+import {
+  assumeOption,
+  checkoutOption,
+  integer,
+  positiveInteger,
+  solutionOption,
+  testOption,
+  workersOption,
+} from '#cli/options';
 
 export function define(command: Command): Action {
   command
-    .argument('[parts...]', 'labs or parts, or production (default: all but optional ones)')
+    .argument('[parts...]', 'labs or parts, such as lab2 or lab2b, or production (default: all but optional ones)')
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(testOption())
-    .addOption(new Option('--course <file>', 'also run the tests that this course file lists').hideHelp(IS_INSTALLED))
-    .option('--seed <n>', 'only this seed; a failure gets a report as .html and .txt', integer)
-    .option('--replay <file>', 'only the run in this file, which is written with a report')
+    .addOption(checkoutOption('--course <file>', 'also run the tests of this course file, and apply its key guesses'))
+    .option(
+      '--seed <n>',
+      'run only this seed, and print its trace hash and the last 200 lines that your code has printed',
+      integer,
+    )
+    .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
     .option('--seed-base <n>', 'the first seed (default: 1)', integer)
-    .option('--json <file>', 'write the results as data')
-    .option('--junit <file>', 'write the results as JUnit XML')
-    .option('--gradescope <file>', 'write the results in the format of Gradescope')
+    .option('--json <file>', 'write the results as JSON')
+    .option(
+      '--junit <file>',
+      'write the results as JUnit XML: a suite per part and a case per test, with a failure if it lost its ' +
+        'points, or an error if it has no verdict',
+    )
+    .option(
+      '--gradescope <file>',
+      'write the results for Gradescope. After an unknown verdict or an interruption, the file has only the ' +
+        'reason, so that Gradescope reports a failure instead of a low score',
+    )
     .option('--report <dir>', 'folder for the reports of failures', 'reports')
-    .option('--fresh', 'run all tests, also those that passed before with the same code')
+    .option('--fresh', 'run all tests, even those that passed before with the same code')
     .option('--no-type-check', 'do not look for type errors and slips of JavaScript')
     .option('--watch', 'grade again when a file of the solution is saved')
-    .option('--in-process', 'run one seed in this process, for a debugger; needs --seed or --replay')
+    .option(
+      '--in-process',
+      'run one seed in this process, for a debugger, without watchdog, type check, shrinking and report; ' +
+        'needs --seed or --replay',
+    )
     .addOption(workersOption());
   return grade;
 }

@@ -29,15 +29,24 @@ export function define(command: Command): Action {
     )
     .addOption(new Option('--token-file <file>', 'a file with the token of the cluster').env('TYPEKV_TOKEN_FILE'))
     .option('--cf <name>', 'the column family: default, lock or write', 'default')
-    .option('--limit <n>', 'maximum number of entries that a scan prints', positiveInteger, 100)
-    .option('--prefix <key>', 'scan, export: only keys that begin with this text')
-    .option('--skip <n>', 'import: the number of lines that are written already', integer, 0)
+    .option('--limit <n>', 'maximum number of entries that a scan prints, in txn and shell too', positiveInteger, 100)
+    .option('--prefix <key>', 'scan, export: only keys that begin with this text. Such an export has no SQL tables')
+    .option(
+      '--skip <n>',
+      'import: the number of lines that are written already; an import that stops prints it',
+      integer,
+      0,
+    )
     .option(
       '--timeout <n>',
-      `maximum time of a request in seconds (default: ${TIMEOUT_SECONDS}; export, import: 60)`,
+      `maximum time of a request in seconds, with its retries (default: ${TIMEOUT_SECONDS}; export, import: 60)`,
       positiveInteger,
     )
-    .option('--hex', 'keys and values are hexadecimal, in the input and in the output');
+    .option(
+      '--hex',
+      'keys and values are hexadecimal (0x00ff), in the input and in the output, except for a value that ' +
+        'put reads from standard input',
+    );
   return kv;
 }
 
@@ -118,6 +127,10 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     run: importEntries,
   },
 };
+
+export const operations = Object.fromEntries(
+  Object.entries(OPERATIONS).map(([name, { words, help }]) => [`${name} ${words}`.trim(), help]),
+);
 
 function findOperation(name = ''): Operation | undefined {
   return Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name] : undefined;

@@ -34,7 +34,7 @@ export function define(command: Command): Action {
         .default('mem'),
     )
     .option('--dir <dir>', 'where the data are stored; required with --engine level or lab7a')
-    .option('--listen <host:port>', 'address to listen on', '127.0.0.1:20160')
+    .option('--listen <host:port>', 'address to listen on; port 0 selects any free port', '127.0.0.1:20160')
     .addOption(solutionOption('labs'));
   return serve;
 }

@@ -39,13 +39,18 @@ export function define(command: Command): Action {
     .option('--minutes <n>', 'how long', Number.parseFloat, 20)
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
-    .addOption(checkoutOption('--later-stubs', 'take every file of a later part from the stubs'))
+    .addOption(
+      checkoutOption(
+        '--later-stubs',
+        'take every file of a later part from the stubs, to test that the part needs none',
+      ),
+    )
     .option('--seed-base <n>', 'the first seed', integer, 1_000_000)
     .addOption(workersOption())
     .addOption(
       checkoutOption('--queue <url>', 'run the seeds on the workers of this Redis or Valkey server: redis://host:6379'),
     )
-    .option('--json <file>', 'write the sums of all rounds as data');
+    .option('--json <file>', 'write the sums of all rounds as JSON, in the format of a grade');
   return soak;
 }
 

@@ -29,14 +29,19 @@ export function define(command: Command): Action {
     .addOption(
       new Option('--ca <file>', 'the certificate of the authority that signs those of the cluster').env('TYPEKV_CA'),
     )
-    .option('--cert <file>', 'the certificate of this server')
-    .option('--key <file>', 'the key of this certificate')
-    .addOption(
-      new Option('--token-file <file>', 'a file with the token of the cluster, which is the password').env(
-        'TYPEKV_TOKEN_FILE',
-      ),
+    .option(
+      '--cert <file>',
+      'the certificate of this server. Clients then need TLS, even on loopback (default: none on loopback, ' +
+        'otherwise that of the cluster)',
     )
-    .addOption(workingSolutionOption('lab6b'));
+    .option('--key <file>', 'the private key of --cert')
+    .addOption(
+      new Option(
+        '--token-file <file>',
+        'a file with the token of the cluster, which is the password of all users, even on loopback',
+      ).env('TYPEKV_TOKEN_FILE'),
+    )
+    .addOption(workingSolutionOption('lab6b', 'whose lab6 to run, and whose lab4 if the data are in memory'));
   const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
   return (flags: SqlFlags) => serve(flags, isGiven('directory') || isGiven('address'));
 }

@@ -34,8 +34,14 @@ const KINDS_PER_LINE = 8;
 
 export function define(command: Command): Action {
   command
-    .addOption(new Option('--seconds <n>', 'how long faults happen').argParser(positiveInteger).default(60))
-    .addOption(new Option('--seed <n>', 'decides which faults happen').argParser(integer).default(1))
+    .addOption(
+      new Option('--seconds <n>', 'how long faults happen. From 300 on, every kind happens, even if that takes longer')
+        .argParser(positiveInteger)
+        .default(60),
+    )
+    .addOption(
+      new Option('--seed <n>', 'decides which faults happen, and in which order').argParser(integer).default(1),
+    )
     .addOption(new Option('--stores <n>', 'number of stores').argParser(positiveInteger).default(5))
     .addOption(new Option('--replicas <n>', 'number of copies of each region').argParser(positiveInteger).default(3))
     .addOption(
@@ -43,8 +49,8 @@ export function define(command: Command): Action {
         .argParser(faultKinds)
         .default(FAULT_KINDS, 'all'),
     )
-    .option('--keep', 'keep the data, logs and histories also if all checks pass')
-    .addOption(workingSolutionOption('lab4c'))
+    .option('--keep', 'keep the data, logs and histories even if all checks pass')
+    .addOption(workingSolutionOption('lab4c', 'whose labs 1 to 4 to run'))
     .addOption(assumeOption())
     .addOption(
       new Option('--engine <level|lab7a>', 'LevelDB, or the engine of lab7a').choices(ENGINE_KINDS).default('level'),

@@ -31,9 +31,12 @@ interface UpdateFlags {
 export function define(command: Command): Action {
   command
     .argument('[file]', 'a newer TypeKV: typekv.tgz (default: the TypeKV that runs)')
-    .option('--guided', 'write hints into the comments of the stubs')
-    .option('--no-guided', 'write only the contract into the comments of the stubs')
-    .option('--no-install', 'do not install the packages');
+    .option('--guided', 'add the algorithms to the comments of the stubs; .typekv/settings.json remembers the choice')
+    .option(
+      '--no-guided',
+      'write only the contract into the comments of the stubs (default, unless your instructor chose ' + 'otherwise)',
+    )
+    .option('--no-install', 'do not install the packages; run npm install later');
   return (file: string | undefined, flags: UpdateFlags) => (file === undefined ? update(flags) : updateTo(file, flags));
 }
 

@@ -5,49 +5,64 @@ import type { Verdict } from '#harness/verdict/verdict';
  * The results of a grade, in the format that `--json` writes. In schema 1, fields may be added but are never changed.
  */
 export interface GradeResults {
+  /** The version of this format. */
   readonly schema: 1;
   /** The version of the TypeKV that graded: `0.3.0`. */
   readonly version: string;
+  /** The points earned in total. */
   readonly earned: number;
+  /** The points of all selected tests. */
   readonly possible: number;
+  /** Real time. Two equal grades differ only in this field, in `cpuSeconds` and in `interrupted`. */
   readonly wallSeconds: number;
   /** CPU time of the workers for the finished tests. */
   readonly cpuSeconds: number;
   /** The CPU budget of all tests together. `null` if there are only budgets per test, as in a soak run. */
   readonly cpuBudgetSeconds: number | null;
-  /** The grade was interrupted. Tests that had not finished are omitted. */
+  /** Whether Ctrl-C or `SIGTERM` ended the grade. Tests that had not finished are omitted. */
   readonly interrupted: boolean;
+  /** The parts, in the order of the course. */
   readonly parts: readonly PartResult[];
 }
 
 export interface PartResult {
+  /** The part's name, for example `lab1`. */
   readonly part: string;
+  /** The points earned in this part. */
   readonly earned: number;
+  /** The points of its selected tests. */
   readonly possible: number;
-  /** Whether `--assume` took this part from the reference. Then it earns no points and adds nothing to `possible`. */
+  /** Whether this part was assumed. Then it earns no points and adds nothing to `possible`. */
   readonly assumed: boolean;
+  /** Its tests, in the order of the catalogue. */
   readonly tests: readonly TestResult[];
 }
 
 export interface TestResult {
-  /** The test's id, for example `lab1/acknowledged-survives-crash`. */
+  /** The test's id, for example `lab1/acknowledged-survives-crash`. It never changes. */
   readonly id: string;
-  /** The test's title. */
+  /** The test's title. It is for people, and may be reworded. */
   readonly name: string;
+  /** The points that the test is worth. */
   readonly points: number;
+  /** Either `points` or 0. */
   readonly earned: number;
+  /** The result of the test. */
   readonly verdict: Verdict;
   /**
    * The number of seeds up to and including the smallest failing one, or all seeds if none failed. 0 for a test on real
    * sockets. `virtualSeconds`, `events` and `traceHash` cover the same seeds.
    */
   readonly seedsRun: number;
+  /** The virtual time of these seeds. */
   readonly virtualSeconds: number;
+  /** The number of events in these seeds. */
   readonly events: number;
   /** The hash of the runs' event traces, as 16 hexadecimal digits; `null` for a test on real sockets. */
   readonly traceHash: string | null;
   /** The CPU time of all runs of the test, including shrinking. It varies from grade to grade. */
   readonly cpuSeconds: number;
+  /** Present only if the test did not pass. */
   readonly failure?: TestFailure;
   /** Present only for a hidden test of an instructor. */
   readonly hidden?: true;
@@ -66,22 +81,26 @@ export interface TestResult {
  * lists them.
  */
 export interface Coverage {
+  /** The coverage points that the seeds have covered. */
   readonly covered: readonly string[];
+  /** The other coverage points. */
   readonly missing: readonly string[];
 }
 
 export interface TestFailure {
-  /** The failing seed; `null` for a test on real sockets. */
+  /** The smallest failing seed; `null` for a test on real sockets. */
   readonly seed: number | null;
   /** The violated property. */
   readonly rule: string;
+  /** How it was violated. The text may have several lines. */
   readonly message: string;
-  /** A command that reproduces the failure. Empty for a hidden test, except with `grade --course`. */
+  /** A command that reproduces the failure. Empty if the test is hidden from the reader. */
   readonly replay: string;
   /** The page and heading that explain the failure. */
   readonly docs: string;
+  /** The literature about the property. The file has the same text in a field `reading`. */
   readonly references: string;
-  /** The path of the report; `null` if there is none. */
+  /** The path of the HTML report, beside which are its text and its replay file; `null` if there is none. */
   readonly report: string | null;
   /**
    * The number of events in the shrunk run. The message and the report describe that run. `null` if the run was not

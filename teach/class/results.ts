@@ -15,9 +15,11 @@ import type { Identity, Platform } from './downloads/student';
  * output them.
  */
 export interface ClassResults {
+  /** The version of this format. */
   readonly schema: 1;
   /** The version of the TypeKV that graded. Results of version 0.1.0 do not have it. */
   readonly version?: string;
+  /** What was graded, and with which seeds. */
   readonly options: ClassOptions;
   /** The sum of the points of all tests. */
   readonly possible: number;
@@ -40,6 +42,7 @@ export interface ClassOptions {
   readonly assumed: readonly string[];
   /** The number of seeds per test; `null` if each test uses its default number from the test catalogue. */
   readonly seeds: number | null;
+  /** The first seed. */
   readonly seedBase: number;
   /** Selects only the tests whose name or title contains this text, or one of these texts. */
   readonly test?: TestTexts;
@@ -50,10 +53,13 @@ export interface ClassOptions {
 export interface ClassTest {
   /** The id of the test: `lab1/acknowledged-survives-crash`. */
   readonly id: string;
+  /** The name of the test's part. */
   readonly part: string;
   /** The test's title. */
   readonly name: string;
+  /** The points that the test is worth. */
   readonly points: number;
+  /** The literature about its property. */
   readonly references: string;
   /** Present only for a gate: while it fails, no test of its part earns points. */
   readonly gate?: true;
@@ -118,6 +124,7 @@ export interface Lateness {
 }
 
 export interface SubmissionResult extends SubmissionOrigin {
+  /** Only a submission that is `graded` has a grade. In every other state, `earned` means nothing. */
   readonly state: SubmissionState;
   /** Why the submission was not graded, as a sentence; `null` if it was graded. */
   readonly reason: string | null;
@@ -128,7 +135,7 @@ export interface SubmissionResult extends SubmissionOrigin {
    * and it is known how late it is.
    */
   readonly score?: number;
-  /** Only if it is late. */
+  /** How late it is by the deadline of the course file. Only if it is late. */
   readonly lateness?: Lateness;
   /** SHA-256 of the student's files, in hexadecimal digits; `null` if there are none. Equal files have equal hashes. */
   readonly filesHash: string | null;
@@ -144,18 +151,24 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly typeErrors?: readonly string[];
   /** Whether the code ran in the sandbox, on the machine that graded it. Missing if no grade of it has ended. */
   readonly sandboxed?: boolean;
-  /** The results of the tests, in the order of `ClassResults.tests`. Tests that did not finish are omitted. */
+  /** The results of the tests, in the order of the catalogue. Tests that did not finish are omitted. */
   readonly tests: readonly SubmissionTest[];
 }
 
 export interface SubmissionTest {
+  /** The test's id. */
   readonly id: string;
+  /** The result of the test. */
   readonly verdict: Verdict;
+  /** Either all points of the test, or 0. */
   readonly earned: number;
+  /** The number of seeds up to and including the smallest failing one, or all seeds if none failed. */
   readonly seedsRun: number;
+  /** The number of events in these seeds. */
   readonly events: number;
   /** The trace hash, as 16 hexadecimal digits; `null` for a test on real sockets. */
   readonly traceHash: string | null;
+  /** Present only if the test did not pass. */
   readonly failure?: SubmissionFailure;
   /** Present only for a gate. */
   readonly gate?: true;
@@ -170,6 +183,7 @@ export interface SubmissionFailure {
   readonly seed: number | null;
   /** The violated property. */
   readonly rule: string;
+  /** How it was violated. */
   readonly message: string;
   /** A command that reproduces the failure in the student's project. */
   readonly replay: string;

@@ -53,15 +53,31 @@ interface ClassFlags extends QueueFlags, CourseFlags {
 
 export function define(command: Command): Action {
   command
-    .argument('<submissions...>', 'folders, .zip and .tar.gz files, git repositories; one may contain many submissions')
-    .option('--out <dir>', 'folder for the results; run the same command again to continue an interrupted run')
-    .option('--dry-run', 'list the students and the files that would be graded; grade and write nothing')
+    .argument('<submissions...>', 'any folders, .zip and .tar.gz files, or git repositories; each may contain many submissions')
+    .option(
+      '--out <dir>',
+      'folder for the results; required, except with --dry-run. Run the command again to continue an ' +
+        'interrupted run. The results of students who are not in this run are removed',
+    )
+    .option(
+      '--dry-run',
+      'list the students, the use of each file and the problems; grade nothing, write nothing, and clone no ' +
+        'remote repository',
+    )
     .addOption(listOption('--parts <parts>', 'labs or parts (comma-separated; default: all but optional ones)'))
     .addOption(courseOption())
     .addOption(assignmentOption())
     .option('--roster <file>', 'the export of your gradebook, or a table of the students (CSV)')
-    .option('--column <name>', 'the column of the gradebook that gets the grades (default: a new one)')
-    .option('--since <file>', 'the class.json of an earlier run: show what has changed')
+    .option(
+      '--column <name>',
+      "the gradebook's column for the grades, by its title or id; any other name makes a new column " +
+        '(default: a new one, such as TypeKV lab1)',
+    )
+    .option(
+      '--since <file>',
+      'the class.json of an earlier run: the overview shows who has handed in other files, and which points ' +
+        'changed',
+    )
     .addOption(assumeOption())
     .addOption(testOption())
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
@@ -73,7 +89,11 @@ export function define(command: Command): Action {
       DEFAULT_LIMITS.minutes,
     )
     .addOption(workersOption())
-    .option('--require-sandbox', 'never run or type-check a submission without the sandbox')
+    .option(
+      '--require-sandbox',
+      'never run or type-check a submission without the sandbox: this machine needs one even with --queue, ' +
+        'only workers with one get jobs, and earlier results without one are graded again',
+    )
     .option('--queue <url>', 'grade on the workers of this Redis or Valkey server: redis://host:6379');
   return gradeAll;
 }

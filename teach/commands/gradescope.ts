@@ -49,7 +49,13 @@ export function define(command: Command): Action {
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
     .option('--seed-base <n>', 'the first seed (default: 1)', integer)
     .addOption(workersOption())
-    .option('--timeout <minutes>', 'the timeout in the settings of the assignment', positiveInteger, 10);
+    .option(
+      '--timeout <minutes>',
+      'the timeout in the settings of the assignment. The grade ends half a minute earlier, because ' +
+        'Gradescope gives 0 points after a timeout',
+      positiveInteger,
+      10,
+    );
   return gradescope;
 }
 

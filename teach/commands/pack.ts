@@ -25,7 +25,7 @@ export function define(command: Command): Action {
     .requiredOption('--out <FILE>', 'the file to write: typekv.tgz')
     .option('--without-solutions', 'leave out the reference')
     .addOption(listOption('--reveal <parts>', 'with --without-solutions: parts whose reference stays, for --assume'))
-    .option('--guided', 'the stubs of projects get hints in their comments')
+    .option('--guided', 'projects get guided stubs, unless they choose --no-guided')
     .option('--course <file>', 'add the public tests of this course file, and its setting for guesses')
     .option('--assignment <name>', 'with --course: only the tests of this assignment (default: of all)');
   return pack;

@@ -67,5 +67,6 @@ export interface OwnTestFile {
 export interface CourseProblem {
   /** An entry with its line, or the key of a row. */
   readonly subject: string;
+  /** What is wrong or missing. */
   readonly reason: string;
 }

@@ -35,15 +35,18 @@ export interface HandInOptions {
 
 /** What became of an input file, or of a folder or an archive with all its files. */
 export interface FileAccount {
+  /** The path of the file, folder or archive. */
   readonly path: string;
+  /** What became of it. */
   readonly use: 'used' | 'ignored' | 'ambiguous';
   /** Why it is ignored or ambiguous, or as what it is used. */
   readonly reason: string;
 }
 
 export interface RepositoryCommit {
-  /** Without credentials. */
+  /** The address of the repository, without credentials. */
   readonly address: string;
+  /** The hash of the commit. */
   readonly commit: string;
   /** The committer's date, in ISO 8601. */
   readonly time: string;

@@ -127,12 +127,3 @@ test('every call of typekv that is mentioned is correct', () => {
   const wrong = calls.map((mention) => ({ ...mention, mistake: mistake(words(mention)[1]!, words(mention).slice(2)) }));
   expect(wrong.filter(({ mistake: what }) => what !== undefined)).toEqual([]);
 });
-
-test.each(program.commands.map((command) => [command.name(), command] as const))(
-  'docs/grading.md lists all options of %s',
-  (_, command) => {
-    const reference = readFileSync(join(PROJECT_ROOT, 'docs/grading.md'), 'utf8');
-    const missing = command.options.filter(({ long }) => !reference.includes(`\`${long}`));
-    expect(missing.map(({ long }) => long)).toEqual([]);
-  },
-);

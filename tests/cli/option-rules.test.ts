@@ -131,8 +131,5 @@ test('the commands in the pages have only options with an effect', async () => {
   const errors: string[] = [];
   for (const line of lines) await parse(line).catch((error: Error) => errors.push(`${line}: ${error.message}`));
   expect(lines.length).toBeGreaterThan(100);
-  // The page about usage errors shows one refusal.
-  expect(errors.filter((error) => error.includes('has no effect'))).toEqual([
-    expect.stringContaining('--seed 7 --seeds 20'),
-  ]);
+  expect(errors.filter((error) => error.includes('has no effect'))).toEqual([]);
 });

@@ -61,29 +61,37 @@ export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts, or production (default: all)')
     .option('--quick', 'replay only the test and the seed that killed each mutant before')
-    .option('--shrink', 'find the shrunk run of each mutant, and count its events')
+    .option(
+      '--shrink',
+      'shrink the run that kills each mutant; print the median and maximum of events, and the mutants above ' +
+        '300 events or 20 s',
+    )
     .addOption(
       new Option('--update', 'record in the .mutants files which test and seed killed each mutant').conflicts('quick'),
     )
-    .addOption(new Option('--all', 'find all tests that kill each mutant, not only the first').conflicts('quick'))
-    .option('--bug <text>', 'only mutants whose name contains this text')
-    .option('--json <file>', 'write the results as data')
+    .addOption(
+      new Option(
+        '--all',
+        'find all tests that kill each mutant, and print how many mutants only one test kills',
+      ).conflicts('quick'),
+    )
+    .option('--bug <text>', 'only the mutant with this name, or else all mutants whose name contains this text')
+    .option('--json <file>', 'write the results as a JSON array')
     .addOption(workersOption())
     .addOption(
       new Option(
         '--import [file]',
-        'do not grade: save git diff, or the diff in a file, as the mutant named by --bug',
+        "do not grade: save git diff, or the diff in a file, as the mutant named by --bug. The file's text " +
+          'above the diff becomes the description',
       ).conflicts(['quick', 'update', 'all', 'shrink', 'json', 'rebase', 'explanations']),
     )
     .option('--variation', 'with --import: save a variation instead of a mutant')
     .addOption(
-      new Option('--rebase', 'do not grade: carry the mutants over edits of the reference').conflicts([
-        'quick',
-        'update',
-        'all',
-        'shrink',
-        'json',
-      ]),
+      new Option(
+        '--rebase',
+        'do not grade: carry the mutants over edits of the reference, and type-check them; exit code 3 if ' +
+          'some need you',
+      ).conflicts(['quick', 'update', 'all', 'shrink', 'json']),
     )
     .option(
       '--base <rev>',
@@ -92,7 +100,10 @@ export function define(command: Command): Action {
     .addOption(
       repeatable('--rename <old=new>', 'with --rebase: an identifier that was renamed in the reference', addRename),
     )
-    .option('--resolved', 'with --rebase: make the mutant named by --bug from the file that you edited')
+    .option(
+      '--resolved',
+      'with --rebase: make the mutant named by --bug from the file that you edited in .cache/rebase/',
+    )
     .addOption(
       new Option('--explanations', 'measure how well the first failure of each mutant is explained').conflicts([
         'quick',
@@ -102,9 +113,13 @@ export function define(command: Command): Action {
         'rebase',
       ]),
     )
-    .addOption(new Option('--half <name>', 'with --explanations: only this half of the mutants').choices(HALVES))
+    .addOption(
+      new Option('--half <name>', 'with --explanations: only this half of the mutants, by a hash of their ids').choices(
+        HALVES,
+      ),
+    )
     .option('--sample <n>', 'with --explanations: only this many mutants, evenly drawn', positiveInteger)
-    .option('--patches <folder>', 'with --explanations: the mutants in this folder instead of the zoo')
+    .option('--patches <folder>', 'with --explanations: the .patch files in this folder instead of the zoo')
     .option('--solution <PATH>', 'with --patches: the correct solution that they change (default: reference)');
   return (parts: readonly string[], flags: ZooFlags) => {
     if (flags.import !== undefined) return importDiff(parts, flags);

@@ -7,6 +7,7 @@ import { fieldsOf } from './field-table';
 import { isFigurePicture, isScene } from './figures';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import { LANGUAGES } from './markdown';
+import { isCommand } from './reference-tables/command-tables';
 
 /** Finds mistakes in a page: a missing title; an unknown container, part or code language; or an image. */
 export function checkBlocks({ file, headings, tokens }: Document): Problem[] {
@@ -24,7 +25,9 @@ function problemOf({ type, content, info, children }: Token): string | undefined
   if (type === 'container_simulation_open') return problemOfFigure(info.trim().split(/\s+/)[1]);
   if (type === 'container_tile_open') return problemOfTile(info.trim().split(/\s+/)[1]);
   if (type === 'container_graded-tests_open') return problemOfPart(info.trim().split(/\s+/)[1] ?? '');
-  if (type === 'container_fields_open') return problemOfFields(info.trim().split(/\s+/).slice(1));
+  if (type === 'container_options_open') return problemOfCommand(info.trim().split(/\s+/)[1] ?? '');
+  if (type === 'container_fields_open' || type === 'container_json_open')
+    return problemOfFields(info.trim().split(/\s+/).slice(1));
   if (type === 'fence' && !isKnown(info)) {
     return `unknown language of a code block: '${info.trim()}'. Available languages: ${LANGUAGES.join(', ')}`;
   }
@@ -46,6 +49,10 @@ function problemOfTile(name: string | undefined): string | undefined {
 function problemOfPart(part: string): string | undefined {
   const names = PARTS.map(({ name }) => name);
   return names.includes(part) ? undefined : `unknown part '${part}'. Available parts: ${names.join(', ')}`;
+}
+
+function problemOfCommand(name: string): string | undefined {
+  return isCommand(name) ? undefined : `there is no command '${name}' in cli/commands.ts`;
 }
 
 function problemOfFields([file = '', name = '']: readonly string[]): string | undefined {

@@ -1,4 +1,6 @@
 import container from 'markdown-it-container';
+import { pageFor } from '#cli/docs/edition-page';
+import type { Edition } from '#grader/edition';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { RENAMED_EXPORTS } from '#releases/first-release';
 import { gradedTestsTable, partsTable } from './catalogue-tables';
@@ -8,6 +10,8 @@ import { figureHtml, figureStart } from './figures';
 import { codeCell, htmlTable } from './html-table';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import type { Markdown, Token } from './markdown-types';
+import { commandsTable, optionsTable, sharedOptionsTable } from './reference-tables/command-tables';
+import { jsonTable } from './reference-tables/json-table';
 
 /**
  * Adds the containers, which are blocks between `:::` lines:
@@ -20,10 +24,12 @@ import type { Markdown, Token } from './markdown-types';
  * - `parts` becomes a table of the parts with their points, and `parts optional` a table of the optional parts.
  * - `graded-tests PART` becomes a table of the part's tests.
  * - `fields FILE INTERFACE` becomes a table of the interface's fields.
+ * - `json FILE INTERFACE` becomes a table of a JSON format, with the fields of nested objects.
+ * - `commands`, `options COMMAND` and `shared-options` become tables of the command line.
  * - `renamed-exports` becomes a table of the names that exports had in the first release.
  * - `metrics` and `sql-…` become the tables of `DATABASE_TABLES`.
  */
-export function addContainers(markdown: Markdown): void {
+export function addContainers(markdown: Markdown, edition: Edition): void {
   add(markdown, 'note', 'Note', (title) => [
     `<aside class="box note"><p class="box-title">${title}</p>\n`,
     '</aside>\n',
@@ -40,7 +46,8 @@ export function addContainers(markdown: Markdown): void {
   add(markdown, 'kit', '', () => ['', '']);
   add(markdown, 'tile', '', (name) => [`<div class="tile">${ILLUSTRATIONS[name] ?? ''}\n`, '</div>\n']);
   addFigure(markdown);
-  for (const [name, table] of Object.entries(TABLES)) addTable(markdown, name, table);
+  for (const [name, table] of Object.entries(TABLES))
+    addTable(markdown, name, (words) => pageFor(edition, table(words)));
 }
 
 /** The blocks that are replaced by a table, which is made from the words after the name. */
@@ -48,6 +55,10 @@ export const TABLES: Readonly<Record<string, (words: readonly string[]) => strin
   parts: partsTable,
   'graded-tests': ([part = '']) => gradedTestsTable(part),
   fields: ([file = '', name = '']) => fieldTable(file, name),
+  json: ([file = '', name = '']) => jsonTable(file, name),
+  commands: commandsTable,
+  options: optionsTable,
+  'shared-options': sharedOptionsTable,
   'renamed-exports': renamedExportsTable,
   ...DATABASE_TABLES,
 };
@@ -79,12 +90,12 @@ function addFigure(markdown: Markdown): void {
   markdown.renderer.rules['image'] = () => '';
 }
 
+/** The table becomes the content of the block's first token, so that the search index can read it, too. */
 function addTable(markdown: Markdown, name: string, table: (words: readonly string[]) => string): void {
-  markdown.use(container, name, {
-    render(tokens: Token[], index: number): string {
-      const { nesting, info } = tokens[index]!;
-      return nesting === 1 ? table(info.trim().split(/\s+/).slice(1)) : '';
-    },
+  markdown.use(container, name, { render: (tokens: Token[], index: number): string => tokens[index]!.content });
+  markdown.core.ruler.push(`table of ${name}`, ({ tokens }) => {
+    for (const token of tokens)
+      if (token.type === `container_${name}_open`) token.content = table(token.info.trim().split(/\s+/).slice(1));
   });
 }
 

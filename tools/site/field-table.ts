@@ -29,7 +29,7 @@ export function fieldsOf(file: string, name: string): readonly Field[] | undefin
   return found && (found as ts.InterfaceDeclaration).members.map((member) => fieldOf(member, source));
 }
 
-function fieldOf(member: ts.TypeElement, source: ts.SourceFile): Field {
+export function fieldOf(member: ts.TypeElement, source: ts.SourceFile): Field {
   const comments = ts.getJSDocCommentsAndTags(member).filter(ts.isJSDoc);
   const comment = comments.map((doc) => ts.getTextOfJSDocComment(doc.comment) ?? '').join(' ');
   const type = ts.isPropertySignature(member) ? (member.type?.getText(source) ?? '') : '';
@@ -44,7 +44,11 @@ function fieldOf(member: ts.TypeElement, source: ts.SourceFile): Field {
 }
 
 export function fieldTable(file: string, name: string): string {
-  const rows = (fieldsOf(file, name) ?? []).map(({ name: field, type, comment }) => [
+  return tableOfFields(name, fieldsOf(file, name) ?? []);
+}
+
+export function tableOfFields(name: string, fields: readonly Field[]): string {
+  const rows = fields.map(({ name: field, type, comment }) => [
     codeCell(field),
     type === '' ? cell('') : codeCell(type),
     cell(withCode(comment)),

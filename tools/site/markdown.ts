@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import MarkdownIt from 'markdown-it';
 
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
+import { thisEdition } from '#grader/edition';
 import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
@@ -54,14 +55,14 @@ function cacheHighlighting({ options }: Markdown): void {
 }
 
 /** The Markdown of the course's pages. Raw HTML is shown as text; pages use containers instead. */
-export async function makeMarkdown(highlight: Highlighter): Promise<Markdown> {
+export async function makeMarkdown(highlight: Highlighter, edition = thisEdition()): Promise<Markdown> {
   // Use a dynamic import, because the package's type declarations describe an ES module.
   const { default: anchor } = await import('markdown-it-anchor');
   const markdown = new MarkdownIt({ html: false });
   const permalink = anchor.permalink.headerLink({ safariReaderFix: true });
   // The cast is needed because markdown-it and markdown-it-anchor declare different types for the same tokens.
   (markdown.use as (plugin: unknown, options: unknown) => void)(anchor, { slugify: slug, permalink, tabIndex: false });
-  addContainers(markdown);
+  addContainers(markdown, edition);
   scrollWideTables(markdown);
   keepShortCodeOnOneLine(markdown);
   addCopyButtons(markdown);

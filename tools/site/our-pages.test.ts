@@ -79,17 +79,6 @@ test('the page on the course shows the points of every part', () => {
   expect(points).toEqual(PARTS.map(({ name }) => [name, sumOf(name)]));
 });
 
-test('the reference of the results has a row for every field', () => {
-  const source = readFileSync(join(PROJECT_ROOT, 'grader', 'run', 'results.ts'), 'utf8');
-  const fields = [...source.matchAll(/^ {2}readonly (\w+)\??:/gm)].map((match) => match[1]!);
-  const rows = readFileSync(join(PROJECT_ROOT, 'docs', 'grading.md'), 'utf8')
-    .split('\n')
-    .filter((line) => line.startsWith('| `'));
-  const named = rows.map((row) => row.split(' | ')[0]!).join('\n');
-  expect(fields.length).toBeGreaterThan(15);
-  expect(fields.filter((field) => !named.includes(`\`${field}\``))).toEqual([]);
-});
-
 /** Matches repository paths that pages mention as inline code, outside of links. */
 const TREE =
   /^(?:kit|reference|labs|cluster|server|sql|harness|grader|docs|cli|browser|tools|teach|tests)\/[\w./-]*\w$/;

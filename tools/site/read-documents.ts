@@ -36,7 +36,7 @@ export interface ReadOptions {
 }
 
 export async function readDocuments({ root, navigation, highlight, edition }: ReadOptions): Promise<Library> {
-  const markdown = await makeMarkdown(highlight);
+  const markdown = await makeMarkdown(highlight, edition);
   const found = findDocuments(root, navigation, edition);
   const alsoChecked = CHECKED_ONLY.filter((file) => edition.isCheckout && existsSync(join(root, file)));
   const read = (file: string): Document =>

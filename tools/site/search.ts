@@ -58,7 +58,7 @@ function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
   return headings.map(({ text, anchor, level }, i) => {
     const body = bodies[i]!;
     const above = headings.slice(0, i + 1).map((heading) => heading.anchor);
-    const texts = body.map((token) => (token.type === 'fence' ? token.content : visibleText(token)));
+    const texts = body.map(searchableText);
     return {
       address: level === 1 ? outputPath(file) : `${outputPath(file)}#${anchor}`,
       page: title,
@@ -71,6 +71,14 @@ function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
   });
 }
 
+/** The generated tables in which readers look up an option or a field. */
+const REFERENCE_TABLE = /^container_(?:options|shared-options|json)_open$/;
+
+function searchableText(token: Token): string {
+  if (REFERENCE_TABLE.test(token.type)) return token.content.replace(/<thead>.*<\/thead>|<[^>]*>|&#?\w+;/g, ' ');
+  return token.type === 'fence' ? token.content : visibleText(token);
+}
+
 /** For each heading, the tokens with text or code that follow it and are not in a closed block. */
 function openBodies(tokens: readonly Token[]): readonly (readonly Token[])[] {
   const bodies: Token[][] = [];
@@ -78,8 +86,9 @@ function openBodies(tokens: readonly Token[]): readonly (readonly Token[])[] {
   for (const [i, token] of tokens.entries()) {
     if (/^container_(?:hint|answer)_/.test(token.type)) depth += token.nesting;
     if (token.type === 'heading_open') bodies.push([]);
-    const hasText = token.type === 'fence' || (token.type === 'inline' && tokens[i - 1]?.type !== 'heading_open');
-    if (hasText && depth === 0) bodies.at(-1)?.push(token);
+    const isProse = token.type === 'inline' && tokens[i - 1]?.type !== 'heading_open';
+    if ((isProse || token.type === 'fence' || REFERENCE_TABLE.test(token.type)) && depth === 0)
+      bodies.at(-1)?.push(token);
   }
   return bodies;
 }

@@ -13,6 +13,7 @@ import type { Mutant } from '#grader/zoo/mutants';
 
 /** The result of one mutant, in the format of `--json`. */
 export interface ZooResult {
+  /** The part whose tests are graded. */
   readonly part: string;
   /** The mutant's name. */
   readonly bug: string;
@@ -24,6 +25,7 @@ export interface ZooResult {
   readonly rule: string | null;
   /** The seed that killed the mutant. `null` for a test on real sockets, and if the mutant survived. */
   readonly seed: number | null;
+  /** The virtual time of the test that killed the mutant. */
   readonly virtualSeconds: number;
   /** The number of events in the shrunk run. Measured only with `--shrink`. */
   readonly eventsShrunk: number | null;

@@ -5,9 +5,11 @@ export type Platform = 'canvas' | 'moodle' | 'blackboard' | 'gradescope';
 
 /** A person or a group, with everything by which a roster can know them. */
 export interface Identity {
+  /** The name of the person or group. */
   readonly name: string;
   /** Canvas's user id, Moodle's participant number, Blackboard's username, or Gradescope's student id. */
   readonly id?: string;
+  /** The email address, if it is known. */
   readonly email?: string;
   /** The owner of a repository, as its address names them. */
   readonly login?: string;

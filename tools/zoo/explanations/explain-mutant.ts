@@ -19,17 +19,23 @@ import { mutatedFunctions } from './mutated-functions';
 
 /** What a student sees of the first failure of one mutant, in the format of `--json`. */
 export interface Explanation {
+  /** The mutant's id. */
   readonly id: string;
+  /** The half to which it belongs. */
   readonly half: Half;
-  /** Such as `lab1/raw-api.ts rawPut`. */
+  /** The functions that it changes, such as `lab1/raw-api.ts rawPut`. */
   readonly mutatedFunctions: readonly string[];
-  /** The test, seed and property of the failure that is printed first. `null` if no test fails. */
+  /** The test whose failure is printed first. `null` if no test fails. */
   readonly test: string | null;
+  /** The seed of this failure. */
   readonly seed: number | null;
+  /** The property that it violates. */
   readonly property: string | null;
   /** The number of steps of the story; `null` without a story. */
   readonly steps: number | null;
+  /** The marked line of the story; `null` if there is none. */
   readonly fact: JudgedClue | null;
+  /** The guessed line; `null` if there is none. */
   readonly guess: JudgedClue | null;
   /** CPU time of confirming and shrinking the failure. */
   readonly explainSeconds: number;
@@ -40,10 +46,13 @@ export interface Explanation {
 }
 
 export interface JudgedClue {
+  /** What the failure says about the line. */
   readonly claim: string;
-  /** In the format of `mutatedFunctions`. */
+  /** The function that has the line, in the format of `mutatedFunctions`. */
   readonly function: string;
+  /** The line's number. */
   readonly line: number;
+  /** Whether the mutant has changed this function. */
   readonly isMutated: boolean;
 }
 

@@ -1,0 +1,68 @@
+/** Makes the table of a JSON format from its type: one row per field, including the fields of nested objects. */
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import * as ts from 'typescript';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+
+import { type Field, fieldOf, tableOfFields } from '../field-table';
+
+type Declaration = ts.InterfaceDeclaration | ts.TypeAliasDeclaration;
+
+/** @param file relative to the project's root */
+export function jsonTable(file: string, name: string): string {
+  return tableOfFields(name, jsonFields(file, name));
+}
+
+/** A nested field has the name of its parent in front: `failure.seed`, or `tests[].id` in a list. */
+export function jsonFields(file: string, name: string): readonly Field[] {
+  const declaration = findDeclaration(join(PROJECT_ROOT, file), name);
+  return declaration === undefined ? [] : nestedFields(declaration, '');
+}
+
+function nestedFields(declaration: Declaration, prefix: string): Field[] {
+  if (!ts.isInterfaceDeclaration(declaration)) return [];
+  const source = declaration.getSourceFile();
+  const bases = declaration.heritageClauses?.flatMap(({ types }) => types.map((type) => type.getText())) ?? [];
+  const inherited = bases.flatMap((base) => nestedFields(findDeclaration(source.fileName, base)!, prefix));
+  const own = declaration.members.flatMap((member) => {
+    const { name, type, comment } = fieldOf(member, source);
+    const field = {
+      name: `${prefix}${name}${member.questionToken === undefined ? '' : '?'}`,
+      type: plainType(type, source),
+      comment,
+    };
+    const children = (type.match(TYPE_NAME) ?? []).flatMap((each) => findDeclaration(source.fileName, each) ?? []);
+    return [field, ...children.flatMap((child) => nestedFields(child, `${name}${type.includes('[]') ? '[]' : ''}.`))];
+  });
+  return [...inherited.filter(({ name }) => !own.some((field) => field.name === name)), ...own];
+}
+
+const TYPE_NAME = /\b[A-Z]\w+/g;
+
+/** A type for a reader who does not know our types: each alias is replaced with its definition. */
+function plainType(type: string, source: ts.SourceFile): string {
+  const plain = type.replace(/^Readonly<(.*)>$/, '$1').replaceAll('readonly ', '');
+  return plain.replace(TYPE_NAME, (name) => {
+    const declaration = findDeclaration(source.fileName, name);
+    if (declaration === undefined) return name;
+    if (ts.isInterfaceDeclaration(declaration)) return 'object';
+    return plainType(declaration.type.getText(), declaration.getSourceFile());
+  });
+}
+
+/** Finds a type that a file declares or imports. It only parses files, because the type checker needs seconds. */
+function findDeclaration(path: string, name: string): Declaration | undefined {
+  if (!existsSync(path)) return undefined;
+  const { statements } = ts.createSourceFile(path, decodeText(readFileSync(path)), ts.ScriptTarget.ES2022, true);
+  for (const node of statements) {
+    if ((ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) && node.name.text === name) return node;
+    if (!ts.isImportDeclaration(node) || node.importClause?.getText().match(/\w+/g)?.includes(name) !== true) continue;
+    const { text } = node.moduleSpecifier as ts.StringLiteral;
+    const module = text.startsWith('#') ? join(PROJECT_ROOT, text.slice(1)) : join(dirname(path), text);
+    return findDeclaration(`${module}.ts`, name);
+  }
+  return undefined;
+}
