@@ -1,6 +1,16 @@
 /**
  * What an instructor's own tests import under the names of earlier releases. Only the loader of these tests uses this
- * file. `docs/upgrading.md` lists the current names.
+ * file. It supplies every value that the graded tests of a release imported. New tests should use the current names,
+ * which the table below has. `steps` of `Draws` replaces `RandomSteps`, and `loadHandler` replaces `moduleOf`.
+ *
+ * Other internals of version 0.2.0 have no adapter:
+ *
+ * - For `lineOfSolution`, use `runningLine` of the same module.
+ * - The functions of reports, such as `renderAnomaly` and `printLastEvents`, need no replacement, because the grader
+ *   writes the report of a failed test.
+ * - For other exports of `#cluster`, `#sql` and `#server`, use what the graded tests import.
+ * - The methods of a store's optimizations, such as hibernation, are in `optimizations` of the assembled store.
+ * - For the third argument of the callback of `makeRequests`, call `describeRequest(name, request, String)`.
  */
 
 type Exports = Readonly<Record<string, unknown>>;

@@ -12,7 +12,8 @@ const FIRST = PARTS.findIndex(({ name }) => name === 'lab2ac');
 
 /**
  * Replaces the selected test with a free run: stores and clients that the user steers in the debugger, without a test
- * script.
+ * script. The part decides what the clients do: they propose entries to plain Raft nodes, or put and get. From lab3b to
+ * lab4b, one more client splits and moves the region, and in lab4c they run transactions.
  * @throws UsageError if the part has no stores
  */
 export function withFreeRun(selection: Selection, stores: number, clients = 2, seed = 1): Selection {

@@ -17,7 +17,7 @@ const AVAILABLE = /^(?:node:|#(?:kit|cluster|server|sql|harness|grader\/(?:catal
 /** The files in these folders that only a checkout has. */
 const ONLY_IN_A_CHECKOUT = /\/testing\/|\.(?:test|bench)$|^#kit\/engines\/conformance|\.\./;
 
-const UPGRADING = 'If an earlier version had it, see "Tests of a course" in docs/upgrading.md.';
+const UPGRADING = 'If an earlier version had it, see docs/upgrading.md.';
 
 /** The paths that a relative import can mean, in the order in which they are tried. */
 export function pathsOfImport(importer: string, name: string): readonly string[] {

@@ -255,10 +255,11 @@ describe('a project with a complete solution', () => {
     expect(stdout).not.toContain('A guess');
   });
 
-  test('npm test runs the tests of the student', async () => {
+  test("npm test runs the student's tests, such as the example that docs/debugging.md copies", async () => {
+    await project.output('cp node_modules/typekv/docs/examples/election.test.ts labs/lab2a/');
     expect(await project.run('npm test')).toMatchObject({
       status: 0,
-      stderr: expect.stringMatching(/^Tests: +1 passed/m) as string,
+      stderr: expect.stringMatching(/^Test Suites: +2 passed/m) as string,
     });
   });
 

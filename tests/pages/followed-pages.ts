@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { callCluster } from '#server/supervisor/control-client';
 
 import type { PageReader, Walk } from './page-reader';
+import { downloadFromCanvas, enterOutdatedClone, saveOwnTests, writeUnsyncedLab1 } from './reader-work';
 
+const EDITION = 'tests/cli/edition.acceptance.test.ts packs and installs an edition, and runs it there';
+const AUTOGRADER = 'tests/cli/package.acceptance.test.ts makes the archive, and runs its scripts';
 const SITES = 'sql/sites.acceptance.test.ts installs WordPress, and writes a post';
 
 /** What `pages.acceptance.test.ts` follows, each entry in a fresh folder. */
@@ -38,22 +41,61 @@ export const WALKS: readonly Walk[] = [
     },
   },
   { page: 'docs/sql.md', needs: 'mariadb', skipped: { 'cp -rL': SITES, 'rm blog': SITES, PHP_CLI: SITES } },
+  {
+    page: 'docs/start.md',
+    written: [],
+    skipped: { 'npx ./typekv.tgz': EDITION },
+    before: {
+      'cd my-kv': (reader) => reader.type('mkdir my-kv && mv labs my-kv'),
+      'npx typekv grade lab1 --test reader': ({ home }) => writeUnsyncedLab1(join(home, 'my-kv')),
+    },
+  },
+  {
+    page: 'docs/debugging.md',
+    skipped: { 'cp node_modules': EDITION, 'npm test': EDITION, 'npx ts-node': EDITION },
+    before: {
+      'npx typekv debug lab1': ({ home }) => writeUnsyncedLab1(home),
+      'npx typekv grade': (reader) => reader.type('npx typekv grade lab1 --test acknowledged-survives || true'),
+    },
+  },
+  {
+    page: 'docs/instructors.md',
+    // Stubs are graded fastest.
+    written: [],
+    skipped: {
+      'npx typekv pack': EDITION,
+      'npx typekv gradescope': AUTOGRADER,
+      'npx typekv docs': 'tools/site/without-solutions.test.ts builds this site',
+    },
+    before: {
+      'npx typekv class ../my-kv': (reader) => reader.type('tar -czf ../my-kv.tar.gz labs'),
+      'npx typekv class ../submissions.zip --parts lab1 --dry-run': downloadFromCanvas,
+    },
+  },
+  { page: 'docs/gradebook.md', written: [], before: { 'npx typekv class': downloadFromCanvas } },
+  {
+    page: 'docs/course-file.md',
+    skipped: {
+      'npx typekv class': 'tests/cli/course-file.acceptance.test.ts runs it, and checks the scores',
+      'npx typekv gradescope': AUTOGRADER,
+    },
+    before: { 'npx typekv grade ': saveOwnTests },
+  },
+  {
+    page: 'docs/upgrading.md',
+    before: {
+      'git fetch': enterOutdatedClone,
+      'npm ci': (reader) => reader.type('cat labs/a.ts', ['solution']),
+    },
+  },
 ];
 
 /** The pages and sections that `WALKS` lacks, each with the test that runs its commands, or the reason why none can. */
 export const NOT_WALKED: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': 'a list of independent commands, which CI runs',
   'docs/cluster-operation.md#several-machines': 'tests/cli/several-machines.acceptance.test.ts',
-  'docs/course-file.md': 'tests/cli/course-file.acceptance.test.ts',
-  'docs/debugging.md': 'tests/cli/debugging.acceptance.test.ts and package.acceptance.test.ts',
-  'docs/gradebook.md': 'independent commands',
-  'docs/grading.md': 'independent commands',
-  'docs/instructors.md': 'tests/cli/class.acceptance.test.ts and edition.acceptance.test.ts',
   'docs/lab6a.md': 'tests/cli/sql.acceptance.test.ts',
   'docs/lab7a.md': 'independent commands',
-  'docs/start.md': 'tests/cli/edition.acceptance.test.ts and documented-outputs.acceptance.test.ts',
-  'docs/systems.md': 'it needs pnpm',
-  'docs/upgrading.md': 'tests/cli/edition.acceptance.test.ts',
 };
 
 /** Ends the process of a store, and deletes its folder. */

@@ -1,0 +1,46 @@
+/** What the readers of the manual do by hand between two commands: write code, download submissions, and so on. */
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import { zipSync } from 'fflate';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+import { sampleCourse } from '#teach/own-tests/testing/sample-course';
+
+import type { PageReader } from './page-reader';
+
+/** Writes lab1, except that its storage does not sync. */
+export function writeUnsyncedLab1(project: string): void {
+  cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(project, 'labs', 'lab1'), { recursive: true });
+  const file = join(project, 'labs', 'lab1', 'standalone-storage.ts');
+  writeFileSync(file, decodeText(readFileSync(file)).replace('{ sync: true }', '{ sync: false }'));
+}
+
+/** Downloads Ada's lab1 and the roster from Canvas, and puts them beside the checkout. */
+export function downloadFromCanvas({ home }: PageReader): void {
+  const lab1 = join(home, 'labs', 'lab1');
+  const files = readdirSync(lab1).map((name) => [`my-kv/labs/lab1/${name}`, readFileSync(join(lab1, name))] as const);
+  const download = zipSync({ 'lovelaceada_123_4567_my-kv.zip': zipSync(Object.fromEntries(files)) });
+  writeFileSync(join(home, '..', 'submissions.zip'), download);
+  const roster = ['Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (77)', '"Lovelace, Ada",123,,ada,A,'];
+  writeFileSync(join(home, '..', 'roster.csv'), roster.join('\n'));
+}
+
+/** Saves the course file and the tests of `docs/course-file.md` beside the checkout. */
+export function saveOwnTests({ home }: PageReader): void {
+  for (const [path, text] of Object.entries(sampleCourse())) {
+    mkdirSync(dirname(join(home, '..', path)), { recursive: true });
+    writeFileSync(join(home, '..', path), text);
+  }
+}
+
+/** Enters a clone in which the reader has solved a stub that the origin has changed since. */
+export async function enterOutdatedClone(reader: PageReader): Promise<void> {
+  await reader.type(`
+    export GIT_CONFIG_GLOBAL=/dev/null GIT_AUTHOR_NAME=a GIT_COMMITTER_NAME=a EMAIL=a@example.edu
+    git init -q -b main ../origin && cd ../origin && mkdir labs
+    echo stub > labs/a.ts && git add . && git commit -qm stub && git clone -q . ../clone
+    echo newer stub > labs/a.ts && git commit -qam newer
+    cd ../clone && echo solution > labs/a.ts && git commit -qam solution`);
+}
