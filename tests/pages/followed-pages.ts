@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { callCluster } from '#server/supervisor/control-client';
 
 import type { PageReader, Walk } from './page-reader';
-import { downloadFromCanvas, enterOutdatedClone, saveOwnTests, writeUnsyncedLab1 } from './reader-work';
+import { downloadFromCanvas, enterOutdatedClone, listOwnTest, writeUnsyncedLab1 } from './reader-work';
 
 const EDITION = 'tests/cli/edition.acceptance.test.ts packs and installs an edition, and runs it there';
 const AUTOGRADER = 'tests/cli/package.acceptance.test.ts makes the archive, and runs its scripts';
@@ -79,7 +79,7 @@ export const WALKS: readonly Walk[] = [
       'npx typekv class': 'tests/cli/course-file.acceptance.test.ts runs it, and checks the scores',
       'npx typekv gradescope': AUTOGRADER,
     },
-    before: { 'npx typekv grade ': saveOwnTests },
+    before: { 'npx typekv grade ': listOwnTest },
   },
   {
     page: 'docs/upgrading.md',

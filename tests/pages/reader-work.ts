@@ -1,6 +1,6 @@
 /** What the readers of the manual do by hand between two commands: write code, download submissions, and so on. */
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { zipSync } from 'fflate';
 
@@ -27,12 +27,9 @@ export function downloadFromCanvas({ home }: PageReader): void {
   writeFileSync(join(home, '..', 'roster.csv'), roster.join('\n'));
 }
 
-/** Saves the course file and the tests of `docs/course-file.md` beside the checkout. */
-export function saveOwnTests({ home }: PageReader): void {
-  for (const [path, text] of Object.entries(sampleCourse())) {
-    mkdirSync(dirname(join(home, '..', path)), { recursive: true });
-    writeFileSync(join(home, '..', path), text);
-  }
+/** Saves the course file for own tests of `docs/course-file.md`, without its hidden test. */
+export function listOwnTest({ home }: PageReader): void {
+  writeFileSync(join(home, '..', 'course.yml'), sampleCourse()['course.yml']!.replace(/.*hidden: true.*/, ''));
 }
 
 /** Enters a clone in which the reader has solved a stub that the origin has changed since. */
