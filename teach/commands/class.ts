@@ -53,7 +53,10 @@ interface ClassFlags extends QueueFlags, CourseFlags {
 
 export function define(command: Command): Action {
   command
-    .argument('<submissions...>', 'any folders, .zip and .tar.gz files, or git repositories; each may contain many submissions')
+    .argument(
+      '<submissions...>',
+      'any folders, .zip and .tar.gz files, or git repositories; each may contain many submissions',
+    )
     .option(
       '--out <dir>',
       'folder for the results; required, except with --dry-run. Run the command again to continue an ' +

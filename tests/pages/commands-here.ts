@@ -55,7 +55,7 @@ export class CommandsHere {
   }
 }
 
-/** The options whose defaults would reach outside of the test: its ports, and the `labs/` of the checkout. */
+/** The options whose defaults would take long, or reach outside of the test: its ports, and the checkout's `labs/`. */
 function defaults(name: string, words: string, folder: string): string[] {
   const startsCluster = name === 'cluster' && /^(?: --| join|\s*$)/.test(words);
   const directory = resolve(folder, /--directory (\S+)/.exec(words)?.[1] ?? '.cluster');
@@ -64,6 +64,7 @@ function defaults(name: string, words: string, folder: string): string[] {
     startsCluster && !existsSync(join(directory, 'cluster.json')) && '--base-port 20160',
     name === 'serve' && '--listen 127.0.0.1:20160',
     name === 'sql' && '--port 4000',
+    name === 'class' && '--test put-then-get',
     name === 'kv' && '--timeout 60',
   ];
   return options.filter((option): option is string => option !== false && !words.includes(option.split(' ')[0]!));

@@ -60,9 +60,8 @@ export const WALKS: readonly Walk[] = [
   },
   {
     page: 'docs/instructors.md',
-    // Stubs are graded fastest.
-    written: [],
     skipped: {
+      'npx typekv grade': 'CI grades the whole reference',
       'npx typekv pack': EDITION,
       'npx typekv gradescope': AUTOGRADER,
       'npx typekv docs': 'tools/site/without-solutions.test.ts builds this site',
@@ -72,7 +71,7 @@ export const WALKS: readonly Walk[] = [
       'npx typekv class ../submissions.zip --parts lab1 --dry-run': downloadFromCanvas,
     },
   },
-  { page: 'docs/gradebook.md', written: [], before: { 'npx typekv class': downloadFromCanvas } },
+  { page: 'docs/gradebook.md', before: { 'npx typekv class': downloadFromCanvas } },
   {
     page: 'docs/course-file.md',
     skipped: {
