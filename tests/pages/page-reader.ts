@@ -3,6 +3,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
+import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 
@@ -114,9 +115,7 @@ export class PageReader {
   /** Stops every process that the reader has started, and deletes the folder. */
   async leave(): Promise<void> {
     // The stores of a cluster end with their supervisor, but a stop also waits for them.
-    const files = readdirSync(this.root, { recursive: true, encoding: 'utf8' });
-    const directories = files.filter((file) => file.endsWith('control.json')).map(dirname);
-    await Promise.allSettled(directories.map((directory) => callCluster(join(this.root, directory), 'POST', '/stop')));
+    await Promise.allSettled(runningClusters(this.root).map((directory) => callCluster(directory, 'POST', '/stop')));
     await Promise.all(this.terminals.map((terminal) => terminal.signal('SIGKILL')));
     rmSync(this.root, { recursive: true, force: true, maxRetries: 3 });
   }
@@ -138,10 +137,13 @@ export class PageReader {
       }
       case 'output': {
         const server = this.lastServer();
-        const compare = (): string | undefined => difference(step.shown, this.here.output(server.printed), { varying });
-        await server.until(() => compare() === undefined, AbortSignal.timeout(STEP_MS));
-        const problem = compare();
-        if (problem !== undefined) throw this.failure(server, problem);
+        // The news of several processes can arrive in any order.
+        for (const line of step.shown) {
+          const compare = (): string | undefined => difference([line], this.here.output(server.printed), { varying });
+          await server.until(() => compare() === undefined, AbortSignal.timeout(STEP_MS));
+          const problem = compare();
+          if (problem !== undefined) throw this.failure(server, problem);
+        }
         return;
       }
       case 'interrupt':
@@ -185,4 +187,12 @@ export class PageReader {
   private failure({ command, printed }: Terminal, problem: string): Error {
     return new Error(`${problem}\n$ ${command}\n${this.here.output(printed)}`);
   }
+}
+
+/** The directories of the clusters that run in a folder or below it. */
+function runningClusters(folder: string): string[] {
+  if (readControlFile(folder) !== undefined) return [folder];
+  return readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
+    .flatMap(({ name }) => runningClusters(join(folder, name)));
 }
