@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { freeRunId } from '#grader/scenarios/free-run/free-run';
 import { type Figure, stillStep } from '#harness/story/figure';
 import { answerTo } from '#harness/story/html/render-figure';
 import type { Story } from '#harness/story/story';
@@ -18,6 +19,13 @@ export function readFigure(name: string): Figure | undefined {
   const file = join(FIGURES_FOLDER, `${name}.json`);
   const figure = existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as Figure) : undefined;
   return figure?.steps && figure;
+}
+
+/** The id of the run that the debugger opens for a figure. A free run has as many stores as the figure, at least 3. */
+export function freePlayRun({ freePlay, actors }: Figure): string {
+  const part = PARTS.findLast(({ name, page }) => name === freePlay || page === freePlay);
+  const stores = Math.max(3, actors.filter(({ name }) => /^(?:Node|Store) \d/.test(name)).length);
+  return part === undefined ? freePlay : freeRunId(part.name, { stores, clients: 2 });
 }
 
 /** A figure as a report would tell it: the steps up to the one that violates a property. */

@@ -12,10 +12,13 @@ import { renderFigure } from '#harness/story/html/render-figure';
 import { renderStory } from '#harness/story/html/render-story';
 import { STORY_STYLE } from '#harness/story/html/style';
 import { decodeText } from '#kit/decode-text';
-import { readFigure, stripOf } from '#tools/figures/figure-files';
+import { freePlayRun, readFigure, stripOf } from '#tools/figures/figure-files';
 
 /** The site path of the script that runs a page's figures. */
 const PAGE_PROGRAM = 'assets/figures.js';
+
+/** The page that opens the debugger on the run that its address names. */
+export const FREE_PLAY_PAGE = 'debugger.html';
 
 const PICTURE = /^(?:docs\/)?figures\/([\w-]+)\.svg$/;
 
@@ -34,7 +37,8 @@ export function figureHtml([name = '', mode]: readonly string[]): string | undef
   const figure = readFigure(name);
   if (figure === undefined) return undefined;
   if (mode === 'strip') return renderStory(stripOf(figure));
-  return renderFigure(figure, 'Try it yourself in the debugger.');
+  const link = `${FREE_PLAY_PAGE}#${escapeMarkup(freePlayRun(figure))}`;
+  return renderFigure(figure, `<a href="${link}">Try your own faults in the debugger</a>`);
 }
 
 /**

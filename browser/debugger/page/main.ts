@@ -25,7 +25,12 @@ import type { Recent } from './window';
 
 const MESSAGE_MS = 6_000;
 /** The text that is shown while the end of a branch is unknown. */
-const OPEN_END = 'This branch has not ended yet. To see how the test ends from here, continue until the end.';
+const OPEN_END = 'This branch has not ended yet. To see how the run ends from here, continue until the end.';
+const TEST_PASSED = { badge: 'pass', line: 'The test passes.' };
+const FREE_RUN_PASSED = {
+  badge: 'ok',
+  line: 'No property is violated in this branch. Inject a fault, and see what happens.',
+};
 
 class Page {
   private readonly session = new PageSession(
@@ -41,6 +46,7 @@ class Page {
   private readonly story = new StoryView(this.session);
   private readonly keptOpen = new KeptOpen(document.querySelector('aside')!);
   private marks = new Marks();
+  private isFreeRun = false;
   private hide: ReturnType<typeof setTimeout> | undefined;
 
   async start(): Promise<void> {
@@ -54,6 +60,7 @@ class Page {
     for (const tab of document.querySelectorAll('[role="tab"]')) tab.addEventListener('click', () => this.fillPanel());
     new DebuggerKeyboard(this.session, this.bar, this.picture, () => this.allMarks);
     const run = (JSON.parse(byId(START_ID).textContent ?? '') as DebuggedRun | null) ?? (await runFromOpener());
+    this.isFreeRun = run.testId.includes('/free-run-');
     byId('test').textContent = `${run.testId} · seed ${run.seed}`;
     try {
       await this.session.open(run, ({ title, trace, steps }, explained) => {
@@ -98,9 +105,10 @@ class Page {
     const isBad = end !== undefined && end.verdict !== 'pass';
     document.querySelector('header')!.classList.toggle('bad', isBad);
     byId('verdict').className = `badge ${end?.verdict ?? 'open'}`;
-    byId('verdict').textContent = end?.verdict ?? 'open';
+    const passed = this.isFreeRun ? FREE_RUN_PASSED : TEST_PASSED;
+    byId('verdict').textContent = end?.verdict === 'pass' ? passed.badge : (end?.verdict ?? 'open');
     byId('property').textContent = end?.property ?? '';
-    const [line = '', ...others] = (end?.message || (end === undefined ? OPEN_END : 'The test passes.')).split('\n');
+    const [line = '', ...others] = (end?.message || (end === undefined ? OPEN_END : passed.line)).split('\n');
     byId('why-line').textContent = line;
     const all = others.join('\n') || line;
     // If the first line of the failure message ends with a colon, it says little alone, so expand the full message.
@@ -158,14 +166,15 @@ class Page {
   }
 }
 
-/** Receives the run from the playground, which opens this page and sends the run once the page is ready. */
+/** Receives the run from the page of the site that has opened or embedded this one. */
 function runFromOpener(): Promise<DebuggedRun> {
+  const host = parent === window ? (opener as Window | null) : parent;
   return new Promise((resolve) => {
     addEventListener(
       'message',
-      ({ source, data }: MessageEvent<DebuggedRun>) => source === opener && source !== null && resolve(data),
+      ({ source, data }: MessageEvent<DebuggedRun>) => source === host && source !== null && resolve(data),
     );
-    (opener as Window | null)?.postMessage('debugger', '*');
+    host?.postMessage('debugger', '*');
   });
 }
 

@@ -48,10 +48,15 @@ export class AssumedParts {
   async of(part: Part): Promise<Assumed> {
     const parts = before(part);
     if (!this.isChosen || parts.length === 0) return NOTHING;
-    if (!('TYPEKV_REFERENCE' in globalThis)) await loadScript('assets/playground/reference.js');
-    const bytes = Uint8Array.from(atob(TYPEKV_REFERENCE), (character) => character.charCodeAt(0));
-    return { parts: parts.map(({ name }) => name), files: JSON.parse(strFromU8(unzlibSync(bytes))) as Files };
+    return { parts: parts.map(({ name }) => name), files: await loadReference() };
   }
+}
+
+/** The files of the reference solution that the site has. */
+export async function loadReference(): Promise<Files> {
+  if (!('TYPEKV_REFERENCE' in globalThis)) await loadScript('assets/playground/reference.js');
+  const bytes = Uint8Array.from(atob(TYPEKV_REFERENCE), (character) => character.charCodeAt(0));
+  return JSON.parse(strFromU8(unzlibSync(bytes))) as Files;
 }
 
 /** The parts that precede `part` in the course and whose reference the site has, except those in its folder. */

@@ -15,7 +15,15 @@ const HOME = '/typekv';
 export async function openDebugger(failed: FailedRun, solution: Files, assumed: Promise<Assumed>): Promise<void> {
   const page = open('assets/playground/debugger.html');
   if (page === null) throw new Error('The browser did not open the debugger. Allow this page to open others.');
-  const ready = new Promise<void>((resolve) => {
+  const ready = whenReady(page);
+  const run = debuggedRun(failed, solution, await assumed);
+  await ready;
+  page.postMessage(run, '*');
+}
+
+/** Completes when the debugger in this window asks for its run. */
+export function whenReady(page: Window): Promise<void> {
+  return new Promise((resolve) => {
     const listen = ({ source }: MessageEvent): void => {
       if (source !== page) return;
       removeEventListener('message', listen);
@@ -23,12 +31,9 @@ export async function openDebugger(failed: FailedRun, solution: Files, assumed: 
     };
     addEventListener('message', listen);
   });
-  const run = debuggedRun(failed, solution, await assumed);
-  await ready;
-  page.postMessage(run, '*');
 }
 
-function debuggedRun(failed: FailedRun, solution: Files, { parts, files }: Assumed): DebuggedRun {
+export function debuggedRun(failed: FailedRun, solution: Files, { parts, files }: Assumed): DebuggedRun {
   const isAssumed = (folder: string): boolean =>
     PARTS.some((part) => part.folder === folder && parts.includes(part.name));
   const own = Object.entries(solution).filter(([path]) => !isAssumed(path.split('/')[0]!));

@@ -74,8 +74,10 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 .story-region { display: flex; grid-area: var(--from) / 1 / var(--to); flex-direction: column; gap: 5px;
   padding: 6px 8px 8px; border: 1.5px solid var(--tint); border-radius: var(--radius-cell);
   background: var(--tint-soft); color: var(--tint); }
-.story-facts { flex-direction: column; align-items: start; gap: 1px; margin: -4px -3px 0; }
-.story-facts .story-cell { min-height: 0; padding: 0 3px; border: 0; border-radius: 4px; outline: 0; text-align: left; }
+.story-facts { gap: 2px 4px; margin: -4px -3px 0; }
+.story-facts .story-cell { flex: 0 1 auto; min-height: 0; padding: 0 3px; border: 0; border-radius: 4px; outline: 0;
+  text-align: left; }
+.story-facts .story-cell:first-child { flex-basis: 100%; }
 .story-facts .story-cell:not(.story-changed) { background: none; }
 .story-facts .story-cell.story-changed { outline: 1px solid var(--yellow); }
 .story-facts .story-cell b { font: 13px/18px var(--sans); }
@@ -124,12 +126,13 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 .story-text { display: grid; align-content: start; gap: 12px; }
 
 @keyframes story-appear { from { opacity: 0; } }
+@keyframes story-change { from { opacity: 0.4; } }
 @keyframes story-send { from { opacity: 0; scale: 0.6; } }
 @media (prefers-reduced-motion: no-preference) {
   .story-moving .story-wire { animation: story-appear 400ms ease-out var(--delay, 0s) backwards; }
   .story-moving :is(.story-lane p, .story-fault) { animation: story-send 400ms ease-out var(--delay, 0s) backwards; }
   .story-moving .story-message + .story-message { --delay: 450ms; }
-  .story-moving .story-changed { animation: story-appear 350ms 300ms backwards; }
+  .story-moving .story-changed { animation: story-change 350ms 300ms backwards; }
 }
 
 @container (min-width: 900px) {

@@ -8,25 +8,30 @@ import { PLAYGROUND_FOLDER as FOLDER } from '#cli/docs/playground-data';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
+import { FIGURE_STYLE } from '#harness/story/html/figure-style';
 import { STORY_STYLE } from '#harness/story/html/style';
 import { decodeText } from '#kit/decode-text';
+import { FREE_PLAY_PAGE } from '#tools/site/figures';
 
-import { REPORT_FRAME } from './playground-page';
+import { FREE_PLAY, REPORT_FRAME } from './playground-page';
 
 /**
  * The programs and styles of the playground, by their paths in the site. They are the same in every edition.
  * `withPlaygroundData` adds the code and the pages on which they work.
  */
 export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
-  const [page, program, report, types] = await Promise.all([
+  const [page, program, report, types, freePlay] = await Promise.all([
     script('browser/playground/page/main.ts'),
     bundle('browser/playground/program/program.ts'),
     script('browser/playground/report/main.ts'),
     script('browser/playground/types/worker.ts'),
+    script('browser/playground/page/free-play.ts'),
   ]);
   return new Map([
-    [`${FOLDER}/style.css`, decodeText(readFileSync(join(__dirname, 'style.css'))) + STORY_STYLE],
+    [`${FOLDER}/style.css`, decodeText(readFileSync(join(__dirname, 'style.css'))) + STORY_STYLE + FIGURE_STYLE],
     [`${FOLDER}/page.js`, page],
+    [FREE_PLAY_PAGE, FREE_PLAY],
+    [`${FOLDER}/free-play.js`, freePlay],
     [`${FOLDER}/report.html`, REPORT_FRAME],
     [`${FOLDER}/report.css`, STYLE],
     [`${FOLDER}/report.js`, report],

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import { FRAME_SCRIPT } from '#browser/playground/program/frame-script';
+import { FAVICON } from '#harness/look/logo';
 import { pageShell, pagesMenu, type SidebarGroup } from '#tools/site/page-template';
 import { PLAYGROUND_PAGE } from '#tools/site/sidebar';
 
@@ -30,6 +31,34 @@ export const REPORT_FRAME = `<!doctype html>
 </head>
 <body>
 <script src="report.js"></script>
+</body>
+</html>
+`;
+
+/** The page to which figures link. It fills the window with the debugger, below a line that says whose code runs. */
+export const FREE_PLAY = `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Debugger · TypeKV</title>
+${FAVICON}
+<link rel="stylesheet" href="assets/look.css">
+<style>
+main { display: flex; flex-direction: column; height: 100dvh; }
+p { margin: 0; padding: 6px var(--gutter); background: var(--blue-soft); font-size: 14px; }
+iframe { flex: 1; border: 0; }
+</style>
+<script src="assets/look.js"></script>
+</head>
+<body>
+<main>
+<p role="status"><span id="whose">The debugger needs JavaScript.</span>
+<span id="own" hidden>For the code in your project, run <code id="command"></code></span></p>
+<iframe id="debugger" title="Debugger"></iframe>
+</main>
+<script src="assets/playground/files.js"></script>
+<script src="assets/playground/free-play.js"></script>
 </body>
 </html>
 `;

@@ -99,6 +99,14 @@ describeInBrowser('the playground', () => {
     expect(site.complaints).toEqual([]);
   });
 
+  test('the link of a figure opens the debugger, and names the command for the same run', async () => {
+    const tab = await site.openTab({ path: 'debugger.html#lab2ac/free-run-3-2' });
+    await tab.getByText('npx typekv debug lab2ac --stores 3 --clients 2').waitFor();
+    await tab.frameLocator('iframe').getByText('No property is violated').first().waitFor();
+    await tab.close();
+    expect(site.complaints).toEqual([]);
+  });
+
   test('code is graded, a failure leads to its line, and the fix earns points and survives a reload', async () => {
     await paste(page, 'standalone-storage.ts', SOLUTION['standalone-storage.ts']!);
     await paste(page, 'raw-api.ts', SOLUTION['raw-api.ts']!.replace(/(function rawGet\(.*\{\n)/, `$1${MISTAKE}\n`));

@@ -37,6 +37,8 @@ const ADDRESS = 'http://localhost/';
 const WAIT_MS_MAX = 120_000;
 
 export interface TabOptions {
+  /** The page's address in the site. Default: that of the playground. */
+  readonly path?: string;
   /**
    * Open the page by URL instead of from disk. Only then can it use the browser's origin private file system. Default:
    * false.
@@ -92,12 +94,12 @@ export class PlaygroundSite {
     return new PlaygroundSite(home, browser);
   }
 
-  async openTab({ isServed = false, without = [], prepare }: TabOptions = {}): Promise<Page> {
+  async openTab({ path = 'playground.html', isServed = false, without = [], prepare }: TabOptions = {}): Promise<Page> {
     const tab = await this.browser.newPage();
     watchConsole(tab, this.complaints);
     for (const name of without) await tab.route(`**/${name}`, (route) => route.abort());
     if (prepare !== undefined) await tab.addInitScript(prepare);
-    await tab.goto(isServed ? `${ADDRESS}playground.html` : pathToFileURL(join(this.home, 'playground.html')).href);
+    await tab.goto(new URL(path, isServed ? ADDRESS : pathToFileURL(`${this.home}/`)).href);
     return tab;
   }
 
