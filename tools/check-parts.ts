@@ -10,7 +10,8 @@ import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { decodeText } from '#kit/decode-text';
 import { type Part, countedAs } from '#kit/parts';
 
-import { checkCopiedFacts } from './copied-facts';
+import { checkCopiedFacts, readPage } from './copied-facts';
+import { checkManualLength } from './manual-length';
 import { missingLayers } from './page-layers';
 import { UnstubbableReference } from './stubs/errors';
 import { generateStubs } from './stubs/generate-stubs';
@@ -34,7 +35,7 @@ export async function checkParts(parts: readonly Part[], stubs?: readonly string
     ...checkPage(part),
     ...checkMutants(part),
   ]);
-  findings.push(...totals.flatMap((total) => checkPoints(total, parts)));
+  findings.push(...totals.flatMap((total) => checkPoints(total, parts)), ...checkManualLength(readPage));
   // Tables and counts come last, because they can be computed only from complete parts.
   return findings.length > 0 ? findings : checkCopiedFacts();
 }
@@ -103,7 +104,7 @@ function checkTests({ name, folder }: Part): Finding[] {
   return [{ where: name, problem: `${file} has no test of this part`, action: `add a test with part: '${name}'` }];
 }
 
-function checkPage({ name, folder, page }: Part): Finding[] {
+function checkPage({ name, folder, page, title }: Part): Finding[] {
   const file = `docs/${page}.md`;
   if (!existsSync(join(PROJECT_ROOT, file)))
     return [{ where: name, problem: `${file} is missing`, action: 'write the page of the part' }];
@@ -114,6 +115,8 @@ function checkPage({ name, folder, page }: Part): Finding[] {
     action,
   });
   const findings: Finding[] = [];
+  if (page === name && !text.startsWith(`# ${name}: ${title}\n`))
+    findings.push(missing('has another title than kit/parts.json', `begin it with "# ${name}: ${title}"`));
   if (!new RegExp(`^::: graded-tests ${name}$`, 'm').test(text))
     findings.push(
       missing('has no table of the graded tests', `add a block "::: graded-tests ${name}", then a line ":::"`),

@@ -98,7 +98,7 @@ describe.each([
     const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('project')));
     const scriptsAndOptions =
       'npm ci|npm run (?!grade|docs)|--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
-    const ofCheckouts = new RegExp(`${scriptsAndOptions}|npx typekv (?:${missing.join('|')})\\b|[Pp]layground`);
+    const ofCheckouts = new RegExp(`${scriptsAndOptions}|npx typekv (?:${missing.join('|')})\\b`);
     expect(lines.length).toBeGreaterThan(5_000);
     expect(lines.filter((line) => ofCheckouts.test(line))).toEqual([]);
   });

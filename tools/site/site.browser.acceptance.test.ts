@@ -79,6 +79,13 @@ describeInBrowser('the site', () => {
     }
   });
 
+  test('an old address leads to the heading that has its subject now, even on another page', async () => {
+    await open('lab1.html#named-errors');
+    expect(await page.locator('#errors #named-errors:target').count()).toBe(1);
+    await open('cluster.html#back-up-the-data');
+    await page.waitForURL(/cluster-operation\.html#back-up-the-data$/);
+  });
+
   test('a button copies its command', async () => {
     await open('index.html');
     await page.locator('.command', { hasText: 'typekv cluster' }).getByRole('button').click();
