@@ -9,6 +9,7 @@ import { downloadFromCanvas, enterOutdatedClone, listOwnTest, writeUnsyncedLab1 
 
 const EDITION = 'tests/cli/edition.acceptance.test.ts packs and installs an edition, and runs it there';
 const AUTOGRADER = 'tests/cli/package.acceptance.test.ts makes the archive, and runs its scripts';
+const LABS_1_TO_3 = ['lab1', 'lab2a', 'lab2b', 'lab2c', 'lab3a', 'lab3b', 'lab3c'];
 const SITES = 'sql/sites.acceptance.test.ts installs WordPress, and writes a post';
 
 /** What `pages.acceptance.test.ts` follows, each entry in a fresh folder. */
@@ -23,6 +24,20 @@ export const WALKS: readonly Walk[] = [
     written: ['lab1', 'lab2a', 'lab2b'],
     // The reader kills the leader on the status page.
     before: { 'npx typekv kv get': (reader) => reader.type('kill -9 4712') },
+  },
+  {
+    page: 'docs/lab3c.md',
+    sections: ['watch-your-regions-split-and-move'],
+    written: LABS_1_TO_3,
+    // The reader presses "Start load" on the status page.
+    before: { 'npx typekv cluster status': ({ home }) => callCluster(join(home, '.cluster'), 'POST', '/load/start') },
+    // Any number of regions will do, if there are several and each store has one.
+    varying: [/(?<= up\* )[1-9]\d*/g, /^\d+ regions with [\d.]+ [KM]iB/g],
+  },
+  {
+    page: 'docs/lab4c.md',
+    sections: ['a-transfer-that-survives-a-crash'],
+    written: [...LABS_1_TO_3, 'lab4a', 'lab4b', 'lab4c'],
   },
   { page: 'docs/cluster.md' },
   {

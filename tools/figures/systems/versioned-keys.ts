@@ -101,22 +101,22 @@ export class VersionedKeys {
   }
 
   private box(key: string): ActorState {
-    const { disk, id } = this.stores.get(key)!;
+    const { disk } = this.stores.get(key)!;
     const valueAt = (start: bigint): string => textOf(disk.tree.get('default', versionKey(bytesOf(key), start))!);
     const describe = ({ key: versioned, value }: KeyValue): Cell => {
       const { kind, startTimestamp } = decodeWrite(value);
       const at = this.print(decodeVersionKey(versioned).timestamp);
-      if (kind === WriteKind.Rollback) return { text: 'rollback', note: `at ${at}`, is: 'lost' };
+      if (kind === WriteKind.Rollback) return { text: 'rollback', note: `at ${at}` };
       return { text: kind === WriteKind.Put ? valueAt(startTimestamp) : 'deleted', note: `committed at ${at}` };
     };
     const versions: Cell[] = [];
     const cursor = disk.tree.cursor('write');
     for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) versions.unshift(describe(entry));
     const encoded = disk.tree.get('lock', lockKey(bytesOf(key)));
-    const standing = `on store ${id}`;
+    const standing = `on store ${[...this.stores.keys()].indexOf(key) + 1}`;
     if (encoded === undefined) return { standing, rows: { lock: [], versions } };
     const { startTimestamp, primary } = decodeLock(encoded);
-    const note = textOf(primary) === key ? 'primary' : undefined;
+    const note = textOf(primary) === key ? 'primary' : `primary: ${textOf(primary)}`;
     versions.push({ text: valueAt(startTimestamp), note: 'not committed', is: 'pending' });
     return { standing, rows: { lock: [{ text: `transaction ${this.print(startTimestamp)}`, note }], versions } };
   }

@@ -19,7 +19,7 @@ export const scene: Scene = {
     const { cluster } = stores;
     const leader = await cluster.elect(1);
     await cluster.put(7, 'x', '0');
-    await cluster.tick();
+    await cluster.until(() => [1, 2, 3].every((id) => stores.data(id).length > 0));
     const splitIndex = leader.status().lastIndex + 1;
     /** Region 7 commits no entry after `index` while the responses to its appends wait in the network. */
     const commitUpTo = (index: number): Promise<void> => {
@@ -51,7 +51,7 @@ export const scene: Scene = {
     await cluster.until(() => valuesOfX() === '220');
     bob.knows = { text: 'wrote x = 2', is: 'safe' };
     stage.step('Bob writes `x` in region 8, which has its own log and does not wait for region 7.', { show: ['Bob'] });
-    const verify = stage.ask('Alice’s put is next in the log of region 7. Should it change `x`?', [
+    const verify = stage.ask('Alice’s put is next in region 7’s log. Should it change `x`?', [
       { text: 'Yes', reply: 'Nothing orders two logs, so another store could apply her put before Bob’s.' },
       { text: 'No', reply: 'Nothing orders two logs, so the stores could end with different values.', isRight: true },
     ]);
@@ -67,7 +67,7 @@ export const scene: Scene = {
 
     stores.cutOff.clear();
     await cluster.until(() => valuesOfX() === '222');
-    stage.step('Store 3 returns, applies the same entries, and decides alike, so all copies agree.', { show: [] });
+    stage.step('Store 3 returns, applies the split, and refuses Alice’s put too, so all copies agree.', { show: [] });
 
     await stores.send(alice, self.storeId, putOf(right, 'x', '1'));
     await cluster.until(() => valuesOfX() === '111');

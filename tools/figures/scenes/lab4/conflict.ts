@@ -26,7 +26,7 @@ export const scene: Scene = {
     const prewrite = { key: 'alice', value: read8 - AMOUNT, start: 8n };
     stage.check((await keys.prewrite(second, prewrite))?.locked !== undefined, 'the prewrite meets the lock');
     second.knows = 'waits';
-    stage.step('The prewrite of transaction 8 meets that lock, and has to wait.', { blame: ['alice: transaction 7'] });
+    stage.step('Transaction 8’s prewrite meets that lock, and has to wait.', { blame: ['alice: transaction 7'] });
 
     await keys.commit(first, 'alice', 7n, 9n);
     first.knows = { text: 'committed at 9', is: 'safe' };
@@ -57,7 +57,7 @@ export const scene: Scene = {
     stage.check((await keys.commit(second, 'alice', 10n, 11n)) === undefined, 'the second attempt commits');
     second.title = 'Transaction 10';
     second.knows = { text: 'committed at 11', is: 'safe' };
-    stage.step('The client starts again as transaction 10, reads 20, and commits 10, so both payments count.', {
+    stage.step('The client starts again as transaction 10, reads 20, and writes 10, so both payments count.', {
       show: ['alice is', 'commit at'],
     });
   },
