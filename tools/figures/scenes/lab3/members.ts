@@ -7,7 +7,7 @@ const ADD_4: ConfChange = { changeType: ConfChangeType.AddNode, nodeId: 4, conte
 
 export const scene: Scene = {
   title: 'A group adds node 4, and then the network splits',
-  freePlay: 'lab3a',
+  freePlay: 'lab3a/simulated-membership',
   async run(stage) {
     const nodes = startNodes(stage);
     const counts = (): string => nodes.ids.map((id) => nodes.status(id).members.length).join(' ');
