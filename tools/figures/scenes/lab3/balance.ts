@@ -11,7 +11,7 @@ const MEGABYTE = 1_000_000;
 
 export const scene: Scene = {
   title: 'The scheduler fills an empty store',
-  freePlay: 'lab3c/new-store',
+  freePlay: 'lab3c/everything',
   async run(stage) {
     const scheduler = stage.client('Scheduler', 'compares the stores');
     const cluster = new BalancedCluster(stage);
