@@ -19,12 +19,23 @@ export function withExcerpt(clue: Clue, folder: string): Clue {
   try {
     const lines = decodeText(readFileSync(path)).split(/\r?\n/);
     if (lines[line - 1] === undefined) return clue;
-    const firstLine = Math.max(1, line - LINES_AROUND);
-    const shown = lines.slice(firstLine - 1, line + LINES_AROUND).map((text) => text.slice(0, LINE_LENGTH_MAX));
+    const firstLine = line - linesToShow(lines.slice(0, line - 1).reverse());
+    const lastLine = line + linesToShow(lines.slice(line));
+    const shown = lines.slice(firstLine - 1, lastLine).map((text) => text.slice(0, LINE_LENGTH_MAX));
     return { ...clue, excerpt: { firstLine, lines: shown } };
   } catch (error) {
     // The student may have renamed the file during the grade.
     if (isFileError(error)) return clue;
     throw error;
   }
+}
+
+/**
+ * How many of these lines to show, counted from the clue's line outwards. A doc comment ends the excerpt, because only
+ * a piece of it would fit.
+ */
+function linesToShow(outwards: readonly string[]): number {
+  const near = outwards.slice(0, LINES_AROUND);
+  const comment = near.findIndex((text) => /^\s*(?:\/\*\*|\*)/.test(text));
+  return near.slice(0, comment < 0 ? undefined : comment).findLastIndex((text) => text.trim() !== '') + 1;
 }

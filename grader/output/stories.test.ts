@@ -73,9 +73,11 @@ test('a write without sync is shown in memory, then lost in the crash, then miss
   expect(memory.slice(crash - 1, crash + 2)).toEqual(['pending', 'lost', undefined]);
   expect(story.steps[crash - 1]!.say).toMatch(/, and gets `ok` without sync\.$/);
   expect(story.steps[crash + 1]!.say).toMatch(/calls `get /);
+  expect(story.steps.at(-1)!.state).toMatchObject({ 'client 1': { rows: { '': [{ is: 'bad' }] } } });
   const { place, excerpt, step } = clues![0]!;
   expect([place.function, step]).toEqual(['write', crash]);
   expect(excerpt!.lines[place.line - excerpt!.firstLine]).toContain('sync: false');
+  expect([excerpt!.lines[0], excerpt!.lines.at(-1)]).toEqual([expect.stringContaining('async write('), '  }']);
 });
 
 test.each([LOST_WRITE, 'lab2a/answer-says-last-index'])(

@@ -1,3 +1,12 @@
+/**
+ * A command with a button that copies it. A long command wraps, but not within a word such as `--seed`.
+ * @param markup the command, escaped
+ */
+export function commandLine(markup: string): string {
+  const words = markup.replace(/\S+/g, (word) => (word.includes('-') ? `<span>${word}</span>` : word));
+  return `<div class="command"><code>${words}</code>${copyButton('command')}</div>`;
+}
+
 /** A button that copies the text of the element before it. It is hidden unless the page's script has run. */
 export function copyButton(what: 'command' | 'code'): string {
   return `<button type="button" class="copy" title="Copy the ${what}" aria-live="polite">Copy</button>`;

@@ -54,6 +54,9 @@ dialog::backdrop { background: rgb(0 0 0 / 0.45); }
 #theme { display: grid; flex: none; place-items: center; width: 40px; height: 40px; margin-right: -10px; padding: 0;
   border: 0; background: none; color: var(--soft); }
 #theme:hover { color: var(--ink); }
+.command { display: flex; align-items: baseline; gap: 10px; }
+.command code { flex: 1; min-width: 0; white-space: pre-wrap; overflow-wrap: anywhere; }
+.command span { display: inline-block; }
 .copy { flex: none; padding: 2px 10px; color: var(--soft); font-size: 13px; font-weight: 700; line-height: 1.5; }
 .copy:hover { color: var(--ink); }
 html:not(.scripted) :is(#theme, .copy) { display: none; }

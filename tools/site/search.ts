@@ -101,7 +101,8 @@ function boldTerms({ children }: Token): readonly string[] {
 
 /** @param anchors those of the section and of all sections above it on its page */
 function weightOf(file: string, anchors: readonly string[]): number {
-  if (file.startsWith('docs/cheatsheets/')) return WEIGHTS.repetition;
+  // The page about the kit has a section for each module, whose comments use the lessons' terms again and again.
+  if (file.startsWith('docs/cheatsheets/') || file === 'docs/kit.md') return WEIGHTS.repetition;
   const part = PARTS.find(({ page }) => file === `docs/${page}.md`);
   if (part === undefined) return WEIGHTS.other;
   if (anchors.includes('hints')) return WEIGHTS.repetition;

@@ -1,4 +1,4 @@
-import { copyButton } from '#harness/look/copy-button';
+import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
@@ -84,18 +84,14 @@ function notes(sentences: readonly string[]): string {
 /** What the reader can do next. */
 function nextActions(report: FailureReport, site: string | undefined): string {
   const { replay, debug, references, docs } = report;
-  const repeat = replay === '' ? text(NO_REPLAY) : command(replay);
+  const repeat = replay === '' ? text(NO_REPLAY) : commandLine(text(replay));
   const actions = [
     action('Repeat', notes(shrunkRun(report)) + repeat),
-    debug === undefined ? '' : action('Debug', command(debug)),
+    debug === undefined ? '' : action('Debug', commandLine(text(debug))),
     report.hasHints === false ? '' : hintAction(report),
-    action('Read', [docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')),
+    action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
   ];
   return `<dl class="actions">${actions.join('\n')}</dl>`;
-}
-
-function command(words: string): string {
-  return `<div class="command"><code>${text(words)}</code>${copyButton('command')}</div>`;
 }
 
 function action(name: string, markup: string): string {
@@ -103,7 +99,7 @@ function action(name: string, markup: string): string {
 }
 
 function hintAction({ hint, testId, replay }: FailureReport): string {
-  const next = command(hintCommand(testId, replay));
+  const next = commandLine(text(hintCommand(testId, replay)));
   if (hint === undefined) return action('Hints', next);
   if (hint.count === 1) return action('Hint', inline(hint.text));
   return action(`Hint 1 of ${hint.count}`, inline(hint.text)) + action('Next hint', next);

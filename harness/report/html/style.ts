@@ -10,7 +10,12 @@ p, h1, dl, ol { margin: 0; }
 .hidden { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
 code, pre, kbd { font-size: 12.5px; }
 
-main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 20px; padding: 10px var(--gutter) 32px; }
+/* The code is beside the steps if it fits there, and otherwise beside the actions. */
+main { display: flex; flex-wrap: wrap; gap: 20px; padding: 10px var(--gutter) 32px; }
+main > .story { display: contents; }
+main > * { flex: 1 1 100%; min-width: 0; }
+main > .actions { flex-basis: 680px; }
+main > .story > .story-clues { flex-basis: 480px; }
 header { display: grid; grid-template-columns: minmax(0, 1fr); gap: 8px; overflow-wrap: anywhere; }
 .verdict, .subtitle { color: var(--soft); }
 .badge { margin-right: 6px; padding: 3px 9px; border-radius: 12px; background: var(--red);
@@ -25,14 +30,12 @@ aside > .note { padding: 4px 16px; border-top: 1px solid var(--line); font-size:
 
 .actions, #trace { overflow: hidden; border: 1px solid var(--line); border-radius: var(--radius-card);
   background: var(--card); }
-.actions > div, #trace > summary { display: grid; grid-template-columns: 110px minmax(0, 1fr); align-items: baseline;
+.actions > div, #trace > summary { display: grid; grid-template-columns: 96px minmax(0, 1fr); align-items: baseline;
   gap: 2px 16px; padding: 11px 20px; font-size: 15px; overflow-wrap: anywhere; }
 .actions > div + div { border-top: 1px solid var(--line); }
 .actions dt { font-weight: 700; }
 .actions dd { margin: 0; }
-.actions code { font-size: 13px; }
-.command { display: flex; align-items: baseline; gap: 10px; }
-.command code { flex: 1; user-select: all; }
+.actions code { font-size: 12.5px; }
 #trace > summary { outline-offset: -2px; border-radius: 13px; }
 #trace > summary span { color: var(--blue); }
 #trace > summary span::before { content: '▸ ' / ''; }
@@ -151,6 +154,9 @@ tr.current td { background: var(--blue-soft); }
   #files tr { display: grid; grid-template-columns: minmax(0, 1fr) repeat(3, 66px); }
   #files tr > * { width: auto !important; }
   #files tr > :last-child { grid-column: 1 / -1; padding-top: 0; border-top: 0; }
+}
+@media (max-width: 480px) {
+  .story-step:last-child:nth-child(odd) { grid-column: 1 / -1; }
 }
 @media (max-width: 900px) {
   #toolbar { padding-inline: 12px; }

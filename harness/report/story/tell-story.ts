@@ -57,6 +57,7 @@ export function tellStory(run: FailedRun, subject: Subject, witness: Witness, al
     subject,
     witness,
   );
+  after[after.length - 1] = withWrongAnswer(after.at(-1)!, run, subject, witness);
   const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
   return {
     story: {
@@ -103,6 +104,7 @@ function messagesIn(episode: Episode, subject: Subject): StoryMessage[] {
     from: send.actor,
     to: String(send.data['to']),
     label: label(labelFor(send)),
+    ...(labelFor(send) === 'ok' && { is: 'ok' }),
     ...(/\b(rejected|refused)\b/.test(String(send.data['summary'])) && { is: 'refused' }),
   });
   if (cause === 'request') {
@@ -199,6 +201,14 @@ function placeInBatches(key: string | undefined, episodes: readonly Episode[]): 
     .map(({ data }) => String(data['operations'] ?? data['record'] ?? ''));
   const text = texts.findLast((each) => each.includes(`/${key}`));
   return text === undefined ? undefined : `${/\w*$/.exec(text.slice(0, text.lastIndexOf(`/${key}`)))![0]}/${key}`;
+}
+
+/** If the violation is the result of a request, marks that result in its client's box. */
+function withWrongAnswer(states: States, run: FailedRun, { situation }: Subject, { culprit }: Witness): States {
+  const isAboutResult = run.illegalOperations.length > 0 || /\breturned\b/.test(situation.at(-1) ?? '');
+  if (culprit?.cause !== 'request' || !isAboutResult) return states;
+  const [result] = states[culprit.actor]?.rows?.[''] ?? [];
+  return result === undefined ? states : { ...states, [culprit.actor]: { rows: { '': [{ ...result, is: 'bad' }] } } };
 }
 
 function changesBetween(before: States, after: States): States {

@@ -1,4 +1,4 @@
-import { copyButton } from '#harness/look/copy-button';
+import { commandLine, copyButton } from '#harness/look/copy-button';
 import { escapeMarkup } from '#harness/story/html/escape';
 import type { Markdown } from '#tools/site/markdown-types';
 
@@ -23,13 +23,8 @@ export function addCopyButtons({ renderer }: Markdown): void {
 function terminal(session: string): string {
   // `split` puts the matches of the pattern's group at the odd indexes.
   const rows = session.split(COMMAND).map((text, i) => {
-    if (i % 2 === 1) return `<div class="command"><code>${unbrokenWords(text)}</code>${copyButton('command')}</div>`;
+    if (i % 2 === 1) return commandLine(escapeMarkup(text));
     return text.trim() === '' ? '' : `<pre tabindex="0"><samp>${escapeMarkup(text.trimEnd())}</samp></pre>`;
   });
   return `<div class="terminal dark-theme">${rows.join('')}</div>\n`;
-}
-
-/** A long command wraps, but not within `--seed`. */
-function unbrokenWords(command: string): string {
-  return escapeMarkup(command).replace(/\S*-\S*/g, '<span>$&</span>');
 }
