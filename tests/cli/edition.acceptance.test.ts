@@ -183,7 +183,7 @@ describe('a new project', () => {
       }
     });
 
-    test('a lesson leads to the playground, which has the stubs and no reference, and grades and checks code', async () => {
+    test('a lesson leads to the playground, which has no reference, and grades and checks code', async () => {
       const [address] = /^file:.*$/m.exec(await project.output('npx typekv docs lab1')) ?? [];
       expect(readdirSync(join(project.path, 'site', 'assets', 'playground'))).not.toContain('reference.js');
       const browser = await chromium.launchPersistentContext(join(student.path, 'profile'), CHROMIUM);

@@ -14,7 +14,7 @@ import type { Library } from '#tools/site/read-documents';
 import { compilePrograms } from './build';
 
 /**
- * Builds what only the npm package has: compiled programs, the rendered pages with the playground, and the guided stubs.
+ * Builds what only the npm package has: compiled programs, the pages with the playground, and the guided stubs.
  *
  * @param dist the folder, as an absolute path. Its files are replaced.
  */

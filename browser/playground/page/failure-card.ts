@@ -7,7 +7,7 @@ import { renderStory } from '#harness/story/html/render-story';
 import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 
-import type { FailedRun, FailureDetails, FailureHelp } from '../program/interface';
+import type { FailedRun, FailureDetails, FailureHelp, PassedRun } from '../program/interface';
 import { type Place, linkedText } from './linked-text';
 
 export interface FailureActions {
@@ -53,6 +53,19 @@ export function failureCard(
         actions.debug(run),
       ),
     button('Run only this test', { title: id }, () => actions.run(id)),
+  );
+}
+
+/** The card that shows what correct code did in one run. */
+export function passedCard({ title, story }: PassedRun): HTMLElement {
+  const picture = element('div');
+  picture.innerHTML = renderStory({ ...story, steps: story.steps.map(({ event: _, ...step }) => step) });
+  return element(
+    'section',
+    { class: 'card passed', 'aria-label': 'A run of your code' },
+    element('h2', {}, title),
+    element('p', { class: 'verdict' }, 'Your code passes this test. These steps are from one of its runs.'),
+    picture,
   );
 }
 

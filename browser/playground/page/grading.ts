@@ -19,8 +19,8 @@ export interface GradingOptions {
   readonly typeErrors: (part: Part) => Promise<readonly TypeError[]>;
   /** Shows a source location of the solution in the editor. */
   readonly show: (place: Place) => void;
-  /** Called at the end of a grade that was not stopped, with the tests that ran. */
-  readonly graded: (tests: readonly TestResult[]) => void;
+  /** Called at the end of a grade that was not stopped, with its tests, and whether the code was edited since. */
+  readonly graded: (tests: readonly TestResult[], isOutdated: boolean) => void;
 }
 
 /** One press of Run: what it grades, and the grade once it has started. */
@@ -110,7 +110,7 @@ export class PlaygroundGrading {
     this.update(attempt, () => {
       byId('stop').hidden = true;
       this.results.end(outcome);
-      if (outcome !== undefined) this.options.graded(outcome.result.tests);
+      if (outcome !== undefined) this.options.graded(outcome.result.tests, this.isOutdated());
     });
   }
 

@@ -57,7 +57,7 @@ export class Playground {
       files: () => this.files.all(),
       typeErrors: (part) => this.typeErrors(part),
       show: (place) => this.showPlace(place),
-      graded: (tests) => this.graded(tests),
+      graded: (tests, isOutdated) => this.graded(tests, isOutdated),
     });
     const run = (): void => this.grading.start(undefined);
     this.editor = new Editor(byId('editor'), { run, edited: (path, text) => this.edited(path, text) });
@@ -79,9 +79,9 @@ export class Playground {
     return { passed: this.passed.ids, files, hasBegun: paths.some((path) => files[path] !== TYPEKV_STUBS[path]) };
   }
 
-  private graded(tests: readonly TestResult[]): void {
+  private graded(tests: readonly TestResult[], isOutdated: boolean): void {
     for (const { id, verdict } of tests) this.passed.record(id, verdict === 'pass');
-    this.tasks.follow();
+    this.tasks.follow({ isTyping: isOutdated });
   }
 
   /** Opens the file of a task at its first stub. For a task without a file, an open file of the part stays. */

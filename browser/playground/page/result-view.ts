@@ -6,7 +6,7 @@ import { PARTS, type Part } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 import type { ElsewhereTest, GradeOutcome } from '../program/interface';
 import type { TypeError } from '../types/messages';
-import { type FailureActions, failureCard, loopCard } from './failure-card';
+import { type FailureActions, failureCard, loopCard, passedCard } from './failure-card';
 import { nextTest, withNewResults } from './shown-results';
 import { typeErrorList } from './type-error-list';
 
@@ -153,7 +153,8 @@ export class ResultView {
     const next = nextTest(outcome);
     this.showNext(outcome, next);
     const shown = this.selected ?? next;
-    if (shown !== undefined) this.showTest(shown);
+    if (next === undefined && outcome.sample !== undefined) this.details.replaceChildren(passedCard(outcome.sample));
+    else if (shown !== undefined) this.showTest(shown);
   }
 
   showTypeErrors(errors: readonly TypeError[]): void {
@@ -232,7 +233,7 @@ function introduction({ name }: Part): readonly HTMLElement[] {
       {},
       'Write this part: replace each ',
       element('code', {}, 'throw new NotImplemented'),
-      ' by your code. ',
+      ' with your code. ',
       element('strong', {}, 'Run'),
       ' grades all its tasks, as ',
       element('code', {}, `npx typekv grade ${name}`),

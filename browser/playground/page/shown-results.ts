@@ -11,6 +11,7 @@ export function withNewResults(all: GradeOutcome, again: GradeOutcome): GradeOut
     ...all,
     result: { ...all.result, tests, earned: tests.reduce((sum, { earned }) => sum + earned, 0) },
     failures: { ...Object.fromEntries(failures), ...again.failures },
+    sample: again.sample,
     seconds: again.seconds,
   };
 }

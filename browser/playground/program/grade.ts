@@ -24,6 +24,7 @@ import type {
   GradeOutcome,
   GradeRequest,
 } from './interface';
+import { samplePassedRun } from './sample-run';
 
 /**
  * Grades a part as `npx typekv grade` does, but skips the tests that need a Node process and so cannot run in a
@@ -41,7 +42,8 @@ export async function gradePart(
   const resultOf = (run: TestRun): TestResult => testResult(run, { code, reportOf: () => null });
   const budget = gradeBudget(simulated.tests);
   const shareDone = progressOf(simulated);
-  const runs = await runTests(pool, foldersFor(code.solution, selection.parts, selection.assumed), simulated.tests, {
+  const folders = foldersFor(code.solution, selection.parts, selection.assumed);
+  const runs = await runTests(pool, folders, simulated.tests, {
     progressed: (run) => events.progressed(shareDone(run)),
     finished: (run) => events.finished(resultOf(run)),
     explaining: (left) => events.shrinking(left),
@@ -63,6 +65,7 @@ export async function gradePart(
     failures: describeFailures(parts[0]!.tests, runs, code),
     order: orderOf(parts[0]!.tests),
     elsewhere: elsewhere(selection),
+    sample: await samplePassedRun(pool, folders, runs),
     seconds,
   };
 }

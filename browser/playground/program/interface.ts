@@ -1,6 +1,7 @@
 import type { DebuggedRun } from '#cli/debug/messages';
 import type { PartResult, TestResult } from '#grader/run/results';
 import type { FailureReport } from '#harness/report/report-data';
+import type { Story } from '#harness/story/story';
 
 /** Text files by path. */
 export type Files = Readonly<Record<string, string>>;
@@ -55,7 +56,15 @@ export interface GradeOutcome {
   readonly order: readonly string[];
   /** Tests that need the command line. They are not in `result`. */
   readonly elsewhere: readonly ElsewhereTest[];
+  /** A run of one of the tests, if all of them passed. */
+  readonly sample?: PassedRun | undefined;
   readonly seconds: number;
+}
+
+export interface PassedRun {
+  /** The title of the test. */
+  readonly title: string;
+  readonly story: Story;
 }
 
 export interface ElsewhereTest {

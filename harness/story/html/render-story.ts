@@ -22,9 +22,10 @@ const PIXELS = {
 export function renderStory(story: Story, clues: readonly Clue[] = []): string {
   const shape = story.actors.length === 0 ? 'list' : `columns-${columns(story)}`;
   const steps = story.steps.map((_, index) => renderStep(story, index));
+  const label = story.steps.some(({ isBroken }) => isBroken) ? 'The steps that lead to the failure' : 'The steps';
   const code = clues.length === 0 ? '' : `<div class="story-clues">${clues.map(renderClue).join('')}</div>`;
   return `<div class="story"><ol ${classes('steps', `count-${steps.length}`, shape)} \
-aria-label="The steps that lead to the failure">${steps.join('\n')}</ol>${code}</div>`;
+aria-label="${label}">${steps.join('\n')}</ol>${code}</div>`;
 }
 
 /**

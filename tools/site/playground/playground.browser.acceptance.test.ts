@@ -44,6 +44,7 @@ describeInBrowser('the playground', () => {
     expect(await task.getByRole('link', { name: 'Read the lesson' }).getAttribute('href')).toBe('lab1.html');
     expect(await openFile()).toBe('standalone-storage.ts');
     expect(await page.locator('.cm-activeLine').textContent()).toContain('StandaloneStorage.constructor');
+    expect(await task.textContent()).not.toMatch(/0 of \d/);
 
     const stubOf = (name: string): string => `throw new NotImplemented('lab1: StandaloneStorage.${name}');`;
     const written = readFileSync(join(PROJECT_ROOT, 'labs', 'lab1', 'standalone-storage.ts'), 'utf8')
@@ -56,7 +57,10 @@ describeInBrowser('the playground', () => {
     await task.getByRole('button', { name: 'Test this task' }).click();
     await page.getByText(/^\d+ of \d+ points/).waitFor();
     expect(await task.getByRole('heading').first().textContent()).toMatch(/^Task 2/);
-    expect(await openFile()).toBe('standalone-storage.ts');
+    expect(await openFile()).toBe('raw-api.ts');
+    expect(
+      await page.getByRole('region', { name: 'A run of your code' }).getByRole('listitem').count(),
+    ).toBeGreaterThan(1);
 
     await page.reload();
     expect(await task.getByRole('heading').first().textContent()).toMatch(/^Task 2/);
@@ -128,7 +132,9 @@ describeInBrowser('the playground', () => {
     await page.route(/grader\.js$/, (route) => route.abort());
 
     await page.reload();
-    expect(await page.getByRole('textbox', { name: 'Code' }).textContent()).toContain('The raw requests');
+    expect(await page.getByRole('textbox', { name: 'Code' }).textContent()).toContain(
+      SOLUTION['raw-api.ts']!.split('\n')[1],
+    );
   });
 
   test('the command line continues with a saved folder, and gives the same points', async () => {

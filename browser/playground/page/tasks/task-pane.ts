@@ -55,17 +55,18 @@ export class TaskPane {
   }
 
   /**
-   * Follows the student's progress after a run. The editor keeps its file, because the student may be typing. A task
-   * that the student has chosen stays until it is done.
+   * Follows the student's progress after a run: shows the next task, and opens its file. A task that the student has
+   * chosen stays until it is done. If the student has typed during the run, the editor keeps its file.
    */
-  follow(): void {
+  follow({ isTyping }: { readonly isTyping: boolean }): void {
     const work = this.options.work();
     const [before, current] = [this.task, currentTask(this.tasks, work)];
     const hasAdvanced = current > this.current && current > this.shown;
     this.current = current;
     if (!hasAdvanced) return this.showProgress();
     const done = current === this.shown + 1 ? `“${before.title}”` : 'the tasks before this one';
-    this.show(current);
+    if (isTyping) this.show(current);
+    else this.choose(current);
     this.news.textContent = `✓ You have done ${done}.`;
   }
 
@@ -122,7 +123,7 @@ function testList({ tests }: Task, { passed }: Work): readonly HTMLElement[] {
   });
   const count = tests.filter(({ id }) => passed.has(id)).length;
   return [
-    element('h3', {}, `Tests: ${count} of ${tests.length} passed in their last run`),
+    element('h3', {}, count === 0 ? 'The tests of this task' : `Tests: ${count} of ${tests.length} passed`),
     element('ul', { class: 'tests' }, ...items),
   ];
 }
