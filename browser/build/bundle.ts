@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { basename, join, relative, sep } from 'node:path';
 import { type Plugin, build } from 'esbuild';
 import { PROJECT_ROOT } from '#grader/root';
 import { withSlashes } from '#server/system/files';
@@ -33,7 +33,9 @@ export async function bundle(entryPoint: string): Promise<string> {
 const browserHost: Plugin = {
   name: 'browser host',
   setup({ onLoad }) {
-    onLoad({ filter: /\.ts$/ }, ({ path }) => {
+    // Each file that matches the filter costs a round trip from esbuild's process to this one.
+    const names = ['shared-modules', ...Object.keys(HOST_FILES)].map((file) => basename(file));
+    onLoad({ filter: new RegExp(`(?:${names.join('|')})\\.ts$`) }, ({ path }) => {
       const file = relative(PROJECT_ROOT, path).split(sep).join('/').slice(0, -3);
       if (file === 'grader/worker/shared-modules')
         return { contents: sharedModules(PROJECT_ROOT), loader: 'js', resolveDir: PROJECT_ROOT };

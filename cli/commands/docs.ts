@@ -6,7 +6,8 @@ import type { Command } from 'commander';
 
 import { type RenderOptions, fromCheckout, requireCheckout } from '#cli/checkout';
 import { projectSite } from '#cli/docs/project-site';
-import { filesOfSite, writeSite } from '#cli/docs/write-site';
+import { SiteStamp } from '#cli/docs/site-stamp';
+import { checkWritable, filesOfSite, writeSite } from '#cli/docs/write-site';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -15,7 +16,7 @@ import { findPage } from '#cli/docs/find-page';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption } from '#cli/options';
-import { print } from '#cli/print';
+import { print, printError } from '#cli/print';
 
 interface DocsFlags extends RenderOptions {
   readonly open: boolean;
@@ -52,13 +53,27 @@ async function docsOfProject(page: string | undefined, flags: DocsFlags): Promis
 }
 
 async function docsOfCheckout(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
-  const { output, check } = flags;
-  if (check === true && page !== undefined)
-    throw new UsageError(`--check checks all pages, and opens none. Leave out ${page}.`);
+  const { output, check, withoutSolutions } = flags;
+  if (check === true) return checkPages(page, flags);
+  checkWritable(output);
+  const stamp = new SiteStamp(output, { withoutSolutions });
+  if (stamp.isCurrent()) print(`The pages in ${output} are up to date.`);
+  else {
+    printError('Rendering the pages …');
+    const pages = await fromCheckout('renderSite')(flags);
+    if (pages === undefined) return EXIT.failed;
+    stamp.save();
+    print(`Wrote ${pages} pages to ${output}.`);
+  }
+  return show(findPage(page ?? 'index', filesOfSite(output)), flags);
+}
+
+async function checkPages(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
+  if (page !== undefined) throw new UsageError(`--check checks all pages, and opens none. Leave out ${page}.`);
   const pages = await fromCheckout('renderSite')(flags);
   if (pages === undefined) return EXIT.failed;
-  print(check === true ? `No problems found in ${pages} pages.` : `Wrote ${pages} pages to ${output}.`);
-  return check === true ? EXIT.pass : show(findPage(page ?? 'index', filesOfSite(output)), flags);
+  print(`No problems found in ${pages} pages.`);
+  return EXIT.pass;
 }
 
 /** @param address a URL relative to the site: `lab1.html#durability` */

@@ -19,11 +19,10 @@ async function runDocs(): Promise<string> {
   return stdout;
 }
 
-test('docs writes the site, with highlighted code for light and dark', async () => {
+test('docs writes the site with highlighted code, and the second time leaves it as it is', async () => {
   expect(await runDocs()).toMatch(/^Wrote \d+ pages to /);
-  expect(readFileSync(join(output, 'lab1.html'), 'utf8')).toMatch(
-    /<span style="color:light-dark\(#[0-9a-f]+, ?#[0-9a-f]+\)/i,
-  );
+  expect(readFileSync(join(output, 'kit.html'), 'utf8')).toContain('<span class="code-keyword">import</span>');
+  expect(await runDocs()).toMatch(/^The pages in .* are up to date/s);
 });
 
 test('a folder that cannot be created ends docs with a usage error that names it', async () => {

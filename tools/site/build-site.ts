@@ -6,7 +6,7 @@ import { PROJECT_ROOT } from '#grader/root';
 
 import { BrokenDocs } from './broken-docs';
 import { figureAssets, hasFigure } from './figures';
-import { type Highlighter, shikiHighlighter } from './markdown';
+import { type Highlighter, codeHighlighter } from './markdown';
 import { redirectPages } from './old-links/redirects';
 import { type Library, readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
@@ -20,7 +20,7 @@ export interface BuildOptions {
   /** The project whose documents are rendered. Default: this project. */
   readonly root?: string;
   readonly navigation?: readonly NavigationGroup[];
-  /** The syntax highlighter. Default: shiki, unless the site is only checked. */
+  /** The syntax highlighter. Default: `codeHighlighter`, unless the site is only checked. */
   readonly highlight?: Highlighter;
   /**
    * The edition of TypeKV that the pages describe, such as the one without solutions. If it lacks any of the reference
@@ -46,8 +46,8 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const { output, root = PROJECT_ROOT, edition = thisEdition(), playground } = options;
   const { navigation = edition.isCheckout ? NAVIGATION : PACKAGE_NAVIGATION } = options;
   if (output !== undefined) checkWritable(output);
-  // Skip highlighting for a check: it takes most of the time, and no page is written.
-  const highlight = options.highlight ?? (output === undefined ? () => undefined : await shikiHighlighter());
+  // Skip highlighting for a check, because no page is written.
+  const highlight = options.highlight ?? (output === undefined ? () => undefined : await codeHighlighter());
   const library = await readDocuments({ root, navigation, highlight, edition });
   if (library.problems.length > 0) throw new BrokenDocs(library.problems);
   const sidebar = sidebarOf(library.published, navigation);

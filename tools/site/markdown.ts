@@ -1,19 +1,13 @@
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import MarkdownIt from 'markdown-it';
 
-import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { thisEdition } from '#grader/edition';
 import { slug } from '#grader/next/slug';
-import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
-import { decodeText } from '#kit/decode-text';
 
 import { addContainers } from './containers';
 import { addCopyButtons } from './layout/code-blocks';
 import { CODE_THEME, withClasses } from './layout/code-colors';
+import { highlightTypeScript } from './layout/highlight-typescript';
 import type { Markdown } from './markdown-types';
 
 /** The languages of code blocks. Any other language fails the build. */
@@ -22,35 +16,18 @@ export const LANGUAGES = ['ts', 'js', 'json', 'console', 'xml', 'diff', 'proto',
 /** A plugin of markdown-it that highlights code. */
 export type Highlighter = (markdown: Markdown) => void;
 
-/** Highlights code with shiki, in the colours of the editor. */
-export async function shikiHighlighter(): Promise<Highlighter> {
+/** Highlights code in the colours of the editor: TypeScript with the editor's parser, other languages with shiki. */
+export async function codeHighlighter(): Promise<Highlighter> {
   // An ESM-only package. CommonJS can import it only this way.
   const { default: shiki } = await import('@shikijs/markdown-it');
-  const langs = LANGUAGES.filter((name) => name !== 'text' && name !== 'console');
-  const plugin = await shiki({ theme: CODE_THEME, langs });
+  const plugin = await shiki({ theme: CODE_THEME, langs: ['json', 'xml', 'diff', 'proto', 'sql', 'yaml'] });
   return (markdown) => {
     (plugin as unknown as Highlighter)(markdown);
-    cacheHighlighting(markdown);
-  };
-}
-
-/** Keeps highlighted code in `.cache/highlighted`, because highlighting takes most of the time of a build. */
-function cacheHighlighting({ options }: Markdown): void {
-  const highlight = options.highlight!;
-  const folder = cacheFolder('highlighted');
-  // The result also depends on the options and the theme, and on the versions of shiki and its grammars.
-  const settings = createHash('sha256')
-    .update(readFileSync(__filename))
-    .update(readFileSync(join(__dirname, 'layout', 'code-colors.ts')))
-    .update(readFileSync(join(PROJECT_ROOT, 'package-lock.json')));
-  options.highlight = (...block) => {
-    const name = settings.copy().update(JSON.stringify(block)).digest('hex');
-    if (existsSync(join(folder, name))) return decodeText(readFileSync(join(folder, name)));
-    const html = withClasses(highlight(...block));
-    const unfinished = join(folder, unfinishedName(name));
-    writeFileSync(unfinished, html);
-    renameSync(unfinished, join(folder, name));
-    return html;
+    const withShiki = markdown.options.highlight!;
+    markdown.options.highlight = (code, language, attributes) =>
+      language === 'ts' || language === 'js'
+        ? highlightTypeScript(code)
+        : withClasses(withShiki(code, language, attributes));
   };
 }
 

@@ -24,8 +24,10 @@ export async function renderSite({ output, check, withoutSolutions }: RenderOpti
   try {
     if (check === true) return await buildSite({ output: undefined, edition });
     updateTables(PROJECT_ROOT, DOCUMENTS);
-    const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
-      withPlaygroundData(new Map([...(await playgroundAssets()), tasksScript(library)]), edition.reference);
+    const playground = async (library: Library): Promise<ReadonlyMap<string, string>> => {
+      printError('Building the playground and the debugger …');
+      return withPlaygroundData(new Map([...(await playgroundAssets()), tasksScript(library)]), edition.reference);
+    };
     return await buildSite({ output, edition, playground });
   } catch (error) {
     if (!(error instanceof BrokenDocs)) throw error;

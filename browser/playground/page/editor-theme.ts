@@ -1,7 +1,8 @@
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import type { Extension } from '@codemirror/state';
 import { EditorView } from '@codemirror/view';
-import { tags } from '@lezer/highlight';
+
+import { CODE_KINDS } from './code-kinds';
 
 /** It is translucent, because the selection is drawn below it. */
 const ACTIVE_LINE = 'color-mix(in srgb, var(--ink) 5%, transparent)';
@@ -27,12 +28,6 @@ const LOOK = EditorView.theme({
   '.cm-tooltip-autocomplete > ul > li[aria-selected]': { color: 'var(--on)', backgroundColor: 'var(--blue)' },
 });
 
-const COLORS = HighlightStyle.define([
-  { tag: tags.comment, color: 'var(--code-comment)' },
-  { tag: [tags.keyword, tags.operatorKeyword, tags.modifier, tags.bool, tags.null], color: 'var(--code-keyword)' },
-  { tag: [tags.string, tags.special(tags.string), tags.regexp, tags.number], color: 'var(--code-value)' },
-  { tag: [tags.function(tags.variableName), tags.function(tags.propertyName)], color: 'var(--code-function)' },
-  { tag: [tags.typeName, tags.className], color: 'var(--code-type)' },
-]);
+const COLORS = HighlightStyle.define(CODE_KINDS.map(({ kind, tags }) => ({ tag: tags, color: `var(--code-${kind})` })));
 
 export const EDITOR_THEME: Extension = [LOOK, syntaxHighlighting(COLORS)];

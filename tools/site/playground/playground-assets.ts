@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 
 import { bundle } from '#browser/build/bundle';
+import { cachedPrograms } from '#browser/build/cached-programs';
 import { PLAYGROUND_FOLDER as FOLDER } from '#cli/docs/playground-data';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
@@ -22,7 +23,7 @@ import { FREE_PLAY, REPORT_FRAME } from './playground-page';
 export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
   const [page, program, report, types, freePlay] = await Promise.all([
     script('browser/playground/page/main.ts'),
-    bundle('browser/playground/program/program.ts'),
+    cachedPrograms('playground', () => bundle('browser/playground/program/program.ts')),
     script('browser/playground/report/main.ts'),
     script('browser/playground/types/worker.ts'),
     script('browser/playground/page/free-play.ts'),

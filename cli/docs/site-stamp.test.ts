@@ -1,0 +1,36 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { SiteStamp } from './site-stamp';
+import { writeSite } from './write-site';
+
+let root: string;
+const stamp = (options = {}): SiteStamp => new SiteStamp(join(root, 'site'), options, root);
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'typekv-stamp-'));
+  mkdirSync(join(root, 'docs'));
+  writeFileSync(join(root, 'docs', 'a.md'), '# A');
+  const first = stamp();
+  writeSite(join(root, 'site'), new Map([['a.html', 'A']]));
+  first.save();
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+test('a site is current if nothing has changed, but not for other options', () => {
+  expect([stamp().isCurrent(), stamp({ withoutSolutions: true }).isCurrent()]).toEqual([true, false]);
+});
+
+test.each(['docs/a.md', 'docs/new.md', 'README.md', 'site/a.html'])(
+  'a site is outdated after %s is written',
+  (path) => {
+    writeFileSync(join(root, path), 'Another text');
+    expect(stamp().isCurrent()).toBe(false);
+  },
+);
+
+test.each(['docs/a.md', 'site/a.html', 'site'])('a site is outdated after %s is removed', (path) => {
+  rmSync(join(root, path), { recursive: true });
+  expect(stamp().isCurrent()).toBe(false);
+});

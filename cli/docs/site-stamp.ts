@@ -1,0 +1,64 @@
+/** Tells whether the site of a checkout must be built again. It compares sizes and times of files, as `make` does. */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+import { cacheFolder } from '#grader/cache-folder';
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+
+import { filesOfSite } from './write-site';
+
+/** The folders whose files a page can show or run. The files at the top of the checkout count, too. */
+const SOURCES = [
+  ...['kit', 'labs', 'reference', 'releases', 'cluster', 'server', 'sql', 'harness', 'grader', 'cli', 'browser'],
+  ...['docs', 'tools', 'teach', 'tests', '.ci', '.github', '.vscode'],
+];
+
+export class SiteStamp {
+  /** Taken before the build, so that an edit during the build is noticed the next time. */
+  private readonly sources: string;
+  private readonly file: string;
+
+  /** @param options all else that changes the site */
+  constructor(
+    private readonly output: string,
+    options: object,
+    root = PROJECT_ROOT,
+  ) {
+    this.sources = hash([JSON.stringify(options), ...sourceFiles(root).map(describe)]);
+    this.file = join(cacheFolder('site'), hash([resolve(output)]));
+  }
+
+  /** Whether `output` has the site that these sources give, with no file changed or missing. */
+  isCurrent(): boolean {
+    return existsSync(this.file) && decodeText(readFileSync(this.file)) === this.stamp();
+  }
+
+  /** Call it after the site was written. */
+  save(): void {
+    writeFileSync(this.file, this.stamp());
+  }
+
+  private stamp(): string {
+    return hash([this.sources, ...filesOfSite(this.output).map((path) => describe(join(this.output, path)))]);
+  }
+}
+
+function sourceFiles(root: string): string[] {
+  const folders = SOURCES.map((name) => join(root, name));
+  const entries = [
+    ...readdirSync(root, { withFileTypes: true }),
+    ...folders.filter(existsSync).flatMap((folder) => readdirSync(folder, { withFileTypes: true, recursive: true })),
+  ];
+  return entries.flatMap((entry) => (entry.isDirectory() ? [] : join(entry.parentPath, entry.name))).sort();
+}
+
+function describe(file: string): string {
+  const { size, mtimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
+  return `${resolve(file)} ${size} ${mtimeMs}`;
+}
+
+function hash(lines: readonly string[]): string {
+  return createHash('sha256').update(lines.join('\n')).digest('hex');
+}

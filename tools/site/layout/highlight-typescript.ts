@@ -1,0 +1,25 @@
+/**
+ * Highlights TypeScript with the parser of the playground's editor. A site has pages for 40,000 lines of source, which
+ * would take shiki more time than all the rest of the build.
+ */
+import { typescriptLanguage } from '@codemirror/lang-javascript';
+import { highlightCode, tagHighlighter } from '@lezer/highlight';
+
+import { CODE_KINDS } from '#browser/playground/page/code-kinds';
+import { escapeMarkup } from '#harness/story/html/escape';
+
+const CLASSES = tagHighlighter(CODE_KINDS.map(({ kind, tags }) => ({ tag: tags, class: `code-${kind}` })));
+
+/** The markup has the same form as that of shiki after `withClasses`. JavaScript is highlighted in the same way. */
+export function highlightTypeScript(block: string): string {
+  const code = block.replace(/\n$/, '');
+  let html = '';
+  highlightCode(
+    code,
+    typescriptLanguage.parser.parse(code),
+    CLASSES,
+    (text, name) => (html += name === '' ? escapeMarkup(text) : `<span class="${name}">${escapeMarkup(text)}</span>`),
+    () => (html += '</span>\n<span class="line">'),
+  );
+  return `<pre tabindex="0"><code><span class="line">${html}</span></code></pre>`;
+}
