@@ -18,8 +18,8 @@ import type { ConfState, ConfChangeV2 } from '#kit/wire/raft';
 
 /**
  * Commits the highest index that a majority has, if that entry has the leader's
- * current term (Raft, section 5.4.2). It replaces `maybeCommit` of part 2ab:
- * the host calls it after each event of a leader, and lets nothing else move a
+ * current term (Raft, section 5.4.2). It replaces lab2a's `maybeCommit`: the
+ * host calls it after each event of a leader, and lets nothing else move a
  * leader's commit index.
  */
 export function maybeCommitJoint(state: RaftState): void {
@@ -30,17 +30,17 @@ export function maybeCommitJoint(state: RaftState): void {
  * Decides an election: this candidate becomes the leader if a majority has
  * voted for it, and a follower that knows no leader if a majority is no longer
  * possible. The host calls it after each event of a candidate. `state.votes`
- * has all answers so far, also those of learners.
+ * has all answers so far, including those of learners.
  */
 export function countVotesJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: countVotesJoint');
 }
 
 /**
- * Whether this node may start an election: it votes, and it has applied every
- * change that it knows to be committed. It replaces `mayCampaign` of part 3a,
- * for the same reason: two configurations that follow each other have common
- * majorities, others need not.
+ * Returns whether this node may start an election: it is a voter, and it has
+ * applied every change that it knows to be committed. It replaces lab3a's
+ * `mayCampaign`, and has the same reason: the majorities of two consecutive
+ * configurations overlap, but those of others may not.
  */
 export function mayCampaignJoint({
   config,
@@ -51,8 +51,9 @@ export function mayCampaignJoint({
 }
 
 /**
- * Appends an `EntryConfChangeV2` to the leader's log, whose data is the encoded
- * `change`. The configuration does not change yet. A refusal appends nothing.
+ * Appends an `EntryConfChangeV2` to the leader's log, whose data is
+ * `ConfChangeV2.encode(change).finish()`. The configuration does not change
+ * yet. A refusal appends nothing.
  *
  * @returns the index and term of the entry
  * @throws TypeKVError `NotLeader` if this node is not the leader, or is
@@ -68,13 +69,14 @@ export function proposeConfChangeV2(
 }
 
 /**
- * Changes `confState`, and `members` with it. The host calls it when it applies
- * the entry of `change`, and calls `advance` for the entry afterwards.
+ * Applies `change` to `confState`, and updates `members` to match. The host
+ * calls it when it applies the entry of `change`, and calls `advance` for the
+ * entry afterwards.
  *
- * A leader treats added and removed members as in part 3a, and keeps the
- * progress of all others. A transfer ends exactly if its target no longer
- * votes. A leader that no longer votes, in either group, sends the members a
- * last heartbeat and ends as a follower that knows no leader (Raft, section 6).
+ * A leader treats added and removed members as in lab3a, and keeps the progress
+ * of all others. A transfer ends exactly if its target no longer votes. A
+ * leader that no longer votes, in either group, sends the members a last
+ * heartbeat and becomes a follower that knows no leader (Raft, section 6).
  */
 export function applyConfChangeV2(
   state: RaftState,
@@ -93,17 +95,19 @@ export function maybeLeaveJoint(state: RaftState): void {
 }
 
 /**
- * The members and the configuration for a snapshot of the data as of the
- * applied index. The host calls it for each snapshot that is sent.
+ * Returns the members (`nodes`) and the configuration (`v2`) for a snapshot of
+ * the data as of the applied index. The host calls it for each snapshot that is
+ * sent.
  */
 export function saveConfState({ members, confState }: RaftState): ConfState {
   throw new NotImplemented('lab5c: saveConfState');
 }
 
 /**
- * This node's state was replaced by a snapshot (`restore` of part 2c). Restores
- * the configuration and the members from it. A snapshot of a node without this
- * part has no `v2`: all `nodes` vote.
+ * Sets `confState` and `members` from a snapshot. The host calls it after lab2c
+ * has restored this node's log from that snapshot. A snapshot from a node
+ * without this part has no `v2`, and then all its `nodes` vote (see
+ * `newConfState` in `#kit/raft/conf-state`).
  */
 export function restoreConfState(
   state: RaftState,

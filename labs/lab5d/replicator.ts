@@ -17,19 +17,22 @@ import type { ReplicatorHost } from '#kit/store/replicator-host';
  *   of the disks has it.
  * - **A commit index is true.** A message may call an entry committed only when
  *   a majority of the disks has it.
- * - **No more than its memory.** `pending()` must never exceed `maxPending`.
+ * - **Bounded memory.** `pending()` must never exceed `maxPending`.
  *
- * The graded figures are messages, syncs and time per 1,000 commands.
+ * The tests measure messages, syncs and time per 1,000 commands.
  */
 export class Replicator {
-  /** Called when the store starts, and again after each crash. */
+  /**
+   * The host creates a replicator when the store starts, and a new one after
+   * each crash.
+   */
   constructor(host: ReplicatorHost) {
     throw new NotImplemented('lab5d: Replicator.constructor');
   }
 
   /**
-   * Something has happened: a command has arrived, or the Raft node has handled
-   * a tick or a message. Must return without waiting.
+   * The host calls this when a command has arrived, and when the Raft node has
+   * handled a tick or a message. It must return without waiting.
    */
   wake(): void {
     throw new NotImplemented('lab5d: Replicator.wake');

@@ -12,11 +12,12 @@ import type { Index, Table } from '#kit/sql/table';
 import type { Row } from '#kit/sql/value';
 
 /**
- * The entry of a row in an index.
+ * Returns a row's entry in an index.
  *
- * - The key is `indexPrefix`, followed by the encoded columns of the index.
- *   Unless the entry is unique, the handle of the row follows.
- * - The value is the handle of the row.
+ * - The key is `indexPrefix` (from `#kit/sql/keys`), followed by
+ *   `encodeColumns` of the index's columns. Unless the entry is unique, the
+ *   row's handle follows.
+ * - The value is the row's handle.
  */
 export function entryOf(
   table: Table,
@@ -27,8 +28,8 @@ export function entryOf(
 }
 
 /**
- * Whether no other row may have the same values in the columns of the index.
- * NULL equals nothing, also not another NULL.
+ * Returns whether the index forbids a second row with this row's values. In
+ * SQL, NULL equals nothing, not even another NULL.
  */
 export function isUniqueEntry(index: Index, row: Row): boolean {
   throw new NotImplemented('lab6a: isUniqueEntry');

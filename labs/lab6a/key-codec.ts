@@ -2,8 +2,13 @@
 // `npx typekv grade lab6a`. `npx typekv docs lab6a` opens the lesson.
 /**
  * Part 6a: values in keys. The store sorts keys by their bytes, and SQL sorts
- * rows by their values. Here both orders become the same. So the server reads
- * an index in order, and a condition such as `a > 5` is a range of keys.
+ * rows by their values. This file makes both orders the same, so that the
+ * server can read an index in order, and a condition such as `a > 5` becomes a
+ * range of keys.
+ *
+ * `kindOf` in `#kit/sql/column-type` tells you the kind of a type.
+ * `#kit/codec/uint64` and `#kit/codec/memcomparable` have encodings that
+ * preserve order.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -12,12 +17,13 @@ import type { Table } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 
 /**
- * Encodes a value of a column for keys.
+ * Encodes a column's value, for use in a key.
  *
  * - The bytes of two values compare as SQL compares the values, whatever bytes
  *   follow them in the keys. NULL comes before all other values.
- * - Values that are equal in SQL have the same bytes, and no others have.
- * - `decodeKeyValue` returns the value.
+ * - Values that are equal in SQL have the same bytes, and different values have
+ *   different bytes.
+ * - `decodeKeyValue` gets the value back from the bytes.
  *
  * @param value NULL, or a value of the type
  */
@@ -26,8 +32,8 @@ export function encodeKeyValue(value: Value, type: ColumnType): Uint8Array {
 }
 
 /**
- * The values of some columns, encoded one after the other. So rows sort by the
- * first column, then by the second one, and so on.
+ * Encodes the values of some columns, one after the other, so that rows sort by
+ * the first column, then by the second one, and so on.
  */
 export function encodeColumns(
   table: Table,

@@ -11,13 +11,14 @@ import type { Table } from '#kit/sql/table';
 import type { SqlTransaction } from '#kit/sql/transaction';
 
 /**
- * Inserts a row with its entries in all indexes of the table.
+ * Inserts a row with its entries in all indexes of the table. The key of the
+ * row is `rowKey` (from `#kit/sql/keys`).
  *
- * @returns the row that is in the way: it has the same handle, or the same
- *   values in a unique index. The primary key takes precedence, then the
- *   indexes in their order. Then nothing is written. `undefined`: the row is
- *   inserted
- * @throws what a read of the transaction throws. Then nothing is written
+ * @returns `undefined` if the row is inserted. If another row has the same
+ *   handle, or the same values in a unique index, nothing is written, and the
+ *   result names that row. The primary key is checked first, then the indexes
+ *   in their order
+ * @throws the error of a read that fails. In that case nothing is written
  */
 export async function insertRow(
   transaction: SqlTransaction,
@@ -28,8 +29,9 @@ export async function insertRow(
 }
 
 /**
- * Deletes a row with its entries in all indexes of the table. @param old the
- * row as the transaction sees it
+ * Deletes a row with its entries in all indexes of the table.
+ *
+ * @param old the row as the transaction sees it
  */
 export async function deleteRow(
   transaction: SqlTransaction,
@@ -40,12 +42,13 @@ export async function deleteRow(
 }
 
 /**
- * Replaces a row by another one. If the update changes the primary key, the
+ * Replaces a row with another one. If the update changes the primary key, the
  * handles differ. An entry that stays the same is not written.
  *
  * @param old the row as the transaction sees it
- * @returns another row that is in the way of `next`, as `insertRow` does. Then
- *   nothing is written. `undefined`: the row is updated
+ * @returns `undefined` if the row is updated. If another row is in the way of
+ *   `next`, nothing is written, and the result names that row, as in
+ *   `insertRow`
  */
 export async function updateRow(
   transaction: SqlTransaction,

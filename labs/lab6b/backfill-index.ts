@@ -7,7 +7,7 @@ import type { SchemaHost } from '#kit/sql/schema-host';
 import type { Index, Table } from '#kit/sql/table';
 
 /**
- * The maximum number of rows in a transaction.
+ * The maximum number of rows in a batch.
  * @given
  */
 export const BATCH_ROWS_MAX = 256;
@@ -18,8 +18,12 @@ export const BATCH_ROWS_MAX = 256;
  * delete rows, and maintain the index. Each batch ends with `commit`. After a
  * conflict, the next batch is smaller.
  *
+ * The keys of the rows are `rangeOfPrefix(rowPrefix(table))`, from
+ * `#kit/store/key-range` and `#kit/sql/keys`. `nextUserKey` in `#kit/mvcc/keys`
+ * returns the key after a key.
+ *
  * @param index has the state `backfill`
- * @throws SqlError if the index cannot be built: from `addEntries` and `commit`
+ * @throws SqlError from `addEntries` or `commit`, if the index cannot be built
  */
 export async function backfillIndex(
   host: SchemaHost,

@@ -1,9 +1,12 @@
 // Part lab6b: write the functions that throw NotImplemented, then run
 // `npx typekv grade lab6b`. `npx typekv docs lab6b` opens the lesson.
 /**
- * Part 6b: adds and drops indexes, step by step. The steps are in the schema,
- * and so is the job. So any node can continue where another one has died. The
- * other one may also come back: then two nodes work on the same job.
+ * Part 6b: adds and drops indexes, step by step. The job and the state of the
+ * index are in the schema, so any node can continue the work of a dead node.
+ * That node may also come back, and then two nodes work on the same job.
+ *
+ * `findJob`, `indexOf`, `replaceJob` and `withIndexState` are in
+ * `#kit/sql/schema`, and `SqlError` is in `#kit/sql/errors`.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -11,19 +14,19 @@ import type { IndexJob, SchemaJob } from '#kit/sql/schema';
 import type { SchemaHost } from '#kit/sql/schema-host';
 
 /**
- * Works on a job until it is done: until the schema does not have it any more.
- * Another node may do some of its steps, or all of them.
+ * Works on a job until it is no longer in the schema. Another node may do some
+ * of its steps, or all of them.
  *
- * - `addIndex`: the index passes all states up to `public`. In the state
- *   `backfill`, the entries of older rows are written. With the last state, the
- *   job is done.
- * - `dropIndex`: the index passes the states in the other direction. When it is
- *   absent, its entries are deleted. Then the job is done.
- * - If the table is dropped meanwhile, the job is done.
+ * - `addIndex`: the index passes through all states up to `public`. In the
+ *   state `backfill`, the entries of older rows are written. The change to
+ *   `public` also removes the job.
+ * - `dropIndex`: the index passes through the states in the other direction.
+ *   When it is absent, its entries are deleted. Then the job is removed.
+ * - If the table is dropped meanwhile, the job is removed.
  *
- * @throws SqlError if the index cannot be built. Before, it is dropped. Every
- *   other error, such as `Unavailable`, leaves the job as it is: the node calls
- *   this function again
+ * @throws SqlError if the index cannot be built. The index is dropped before
+ *   this error is thrown. Every other error, such as `Unavailable`, leaves the
+ *   job as it is, and the node calls this function again
  */
 export async function runIndexJob(
   host: SchemaHost,
@@ -33,10 +36,11 @@ export async function runIndexJob(
 }
 
 /**
- * Makes the node the owner of a job whose owner has died. Several nodes can try
- * this at the same time: one of them gets the job.
- * @returns the job with its new owner; `undefined`: its owner is alive, another
- *   node has taken the job, or it is done
+ * Makes this node the owner of a job whose owner has died. Several nodes can
+ * try this at the same time, and only one of them gets the job.
+ *
+ * @returns the job with its new owner; `undefined` if its owner is alive, if
+ *   another node has taken it, or if it is done
  */
 export async function adoptJob<Job extends SchemaJob>(
   host: SchemaHost,

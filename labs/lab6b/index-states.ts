@@ -3,7 +3,7 @@
 /**
  * Part 6b: the states of an index while it is added or dropped. The nodes learn
  * of a change at different times. The states are chosen so that nodes in
- * neighbouring states can write the same rows: Rae et al., Online, Asynchronous
+ * neighboring states can write the same rows: Rae et al., Online, Asynchronous
  * Schema Change in F1 (2013), section 3.
  */
 
@@ -13,8 +13,8 @@ import type { RowChange } from '#kit/sql/row-change';
 import type { Index, IndexState, Table } from '#kit/sql/table';
 
 /**
- * The next state of an index that is added; `undefined` after the last one. A
- * missing index is `absent`.
+ * Returns the next state of an index that is being added; `undefined` after the
+ * last one. A missing index is `absent`.
  */
 export function stateAfter(
   state: IndexState | 'absent',
@@ -23,8 +23,9 @@ export function stateAfter(
 }
 
 /**
- * The next state of an index that is dropped. An index can also be dropped
- * while it is added, because two rows have the same values in a unique index.
+ * Returns the next state of an index that is being dropped. An index can be
+ * dropped before it is public, for example because two rows have the same
+ * values in a unique index.
  */
 export function stateBefore(state: IndexState): IndexState | 'absent' {
   throw new NotImplemented('lab6b: stateBefore');
@@ -33,19 +34,22 @@ export function stateBefore(state: IndexState): IndexState | 'absent' {
 /** What a node does with an index when it writes a row. */
 export interface EntryChange {
   /**
-   * The entry to delete; missing: none. Deleting an entry that does not exist
+   * The entry to delete, if there is one. Deleting an entry that does not exist
    * is allowed.
    */
   readonly deleted?: KeyValue;
-  /** The entry to write; missing: none. */
+  /** The entry to write, if there is one. */
   readonly added?: KeyValue;
 }
 
 /**
- * What a node does with an index that is not public when it writes a row. The
- * state of the index decides. Other nodes may be one state ahead or behind.
+ * Returns the entries that a node deletes and writes in an index that is not
+ * public, when it writes a row. That depends on `index.state`. Keep in mind
+ * that other nodes may be one state ahead or behind. Compute entries with your
+ * `entryOf` from `#labs/lab6a/index-entries`.
  *
- * @param change a new row, another version of a row, or a deleted row
+ * @param change the row before and after the write. An insert has no `old`, and
+ *   a delete has no `next`
  */
 export function entryChange(
   table: Table,

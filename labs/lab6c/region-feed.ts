@@ -16,6 +16,9 @@ import { NotImplemented } from '#kit/errors';
  *
  * A change is a record of kind `Put` or `Delete` with a commit timestamp above
  * `options.from`. Its value is stored under the start timestamp.
+ *
+ * `decodeVersionKey` and `versionKey` are in `#kit/mvcc/keys`, `decodeWrite`
+ * and `WriteKind` in `#kit/mvcc/write`, and `decodeLock` in `#kit/mvcc/lock`.
  */
 export class RegionFeed {
   constructor(host: RegionFeedHost, options: RegionFeedOptions) {
@@ -23,16 +26,17 @@ export class RegionFeed {
   }
 
   /**
-   * The changes since the previous call, and the resolved timestamp of the
-   * region: all changes with commit timestamps up to this one were returned, so
-   * later calls return no others. It must be as late as it safely can be,
-   * because the whole feed waits for its slowest region. And it never
-   * decreases.
+   * Returns the changes since the previous call, and the region's resolved
+   * timestamp. That is a promise: all changes with commit timestamps up to it
+   * have been returned, so later calls return no new ones. It never decreases.
+   * It must be as late as it safely can be, because the whole feed waits for
+   * its slowest region.
    *
    * The same change may be returned again; the host drops the second one. The
    * calls do not overlap.
    *
-   * @throws what the host and its readers throw. Then the feed is over
+   * @throws the errors of the host and its readers. The feed is not called
+   *   again after an error
    */
   async next(): Promise<RegionChanges> {
     throw new NotImplemented('lab6c: RegionFeed.next');

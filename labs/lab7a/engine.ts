@@ -14,8 +14,7 @@ import { NotImplemented } from '#kit/errors';
 
 /**
  * Creates an engine that stores its data in `files`. The host calls `open`
- * next, and wraps the engine in a `CheckedEngine`, which refuses calls before
- * `open` and after `close`.
+ * next, and itself refuses calls before `open` and after `close`.
  *
  * - After a crash, the engine has a prefix of its batches: each batch whole,
  *   and at least all up to the last synced one.
@@ -25,6 +24,9 @@ import { NotImplemented } from '#kit/errors';
  *   correctly or throws `DiskError`.
  * - The engine keeps about `options.memoryBytes` of values in memory at most,
  *   and gives back the space of old values.
+ *
+ * `#kit/design/checksum`, `#kit/design/ordered-map` and
+ * `#kit/codec/column-family-key` have building blocks that you may use.
  */
 export function createEngine(
   files: Files,

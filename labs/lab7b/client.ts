@@ -17,12 +17,13 @@ import { NotImplemented } from '#kit/errors';
  * Starts a client.
  *
  * @param node the ids, the network and the clock. No other client has had this
- *   id, or will have it. Replace `TypedMessage` by the union of your own
+ *   id, or will have it. Replace `TypedMessage` with the union of your own
  *   messages.
  * @returns a function that executes an operation exactly once. It is called
  *   again only after it has completed. It never gives up: it tries until it has
- *   the result. That is the value or `null` for `get`, whether the value was
- *   set for `cas`, and `null` for `put` and `append`.
+ *   the result. The result of `get` is the value, or `null` if there is none.
+ *   `cas` returns whether it has set the value. `put` and `append` return
+ *   `null`.
  */
 export function startClient(
   node: Node<TypedMessage>,

@@ -17,10 +17,10 @@ import { NotImplemented } from '#kit/errors';
  * operation exactly once, must make progress while a majority of the servers is
  * connected, and must keep their disks bounded.
  *
- * @param node the ids, the network and the clock. Replace `TypedMessage` by the
- *   union of your own messages.
+ * @param node the ids, the network and the clock. Replace `TypedMessage` with
+ *   the union of your own messages.
  * @param engine the server's disk, already open. After a crash, it has all
- *   synced writes; all memory is lost. If a call of it fails, leave the
+ *   synced writes; all memory is lost. If a call of the engine fails, leave the
  *   rejection unhandled: the server crashes, and is started again.
  * @returns completes when the server has read its disk and listens for
  *   messages. It does not wait for other servers.

@@ -17,8 +17,8 @@ import { NotImplemented } from '#kit/errors';
  *   none.
  * - No commit changes what a reader has already read at its timestamp.
  * - `commit` returns within 20 seconds, and its outcome is true.
- * - The locks of a crashed client stop others for at most 5 seconds. A client
- *   that is alive is left alone.
+ * - The locks of a crashed client stop others for at most 5 seconds. Readers do
+ *   not abort a live client whose requests take up to 100 ms each.
  *
  * docs/lab7c.md has the whole contract.
  */

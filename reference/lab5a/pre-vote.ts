@@ -1,13 +1,14 @@
 /**
- * Part 5a: elections that do not disturb a leader that works: PreVote (Raft thesis, section 9.6), and vote requests that are ignored while
- * there is a leader (section 4.2.3).
+ * Part 5a: elections that do not disturb a working leader. A node asks before it campaigns (PreVote: Raft thesis, section 9.6), and
+ * ignores vote requests while it has a leader (section 4.2.3).
  *
  * A node whose election timeout has elapsed first asks the others: would you vote for me in the next term? It starts an election only if a
- * majority says yes. Question and answer change no term and no vote. A node that asks is still a follower, so that the earlier parts need not know
- * of it. It knows no leader: as soon as it hears from one, the answers do not count any more.
+ * majority says yes. Neither the question nor the answer changes a term or a vote. A node that asks is a follower without a leader, so the
+ * earlier parts need no new role. As soon as it hears from a leader, the answers stop counting.
  *
  * The host calls these functions only if `config.preVote` is not 'none'. It fills in the `from` of all messages, and the `term` of all except
- * `MsgPreVote` and `MsgPreVoteResp`.
+ * `MsgPreVote` and `MsgPreVoteResp`. `contextOf`, `hasContext` and `TRANSFER_CONTEXT` are in `#kit/raft/context`, and `makeMessage` is in
+ * `#kit/raft/message`.
  */
 import { becomeFollower, campaign, checkTerm, others, quorum } from '#labs/lab2a/election';
 import { isUpToDate, lastIndex, lastTerm } from '#labs/lab2a/log';
@@ -19,7 +20,7 @@ import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 /**
- * One tick of a follower or candidate that asks before it campaigns, instead of `tickElection` of part 2aa. When the election timeout has
+ * Handles one tick of a follower or candidate that asks before it campaigns. The host calls it instead of lab2a's `tickElection`. When the election timeout has
  * elapsed, it starts a round of pre-votes.
  */
 export function tickPreVote(state: RaftState): void {
@@ -33,9 +34,9 @@ export function tickPreVote(state: RaftState): void {
  *
  * - the term that the election would have: its own plus 1;
  * - the index and term of its last entry;
- * - the context of a new round: `contextOf` the next `preVoteRound`.
+ * - the context of the new round: increase `preVoteRound`, and pass it to `contextOf`.
  *
- * It agrees with itself. So the only member of a group starts the election at once.
+ * The node counts as agreeing with itself, so the only member of a group starts the election at once.
  */
 export function startPreVote(state: RaftState): void {
   becomeFollower(state, state.term, 0);
@@ -52,10 +53,11 @@ export function startPreVote(state: RaftState): void {
 }
 
 /**
- * Whether a message must be ignored: no response, and no new term. The host asks before it does anything else with a message.
+ * Returns whether the host must drop a message, so that it gets no response and does not change the term. The host calls this before it does
+ * anything else with a message.
  *
  * A node ignores vote requests and pre-votes if it leads, or if it has heard from a leader less than `electionTicks` ticks ago. The exception is
- * the vote request of a leader transfer, which has the context `TRANSFER_CONTEXT`: that leader wants to be replaced.
+ * the vote request of a leader transfer, which has the context `TRANSFER_CONTEXT`, because in that case the leader wants to be replaced.
  */
 export function ignoresCampaign(state: RaftState, message: Message): boolean {
   const asksForVote = message.msgType === MessageType.MsgRequestVote || message.msgType === MessageType.MsgPreVote;
@@ -64,16 +66,16 @@ export function ignoresCampaign(state: RaftState, message: Message): boolean {
 }
 
 /**
- * Compares the term of an incoming message with our own, as `checkTerm` of part 2aa does. The host calls it instead of
+ * Compares the term of an incoming message with our own, as lab2a's `checkTerm` does. The host calls it instead of
  * that function.
  *
- * A message whose term is only that of a possible election changes nothing here, and is always handled. A term that the
- * sender is really in is checked as before.
+ * If the term of the message belongs to an election that was only asked about, nothing changes here, and the message is always handled. If the
+ * sender really is in that term, the message is checked as in lab2a.
  *
  * @returns true if the caller should handle the message
  * @hint
- * A pre-vote and the answer yes have the term of an election that may never take place. The answer no has the term of
- * the voter: it is checked like any other message.
+ * A pre-vote and a yes carry the term of an election that may never take place. A no carries the voter's real term, so check it like any other
+ * message.
  */
 export function checkTermWithPreVote(state: RaftState, message: Message): boolean {
   const { msgType, reject } = message;
@@ -82,14 +84,14 @@ export function checkTermWithPreVote(state: RaftState, message: Message): boolea
 }
 
 /**
- * Answers a pre-vote of any term. This node agrees exactly if the term of the request is higher than its own, and the
- * log of the sender is at least as up to date as its own (Raft, section 5.4.1).
+ * Answers a pre-vote of any term. This node agrees exactly if the request's term is higher than its own, and the
+ * sender's log is at least as up to date as its own (Raft, section 5.4.1).
  *
- * The answer yes has the term of the request. The answer no (`reject`) has the term of this node. Both have the context
- * of the request. Nothing else changes.
+ * The answer is a `MsgPreVoteResp`. A yes has the request's term. A no has `reject` set, and this node's term. Both have the request's
+ * context. Nothing else changes.
  *
  * @hint
- * The answer is no promise, so several nodes can get a yes. The term in a no lets a sender in a lower term catch up, so
+ * A yes is not a promise, so several nodes can get a yes. The term in a no lets a sender in a lower term catch up, so
  * that it can win later.
  */
 export function handlePreVote(state: RaftState, { from, term, index, logTerm, context }: Message): void {
@@ -99,14 +101,14 @@ export function handlePreVote(state: RaftState, { from, term, index, logTerm, co
 }
 
 /**
- * Handles the answer to a pre-vote. This node starts an election as soon as a majority of the present members has
- * agreed to its latest question, unless it has heard from a leader since it asked, or may not campaign (part 3a).
+ * Handles the answer to a pre-vote. This node starts an election as soon as a majority of the current members has
+ * agreed to its latest question, unless it has heard from a leader since it asked, or lab3a's `mayCampaign` forbids it.
  * Answers can arrive late and twice.
  *
- * When a node forgets its leader, a new round begins, or the host increases `preVoteRound`.
+ * You need not worry about a leader that came and went: whenever a node forgets its leader, `preVoteRound` increases.
  *
  * @hint
- * An answer counts only if it is a yes, for the term after the present one, with the context of the latest round, and
+ * An answer counts only if it is a yes, for the term after the current one, with the context of the latest round, and
  * this node knows no leader. Collect the senders in `preVotes`, count those that are members, and ask `mayCampaign`.
  */
 export function handlePreVoteResponse(state: RaftState, message: Message): void {
@@ -123,7 +125,7 @@ function maybeCampaign(state: RaftState): void {
 }
 
 /**
- * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. It starts an election as in part 3a,
+ * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. It starts an election as in lab3a,
  * without a pre-vote. The vote requests of this election, and no other messages, have the context `TRANSFER_CONTEXT`.
  *
  * @hint

@@ -18,7 +18,7 @@ import { changeConfiguration, hasMajority, isVoter, membersOf } from './configur
 
 /**
  * Commits the highest index that a majority has, if that entry has the leader's current term (Raft, section 5.4.2). It
- * replaces `maybeCommit` of part 2ab: the host calls it after each event of a leader, and lets nothing else move a
+ * replaces lab2a's `maybeCommit`: the host calls it after each event of a leader, and lets nothing else move a
  * leader's commit index.
  *
  * @hint
@@ -35,10 +35,10 @@ export function maybeCommitJoint(state: RaftState): void {
 /**
  * Decides an election: this candidate becomes the leader if a majority has voted for it, and a follower that knows no
  * leader if a majority is no longer possible. The host calls it after each event of a candidate. `state.votes` has all
- * answers so far, also those of learners.
+ * answers so far, including those of learners.
  *
  * @hint
- * A majority is still possible if the nodes that have not voted no are one.
+ * A majority is still possible as long as the nodes that have not voted no form a majority.
  */
 export function countVotesJoint(state: RaftState): void {
   const { confState, votes, term } = state;
@@ -47,8 +47,8 @@ export function countVotesJoint(state: RaftState): void {
 }
 
 /**
- * Whether this node may start an election: it votes, and it has applied every change that it knows to be committed. It replaces `mayCampaign` of
- * part 3a, for the same reason: two configurations that follow each other have common majorities, others need not.
+ * Returns whether this node may start an election: it is a voter, and it has applied every change that it knows to be committed. It replaces
+ * lab3a's `mayCampaign`, and has the same reason: the majorities of two consecutive configurations overlap, but those of others may not.
  */
 export function mayCampaignJoint({ config, confState, log }: RaftState): boolean {
   const waiting = entriesBetween(log, log.applied, log.committed);
@@ -56,7 +56,7 @@ export function mayCampaignJoint({ config, confState, log }: RaftState): boolean
 }
 
 /**
- * Appends an `EntryConfChangeV2` to the leader's log, whose data is the encoded `change`. The configuration does not
+ * Appends an `EntryConfChangeV2` to the leader's log, whose data is `ConfChangeV2.encode(change).finish()`. The configuration does not
  * change yet. A refusal appends nothing.
  *
  * @returns the index and term of the entry
@@ -65,7 +65,7 @@ export function mayCampaignJoint({ config, confState, log }: RaftState): boolean
  *   `changeConfiguration` refuses the change
  *
  * @hint
- * As in part 3a, let `propose` throw `NotLeader`, compare `pendingConfIndex` with the applied index, and set it to the
+ * As in lab3a, let `propose` throw `NotLeader`, compare `pendingConfIndex` with the applied index, and set it to the
  * new entry's index. Call `changeConfiguration` to try the change, and drop its result.
  */
 export function proposeConfChangeV2(state: RaftState, change: ConfChangeV2): { index: number; term: number } {
@@ -85,12 +85,12 @@ function checkChange({ pendingConfIndex, log, confState }: RaftState, change: Co
 }
 
 /**
- * Changes `confState`, and `members` with it. The host calls it when it applies the entry of `change`, and calls
+ * Applies `change` to `confState`, and updates `members` to match. The host calls it when it applies the entry of `change`, and calls
  * `advance` for the entry afterwards.
  *
- * A leader treats added and removed members as in part 3a, and keeps the progress of all others. A transfer ends
+ * A leader treats added and removed members as in lab3a, and keeps the progress of all others. A transfer ends
  * exactly if its target no longer votes. A leader that no longer votes, in either group, sends the members a last
- * heartbeat and ends as a follower that knows no leader (Raft, section 6).
+ * heartbeat and becomes a follower that knows no leader (Raft, section 6).
  *
  * @hint
  * On a leader, first delete the progress of former members. Give each new member this progress: match 0, next after the
@@ -128,14 +128,14 @@ export function maybeLeaveJoint(state: RaftState): void {
   proposeConfChangeV2(state, { transition: ConfChangeTransition.Auto, changes: [], context: new Uint8Array(0) });
 }
 
-/** The members and the configuration for a snapshot of the data as of the applied index. The host calls it for each snapshot that is sent. */
+/** Returns the members (`nodes`) and the configuration (`v2`) for a snapshot of the data as of the applied index. The host calls it for each snapshot that is sent. */
 export function saveConfState({ members, confState }: RaftState): ConfState {
   return { nodes: [...members], v2: confState };
 }
 
 /**
- * This node's state was replaced by a snapshot (`restore` of part 2c). Restores the configuration and the members from it. A snapshot of a node
- * without this part has no `v2`: all `nodes` vote.
+ * Sets `confState` and `members` from a snapshot. The host calls it after lab2c has restored this node's log from that snapshot. A snapshot
+ * from a node without this part has no `v2`, and then all its `nodes` vote (see `newConfState` in `#kit/raft/conf-state`).
  */
 export function restoreConfState(state: RaftState, { nodes, v2 }: ConfState): void {
   state.confState = v2 ?? newConfState(nodes);

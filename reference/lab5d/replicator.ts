@@ -16,9 +16,9 @@ function isEarly({ msgType }: Message): boolean {
  * - **Persisted before sent.** A message may leave only when the term, the vote and the entries that it promises are on disk.
  * - **Committed before applied.** An entry may be applied only when a majority of the disks has it.
  * - **A commit index is true.** A message may call an entry committed only when a majority of the disks has it.
- * - **No more than its memory.** `pending()` must never exceed `maxPending`.
+ * - **Bounded memory.** `pending()` must never exceed `maxPending`.
  *
- * The graded figures are messages, syncs and time per 1,000 commands.
+ * The tests measure messages, syncs and time per 1,000 commands.
  *
  * @hint
  * Propose as many commands as there is room for, as one entry. Send the appends of a leader before the sync, and all other
@@ -33,14 +33,14 @@ export class Replicator {
   /** The term and the vote on disk. */
   private persisted: Pick<HardState, 'term' | 'vote'>;
 
-  /** Called when the store starts, and again after each crash. */
+  /** The host creates a replicator when the store starts, and a new one after each crash. */
   constructor(host: ReplicatorHost) {
     this.host = host;
     this.isBusy = false;
     this.persisted = host.raft.status();
   }
 
-  /** Something has happened: a command has arrived, or the Raft node has handled a tick or a message. Must return without waiting. */
+  /** The host calls this when a command has arrived, and when the Raft node has handled a tick or a message. It must return without waiting. */
   wake(): void {
     if (!this.isBusy) void this.work();
   }

@@ -9,11 +9,11 @@ import type { Row } from '#kit/sql/value';
 import { encodeColumns } from './key-codec';
 
 /**
- * The entry of a row in an index.
+ * Returns a row's entry in an index.
  *
- * - The key is `indexPrefix`, followed by the encoded columns of the index. Unless the entry is unique, the handle of
- *   the row follows.
- * - The value is the handle of the row.
+ * - The key is `indexPrefix` (from `#kit/sql/keys`), followed by `encodeColumns` of the index's columns. Unless the entry is unique, the
+ *   row's handle follows.
+ * - The value is the row's handle.
  *
  * @hint
  * `isUniqueEntry` decides. Without the handle, two rows with the same values have the same key, so two transactions
@@ -24,7 +24,7 @@ export function entryOf(table: Table, index: Index, { row, handle }: StoredRow):
   return { key: isUniqueEntry(index, row) ? key : concatBytes(key, handle), value: handle };
 }
 
-/** Whether no other row may have the same values in the columns of the index. NULL equals nothing, also not another NULL. */
+/** Returns whether the index forbids a second row with this row's values. In SQL, NULL equals nothing, not even another NULL. */
 export function isUniqueEntry(index: Index, row: Row): boolean {
   return index.isUnique && index.columns.every((id) => row[id] !== null);
 }

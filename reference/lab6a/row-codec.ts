@@ -1,5 +1,5 @@
 /**
- * Part 6a: rows as values of the store. The row itself says which columns it has, so it can be read after columns were added to the table or dropped.
+ * Part 6a: rows as values of the store. A stored row says which columns it has, so it can still be read after the table has gained or lost columns.
  */
 import { bytesOf, concatBytes, textOf } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
@@ -10,7 +10,7 @@ const TAGS = { null: 0, integer: 1, unsigned: 2, double: 3, decimal: 4, text: 5,
 /**
  * Encodes the columns of a row, in a format of your choice. Later calls do not change the returned bytes.
  *
- * @param row the value of each column, at the position of the column's id. `undefined`: the column was dropped
+ * @param row the value of each column, at the position of the column's id. It is `undefined` if the column was dropped
  *
  * @hint
  * For each column that exists, write its id, a tag for the kind of its value, and the value. A text or a binary value
@@ -51,8 +51,10 @@ function withNumber(id: number, tag: number, value: number | bigint): Uint8Array
 }
 
 /**
- * Decodes a row: the inverse of `encodeRow`. It does not know the table. So the bytes must tell of what kind each value is: see `Value`.
- * @param bytes may be a part of a larger buffer, which others use again
+ * Decodes a row: the inverse of `encodeRow`. It does not know the table, so the bytes must say what kind each value is. `Value` in
+ * `#kit/sql/value` lists the kinds.
+ *
+ * @param bytes may be a part of a larger buffer, which others overwrite later
  * @returns the value of each column, at the position of the column's id; `undefined` for columns that the row was written without
  */
 export function decodeRow(bytes: Uint8Array): (Value | undefined)[] {

@@ -9,11 +9,11 @@ import { entryOf, isUniqueEntry } from './index-entries';
 import { encodeRow } from './row-codec';
 
 /**
- * Inserts a row with its entries in all indexes of the table.
+ * Inserts a row with its entries in all indexes of the table. The key of the row is `rowKey` (from `#kit/sql/keys`).
  *
- * @returns the row that is in the way: it has the same handle, or the same values in a unique index. The primary key
- *   takes precedence, then the indexes in their order. Then nothing is written. `undefined`: the row is inserted
- * @throws what a read of the transaction throws. Then nothing is written
+ * @returns `undefined` if the row is inserted. If another row has the same handle, or the same values in a unique index, nothing is written,
+ *   and the result names that row. The primary key is checked first, then the indexes in their order
+ * @throws the error of a read that fails. In that case nothing is written
  *
  * @hint
  * Read the key of the row, and then the key of each unique entry, whose value is the handle of the other row. Write
@@ -30,17 +30,22 @@ export async function insertRow(transaction: SqlTransaction, table: Table, next:
   return undefined;
 }
 
-/** Deletes a row with its entries in all indexes of the table. @param old the row as the transaction sees it */
+/**
+ * Deletes a row with its entries in all indexes of the table.
+ *
+ * @param old the row as the transaction sees it
+ */
 export async function deleteRow(transaction: SqlTransaction, table: Table, old: StoredRow): Promise<void> {
   for (const index of table.indexes) transaction.delete(entryOf(table, index, old).key);
   transaction.delete(rowKey(table, old.handle));
 }
 
 /**
- * Replaces a row by another one. If the update changes the primary key, the handles differ. An entry that stays the same is not written.
+ * Replaces a row with another one. If the update changes the primary key, the handles differ. An entry that stays the same is not written.
  *
  * @param old the row as the transaction sees it
- * @returns another row that is in the way of `next`, as `insertRow` does. Then nothing is written. `undefined`: the row is updated
+ * @returns `undefined` if the row is updated. If another row is in the way of `next`, nothing is written, and the result names that row, as in
+ *   `insertRow`
  *
  * @hint
  * Look for conflicts as `insertRow` does, but skip the keys that the old row has, too. Then compare the old and the new

@@ -6,7 +6,7 @@ import type { Index, Table } from '#kit/sql/table';
 import { rangeOfPrefix } from '#kit/store/key-range';
 
 /**
- * The maximum number of rows in a transaction.
+ * The maximum number of rows in a batch.
  * @given
  */
 export const BATCH_ROWS_MAX = 256;
@@ -16,8 +16,11 @@ export const BATCH_ROWS_MAX = 256;
  * other transactions insert, update and delete rows, and maintain the index. Each batch ends with `commit`. After a
  * conflict, the next batch is smaller.
  *
+ * The keys of the rows are `rangeOfPrefix(rowPrefix(table))`, from `#kit/store/key-range` and `#kit/sql/keys`. `nextUserKey` in
+ * `#kit/mvcc/keys` returns the key after a key.
+ *
  * @param index has the state `backfill`
- * @throws SqlError if the index cannot be built: from `addEntries` and `commit`
+ * @throws SqlError from `addEntries` or `commit`, if the index cannot be built
  *
  * @hint
  * Keep the key at which the next batch begins, and its limit. After a commit, continue after the last row, unless the

@@ -1,6 +1,8 @@
 /**
- * Part 6b: adds and drops indexes, step by step. The steps are in the schema, and so is the job. So any node can continue where another one has died. The
- * other one may also come back: then two nodes work on the same job.
+ * Part 6b: adds and drops indexes, step by step. The job and the state of the index are in the schema, so any node can continue the work of
+ * a dead node. That node may also come back, and then two nodes work on the same job.
+ *
+ * `findJob`, `indexOf`, `replaceJob` and `withIndexState` are in `#kit/sql/schema`, and `SqlError` is in `#kit/sql/errors`.
  */
 import { SqlError } from '#kit/sql/errors';
 import { type IndexJob, type Schema, type SchemaJob, findJob, indexOf, replaceJob, withIndexState } from '#kit/sql/schema';
@@ -11,18 +13,19 @@ import { backfillIndex } from './backfill-index';
 import { stateAfter, stateBefore } from './index-states';
 
 /**
- * Works on a job until it is done: until the schema does not have it any more. Another node may do some of its steps, or all of them.
+ * Works on a job until it is no longer in the schema. Another node may do some of its steps, or all of them.
  *
- * - `addIndex`: the index passes all states up to `public`. In the state `backfill`, the entries of older rows are written. With the last state, the job is done.
- * - `dropIndex`: the index passes the states in the other direction. When it is absent, its entries are deleted. Then the job is done.
- * - If the table is dropped meanwhile, the job is done.
+ * - `addIndex`: the index passes through all states up to `public`. In the state `backfill`, the entries of older rows are written. The change to `public` also removes the job.
+ * - `dropIndex`: the index passes through the states in the other direction. When it is absent, its entries are deleted. Then the job is removed.
+ * - If the table is dropped meanwhile, the job is removed.
  *
- * @throws SqlError if the index cannot be built. Before, it is dropped. Every other error, such as `Unavailable`, leaves the job as it is: the node calls this
+ * @throws SqlError if the index cannot be built. The index is dropped before this error is thrown. Every other error, such as `Unavailable`, leaves the job
+ *   as it is, and the node calls this
  *   function again
  *
  * @hint
  * In each round, read the schema and do one step. Decide inside `edit` whether the step is still due: the job must be
- * there, and the index must have the state from which the step begins. If the index cannot be built, replace the job by
+ * there, and the index must have the state from which the step begins. If the index cannot be built, replace the job with
  * one that drops it, and run that job.
  */
 export async function runIndexJob(host: SchemaHost, job: IndexJob): Promise<void> {
@@ -63,8 +66,9 @@ async function giveUp(host: SchemaHost, job: IndexJob): Promise<void> {
 }
 
 /**
- * Makes the node the owner of a job whose owner has died. Several nodes can try this at the same time: one of them gets the job.
- * @returns the job with its new owner; `undefined`: its owner is alive, another node has taken the job, or it is done
+ * Makes this node the owner of a job whose owner has died. Several nodes can try this at the same time, and only one of them gets the job.
+ *
+ * @returns the job with its new owner; `undefined` if its owner is alive, if another node has taken it, or if it is done
  *
  * @hint
  * Check inside `edit` that the job still has the dead owner. The last call of `edit` decides the result.

@@ -3,16 +3,17 @@ import type { SchemaLease } from '#kit/sql/schema-lease';
 import type { Table } from '#kit/sql/table';
 
 /**
- * The nodes that may still write a table with a definition before the newest one. While there are any, the table must not change again: then one of them
- * would be two versions behind.
+ * Returns the leases of the nodes that may still write a table with an outdated definition. While there are any, the table must not change again,
+ * because such a node would then be two versions behind.
  *
- * @param table with the version of the schema that changed it last
- * @param leases of all nodes, also of those that are down. The time `nowMs` is as in `expiresAtMs`
- * @param commitMs after its lease has expired, a node starts no commit. But one that it started before can take effect up to this time later, inclusive
+ * @param table its `version` is the version of the schema that last changed it
+ * @param leases the leases of all nodes, including those that are down. `nowMs` is the current time on the clock of their `expiresAtMs`
+ * @param commitMs after its lease has expired, a node starts no commit. But one that it started before can still take effect, up to
+ *   and including the time `expiresAtMs + commitMs`
  *
  * @hint
- * Leave out the leases that expired more than `commitMs` ago. Of the others, compare both `version` and `older` at the
- * id of the table with the version of the table.
+ * Leave out the leases that expired more than `commitMs` ago. Of the others, compare both `version` and `older[table.id]` with
+ * the table's version.
  */
 export function nodesBehind(
   table: Pick<Table, 'id' | 'version'>,

@@ -12,8 +12,8 @@ interface Span {
 }
 
 /**
- * Merges the changes of regions into one feed of whole transactions. It does not know regions, only key ranges: regions are split while the feed runs, and
- * then the halves continue where the whole region was.
+ * Merges the changes of regions into one feed of whole transactions. It knows key ranges instead of regions, because regions are split while the feed
+ * runs, and then both halves continue where the whole region was. `#kit/store/key-range` has helpers for ranges.
  */
 export class ChangeMerger {
   /** Without gaps and overlaps, in ascending order. */
@@ -30,14 +30,15 @@ export class ChangeMerger {
     this.waiting = [];
   }
 
-  /** The timestamp up to which all changes of the keys in `range` were added: the next request for this range continues there. */
+  /** Returns the timestamp up to which all changes of the keys in `range` have been added. The next request for this range continues there. */
   resolvedIn(range: KeyRange): bigint {
     return minResolved(this.spans.filter((span) => overlaps(span.range, range)));
   }
 
   /**
-   * Adds the answer to a request for `range`. It has all changes of this range with commit timestamps above `resolvedIn(range)`, as it was when the request was
-   * sent, up to `found.resolved`, and no later ones. Some of them may have been added since then, by answers for other ranges: these are dropped.
+   * Adds the answer to a request for `range`. The request began at the timestamp that `resolvedIn(range)` returned when it was sent. The answer has
+   * all changes of the range after that timestamp, up to `found.resolved`, and no later ones. Answers for overlapping ranges may have added some of
+   * these changes meanwhile, and those are dropped.
    *
    * @hint
    * Keep a list of ranges without gaps, each with its resolved timestamp. First drop the changes that are not after the
@@ -52,7 +53,7 @@ export class ChangeMerger {
   }
 
   /**
-   * Takes the transactions that are complete: those with commit timestamps up to the resolved timestamp of all ranges. Each transaction is taken once, with all
+   * Removes and returns the transactions that are complete: those whose commit timestamps every range has reached. Each transaction is taken once, with all
    * its changes, and in the order of the commit timestamps.
    */
   take(): ResolvedChanges {

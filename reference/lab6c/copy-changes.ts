@@ -3,12 +3,12 @@ import type { Change, ResolvedChanges } from '#kit/changes/change';
 import type { CopyTarget } from '#kit/changes/copy-target';
 
 /**
- * Applies the next changes of a feed to the target. Each transaction of the source takes effect as a whole, in the order of the feed, and once. At the end the
- * position of the target is `found.resolved`. If it was later before, it stays: the position never goes back.
+ * Applies the next changes of a feed to the target. Each transaction of the source takes effect as a whole, in the order of the feed, and once. At the end, the
+ * target's position is `found.resolved`, unless it was already later. The position never goes back.
  *
  * The copier can crash at any moment. Then another one begins at the position in the target, and may get transactions that the target already has.
  *
- * @throws what the target throws
+ * @throws the errors of the target
  *
  * @hint
  * Run one transaction of the target per transaction of the source. In it, read the position, and do nothing if it is at

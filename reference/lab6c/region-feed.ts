@@ -13,6 +13,9 @@ import type { StorageReader } from '#kit/storage';
  * only what the region has applied since then.
  *
  * A change is a record of kind `Put` or `Delete` with a commit timestamp above `options.from`. Its value is stored under the start timestamp.
+ *
+ * `decodeVersionKey` and `versionKey` are in `#kit/mvcc/keys`, `decodeWrite` and `WriteKind` in `#kit/mvcc/write`, and `decodeLock` in
+ * `#kit/mvcc/lock`.
  */
 export class RegionFeed {
   private readonly host: RegionFeedHost;
@@ -29,12 +32,13 @@ export class RegionFeed {
   }
 
   /**
-   * The changes since the previous call, and the resolved timestamp of the region: all changes with commit timestamps up to this one were returned, so later
-   * calls return no others. It must be as late as it safely can be, because the whole feed waits for its slowest region. And it never decreases.
+   * Returns the changes since the previous call, and the region's resolved timestamp. That is a promise: all changes with commit timestamps up to it
+   * have been returned, so later calls return no new ones. It never decreases. It must be as late as it safely can be, because the whole feed waits
+   * for its slowest region.
    *
    * The same change may be returned again; the host drops the second one. The calls do not overlap.
    *
-   * @throws what the host and its readers throw. Then the feed is over
+   * @throws the errors of the host and its readers. The feed is not called again after an error
    *
    * @hint
    * Wait for `timestamp()`, and then call `read()`. Keep a map of the locks: fill it in the first scan, and update it

@@ -8,10 +8,10 @@ import type { Message } from './messages';
  * Starts a client.
  *
  * @param node the ids, the network and the clock. No other client has had this id, or will have it. Replace
- *   `TypedMessage` by the union of your own messages.
+ *   `TypedMessage` with the union of your own messages.
  * @returns a function that executes an operation exactly once. It is called again only after it has completed. It never
- *   gives up: it tries until it has the result. That is the value or `null` for `get`, whether the value was set for
- *   `cas`, and `null` for `put` and `append`.
+ *   gives up: it tries until it has the result. The result of `get` is the value, or `null` if there is none. `cas` returns whether it has set
+ *   the value. `put` and `append` return `null`.
  * @hint Number the operations. Send the same number with each retry, and ignore answers with another number.
  */
 export function startClient(node: Node<TypedMessage>): (operation: Operation) => Promise<Result> {

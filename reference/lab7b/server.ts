@@ -17,9 +17,9 @@ import { RaftReplica } from './replica';
  * Together, the servers and clients must be linearizable, must apply each operation exactly once, must make progress
  * while a majority of the servers is connected, and must keep their disks bounded.
  *
- * @param node the ids, the network and the clock. Replace `TypedMessage` by the union of your own messages.
+ * @param node the ids, the network and the clock. Replace `TypedMessage` with the union of your own messages.
  * @param engine the server's disk, already open. After a crash, it has all synced writes; all memory is lost. If a call
- *   of it fails, leave the rejection unhandled: the server crashes, and is started again.
+ *   of the engine fails, leave the rejection unhandled: the server crashes, and is started again.
  * @returns completes when the server has read its disk and listens for messages. It does not wait for other servers.
  */
 export async function startServer(node: Node<TypedMessage>, engine: Engine): Promise<void> {
