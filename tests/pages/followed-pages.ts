@@ -109,7 +109,9 @@ export const NOT_WALKED: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': 'a list of independent commands, which CI runs',
   'docs/cluster-operation.md#several-machines': 'tests/cli/several-machines.acceptance.test.ts',
   'docs/lab6a.md': 'tests/cli/sql.acceptance.test.ts',
-  'docs/lab7a.md': 'independent commands',
+  'docs/lab6b.md': SITES,
+  'docs/lab6c.md': 'tests/cli/changefeed.acceptance.test.ts',
+  'docs/lab7a.md': 'its benchmark and its restart of all stores take too long',
 };
 
 /** Ends the process of a store, and deletes its folder. */
