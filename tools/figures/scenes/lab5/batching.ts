@@ -32,15 +32,15 @@ export const scene: Scene = {
     // Any store can win the election. The lesson calls the winner store 1.
     for (const [i, store] of [leader, ...group.stores.filter((other) => other !== leader)].entries())
       stage.machine(`Store ${i + 1}`, () => box(store, before));
-    let answers = 0;
+    let [answers, shown] = [0, 0];
     const send = (count: number): void => {
       stage.message(clients.name, 'Store 1', commands(count));
       for (let i = 0; i < count; i++) void leader.service!.execute(PUT).then(() => answers++);
     };
     const receive = async (total: number): Promise<void> => {
-      const earlier = answers;
       await until(() => answers === total);
-      stage.message('Store 1', clients.name, `${commands(total - earlier)} done`, 'ok');
+      stage.message('Store 1', clients.name, `${commands(total - shown)} done`, 'ok');
+      shown = total;
       clients.knows = `${total} of ${CLIENTS} answered`;
     };
     const [costs, beganAt] = [group.count(), simulation.now];
@@ -62,8 +62,8 @@ export const scene: Scene = {
     await until(() => leader.service!.node.status().lastIndex > before + 1);
     stage.step('When its sync ends, store 1 proposes all waiting commands as one entry.');
 
-    await simulation.sleep(1);
-    stage.step('The followers sync that entry at the same time as store 1, and again once for all 15 commands.');
+    await receive(1);
+    stage.step('The first command is on all disks and gets its answer, while all three stores sync the second entry.');
 
     await receive(CLIENTS);
     verify(`${costs.syncs / group.stores.length - 1}`);
@@ -84,7 +84,7 @@ function box({ service }: ReplicatorNode, before: number): ActorState {
   const pending = entries.filter(({ index }) => index > service!.applied).flatMap(requestsOf).length;
   const waiting = service!.unanswered - pending;
   const rows = role === 'leader' && { waiting: waiting > 0 ? [{ text: commands(waiting) }] : [] };
-  return { standing: role, rows: { ...rows, log: cells } };
+  return { standing: role, rows: { log: cells, ...rows } };
 }
 
 function commands(count: number): string {

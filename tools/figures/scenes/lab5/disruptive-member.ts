@@ -52,7 +52,7 @@ export const scene: Scene = {
     timeOut(polite, TIMEOUTS);
     stage.step('Back to step 2, with PreVote: node 3 first asks if it could win, gets no answer, and keeps its term.', {
       after: 2,
-      show: ['would you vote for me?'],
+      show: [/^Node 3 → .*would you vote/],
     });
 
     polite.connect(3);

@@ -15,10 +15,12 @@ export const scene: Scene = {
   async run(stage) {
     const nodes = startNodes(stage);
     stage.begin();
-    stage.step('Nodes 1, 2 and 3 vote, and node 4, which stands next to node 3, has caught up as a learner.');
+    stage.step(
+      'Nodes 1, 2 and 3 vote, and node 4, which is in the same building as node 3, has caught up as a learner.',
+    );
 
     change(nodes, ENTER);
-    stage.step('One entry enters the joint configuration, which has both the old voters and the new ones.', {
+    stage.step('One entry enters the joint configuration, in which both the old voters and the new ones have a say.', {
       show: ['append enter'],
     });
 
@@ -37,7 +39,6 @@ export const scene: Scene = {
     verify(isAllCommitted(nodes) ? 'Yes' : 'No');
     stage.step('Nodes 1 and 2 are two of the three old voters and two of the three new ones, so `x=1` is committed.', {
       show: ['Node 2 → Node 1: ok'],
-      blame: [/Node 1: 1 2 [34]/],
     });
 
     change(nodes, LEAVE);
@@ -51,7 +52,7 @@ export const scene: Scene = {
     writeWithout(again, 2, 4);
     finish(again);
     stage.check(!isAllCommitted(again), 'the write waits');
-    stage.step('Back to step 2: nodes 1 and 3 could not commit `x=1`, because they are only one of the new voters.', {
+    stage.step('Back to step 2: nodes 1 and 3 could not commit `x=1`, because just one of them is a new voter.', {
       after: 2,
       show: ['Node 3 → Node 1: ok'],
       blame: ['Node 1: 1 2 4'],

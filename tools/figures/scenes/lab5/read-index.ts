@@ -1,7 +1,7 @@
 import type { RaftNode } from '#cluster/raft-node';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { Scene } from '#tools/figures/stage';
-import { RaftNodes } from '#tools/figures/systems/raft-nodes';
+import { RaftNodes, labelMessage } from '#tools/figures/systems/raft-nodes';
 
 export const scene: Scene = {
   title: 'Bob reads twice, without a log entry',
@@ -11,11 +11,15 @@ export const scene: Scene = {
     const nodes = new RaftNodes(stage, {
       size: 3,
       config: () => ({ readsWithoutLog: true }),
+      // The leaders' empty entries are left out.
+      cell: ({ note, is }) => (note === undefined ? undefined : { text: `put ${note}`, is }),
+      label: (message) => labelMessage(message, ({ data }) => textOf(data)),
       // Clients still reach a node that is cut off, so it is not drawn as off.
       box: (box, node) => ({
         ...box,
         isOff: false,
-        standing: box.isOff === true ? `${node.status().role}, cut off` : node.status().role,
+        standing: node.status().role,
+        detail: box.isOff === true ? `${box.detail}, cut off` : box.detail,
         rows: { data: [{ text: appliedWrite(node) }], ...box.rows },
       }),
     });
@@ -56,7 +60,7 @@ export const scene: Scene = {
     stage.check(appliedWrite(nodes.driver(2).node) === 'x=2', 'node 2 has applied the write');
     alice.knows = 'x=2 is done';
     stage.step('Node 1 is cut off from the other nodes, which elect node 2, and Alice puts `x=2` there.', {
-      show: ['put x=2', 'Node 3: append 4@2'],
+      show: ['put x=2', 'Node 3: append x=2'],
       fault: 'node 1 is cut off',
     });
 
