@@ -27,7 +27,7 @@ export function define(command: Command): Action {
     .argument('[page]', 'the page to open, or one of its sections: lab2b, lab1#durability')
     .option('--output <dir>', 'folder for the site', 'site')
     .option('--no-open', 'do not open the page, even if the output is a terminal')
-    .addOption(checkoutOption('--without-solutions', 'leave out the reference: figures play recorded runs'))
+    .addOption(checkoutOption('--without-solutions', 'leave out the reference and the answers'))
     .addOption(checkoutOption('--check', 'only check links, anchors and blocks; write nothing'));
   return IS_INSTALLED ? docsOfProject : docsOfCheckout;
 }

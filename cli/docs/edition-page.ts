@@ -7,13 +7,11 @@
  *     <!-- if CONDITION -->a passage<!-- else: the text for other editions -->
  *     | a row of a table, or an item of a list <!-- only if CONDITION --> |
  *
- * The conditions are `checkout`, `reference` (of any part), `reference lab1,lab2a` (of all these parts), and `live`
- * (figures run the reference and have buttons; otherwise they play recorded runs).
+ * The conditions are `checkout`, `reference` (of any part), and `reference lab1,lab2a` (of all these parts).
  *
  * The blocks `::: answer` are for instructors: only a checkout with the reference keeps them.
  */
 import { CLUSTER_LABS, type Edition, hasReferenceOf } from '#grader/edition';
-import { LABS } from '#kit/parts';
 
 const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
 /** Matches an innermost conditional passage. Passages can be nested. */
@@ -43,19 +41,10 @@ function withPassagesOf(edition: Edition, page: string): string {
   return text === page ? text : withPassagesOf(edition, text);
 }
 
-/**
- * Whether the figures of this edition run live. A live figure embeds the reference, so the edition must include all of
- * it.
- */
-export function hasLiveFigures(edition: Edition): boolean {
-  return hasReferenceOf(LABS, edition);
-}
-
 /** Returns the text that the condition selects, or `undefined` if the condition is unknown. */
 function choose(edition: Edition, condition: string, ifTrue: string, ifFalse: string): string | undefined {
   const [name, parts] = condition.split(' ');
   if (name === 'checkout') return edition.isCheckout ? ifTrue : ifFalse;
-  if (name === 'live') return hasLiveFigures(edition) ? ifTrue : ifFalse;
   if (name !== 'reference') return undefined;
   return (parts === undefined ? edition.reference.size > 0 : hasReferenceOf(parts.split(','), edition))
     ? ifTrue

@@ -140,10 +140,7 @@ describe('the archive for Gradescope', () => {
   }
 
   test('its packed file has the same files as the installation from git, except for the reference', () => {
-    // Ignore the files that differ between the two packages: the reference solution, and the assets of the animated
-    // figures. Without the reference, the figures play recordings instead of running a simulation.
-    const isCommon = (name: string): boolean =>
-      !/^reference\/|^dist\/site\/assets\/(?:recordings\/|figure-worker)/.test(name);
+    const isCommon = (name: string): boolean => !name.startsWith('reference/');
     const packed = filesOf(join(autograder, 'source', 'node_modules', 'typekv'));
     expect(filesOf(home).filter(isCommon)).toEqual(packed.filter(isCommon));
     expect(packed).toContain('dist/site/lab1.html');

@@ -1,4 +1,3 @@
-import { hasLiveFigures } from '#cli/docs/edition-page';
 import { NAVIGATION, type NavigationGroup, PACKAGE_NAVIGATION } from '#cli/docs/navigation';
 import { checkWritable, writeSite } from '#cli/docs/write-site';
 import { type Edition, thisEdition } from '#grader/edition';
@@ -23,9 +22,8 @@ export interface BuildOptions {
   /** The syntax highlighter. Default: `codeHighlighter`, unless the site is only checked. */
   readonly highlight?: Highlighter;
   /**
-   * The edition of TypeKV that the pages describe, such as the one without solutions. If it lacks any of the reference
-   * solution, the animated figures play recordings instead of running a simulation. Default: the edition that is
-   * running.
+   * The edition of TypeKV that the pages describe, such as the one without solutions. Default: the edition that
+   * is running.
    */
   readonly edition?: Edition;
   /**
@@ -54,9 +52,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const pages = renderPages(library, sidebar, root, edition);
   if (playground !== undefined) pages.set(PLAYGROUND_PAGE, playgroundPage(sidebar));
   if (output === undefined) return pages.size;
-  const figures = [...pages.values()].some(hasFigure)
-    ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded')
-    : [];
+  const figures = [...pages.values()].some(hasFigure) ? await figureAssets() : [];
   const loaded = playground === undefined ? [] : await playground(library);
   const redirects = redirectPages(library.moves);
   writeSite(output, new Map([...pages, ...redirects, ...siteAssets(library.published), ...figures, ...loaded]));

@@ -38,7 +38,7 @@ function problemOf({ type, content, info, children }: Token): string | undefined
 }
 
 function problemOfFigure(name: string | undefined): string | undefined {
-  return isScene(name) ? undefined : `there is no scene '${name}' in browser/figures/scenes/all.ts`;
+  return isScene(name) ? undefined : `there is no figure '${name}' in docs/figures/: see tools/figures/README.md`;
 }
 
 function problemOfTile(name: string | undefined): string | undefined {

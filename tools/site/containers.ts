@@ -6,7 +6,7 @@ import { RENAMED_EXPORTS } from '#releases/first-release';
 import { gradedTestsTable, partsTable } from './catalogue-tables';
 import { DATABASE_TABLES } from './database-tables';
 import { fieldTable } from './field-table';
-import { figureHtml, figureStart } from './figures';
+import { figureHtml } from './figures';
 import { codeCell, htmlTable } from './html-table';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import type { Markdown, Token } from './markdown-types';
@@ -19,7 +19,7 @@ import { jsonTable } from './reference-tables/json-table';
  * - `note`, `question`, `hint` and `answer` contain Markdown and may have a title. A hint or an answer is collapsed
  *   until the reader opens it.
  * - `kit MODULE…` contains the generated sections about these modules of the kit.
- * - `simulation NAME` begins with a small running system.
+ * - `simulation NAME` becomes a figure, and `simulation NAME strip` shows its steps side by side.
  * - `tile` is a block of the first page, and `tile NAME` one that begins with an illustration.
  * - `parts` becomes a table of the parts with their points, and `parts optional` a table of the optional parts.
  * - `graded-tests PART` becomes a table of the part's tests.
@@ -80,10 +80,7 @@ function addFigure(markdown: Markdown): void {
   markdown.use(container, 'simulation', {
     render(tokens: Token[], index: number): string {
       const { nesting, info } = tokens[index]!;
-      const opening = tokens.findLast((token, i) => i <= index && token.type === 'container_simulation_open')!;
-      const html = figureHtml(opening.info.trim().split(/\s+/).slice(1));
-      if (html !== undefined) return nesting === 1 ? html : '';
-      return nesting === 1 ? figureStart(info.trim().split(/\s+/)[1]!) : '</figcaption></figure>\n';
+      return nesting === 1 ? figureHtml(info.trim().split(/\s+/).slice(1)) : '';
     },
   });
   // Drop images: they are only for readers of the Markdown file.

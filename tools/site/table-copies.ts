@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
-import { figureMarkdown, readFigure } from '#tools/figures/figure-files';
+import { figureMarkdown } from '#tools/figures/figure-files';
 
 import { TABLES } from './containers';
 import { kitSections } from './kit/kit-sections';
@@ -32,9 +32,7 @@ function generated(name: string, words: readonly string[]): string | undefined {
 /** Removes the copies of the generated tables from a page. Line numbers are preserved. */
 export function withoutTables(page: string): string {
   return page.replace(BLOCK, (block: string, name: string, words: string, content: string) =>
-    name in TABLES || (name === 'simulation' && readFigure(words.trim().split(' ')[0]!))
-      ? `::: ${name}${words}\n${content.replace(/.+/g, '')}:::`
-      : block,
+    name in TABLES || name === 'simulation' ? `::: ${name}${words}\n${content.replace(/.+/g, '')}:::` : block,
   );
 }
 

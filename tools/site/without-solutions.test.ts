@@ -17,12 +17,11 @@ function functionsIn(folder: string): ReadonlySet<string> {
   return new Set([...text.matchAll(/^(?: {2}private |(?:export )?function )(\w+)\(/gm)].map(([, name]) => name!));
 }
 
-test('figures play recorded runs, and their programs have no function that only the reference has', async () => {
+test('the program of the figures has no function that only the reference has', async () => {
   const given = functionsIn('labs');
   const solutions = [...functionsIn('reference')].filter((name) => !given.has(name));
   expect(solutions.length).toBeGreaterThan(50);
-  const assets = await figureAssets('recorded');
-  expect([...assets.keys()]).toContain('assets/recordings/leader-dies.js');
+  const assets = await figureAssets();
   const text = [...assets.values()].join('\n');
   const helpers = functionsIn('harness');
   expect(solutions.filter((name) => !helpers.has(name) && new RegExp(`\\b${name}\\(`).test(text))).toEqual([]);

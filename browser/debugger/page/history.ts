@@ -1,4 +1,4 @@
-import { fit, textWidth } from '#browser/figures/picture/text-width';
+import { fit, textWidth } from '#browser/debugger/page/text-width';
 import { colorOfRole } from '#browser/report/palette';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { type ActorTimeline, type TimelineSpan, peerExists } from '#harness/report/model/actor-timelines';

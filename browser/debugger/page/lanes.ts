@@ -1,5 +1,5 @@
 import type { PendingEvent } from '#cli/debug/messages';
-import { textWidth } from '#browser/figures/picture/text-width';
+import { textWidth } from '#browser/debugger/page/text-width';
 
 /** The name of the diagram's lane for actions of the test script, which belong to no store or client. */
 export const TEST_LANE = 'test';

@@ -1,4 +1,4 @@
-import { entriesIn } from '#browser/figures/scenes/disk-entries';
+import { entriesIn } from '#browser/debugger/worker/disk-entries';
 import type { DiskRecord } from '#cli/debug/messages';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import { COLUMN_FAMILIES } from '#kit/column-family';

@@ -1,4 +1,4 @@
-import { entriesIn } from '#browser/figures/scenes/disk-entries';
+import { entriesIn } from '#browser/debugger/worker/disk-entries';
 import type { KeyState } from '#cli/debug/messages';
 import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';

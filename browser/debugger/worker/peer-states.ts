@@ -1,4 +1,4 @@
-import { entriesIn } from '#browser/figures/scenes/disk-entries';
+import { entriesIn } from '#browser/debugger/worker/disk-entries';
 import type { LogEntry, PeerState } from '#cli/debug/messages';
 import { describeState } from '#harness/trace/describe-state';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';

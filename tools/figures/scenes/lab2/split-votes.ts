@@ -51,7 +51,8 @@ export const scene: Scene = {
     stage.given(slow, fast);
     tickBoth(fast);
     stage.step(
-      `Both wait for a new random timeout, node 1 for ${slow} ticks of its clock and node 2 for ${fast}, so node 2 starts term 3 alone.`,
+      `Both wait for a new random timeout, node 1 for ${slow} ticks of its clock ` +
+        `and node 2 for ${fast}, so node 2 starts term 3 alone.`,
     );
 
     nodes.deliver();

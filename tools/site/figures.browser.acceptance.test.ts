@@ -1,0 +1,122 @@
+/**
+ * Goal: a reader steps through a figure, on a phone and with the keyboard, and cannot see an answer too early.
+ * Method: put all figures on one page of the site's frame, and open it from disk in a headless Chromium.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import { type Browser, type BrowserContextOptions, type Locator, type Page, chromium } from 'playwright-core';
+
+import { writeSite } from '#cli/docs/write-site';
+import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { SCENE_FILES } from '#tools/figures/run-scene';
+
+import { figureAssets, figureHtml } from './figures';
+import { pageTemplate } from './page-template';
+import { accessibilityProblems, overflowOf, watchConsole } from './playground/testing/page-checks';
+import { siteAssets } from './site-assets';
+
+/**
+ * Runs in the page. It clicks through every figure, and returns a line for each box that moves, and for each text that
+ * leaves its box or the figure.
+ */
+const FIND_LAYOUT_PROBLEMS = `[...document.querySelectorAll('.story-figure')].flatMap((figure) => {
+  const problems = [];
+  const places = new Set();
+  for (const _ of figure.querySelectorAll('.story-dots i')) {
+    const { x, y } = figure.getBoundingClientRect();
+    const boxes = [...figure.querySelectorAll('.story-actor')].map((box) => box.getBoundingClientRect());
+    places.add(boxes.map((box) => [box.x - x, box.y - y, box.width, box.height].map(Math.round)).join());
+    for (const text of figure.querySelectorAll('.story-stage :is(b, small, p, .story-standing)')) {
+      const outer = text.parentElement.closest('.story-cell, .story-actor, .story-stage').getBoundingClientRect();
+      const inner = text.getBoundingClientRect();
+      if (inner.left < outer.left - 1 || inner.right > outer.right + 1) problems.push(text.textContent + ' overflows');
+    }
+    (figure.querySelector('[data-choice]') ?? figure.querySelector('.story-main')).click();
+  }
+  if (places.size !== 1) problems.push('the boxes move');
+  return [...new Set(problems)].map((problem) => figure.parentElement.id + ': ' + problem);
+})`;
+
+describeInBrowser('the figures', () => {
+  const complaints: string[] = [];
+  let home: string;
+  let browser: Browser;
+
+  async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
+    const page = await browser.newPage({ viewport: { width: 390, height: 664 }, reducedMotion: 'reduce', ...options });
+    page.setDefaultTimeout(120_000);
+    watchConsole(page, complaints);
+    await page.clock.install();
+    await page.goto(pathToFileURL(join(home, path)).href);
+    return page;
+  }
+  /** Everything that a screen reader can read. */
+  const readable = (figure: Locator): Promise<string> => figure.ariaSnapshot();
+
+  beforeAll(async () => {
+    home = mkdtempSync(join(tmpdir(), 'typekv-figures-'));
+    const pageWith = (page: string, names: readonly string[]): [string, string] => {
+      const body = names.map((name) => `<div id="${name}">${figureHtml([name])}</div>`).join('');
+      return [page, pageTemplate({ page, title: 'Figures', body, headings: [], sidebar: [] })];
+    };
+    const some = ['conflict', 'leader-dies', 'figure-8', 'absent-store'];
+    const pages = [pageWith('all.html', [...SCENE_FILES.keys()]), pageWith('some.html', some)];
+    writeSite(home, new Map([...pages, ...siteAssets([]), ...(await figureAssets())]));
+    browser = await chromium.launch(CHROMIUM);
+  });
+  afterAll(async () => {
+    await browser.close();
+    rmSync(home, { recursive: true, force: true });
+  });
+  afterEach(() => expect(complaints.splice(0)).toEqual([]));
+
+  test('on a phone, no box moves and no text overflows in any step', async () => {
+    const page = await open('all.html');
+    expect(await page.evaluate(FIND_LAYOUT_PROBLEMS)).toEqual([]);
+    expect(await overflowOf(page)).toBe(0);
+  });
+
+  test('the keyboard moves through the steps, but not past a question, whose answer nobody can read yet', async () => {
+    const page = await open('some.html');
+    const figure = page.locator('#conflict');
+    await figure.getByRole('button', { name: 'Next' }).press('Enter');
+    for (let i = 0; i < 4; i++) await page.keyboard.press('ArrowRight');
+    await page.keyboard.press('ArrowRight');
+    expect(await readable(figure)).toContain('Step 5 of 7');
+    expect(await readable(figure)).not.toMatch(/refuses|conflict at|twice|start again/);
+    expect(await accessibilityProblems(page)).toEqual([]);
+
+    await page.keyboard.press('Enter');
+    expect(await figure.locator('[aria-live]').textContent()).toMatch(/^Step 6 The store refuses.* Not quite\./);
+    await page.keyboard.press('ArrowLeft');
+    await figure.getByRole('button', { name: 'Refuse it' }).click();
+    expect(await readable(figure)).toMatch(/conflict at 9[^]*You were right/);
+  });
+
+  test('the figure of the first page plays by itself, and waits for its button', async () => {
+    const page = await open('some.html', { reducedMotion: 'no-preference' });
+    const figure = page.locator('#leader-dies');
+    await page.clock.runFor(60_000);
+    expect(await readable(figure)).toMatch(/All is well/);
+    await figure.getByRole('button', { name: 'Kill the leader' }).click();
+    await page.clock.runFor(60_000);
+    expect(await readable(figure)).toMatch(/no write was lost[^]*Start again/);
+  });
+
+  test('with reduced motion, no figure plays by itself', async () => {
+    const page = await open('some.html');
+    await page.clock.runFor(60_000);
+    expect(await readable(page.locator('#leader-dies'))).toMatch(/A client writes[^]*Next/);
+  });
+
+  test('without JavaScript, a figure shows its question, and has the answer in a closed block', async () => {
+    const figure = (await open('some.html', { javaScriptEnabled: false })).locator('#conflict');
+    expect(await figure.innerText()).toMatch(/prewrite alice=20[^]*Should the store accept/);
+    expect(await figure.innerText()).not.toContain('refuses');
+    await figure.locator('summary').click();
+    expect(await figure.innerText()).toContain('The store refuses');
+  });
+});
