@@ -7,6 +7,7 @@ import { ClusterError } from '#server/system/cluster-error';
 import { type CallTimes, ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
 import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
 import { allAddresses, securityOf } from '#server/directory/network-record';
+import { wrap } from '#harness/report/text/wrap';
 import { Unavailable } from '#kit/unavailable';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -173,8 +174,8 @@ const READ_TRIES = 4;
 const READ_TRY_MS_MIN = 1_000;
 
 function usage(): string {
-  const lines = Object.entries(OPERATIONS).map(
-    ([name, { words, help }]) => `  ${`${name} ${words}`.padEnd(22)} ${help}`,
+  const lines = Object.entries(OPERATIONS).flatMap(([name, { words, help }]) =>
+    wrap(help, 55).map((line, i) => `  ${(i === 0 ? `${name} ${words}` : '').padEnd(22)} ${line}`),
   );
   return `Usage: npx typekv kv OPERATION\n${lines.join('\n')}\nOptions: npx typekv kv --help`;
 }

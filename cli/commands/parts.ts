@@ -9,7 +9,6 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption } from '#cli/options';
 import { loadSuite } from '#cli/parts/load-suite';
 import { printError } from '#cli/print';
-import { IS_INSTALLED } from '#grader/root';
 
 interface PartsFlags {
   readonly json?: boolean;
@@ -34,13 +33,19 @@ function list(asJson: boolean): ExitCode {
 }
 
 function printTable(): string {
-  const head = ['part', 'title', 'folder', 'page', 'points', 'tests', 'seeds'];
-  const table = new Table({ head, style: { head: [], border: [], compact: true } });
+  const head = ['part', 'title', 'folder', 'points', 'tests', 'seeds'];
+  // With the borders, the table has 80 columns.
+  const table = new Table({
+    head,
+    colWidths: [8, 35, 8, 8, 7, 7],
+    wordWrap: true,
+    style: { head: [], border: [], compact: true },
+  });
   table.push(...PARTS.map(row));
-  return table.toString();
+  return `${table.toString()}\nTo open the lesson of a part: npx typekv docs ${PARTS[0]!.name}`;
 }
 
-function row({ name, title, folder, page, optional }: Part): string[] {
+function row({ name, title, folder, optional }: Part): string[] {
   const tests = (loadSuite(folder) ?? []).filter(({ part }) => part === name);
   const points = tests.reduce((sum, test) => sum + test.points, 0);
   const seeds = tests.reduce((sum, test) => sum + (test.kind === 'simulated' ? test.seeds : 0), 0);
@@ -48,7 +53,6 @@ function row({ name, title, folder, page, optional }: Part): string[] {
     name,
     optional === true ? `${title} (optional)` : title,
     folder,
-    IS_INSTALLED ? page : `docs/${page}.md`,
     String(points),
     String(tests.length),
     String(seeds),

@@ -22,7 +22,7 @@ import { VERSION } from '#grader/version';
 import type { PartFolders } from '#grader/worker/task';
 
 interface SoakFlags {
-  readonly part: string;
+  readonly part?: string;
   readonly minutes: number;
   readonly solution: string;
   readonly assume?: string;
@@ -35,7 +35,8 @@ interface SoakFlags {
 
 export function define(command: Command): Action {
   command
-    .requiredOption('--part <part>', 'the part, the lab, or production')
+    .argument('[parts...]', 'labs or parts, or production')
+    .option('--part <part>', 'another way to name a part')
     .option('--minutes <n>', 'how long', Number.parseFloat, 20)
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
@@ -68,12 +69,15 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
  * Runs rounds of new seeds over all tests of a part. Stops after a round with a failure, or as soon as the time is
  * over. Seeds that are still running then are not counted.
  */
-async function soak(flags: SoakFlags): Promise<ExitCode> {
+async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCode> {
+  const parts = flags.part === undefined ? named : [...named, flags.part];
+  if (parts.length === 0) throw new UsageError('Name the part to soak, for example: npx typekv soak lab1');
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);
-  const selection = select({ parts: [flags.part], assume: flags.assume }, SUITES);
-  if (isWithoutPoints(flags.part) && (flags.queue !== undefined || flags.laterStubs === true))
-    throw new UsageError(`--queue and --later-stubs are for parts. Soak ${flags.part} without them.`);
+  const selection = select({ parts, assume: flags.assume }, SUITES);
+  const suite = parts.find(isWithoutPoints);
+  if (suite !== undefined && (flags.queue !== undefined || flags.laterStubs === true))
+    throw new UsageError(`--queue and --later-stubs are for parts. Soak ${suite} without them.`);
   if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to soak.`);
   const solution = findSolution(flags.solution);
   const { folders, discard } = await foldersOf(solution, selection, flags);
@@ -84,7 +88,7 @@ async function soak(flags: SoakFlags): Promise<ExitCode> {
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   });
   print(
-    `Soaking ${flags.part} with the code of ${solution.name}, ${quantity(flags.minutes, 'minute')}, seeds from ` +
+    `Soaking ${parts.join(', ')} with the code of ${solution.name}, ${quantity(flags.minutes, 'minute')}, seeds from ` +
       `${flags.seedBase} on …`,
   );
   const end = await Promise.race([session.runRounds(), stopped]);

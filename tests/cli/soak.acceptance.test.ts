@@ -8,7 +8,7 @@ import { EXIT } from '#cli/exit-codes';
 import { ended, runTypekv, startTypekv } from './testing/run-typekv';
 
 test('a soak runs the code of labs unless another solution is named, and says so first', async () => {
-  const { status, stdout } = await runTypekv('soak', '--part', 'lab1', '--minutes', '5');
+  const { status, stdout } = await runTypekv('soak', 'lab1', '--minutes', '5');
   expect(stdout).toMatch(
     /^Soaking lab1 with the code of labs, 5 minutes, seeds from 1000000 on …\nround 1: .*, a failure, /,
   );

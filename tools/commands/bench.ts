@@ -6,6 +6,7 @@ import { type Command, Option } from 'commander';
 import { benchLinearizability } from '#harness/checkers/linearizability/linearizability.bench';
 import { benchSnapshotIsolation } from '#harness/checkers/snapshot-isolation/snapshot-isolation.bench';
 import { run as soakProtocol } from '#harness/testing/primary-backup/soak';
+import { wrap } from '#harness/report/text/wrap';
 import { pingPong } from '#tools/bench/ping-pong';
 import type { ClusterFigure } from '#tools/bench/cluster/alternate';
 import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
@@ -138,7 +139,10 @@ async function benchHistories({ histories }: BenchFlags): Promise<void> {
 }
 
 function print(what: string, figure: string): void {
-  process.stdout.write(`${what.padEnd(72)} ${figure}\n`);
+  // The figure is right-aligned, on a second line if both do not fit into one.
+  const lines = wrap(what, 80);
+  if (`${lines.at(-1)}  ${figure}`.length > 80) lines.push('');
+  process.stdout.write(`${lines.join('\n')}${figure.padStart(80 - lines.at(-1)!.length)}\n`);
 }
 
 function explain(benchmark: string, sentences: string): void {
