@@ -1,4 +1,3 @@
-import { loadHandler } from '#grader/scenarios/mvcc/transaction-requests';
 import type { Cell } from '#harness/story/story';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
@@ -51,12 +50,12 @@ export class FollowedRegion {
   async prewrite(key: string, value: number, startVersion: bigint, primary = key): Promise<void> {
     const mutations = [{ op: Op.Put, key: bytesOf(key), value: bytesOf(`${value}`) }];
     const request = PrewriteRequest.fromPartial({ mutations, primaryLock: bytesOf(primary), startVersion });
-    await loadHandler(this.stage.code, 'kvPrewrite')(this.store, request);
+    await this.stage.code.load('#labs/lab4b/prewrite').kvPrewrite(this.store, request);
   }
 
   async commit(key: string, startVersion: bigint, commitVersion: bigint): Promise<void> {
     const request = CommitRequest.fromPartial({ keys: [bytesOf(key)], startVersion, commitVersion });
-    await loadHandler(this.stage.code, 'kvCommit')(this.store, request);
+    await this.stage.code.load('#labs/lab4b/commit').kvCommit(this.store, request);
   }
 
   /**
