@@ -16,3 +16,11 @@ test('a command at the end of a sentence gets a line of its own', () => {
 test.each([COMMAND, `  "reason": "${SENTENCE}"`, `store 1  ${SENTENCE}`])('the layout of %j stays', (line) => {
   expect(fitted(line, TERMINAL)).toBe(line);
 });
+
+test.each([
+  ['Nothing runs here. Start it with', 'npx typekv cluster --detach,', 'or name its directory.'],
+  ['Connect with:', 'mariadb -h 127.0.0.1 -P 4000 -u root -p.', 'Press Ctrl-C to stop.'],
+  ['The cluster has no key', '"a \\"long\\" key with many spaces".', 'Nothing changed.'],
+])('a command or a quoted text within a sentence is not broken: %s %s', (...lines) => {
+  expect(fitted(lines.join(' '), TERMINAL)).toContain(lines[1]);
+});

@@ -9,7 +9,7 @@ import { GaveUp } from '#server/system/waiting';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { ByteNotation } from '#cli/byte-notation';
-import { printError } from '#cli/print';
+import { printError, printErrorUnwrapped } from '#cli/print';
 import { findParts, loadModules } from '#cli/solution-code';
 import { hasReferenceOf } from '#grader/edition';
 import { pagePaths } from '#grader/output/page-path';
@@ -148,7 +148,7 @@ async function feedOf(source: ClusterClient, { range, from, flags }: FeedOptions
       `The position ${from} is ahead of this cluster, whose timestamp is ${present}, so the feed would skip changes. ` +
         'It may belong to another cluster. Begin without the saved position, or with an earlier --from.',
     );
-  const { load } = loadModules(folders, ['cluster'], printError);
+  const { load } = loadModules(folders, ['cluster'], printErrorUnwrapped);
   const { ChangeReader } = load('#cluster/changes/change-reader');
   const reader = new ChangeReader(source.changes({ range, from, skipsCopies: flags.skipCopies === true }));
   return { next: () => reader.next(), from, until: flags.once === true ? present : undefined };

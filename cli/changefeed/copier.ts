@@ -1,6 +1,6 @@
 import type { ClusterTarget } from '#cluster/changes/cluster-target';
 import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
-import { printError } from '#cli/print';
+import { printErrorUnwrapped } from '#cli/print';
 import { findParts, loadModules } from '#cli/solution-code';
 import { Unavailable } from '#kit/unavailable';
 
@@ -18,7 +18,7 @@ const IDLE_MS = 5_000;
  */
 export function copier(target: ClusterTarget, solution: string): ChangeSink {
   const { folders } = findParts(solution, ['lab6c'], 'A copier');
-  const { load } = loadModules(folders, [], printError);
+  const { load } = loadModules(folders, [], printErrorUnwrapped);
   const { copyChanges } = load('#labs/lab6c/copy-changes');
   let copiedAt = -Infinity;
   return async (found) => {

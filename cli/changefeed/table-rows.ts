@@ -2,7 +2,7 @@ import type { TransactionClient } from '#cluster/client/transactions/transaction
 import type { ClusterClient } from '#server/connect/cluster-client';
 import { SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { shown } from '#cli/kv/dump-format';
-import { printError } from '#cli/print';
+import { printErrorUnwrapped } from '#cli/print';
 import { sqlModules, sqlParts } from '#cli/sql/sql-code';
 import { UsageError } from '#grader/usage-error';
 import { concatBytes } from '#kit/bytes';
@@ -28,7 +28,7 @@ export async function openTable(source: ClusterClient, name: string, solution: s
     const names = schema.tables.map((each) => `${each.database}.${each.name}`).join(', ');
     throw new UsageError(`There is no SQL table ${database}.${table}. Tables of this cluster: ${names || 'none'}.`);
   }
-  const { load } = sqlModules(sqlParts(solution).folders, printError);
+  const { load } = sqlModules(sqlParts(solution).folders, printErrorUnwrapped);
   checkRows(() => load('#sql/catalogue/row-format').checkFormat(schema));
   const { readRow: read } = load('#sql/rows/read-row');
   return new TableRows(client, found, read);

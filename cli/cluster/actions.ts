@@ -1,6 +1,6 @@
 import { type EngineFlags, engineOfCluster, loadEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print, printError } from '#cli/print';
+import { print, printError, printUnwrapped } from '#cli/print';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { quantity } from '#kit/quantity';
@@ -93,7 +93,7 @@ async function openPage(flags: ActionFlags): Promise<ExitCode> {
 
 /** Builds a new cluster from the surviving stores of a stopped cluster that has lost its majority. */
 async function recover({ directory, ...code }: ActionFlags & EngineFlags): Promise<ExitCode> {
-  const engine = loadEngine(engineOfCluster(directory, code), print);
+  const engine = loadEngine(engineOfCluster(directory, code), printUnwrapped);
   const look = () => ({ what: `the disks in ${directory} to be checked and copied`, progress: workDone() });
   const options = { say: printError, advice: 'Check the disk, and run the command again. The old folders are kept.' };
   const recovery = recoverCluster(directory, engine);

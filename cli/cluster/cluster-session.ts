@@ -19,7 +19,7 @@ import { engineTitle } from '#kit/engines/level-files/format-file';
 import { storeProgram } from '#cli/store-program';
 import { UsageError } from '#grader/usage-error';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print } from '#cli/print';
+import { print, printUnwrapped } from '#cli/print';
 
 import { pendingStart } from './cluster-waits';
 import { EndedStores } from './ended-stores';
@@ -86,7 +86,7 @@ export class ClusterSession {
   constructor(private readonly flags: ClusterFlags) {
     const events = {
       leads: (storeId: number, term: number, region: PeerInspection) => this.leads(storeId, term, region),
-      output: (storeId: number, line: string) => print(`store ${storeId} | ${line}`),
+      output: (storeId: number, line: string) => printUnwrapped(`store ${storeId} | ${line}`),
       waits: print,
       notStarted: (error: StoreUnusable | StartFailed) => this.ended.notStarted(error),
       ended: (storeId: number, how: StoreEnd) => this.storeEnded(storeId, how),

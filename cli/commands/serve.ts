@@ -17,7 +17,7 @@ import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#cli/engi
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { solutionOption } from '#cli/options';
-import { print } from '#cli/print';
+import { print, printUnwrapped } from '#cli/print';
 
 interface ServeFlags {
   readonly engine: 'mem' | EngineKind;
@@ -75,7 +75,7 @@ function makeNode(flags: ServeFlags, engine: Engine): RawNode {
   });
   const scope = loader.instance({
     forbidden: () => undefined,
-    output: print,
+    output: printUnwrapped,
   });
   return new (scope.load('#cluster/raw-node').RawNode)(engine);
 }
@@ -83,5 +83,5 @@ function makeNode(flags: ServeFlags, engine: Engine): RawNode {
 function makeEngine({ engine, dir, solution }: ServeFlags): Engine {
   if (engine === 'mem') return new MemEngine();
   if (dir === undefined) throw new UsageError(`--engine ${engine} needs --dir DIR, the folder for the data.`);
-  return loadEngine(findEngine({ engine, solution }), print).make({ directory: dir });
+  return loadEngine(findEngine({ engine, solution }), printUnwrapped).make({ directory: dir });
 }

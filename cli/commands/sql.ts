@@ -13,7 +13,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { PLACE_RULES, addPlaceOptions } from '#cli/cluster-place';
 import { port, workingSolutionOption } from '#cli/options';
-import { print, printError } from '#cli/print';
+import { print, printError, printErrorUnwrapped } from '#cli/print';
 import { type SqlFlags, openData } from '#cli/sql/open-data';
 import { protectionOf } from '#cli/sql/protection';
 import { loadSqlCode } from '#cli/sql/sql-code';
@@ -64,7 +64,7 @@ const STOP_MS = 10_000;
  */
 async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   tuneForServing();
-  const code = loadSqlCode(flags.solution, printError);
+  const code = loadSqlCode(flags.solution, printErrorUnwrapped);
   const listen = { host: flags.listen, port: flags.port };
   const address = formatListenAddress(listen);
   await tryToListen(listen).catch((error: Error) => {
@@ -77,7 +77,7 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
     ...data,
     runtime,
     now: Date.now,
-    log: printError,
+    log: printErrorUnwrapped,
     connectionsMax: () => THIS_SYSTEM.connectionsMax(),
     ...(password && { password }),
     ...(identity && { identity }),

@@ -11,7 +11,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, runNpm } from '#cli/package-manager';
-import { print, printError } from '#cli/print';
+import { print, printError, printUnwrapped } from '#cli/print';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import type { Conflict } from '#cli/project/merge/merge-result';
@@ -119,7 +119,8 @@ async function offer(path: string, conflicts: readonly Conflict[], given: string
   const places = placesIn(conflicts);
   const about = `${path}: you and the newer TypeKV changed ${places}. Yours stays.`;
   if (process.stdin.isTTY && process.stdout.isTTY) {
-    print(`\n${about} This changed in the given file:\n${conflicts.map(differenceOf).join('\n')}`);
+    print(`\n${about} This changed in the given file:`);
+    printUnwrapped(conflicts.map(differenceOf).join('\n'));
     const terminal = createInterface({ input: process.stdin, output: process.stdout });
     const answer = await terminal.question(`Write the new file beside yours, as ${beside}? [Y/n] `);
     terminal.close();

@@ -2,7 +2,7 @@
 import { Option } from 'commander';
 
 import { unlessInterrupted } from '#cli/interrupted';
-import { print } from '#cli/print';
+import { print, printUnwrapped } from '#cli/print';
 import { hasReferenceOf } from '#grader/edition';
 import { UsageError } from '#grader/usage-error';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
@@ -48,7 +48,7 @@ function enginesToCompare(solution: string | undefined): [title: string, EngineC
 }
 
 async function measure(title: string, code: EngineCode): Promise<readonly Figure[]> {
-  const engine = loadEngine(code, print);
+  const engine = loadEngine(code, printUnwrapped);
   // The system's temporary folder can be in memory, where a sync costs nothing.
   const directory = makeTemporaryFolder('.typekv-bench-', process.cwd());
   const workload = new EngineWorkload({ engine, title, directory, keys: KEYS });
