@@ -33,13 +33,12 @@ export function define(command: Command): Action {
     .argument('<folder>', 'the new folder; it must have no files')
     .option(
       '--from <PATH>',
-      'copy your work from the labs/ of this folder, such as a checkout of TypeKV, and give it the current ' +
-        'comments',
+      'copy your work from the labs/ of this folder, such as a checkout of TypeKV, and give it the current comments',
     )
     .option('--guided', 'add the algorithms to the comments of the stubs; .typekv/settings.json remembers the choice')
     .option(
       '--no-guided',
-      'write only the contract into the comments of the stubs (default, unless your instructor chose ' + 'otherwise)',
+      'write only the contract into the comments of the stubs (default, unless your instructor chose otherwise)',
     )
     .option('--no-install', 'do not install the packages; run npm install later');
   return init;

@@ -34,7 +34,7 @@ export function define(command: Command): Action {
     .option('--guided', 'add the algorithms to the comments of the stubs; .typekv/settings.json remembers the choice')
     .option(
       '--no-guided',
-      'write only the contract into the comments of the stubs (default, unless your instructor chose ' + 'otherwise)',
+      'write only the contract into the comments of the stubs (default, unless your instructor chose otherwise)',
     )
     .option('--no-install', 'do not install the packages; run npm install later');
   return (file: string | undefined, flags: UpdateFlags) => (file === undefined ? update(flags) : updateTo(file, flags));
