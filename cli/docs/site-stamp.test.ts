@@ -10,7 +10,7 @@ const stamp = (options = {}): SiteStamp => new SiteStamp(join(root, 'site'), opt
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'typekv-stamp-'));
-  mkdirSync(join(root, 'docs'));
+  for (const folder of ['docs', 'node_modules']) mkdirSync(join(root, folder));
   writeFileSync(join(root, 'docs', 'a.md'), '# A');
   const first = stamp();
   writeSite(join(root, 'site'), new Map([['a.html', 'A']]));
@@ -22,7 +22,7 @@ test('a site is current if nothing has changed, but not for other options', () =
   expect([stamp().isCurrent(), stamp({ withoutSolutions: true }).isCurrent()]).toEqual([true, false]);
 });
 
-test.each(['docs/a.md', 'docs/new.md', 'README.md', 'site/a.html'])(
+test.each(['docs/a.md', 'docs/new.md', 'README.md', 'node_modules/.package-lock.json', 'site/a.html'])(
   'a site is outdated after %s is written',
   (path) => {
     writeFileSync(join(root, path), 'Another text');

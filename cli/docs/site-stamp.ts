@@ -1,4 +1,8 @@
-/** Tells whether the site of a checkout must be built again. It compares sizes and times of files, as `make` does. */
+/**
+ * Tells whether the site of a checkout must be built again. Skipping the build is safe because the site depends only on
+ * the options, the checkout's files and the installed packages. The stamp has the path, size and time of each of these
+ * files and of each file of the site, so it misses only an edit that keeps both size and time.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -12,8 +16,11 @@ import { filesOfSite } from './write-site';
 /** The folders whose files a page can show or run. The files at the top of the checkout count, too. */
 const SOURCES = [
   ...['kit', 'labs', 'reference', 'releases', 'cluster', 'server', 'sql', 'harness', 'grader', 'cli', 'browser'],
-  ...['docs', 'tools', 'teach', 'tests', '.ci', '.github', '.vscode'],
+  ...['docs', 'tools', 'teach', 'tests', '.ci', '.devcontainer', '.github', '.vscode'],
 ];
+
+/** npm writes this file whenever it changes the installed packages. */
+const INSTALLED_PACKAGES = join('node_modules', '.package-lock.json');
 
 export class SiteStamp {
   /** Taken before the build, so that an edit during the build is noticed the next time. */
@@ -26,7 +33,8 @@ export class SiteStamp {
     options: object,
     root = PROJECT_ROOT,
   ) {
-    this.sources = hash([JSON.stringify(options), ...sourceFiles(root).map(describe)]);
+    const files = [...sourceFiles(root), join(root, INSTALLED_PACKAGES)];
+    this.sources = hash([JSON.stringify(options), ...files.map(describe)]);
     this.file = join(cacheFolder('site'), hash([resolve(output)]));
   }
 
