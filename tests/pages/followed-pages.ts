@@ -5,7 +5,14 @@ import { join } from 'node:path';
 import { callCluster } from '#server/supervisor/control-client';
 
 import type { PageReader, Walk } from './page-reader';
-import { downloadFromCanvas, enterOutdatedClone, listOwnTest, writeUnsyncedLab1 } from './reader-work';
+import {
+  createTable,
+  downloadFromCanvas,
+  enterOutdatedClone,
+  listOwnTest,
+  readAccounts,
+  writeUnsyncedLab1,
+} from './reader-work';
 
 const EDITION = 'tests/cli/edition.acceptance.test.ts packs and installs an edition, and runs it there';
 const AUTOGRADER = 'tests/cli/package.acceptance.test.ts makes the archive, and runs its scripts';
@@ -38,6 +45,23 @@ export const WALKS: readonly Walk[] = [
     page: 'docs/lab4c.md',
     sections: ['a-transfer-that-survives-a-crash'],
     written: [...LABS_1_TO_3, 'lab4a', 'lab4b', 'lab4c'],
+  },
+  {
+    page: 'docs/lab6a.md',
+    sections: ['run-sql-on-your-code'],
+    needs: 'mariadb',
+    before: { 'npx typekv cluster stop': createTable },
+  },
+  {
+    page: 'docs/lab6c.md',
+    sections: ['watch-your-blog-change'],
+    skipped: { 'npx typekv changefeed --solution labs --directory .site --table': "it needs lab6b's blog" },
+    before: { 'npx typekv cluster stop': readAccounts },
+  },
+  {
+    page: 'docs/lab7a.md',
+    sections: ['run-it-for-real'],
+    skipped: { 'npx typekv bench': 'it takes a minute or two' },
   },
   { page: 'docs/cluster.md' },
   {
@@ -79,7 +103,7 @@ export const WALKS: readonly Walk[] = [
       'npx typekv grade': 'CI grades the whole reference',
       'npx typekv pack': EDITION,
       'npx typekv gradescope': AUTOGRADER,
-      'npx typekv docs': 'tools/site/without-solutions.test.ts builds this site',
+      'npx typekv docs': 'a second build of the site takes too long; without-solutions.test.ts checks its programs',
     },
     before: {
       'npx typekv class ../my-kv': (reader) => reader.type('tar -czf ../my-kv.tar.gz labs'),
@@ -106,12 +130,9 @@ export const WALKS: readonly Walk[] = [
 
 /** The pages and sections that `WALKS` lacks, each with the test that runs its commands, or the reason why none can. */
 export const NOT_WALKED: Readonly<Record<string, string>> = {
-  'CONTRIBUTING.md': 'a list of independent commands, which CI runs',
+  'CONTRIBUTING.md': "its commands check or change the checkout, and most of them need a contributor's edit",
   'docs/cluster-operation.md#several-machines': 'tests/cli/several-machines.acceptance.test.ts',
-  'docs/lab6a.md': 'tests/cli/sql.acceptance.test.ts',
-  'docs/lab6b.md': SITES,
-  'docs/lab6c.md': 'tests/cli/changefeed.acceptance.test.ts',
-  'docs/lab7a.md': 'its benchmark and its restart of all stores take too long',
+  'docs/lab6b.md#run-a-blog-on-your-database': `the reader works in a browser; ${SITES}, but with its own commands`,
 };
 
 /** Ends the process of a store, and deletes its folder. */

@@ -41,3 +41,19 @@ export async function enterOutdatedClone(reader: PageReader): Promise<void> {
     echo newer stub > labs/a.ts && git commit -qam newer
     cd ../clone && echo solution > labs/a.ts && git commit -qam solution`);
 }
+
+/** Connects to the SQL server as soon as it listens, creates a table, and reads its rows in order. */
+export async function createTable(reader: PageReader): Promise<void> {
+  const client = 'mariadb -h 127.0.0.1 -P 4000 -u root test --skip-column-names';
+  await reader.type(`until ${client} -e 'SELECT 1'; do sleep 0.2; done`);
+  const statements = 'CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (2), (1); SELECT id FROM t ORDER BY id';
+  await reader.type(`${client} -e '${statements}'`, ['1', '2']);
+}
+
+/** Reads the changes that `docs/lab6c.md` shows. It starts another feed, because the page's may have begun too late. */
+export async function readAccounts(reader: PageReader): Promise<void> {
+  await reader.type('npx typekv changefeed --solution labs --directory .site --prefix acct --from 0 --once', [
+    '{"key":"acct/alice","value":"20","timestamp":"471434481115070464"}',
+    '{"key":"acct/bob","value":"25","timestamp":"471434481115070464"}',
+  ]);
+}
