@@ -32,13 +32,23 @@ export function splitAtDoc(text: string, original = ''): SplitComment | undefine
 
 /** Merges three versions of a doc comment. There is never a conflict. */
 export function mergeDoc(base: string, own: string, given: string): string {
-  const others = linesOf(own).filter((line) => !isIn(base, line) && !isIn(given, line));
-  if (own === given || (base === given && !others.some(isReleased))) return own;
-  const notes = others.filter((line) => !isReleased(line));
+  if (own === given || (base === given && !isOlder(linesOf(own), linesOf(base)))) return own;
+  const notes = linesOf(own).filter((line) => !isIn(base, line) && !isIn(given, line) && !isReleased(line));
   const indentation = /^[ \t]*/.exec(own)![0];
   const above = notes.length === 0 ? [] : ['Your notes from the earlier comment:', ...notes];
   const doc = given.split('\n').map((line) => line.trimStart().replace(/^\*/, ' *'));
   return [...above.map((line) => `// ${line}`), ...doc].map((line) => indentation + line).join('\n');
+}
+
+/**
+ * Whether a comment is from a release before that of `base`: it has a released line that `base` lacks, or it ends where
+ * `base` continues. The second also holds if the student has cut off the end, which then comes back.
+ */
+function isOlder(own: readonly string[], base: readonly string[]): boolean {
+  if (own.some((line) => !base.includes(line) && isReleased(line))) return true;
+  const shared = own.filter((line) => base.includes(line));
+  const isShorter = shared.length > 0 && shared.length < base.length;
+  return isShorter && shared.every((line, i) => line === base[i] && isReleased(line));
 }
 
 /** The lines of a doc comment that have text, without the comment's syntax. */
