@@ -92,12 +92,13 @@ class FigurePlayer {
   private show(index: number, isMoving: boolean): void {
     const { figure } = this;
     const { ask } = figure.steps[index]!;
-    const choice = figure.steps[index - 1]?.ask?.choices[this.chosen.get(index - 1)!];
+    const asked = figure.steps[index - 1]?.ask;
+    const choice = asked?.choices[this.chosen.get(index - 1)!];
+    const reply = asked && choice ? renderReply(asked, choice) : '';
     this.index = index;
     this.part('stage').innerHTML = renderScene(figure, index, 'figure');
     this.part('stage').classList.toggle('story-moving', isMoving);
-    this.part('text').innerHTML =
-      renderSentences(figure, index) + (choice ? renderReply(choice) : '') + (ask ? renderQuestion(ask) : '');
+    this.part('text').innerHTML = renderSentences(figure, index) + reply + (ask ? renderQuestion(ask) : '');
     this.showControls();
     this.scheduleNext();
   }

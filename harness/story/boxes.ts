@@ -33,6 +33,10 @@ export function isLeader({ standing = '', isOff }: ActorState): boolean {
   return !isOff && /^lead(?:er|s)\b/.test(standing);
 }
 
+export function isCutOff({ detail = '' }: ActorState): boolean {
+  return detail.endsWith('cut off');
+}
+
 /** Whether a step has added or changed a cell. @param before the cells of the same row before the step */
 export function isNew(cell: Cell, before: readonly Cell[] = []): boolean {
   const identity = ({ text, note, is, index }: Cell): string => JSON.stringify([text, note, is, index]);

@@ -30,7 +30,7 @@ export interface ActorState {
   readonly title?: string;
   /** A few words beside the name: `leader, term 2`, `restarted`. `leader` or `leads` at its start marks a leader. */
   readonly standing?: string;
-  /** A line below the name: `term 2`. */
+  /** A line below the name: `term 2`. `cut off` at its end marks a machine that runs, but reaches no other one. */
   readonly detail?: string;
   /** Whether the actor is down or paused. `standing` says which. */
   readonly isOff?: boolean;

@@ -9,6 +9,7 @@ import {
   bandsOf,
   boxesAt,
   fillShelf,
+  isCutOff,
   isLeader,
   isNew,
   regionFacts,
@@ -71,7 +72,11 @@ function drawBoxes(drawing: Drawing, boxes: readonly Box[], row: Omit<Frame, 'he
   for (const { box, x, content } of contents) {
     const { isOff } = box.state;
     const outline = isOff ? { stroke: 'red', isDashed: true } : { fill: 'card', stroke: 'edge' };
-    const look = { ...outline, ...(isLeader(box.state) && { stroke: 'ink', strokeWidth: 2.5 }) };
+    const look = {
+      ...outline,
+      ...(isLeader(box.state) && { stroke: 'ink', strokeWidth: 2.5 }),
+      ...(isCutOff(box.state) && { stroke: 'red', isDashed: true }),
+    };
     drawing.rectangle({ x, y: row.y, width, height: bottom - row.y }, { ...look, radius: areClients ? 22 : 10 });
     drawing.add(content.markup);
   }
@@ -98,7 +103,7 @@ function drawHead(drawing: Drawing, box: Box, all: readonly Box[], { x, y, width
     );
   }
   if (all.some(({ state }) => state.detail)) y += 21;
-  if (detail) drawing.text(detail, { ...place, y: y + 10, size: 13, color: 'soft' });
+  if (detail) drawing.text(detail, { ...place, y: y + 10, size: 13, color: isCutOff(box.state) ? 'red' : 'soft' });
   return y + 21;
 }
 
@@ -139,12 +144,12 @@ function drawRows(drawing: Drawing, box: Box, all: readonly Box[], { x, y, width
 function drawCell(drawing: Drawing, cell: Cell, frame: Frame, marks: { isChanged: boolean; isLock?: boolean }): void {
   const { text, note, is, tint, isBlamed } = cell;
   const meaning = is === 'lost' || is === 'bad' ? 'red' : tint ? `tint-${tint}` : is === 'safe' ? 'green' : undefined;
-  const solid = isBlamed ? 'red' : marks.isLock ? 'ink' : undefined;
-  const isYellow = marks.isChanged && meaning !== 'red' && !isBlamed;
+  const solid = marks.isLock ? 'ink' : undefined;
+  const isYellow = marks.isChanged && meaning !== 'red';
   drawing.rectangle(frame, {
     fill: solid ?? (meaning ? `${meaning}-soft` : isYellow ? 'yellow-soft' : 'card'),
-    stroke: isYellow ? 'yellow' : (solid ?? meaning ?? 'edge'),
-    strokeWidth: isYellow && is !== 'pending' ? 3 : 1.5,
+    stroke: isBlamed ? 'blue' : isYellow ? 'yellow' : (solid ?? meaning ?? 'edge'),
+    strokeWidth: isBlamed || (isYellow && is !== 'pending') ? 3 : 1.5,
     isDashed: is === 'pending',
   });
   const color = solid ? 'on' : (meaning ?? 'ink');

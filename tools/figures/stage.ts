@@ -101,8 +101,8 @@ export class Stage {
   }
 
   /**
-   * Lets the reader answer a question before the next step. The figure begins each reply with "You were right." or
-   * "Not quite."
+   * Lets the reader answer a question before the next step. Before a reply, the figure repeats the question and the
+   * choice, and says whether it was right.
    * @returns a function that the scene must call later, with the text of the choice that the run has shown to be right
    */
   ask(question: string, choices: readonly Choice[]): (found: string) => void {

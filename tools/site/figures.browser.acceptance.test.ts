@@ -90,7 +90,9 @@ describeInBrowser('the figures', () => {
     expect(await accessibilityProblems(page)).toEqual([]);
 
     await page.keyboard.press('Enter');
-    expect(await figure.locator('[aria-live]').textContent()).toMatch(/^Step 6 The store refuses.* Not quite\./);
+    expect(await figure.locator('[aria-live]').textContent()).toMatch(
+      /^Step 6 The store refuses.* accept this prewrite\? Not quite\. You chose “Accept it”.* The answer is “Refuse it”/,
+    );
     await page.keyboard.press('ArrowLeft');
     await figure.getByRole('button', { name: 'Refuse it' }).click();
     expect(await readable(figure)).toMatch(/conflict at 9[^]*You were right/);

@@ -87,8 +87,9 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 .story-entries .story-cell:not(.story-changed, .story-lost, .story-bad) { border-color: var(--tint); }
 .story-entries .story-cell b { font-weight: 400; }
 .story-data { margin-top: auto; color: var(--ink); }
-.story-figure .story-stage .story-cell.story-blamed { border-color: var(--red); outline: 0; background: var(--red);
-  color: var(--on); }
+.story-figure .story-stage .story-cell.story-blamed { outline: 3px solid var(--blue); outline-offset: 1px; }
+.story-figure .story-actor.story-cut-off { border: 1.5px dashed var(--red); box-shadow: none; }
+.story-cut-off .story-detail { color: var(--red); font-weight: 700; }
 
 .story-side { display: flex; flex-direction: column; gap: 12px; padding: 16px 20px; }
 .story .story-sentences { display: grid; align-content: start; gap: 9px; padding: 0; list-style: none; }
@@ -98,6 +99,7 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 .story-sentences .story-now { color: var(--ink); font-size: 17px; line-height: 24px; }
 .story-ask, .story-reply { padding: 12px 14px; border-radius: var(--radius-box); outline: 0;
   background: var(--blue-soft); }
+.story-reply > span { display: block; margin-bottom: 4px; }
 .story-ask p { font-size: 16px; font-weight: 700; line-height: 22px; }
 .story-ask div { display: flex; flex-wrap: wrap; gap: 8px; margin-top: 10px; }
 .story-side details > :not(summary) { margin-top: 10px; }

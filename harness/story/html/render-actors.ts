@@ -5,6 +5,7 @@ import {
   bandStarts,
   bandsOf,
   fillShelf,
+  isCutOff,
   isLeader,
   isNew,
   regionFacts,
@@ -28,8 +29,8 @@ export function renderActors(boxes: readonly Box[], kind: Actor['kind'], size: S
       ...(starts.length === 0 ? [] : [regionsPart(starts)]),
       ...labels.map((label) => rowPart(label, size === 'figure' ? shelfOf(boxes, label) : rowShape(box, label))),
     ];
-    return `<div ${classes('actor', box.state.isOff && 'off', isLeader(box.state) && 'leader')}>\
-${parts.map((part) => withFixedSize(box, part)).join('')}</div>`;
+    const marks = [box.state.isOff && 'off', isLeader(box.state) && 'leader', isCutOff(box.state) && 'cut-off'];
+    return `<div ${classes('actor', ...marks)}>${parts.map((part) => withFixedSize(box, part)).join('')}</div>`;
   });
   return boxes.length === 0 ? '' : `<div ${classes('actors', `${kind}s`)}>${drawn.join('')}</div>`;
 }

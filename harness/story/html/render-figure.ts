@@ -33,9 +33,13 @@ function renderRest({ steps }: Story, index: number): string {
 }
 
 /** The right choice and its reason, for a reader who cannot choose. */
-export function answerTo({ choices }: Question): string {
-  const { text, reply } = choices.find(({ isRight }) => isRight)!;
+export function answerTo(ask: Question): string {
+  const { text, reply } = rightChoice(ask);
   return `${text}. ${reply}`;
+}
+
+function rightChoice({ choices }: Question): Choice {
+  return choices.find(({ isRight }) => isRight)!;
 }
 
 /** The sentences of all steps up to this one. */
@@ -58,8 +62,11 @@ export function renderQuestion({ question, choices }: Question): string {
 <p>${prose(question)}</p><div>${buttons.join('')}</div></div>`;
 }
 
-export function renderReply({ reply, isRight }: Choice): string {
-  return `<p class="story-reply"><b>${isRight ? 'You were right.' : 'Not quite.'}</b> ${prose(reply)}</p>`;
+/** What the reader is told after a choice. It repeats the question, whose step is no longer shown. */
+export function renderReply(ask: Question, { text, reply, isRight }: Choice): string {
+  const verdict = `<b>${isRight ? 'You were right:' : 'Not quite. You chose'} “${inline(text)}”.</b>`;
+  const correction = isRight ? '' : ` <b>The answer is “${inline(rightChoice(ask).text)}”.</b>`;
+  return `<p class="story-reply"><span>${prose(ask.question)}</span> ${verdict} ${prose(reply)}${correction}</p>`;
 }
 
 /** Keeps a name and its number on one line: `store 2`. */
