@@ -20,7 +20,7 @@ test('each link of the pages of a class leads to a file', () => {
   const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.html'));
   expect(pages).toHaveLength(2 + sampleClass.submissions.length + 1);
   const links = pages.flatMap((page) =>
-    [...readFileSync(join(folder, page), 'utf8').matchAll(/ href="([^"#]+)/g)].map(([, link]) =>
+    [...readFileSync(join(folder, page), 'utf8').matchAll(/ href="(?!data:)([^"#]+)/g)].map(([, link]) =>
       join(folder, dirname(page), link!),
     ),
   );
