@@ -32,6 +32,11 @@ export const scene: Scene = {
     // Any store can win the election. The lesson calls the winner store 1.
     for (const [i, store] of [leader, ...group.stores.filter((other) => other !== leader)].entries())
       stage.machine(`Store ${i + 1}`, () => box(store, before));
+    const lastIndexOf = ({ service }: ReplicatorNode): number => service!.node.status().lastIndex;
+    const replicate = async (index: number, count: number): Promise<void> => {
+      await until(() => group.stores.every((store) => lastIndexOf(store) === index));
+      for (const name of ['Store 2', 'Store 3']) stage.message('Store 1', name, `entry with ${commands(count)}`);
+    };
     let [answers, shown] = [0, 0];
     const send = (count: number): void => {
       stage.message(clients.name, 'Store 1', commands(count));
@@ -48,43 +53,47 @@ export const scene: Scene = {
     stage.begin();
 
     send(1);
-    stage.step('The first command finds the disk free, so store 1 makes it an entry and starts a sync of 3 ms.');
+    await replicate(before + 1, 1);
+    stage.step('The first command becomes an entry at once, and each store starts a sync of 3 ms to put it on disk.');
 
     await simulation.sleep(1);
     send(CLIENTS - 1);
     stage.step('The other 15 commands arrive while all three disks are busy with that entry, so they wait.');
     const reply = 'A sync costs the same for any number of commands, so all that wait can share the next one.';
     const verify = stage.ask('How many more syncs does store 1 need for the 15 commands?', [
-      { text: '1', reply, isRight: true },
-      { text: '15', reply },
+      { text: '1 sync', reply, isRight: true },
+      { text: '15 syncs', reply },
     ]);
 
-    await until(() => leader.service!.node.status().lastIndex > before + 1);
+    await replicate(before + 2, CLIENTS - 1);
     stage.step('When its sync ends, store 1 proposes all waiting commands as one entry.');
 
     await receive(1);
-    stage.step('The first command is on all disks and gets its answer, while all three stores sync the second entry.');
+    stage.step('A second sync puts all 15 on each disk, and meanwhile the first command has been committed.');
 
     await receive(CLIENTS);
-    verify(`${costs.syncs / group.stores.length - 1}`);
+    verify(`${costs.syncs / group.stores.length - 1} sync`);
     stage.check(simulation.now - beganAt < TOTAL_MS_MAX * 1000, 'all commands are answered in time');
-    stage.step('All 16 commands are done in less than 10 ms, with two syncs per store.');
+    stage.step('All commands are done in less than 10 ms, and each store has synced twice instead of 16 times.');
   },
 };
 
-/** @param before the index of the last entry that is not shown */
+/**
+ * Counts commands instead of drawing the log, whose free slots would tell how many entries follow.
+ * @param before the index of the last entry that is not counted
+ */
 function box({ service }: ReplicatorNode, before: number): ActorState {
   const { log, role } = service!.node.inspect();
-  const entries = log.entries.filter(({ index }) => index > before);
-  const cells = entries.map((entry, i): Cell => ({
-    text: commands(requestsOf(entry).length),
-    index: i + 1,
-    ...(entry.index > log.stable ? { note: 'syncing', is: 'pending' } : { note: 'on disk' }),
-  }));
-  const pending = entries.filter(({ index }) => index > service!.applied).flatMap(requestsOf).length;
-  const waiting = service!.unanswered - pending;
-  const rows = role === 'leader' && { waiting: waiting > 0 ? [{ text: commands(waiting) }] : [] };
-  return { standing: role, rows: { log: cells, ...rows } };
+  const countAfter = (first: number): number =>
+    log.entries.filter(({ index }) => index > first).flatMap(requestsOf).length;
+  const cells = (count: number, more?: Partial<Cell>): Cell[] =>
+    count > 0 ? [{ text: commands(count), ...more }] : [];
+  const rows = {
+    'on disk': cells(countAfter(before) - countAfter(log.stable)),
+    syncing: cells(countAfter(log.stable), { is: 'pending' }),
+    ...(role === 'leader' && { waiting: cells(service!.unanswered - countAfter(service!.applied)) }),
+  };
+  return { standing: role, rows };
 }
 
 function commands(count: number): string {

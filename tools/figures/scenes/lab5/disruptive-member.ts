@@ -28,16 +28,19 @@ export const scene: Scene = {
       show: ['vote for me, term 9'],
     });
     const reply = 'A node that sees a higher term becomes a follower, even if it leads a working majority.';
-    const verify = stage.ask('Now the network heals, and node 3 gets a heartbeat. Who leads afterwards?', [
-      { text: 'Node 1', reply },
-      { text: 'Node 3', reply: 'Node 3 has won no election, but its term is enough to make node 1 step down.' },
-      { text: 'Nobody', reply, isRight: true },
-    ]);
+    const verify = stage.ask(
+      'Now the network heals, and node 3 gets a heartbeat. Who leads right after its response?',
+      [
+        { text: 'Node 1', reply },
+        { text: 'Node 3', reply: 'Node 3 has won no election, but its term is enough to make node 1 step down.' },
+        { text: 'Nobody', reply, isRight: true },
+      ],
+    );
 
     nodes.connect(3);
     heartbeat(nodes);
     verify(nodes.ids.some((id) => nodes.status(id).role === 'leader') ? 'Somebody' : 'Nobody');
-    stage.step('Node 3 rejects the heartbeat with its higher term, and that deposes a healthy leader.', {
+    stage.step('Node 3 rejects the heartbeat with its higher term, which deposes a healthy leader, so nobody leads.', {
       show: ['Node 3: heartbeat', 'Node 1: rejected'],
     });
 

@@ -16,7 +16,7 @@ export const scene: Scene = {
     const nodes = startNodes(stage);
     stage.begin();
     stage.step(
-      'Nodes 1, 2 and 3 vote, and node 4, which is in the same building as node 3, has caught up as a learner.',
+      'Nodes 1, 2 and 3 vote, and node 4, which is in the same building as node 3, is a learner: it has the log, but no vote.',
     );
 
     change(nodes, ENTER);
@@ -52,7 +52,7 @@ export const scene: Scene = {
     writeWithout(again, 2, 4);
     finish(again);
     stage.check(!isAllCommitted(again), 'the write waits');
-    stage.step('Back to step 2: nodes 1 and 3 could not commit `x=1`, because just one of them is a new voter.', {
+    stage.step('Back to step 2: with nodes 2 and 4 down instead, `x=1` waits, because just one new voter has it.', {
       after: 2,
       show: ['Node 3 → Node 1: ok'],
       blame: ['Node 1: 1 2 4'],

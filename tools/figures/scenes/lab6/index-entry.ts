@@ -45,7 +45,9 @@ export const scene: Scene = {
     stage.step('Ann moves to Rome, and the server commits her new row in a first transaction.');
 
     [isOff, server.knows] = [true, 'remembers nothing'];
-    stage.step('The server crashes before its second transaction.', { fault: 'server crashes' });
+    stage.step('The server crashes before its second transaction, which would have updated the index.', {
+      fault: 'server crashes',
+    });
     const reply = 'The query reads the index and not the rows, and no entry says Rome.';
     const verify = stage.ask('After the restart, a query asks who lives in Rome. What does it find?', [
       { text: 'Ann', reply },
@@ -69,7 +71,7 @@ export const scene: Scene = {
 
     stage.check(again.find(server, 'Rome') === 'row 1', 'the query finds Ann');
     server.knows = { text: 'finds Ann', is: 'safe' };
-    stage.step('A crash leaves both changes or neither, so the index always agrees with the rows.');
+    stage.step('The query finds Ann, and no crash can separate her row from its entry, because they commit together.');
   },
 };
 

@@ -16,7 +16,7 @@ export const scene: Scene = {
 
     await write(stage, table, a, 'public', { next: first });
     stage.step('Node A has added an index on `v`, so it inserts row 7 with the entry `(1, 7)`: value 1, row 7.');
-    const reply = 'Node B touches only the keys that its own schema knows, so it neither removes nor adds an entry.';
+    const reply = 'Node B has not heard of the index, so it neither removes nor adds an entry.';
     const verify = stage.ask('Node B deletes row 7, and inserts it again with `v = 2`. What is in the index then?', [
       { text: '(2, 7)', reply },
       { text: '(1, 7)', reply, isRight: true },
@@ -24,8 +24,6 @@ export const scene: Scene = {
     ]);
 
     await write(stage, table, b, 'absent', { old: first });
-    stage.step('Node B has not heard of the index, so it deletes the row and leaves the entry behind.');
-
     await write(stage, table, b, 'absent', { next: second });
     verify(
       table
@@ -33,7 +31,7 @@ export const scene: Scene = {
         .map(({ value, id }) => printEntry(value, id))
         .join(' '),
     );
-    stage.step('It inserts row 7 again with `v = 2`, and writes no entry for it.');
+    stage.step('Node B replaces the row, but it leaves the old entry behind and writes no new one.');
 
     table.find(a, 1n, false);
     a.knows = { text: 'gets a wrong row', is: 'bad' };
@@ -43,15 +41,30 @@ export const scene: Scene = {
     });
 
     const again = startTable(stage);
-    [a.knows, b.knows] = ['deletes and writes entries', 'only deletes entries'];
+    [a.knows, b.knows] = ['removes and adds entries', 'only removes entries'];
     await write(stage, again, a, 'write-only', { next: first });
-    stage.step('Start again, in smaller steps: node A writes its first entry only after every node deletes entries.', {
-      after: 1,
-    });
+    stage.step(
+      'Start again, but now no query uses the index yet, and node A adds entries only once every node knows to remove them.',
+      { after: 1 },
+    );
 
     await write(stage, again, b, 'delete-only', { old: first });
-    stage.check(again.entries().length === 0, 'the entry is gone');
-    stage.step('Node B is still one step behind, but this time it removes the entry together with the row.');
+    await write(stage, again, b, 'delete-only', { next: second });
+    stage.check(again.entries().length === 0, 'the index is empty');
+    stage.step(
+      'This time node B removes the old entry when it replaces the row, so the index is incomplete, but not wrong.',
+      { show: ['delete'] },
+    );
+
+    [a.knows, b.knows] = ['adds missing entries', 'removes and adds entries'];
+    const { entryOf } = stage.code.load('#labs/lab6a/index-entries');
+    const { key, value } = entryOf(numbersTable(1, []), valueIndex('backfill'), second);
+    await again.write(a, 'entry of row 7', (transaction) => transaction.put(key, value));
+    stage.step('Once every node adds entries too, node A goes through the table and adds the missing ones.');
+
+    stage.check(again.find(a, 2n) === 'row 7', 'the query finds the row');
+    [a.knows, b.knows] = [{ text: 'gets the right row', is: 'safe' }, 'uses the index'];
+    stage.step('Only now do queries use the index, which is complete and stays complete.');
   },
 };
 

@@ -35,7 +35,11 @@ export const scene: Scene = {
       reader.knows = `has everything up to ${resolved}`;
       return transactions.length;
     };
-    stage.given(10);
+    const showPromises = (promises: readonly bigint[]): void => {
+      for (const [i, { name }] of [first, second].entries())
+        stage.message(name, reader.name, `promise: complete up to ${promises[i]}`);
+    };
+    stage.given(10, 72);
     stage.begin();
 
     await first.prewrite('alice', 20, 55n);
@@ -50,7 +54,7 @@ export const scene: Scene = {
     stage.step('Meanwhile Carol opens an account, and commits at 70.');
 
     const promises = await poll(72n);
-    stage.step('The reader asks both regions, and each reports the record that it has.');
+    stage.step('At time 72 the reader asks both regions, and each reports the record that it has.');
     const reply =
       'The change of `alice` is only half of a payment, and the change of `carol` comes after that payment.';
     const verify = stage.ask('Which changes can the reader apply to its copy now?', [
@@ -59,23 +63,22 @@ export const scene: Scene = {
       { text: 'Neither', reply, isRight: true },
     ]);
 
-    for (const [i, { name }] of [first, second].entries())
-      stage.message(name, reader.name, `complete up to ${promises[i]}`);
+    showPromises(promises);
     verify(apply() === 0 ? 'Neither' : 'Both');
     stage.step(
-      'The lock on `bob` can still commit at any time after 55, so region 2 promises only 55, and the reader waits.',
+      'The lock on `bob` can still commit at any time after 55, so region 2 promises only 55, and the reader goes by the lower promise.',
       {
         blame: ['Region 2: bob'],
       },
     );
 
     await second.commit('bob', 55n, 60n);
-    stage.step('The slow commit arrives, so a record at 60 appears after the one at 70.');
+    stage.step('The slow commit arrives, so region 2 gets a record at 60 although it has already reported one at 70.');
 
-    await poll(75n);
+    showPromises(await poll(75n));
     stage.check(apply() === 2, 'the reader applies both transactions');
     stage.step(
-      'No lock is left, so both regions promise 75, and the reader applies the whole payment and then `carol`.',
+      'At time 75 no lock is left, so both regions promise 75, and the reader applies the whole payment and then `carol`.',
     );
   },
 };

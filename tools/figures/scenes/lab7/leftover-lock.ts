@@ -45,7 +45,7 @@ export const scene: Scene = {
     reader.knows = 'meets a lock';
     stage.step('A reader wants the value of `bob`, and meets the lock that was left behind.');
     const verify = stage.ask('What should the reader do with this lock?', [
-      { text: 'Roll it back', reply: 'Then Alice would have paid, and Bob would have received nothing.' },
+      { text: 'Roll it back', reply: 'A rollback would leave Bob with nothing, although Alice has paid.' },
       { text: 'Wait for the client', reply: 'The client does not come back, so the reader would wait forever.' },
       { text: 'Commit it', reply: 'Alice has already paid, so Bob must get his money.', isRight: true },
     ]);
@@ -54,9 +54,7 @@ export const scene: Scene = {
     const host = hostOf(stage, keys, reader, 10n, (method) => {
       if (method !== 'kvResolveLock') return;
       reader.knows = 'knows the outcome';
-      stage.step('The reader asks at the primary key that the lock names, and learns that the payment is committed.', {
-        blame: ['alice: 20'],
-      });
+      stage.step('The reader asks at the primary key that the lock names, and learns that the payment is committed.');
     });
     await createClient(host).resolve([error!.locked!]);
     const value = await keys.get(reader, 'bob', 10n);

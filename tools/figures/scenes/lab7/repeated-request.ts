@@ -1,72 +1,87 @@
-import { DesignGroup } from '#harness/scenario/design/design-group';
-import type { Scene } from '#tools/figures/stage';
+import type { Operation } from '#kit/design/replicated-store';
+import type { Client, Scene, Stage } from '#tools/figures/stage';
 
 const KEY = 'orders';
-const REQUEST = 'append tea;';
-/** Long enough for the store to execute a request, and shorter than the client's timeout. */
-const SILENCE_MS = 80;
+const TEA = { kind: 'append', key: KEY, value: 'tea;' } as const;
 
 export const scene: Scene = {
   title: 'Alice orders tea, and gets no answer',
   freePlay: 'lab7b/unreliable',
   async run(stage) {
-    const { context } = stage;
-    const group = new DesignGroup(context, 3);
-    group.start();
-    const [client, observer] = [group.client(), group.client()];
-    let orders = '';
-    const look = async (): Promise<void> => {
-      orders = (await observer.execute({ kind: 'get', key: KEY })) as string;
-    };
     const alice = stage.client('Alice');
-    stage.machine('Store', () => ({ detail: 'three servers', rows: { [KEY]: [{ text: orders || 'empty' }] } }));
-
-    /** Sends an append while one direction is cut. @returns a function that heals it, and waits for the result */
-    const order = async (lost: 'request' | 'answer'): Promise<() => Promise<void>> => {
-      await client.execute({ kind: 'put', key: KEY, value: '' });
-      const repairs = group.servers.map(({ id }) => {
-        const [from, to] = lost === 'request' ? [client.node.id, id] : [id, client.node.id];
-        return context.startFault({ kind: 'cut', from, to });
-      });
-      const result = client.execute({ kind: 'append', key: KEY, value: 'tea;' });
-      await context.simulation.sleep(SILENCE_MS);
-      await look();
-      stage.message(alice.name, 'Store', REQUEST, lost === 'request' ? 'lost' : undefined);
-      if (lost === 'answer') stage.message('Store', alice.name, 'done', 'lost');
-      alice.knows = 'has no answer';
-      return async () => {
-        for (const repair of repairs) repair();
-        await result;
-        await look();
-        stage.message('Store', alice.name, 'done', 'ok');
-        alice.knows = { text: 'has ordered once', is: 'safe' };
-      };
-    };
+    const store = startStore(stage, alice);
     stage.begin();
 
-    const finishFirst = await order('request');
-    stage.step("Alice's client asks the store to append `tea;` to her orders, but the request is lost.");
+    store.order(1, 'request');
+    stage.step("Alice's client sends request 1, which appends `tea;` to her orders, but the request is lost.");
 
-    stage.message(alice.name, 'Store', REQUEST);
-    await finishFirst();
-    stage.step('After a timeout, the client sends the request again, and the store appends.');
+    store.order(1);
+    stage.step('After a timeout, the client sends it again, and the store appends and remembers the request.');
 
-    const finishSecond = await order('answer');
-    stage.check(orders === 'tea;', 'the store has executed the first request');
+    const again = startStore(stage, alice);
+    again.order(1, 'answer');
     stage.step('Start again with no orders: this time the store appends, and it is the answer that is lost.', {
       after: 1,
     });
 
-    stage.message(alice.name, 'Store', REQUEST);
-    stage.step('The client cannot tell this silence from the first one, so again it repeats its request.');
+    stage.message(alice.name, 'Store', describeRequest(1));
+    stage.step('The client cannot tell a lost answer from a lost request, so it sends request 1 again.');
     const verify = stage.ask('What should the store do with this request?', [
-      { text: 'Append, and answer', reply: 'Then Alice would get `tea;tea;`, although she has ordered once.' },
-      { text: 'Ignore it', reply: 'Then her client would never get an answer, and would repeat it forever.' },
+      { text: 'Append, and answer', reply: 'A second append would give Alice two teas for one order.' },
+      { text: 'Do nothing', reply: 'Without an answer, her client would repeat the request forever.' },
       { text: 'Only answer', reply: 'Alice needs an answer, but no second tea.', isRight: true },
     ]);
 
-    await finishSecond();
-    verify(orders === 'tea;' ? 'Only answer' : 'Append, and answer');
-    stage.step('The store recognizes the repetition and sends its earlier result, so Alice gets exactly one tea.');
+    again.order(1);
+    verify(again.orders() === TEA.value ? 'Only answer' : 'Append, and answer');
+    stage.step('The store remembers that it has executed request 1, so it repeats its answer but not the append.', {
+      show: ['done'],
+    });
+
+    again.order(2);
+    stage.check(again.orders() === TEA.value.repeat(2), 'the store executes a new request');
+    stage.step('When Alice really wants a second tea, her client uses a new number, and the store appends again.');
   },
 };
+
+interface Store {
+  orders(): string | null;
+  /** Sends Alice's request with this number. @param lost the message that the network loses */
+  order(sequence: number, lost?: 'request' | 'answer'): void;
+}
+
+/** What the scene uses of a file that only the reference has. */
+interface StateMachineModule {
+  SessionMachine: new (state: { values: []; sessions: [] }) => {
+    read(key: string): string | null;
+    apply(command: { client: number; sequence: number; operation: Operation }): { sequence: number };
+    state(): { sessions: [client: number, { sequence: number }][] };
+  };
+}
+
+/** An empty store: the state machine that each of the reference's servers runs. */
+function startStore(stage: Stage, alice: Client): Store {
+  const { SessionMachine } = stage.code.load<StateMachineModule>('#labs/lab7b/state-machine');
+  const machine = new SessionMachine({ values: [], sessions: [] });
+  const orders = (): string | null => machine.read(KEY);
+  stage.machine('Store', () => ({
+    rows: {
+      [KEY]: [{ text: orders() ?? 'empty' }],
+      "Alice's last request": machine.state().sessions.map(([, { sequence }]) => ({ text: `request ${sequence}` })),
+    },
+  }));
+  return {
+    orders,
+    order(sequence, lost) {
+      stage.message(alice.name, 'Store', describeRequest(sequence), lost === 'request' ? 'lost' : undefined);
+      alice.knows = lost === undefined ? { text: 'has her answer', is: 'safe' } : 'has no answer';
+      if (lost === 'request') return;
+      const session = machine.apply({ client: 1, sequence, operation: TEA });
+      stage.message('Store', alice.name, `request ${session.sequence} is done`, lost === 'answer' ? 'lost' : 'ok');
+    },
+  };
+}
+
+function describeRequest(sequence: number): string {
+  return `request ${sequence}: append ${TEA.value}`;
+}

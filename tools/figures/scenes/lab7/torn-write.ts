@@ -31,11 +31,13 @@ export const scene: Scene = {
     await earlier.write(batchOf({ alice: 30, bob: 15 }), true);
     await earlier.close();
     const engine = await open();
+    const older = accounts;
+    let detail = '';
     let [isOff, cache, disk] = [false, [] as Cell[], [] as Cell[]];
     const alice = stage.client('Alice', 'waits');
-    stage.machine('Engine', () => ({ isOff, standing: isOff ? 'down' : '', rows: { accounts } }));
+    stage.machine('Engine', () => ({ isOff, standing: isOff ? 'down' : '', detail, rows: { accounts } }));
     stage.machine('Operating system', () => ({ isOff, rows: { memory: cache } }));
-    stage.machine('Disk', () => ({ rows: { log: disk } }));
+    stage.machine('Disk', () => ({ rows: { 'older file': older, log: disk } }));
     stage.given(10);
     stage.begin();
 
@@ -48,24 +50,24 @@ export const scene: Scene = {
     const written = directory.file(logName()).visible.bytes.slice();
     cache = sectors(written, written).map((cell) => ({ ...cell, is: 'pending' }));
     stage.message('Engine', 'Operating system', 'write the batch');
-    stage.step('Alice pays Bob 10, and the engine appends the batch to its log, where it fills two sectors.');
+    stage.step('Alice pays Bob 10, so the engine appends both balances to its log file, as one batch of two sectors.');
 
     stage.message('Engine', 'Operating system', 'sync');
     stage.step('Both sectors are only in memory so far, so the engine calls sync before it answers.');
-    const reply = 'A disk stores the sectors and the size of a file one by one, in any order.';
-    const verify = stage.ask('The power fails during this sync. What can the log contain afterwards?', [
-      { text: 'All of the batch, or nothing', reply },
-      { text: 'Only a beginning of the batch', reply },
-      { text: 'Even its end without its beginning', reply, isRight: true },
+    const reply = 'A disk stores each sector whole, but it stores them one by one, in any order.';
+    const verify = stage.ask('The power fails during this sync. What does the disk guarantee?', [
+      { text: 'The batch is stored whole or not at all', reply },
+      { text: 'A sector is stored whole or not at all', reply, isRight: true },
+      { text: 'The sectors are stored in their order', reply },
     ]);
 
     const draws = [...DRAWS];
     directory.losePower(stage.context.simulation, 'store 1', (bound) => draws.shift() ?? bound - 1);
     [isOff, accounts, cache] = [true, [], []];
     disk = sectors(directory.file(logName()).visible.bytes, written);
-    verify(disk[0]!.is === 'bad' && disk[1]!.is === undefined ? 'Even its end without its beginning' : 'another');
+    verify(disk[0]!.is === 'bad' && disk[1]!.is === undefined ? 'A sector is stored whole or not at all' : 'another');
     alice.knows = 'gets no answer';
-    stage.step('The disk has stored the new size and the second sector, but the first still holds garbage.', {
+    stage.step('The log has grown by two sectors, but the disk has stored only the second, so the first is garbage.', {
       fault: 'power fails',
     });
 
@@ -77,8 +79,11 @@ export const scene: Scene = {
     await open();
     disk = sectors(directory.file(logName()).visible.bytes, written);
     stage.check(disk.length === 0, 'recovery has cut the batch off');
+    detail = 'no matching checksum';
     stage.message('Engine', 'Operating system', 'truncate the log');
-    stage.step('This engine stored a checksum with the batch, so it notices the garbage and drops the whole payment.');
+    stage.step(
+      'This engine stores a checksum with each batch, so it notices the garbage, drops the whole payment, and keeps the older balances.',
+    );
   },
 };
 
