@@ -20,8 +20,7 @@ import { stateAfter, stateBefore } from './index-states';
  * - If the table is dropped meanwhile, the job is removed.
  *
  * @throws SqlError if the index cannot be built. The index is dropped before this error is thrown. Every other error, such as `Unavailable`, leaves the job
- *   as it is, and the node calls this
- *   function again
+ *   as it is, and the node calls this function again
  *
  * @hint
  * In each round, read the schema and do one step. Decide inside `edit` whether the step is still due: the job must be

@@ -49,6 +49,7 @@ export const WALKS: readonly Walk[] = [
   {
     page: 'docs/lab6a.md',
     sections: ['run-sql-on-your-code'],
+    written: ['lab6a'],
     needs: 'mariadb',
     before: { 'npx typekv cluster stop': createTable },
   },
@@ -61,6 +62,7 @@ export const WALKS: readonly Walk[] = [
   {
     page: 'docs/lab7a.md',
     sections: ['run-it-for-real'],
+    written: ['lab1', 'lab2a', 'lab2b', 'lab2c', 'lab7a'],
     skipped: { 'npx typekv bench': 'it takes a minute or two' },
   },
   { page: 'docs/cluster.md' },
