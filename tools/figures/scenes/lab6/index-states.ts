@@ -44,7 +44,7 @@ export const scene: Scene = {
     [a.knows, b.knows] = ['removes and adds entries', 'only removes entries'];
     await write(stage, again, a, 'write-only', { next: first });
     stage.step(
-      'Start again, but now no query uses the index yet, and node A adds entries only once every node knows to remove them.',
+      'Start again: no query uses the index yet, and node A adds entries only once all nodes know to remove them.',
       { after: 1 },
     );
 

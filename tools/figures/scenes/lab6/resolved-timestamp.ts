@@ -66,7 +66,7 @@ export const scene: Scene = {
     showPromises(promises);
     verify(apply() === 0 ? 'Neither' : 'Both');
     stage.step(
-      'The lock on `bob` can still commit at any time after 55, so region 2 promises only 55, and the reader goes by the lower promise.',
+      'Because `bob` can commit at any time after 55, region 2 promises only 55, and the lower promise counts.',
       {
         blame: ['Region 2: bob'],
       },
@@ -78,7 +78,7 @@ export const scene: Scene = {
     showPromises(await poll(75n));
     stage.check(apply() === 2, 'the reader applies both transactions');
     stage.step(
-      'At time 75 no lock is left, so both regions promise 75, and the reader applies the whole payment and then `carol`.',
+      'No lock is left at time 75, so both regions promise 75, and the reader applies the payment and then `carol`.',
     );
   },
 };

@@ -81,9 +81,7 @@ export const scene: Scene = {
     stage.check(disk.length === 0, 'recovery has cut the batch off');
     detail = 'no matching checksum';
     stage.message('Engine', 'Operating system', 'truncate the log');
-    stage.step(
-      'This engine stores a checksum with each batch, so it notices the garbage, drops the whole payment, and keeps the older balances.',
-    );
+    stage.step('This engine stores a checksum with each batch, so it notices the garbage and drops the whole payment.');
   },
 };
 
