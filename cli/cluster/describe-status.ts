@@ -63,13 +63,12 @@ function problemOf({ id, state, process, answers }: StoreStatus): string[] {
 }
 
 function summary({ regions, replicas }: ClusterStatus): string[] {
-  const bytes = regions.reduce((sum, region) => sum + (region.bytes ?? 0), 0);
   const incomplete = regions.filter(({ stores, learners }) => stores.length - learners.length < replicas).length;
   const learning = regions.filter(({ learners }) => learners.length > 0).length;
   const joint = regions.filter((region) => region.joint !== null).length;
   const leaderless = regions.filter(({ leader }) => leader === null).length;
   return [
-    `${quantity(regions.length, 'region')} with ${describeBytes(bytes)}, ${quantity(replicas, 'replica')} each.`,
+    `${describeRegions(regions)}, ${quantity(replicas, 'replica')} each.`,
     ...(incomplete > 0 ? [`${quantity(incomplete, 'region has', 'regions have')} fewer replicas.`] : []),
     ...(learning > 0
       ? [`${quantity(learning, 'region has', 'regions have')} a learner: a replica that does not vote.`]
@@ -79,6 +78,15 @@ function summary({ regions, replicas }: ClusterStatus): string[] {
       : []),
     ...(leaderless > 0 ? [`${quantity(leaderless, 'region has', 'regions have')} no leader now.`] : []),
   ];
+}
+
+/** A region has no size until its leader has measured it, which never happens in a solution without lab3. */
+export function describeRegions(regions: readonly { readonly bytes: number | null }[]): string {
+  const count = quantity(regions.length, 'region');
+  const sizes = regions.flatMap(({ bytes }) => bytes ?? []);
+  if (sizes.length === 0) return count;
+  const total = describeBytes(sizes.reduce((sum, bytes) => sum + bytes, 0));
+  return `${count} with ${sizes.length < regions.length ? 'at least ' : ''}${total}`;
 }
 
 export function describeBytes(bytes: number): string {

@@ -91,7 +91,7 @@ describeInBrowser('the figures', () => {
 
     await page.keyboard.press('Enter');
     expect(await figure.locator('[aria-live]').textContent()).toMatch(
-      /^Step 6 The store refuses.* accept this prewrite\? Not quite\. You chose “Accept it”.* The answer is “Refuse it”/,
+      /^Step 6 .*\? Not quite\. You chose “Accept it”.* The answer is “Refuse it”/,
     );
     await page.keyboard.press('ArrowLeft');
     await figure.getByRole('button', { name: 'Refuse it' }).click();

@@ -20,8 +20,9 @@ export interface PageState {
 export interface ProcessState {
   /** Whether the process answers. A paused process does not; the other fields then come from its last answer. */
   readonly answers: boolean;
-  /** Totals since the start of the process. */
+  /** The requests that the process has executed since its start. Refused ones do not count. */
   readonly requests: number;
+  /** The total since the start of the process. */
   readonly cpuSeconds: number;
   readonly memoryBytes: number;
 }
@@ -45,7 +46,7 @@ export async function pageState(
   };
 }
 
-function processState(answers: boolean, { requests, cpuSeconds, memoryBytes }: StoreMetrics): ProcessState {
-  const count = Object.values(requests).reduce((sum, request) => sum + requestCount(request), 0);
+export function processState(answers: boolean, { requests, cpuSeconds, memoryBytes }: StoreMetrics): ProcessState {
+  const count = Object.values(requests).reduce((sum, request) => sum + requestCount(request) - request.refused, 0);
   return { answers, requests: count, cpuSeconds, memoryBytes };
 }
