@@ -37,7 +37,7 @@ export interface RunOptions {
   readonly afterEvent?: () => boolean;
   /** See `SimulationOptions.pace`. */
   readonly pace?: SimulationOptions['pace'];
-  /** Called before the first event, so that a live view or the debugger can attach to the run. */
+  /** Called before the first event, so that the debugger can attach to the run. */
   readonly watch?: (context: ScenarioContext, decided: DecidedEvents) => void;
 }
 

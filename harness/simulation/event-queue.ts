@@ -44,8 +44,6 @@ export interface EventSchedule {
   schedule(at: number, run: () => void, subject?: EventSubject): ScheduledEvent;
   /** Removes and returns the next event that was not cancelled; `undefined` if there is none. */
   take(): ScheduledEvent | undefined;
-  /** The time of the next event that was not cancelled; `undefined` if there is none. */
-  readonly nextAt: number | undefined;
 }
 
 /**
@@ -68,11 +66,6 @@ export class EventQueue implements EventSchedule {
       const first = this.takeAny();
       if (first === undefined || first.run !== undefined) return first;
     }
-  }
-
-  get nextAt(): number | undefined {
-    while (this.heap[0] !== undefined && this.heap[0].run === undefined) this.takeAny();
-    return this.heap[0]?.at;
   }
 
   /** All events that were not cancelled, in the order in which they would happen. */

@@ -112,7 +112,7 @@ export class Trace {
     return this.hash.digest();
   }
 
-  /** Keeps all events from now on, for a live view of the run. This does not affect the hash. */
+  /** Keeps all events from now on, for the debugger. This does not affect the hash. */
   keepFromNow(): void {
     this.keptMax = Infinity;
     this.kept ??= [];
@@ -139,11 +139,6 @@ export class Trace {
   since(recorded: number): readonly TraceEvent[] {
     const events = this.events();
     return events.slice(Math.max(0, events.length - (this.keptSoFar - recorded)));
-  }
-
-  /** Removes and returns the events so far. A run without end uses this to limit its memory. */
-  takeEvents(): readonly TraceEvent[] {
-    return this.kept?.splice(0) ?? [];
   }
 
   /** All actors that have recorded an event, sorted. */

@@ -6,9 +6,7 @@ const WIDE = 10;
 const NORMAL = 6.6;
 const NARROW = 3.8;
 
-/**
- * Estimates the width of a text in pixels. It cannot be measured, because pictures are also drawn outside a browser.
- */
+/** Estimates the width of a text in pixels, because the picture is laid out before its markup is on the page. */
 export function textWidth(text: string): number {
   let width = 0;
   for (const character of text)

@@ -55,12 +55,6 @@ export class DecidedEvents implements EventSchedule {
     return this.queue.schedule(at, run, subject);
   }
 
-  get nextAt(): number | undefined {
-    const { nextAt } = this.queue;
-    if (nextAt === undefined) return this.decisions.has(this.step + 1) ? this.now : undefined;
-    return Math.max(this.now, nextAt);
-  }
-
   take(): ScheduledEvent | undefined {
     const decision = this.decisions.get(++this.step);
     const event = (decision && this.decided(decision)) ?? this.queue.take();

@@ -47,12 +47,7 @@ export class OneRegion {
       .filter(({ index }) => index >= firstShown)
       .map((entry): Cell => {
         const { index } = entry;
-        return {
-          text: describeEntry(entry),
-
-          index,
-          is: index > log.committed ? 'pending' : undefined,
-        };
+        return { text: describeEntry(entry), index, is: index > log.committed ? 'pending' : undefined };
       });
     return {
       standing: role,
