@@ -25,12 +25,16 @@ async function main(): Promise<void> {
   const part = PARTS.find((each) => each.name === name);
   if (testId === undefined || test === undefined || part === undefined)
     throw new Error('This address names no run. Follow the link below a figure.');
-  const parts = PARTS.filter(({ folder }) => TYPEKV_REFERENCE_FOLDERS.includes(folder));
-  byId('whose').textContent = parts.includes(part)
-    ? 'This run uses the reference solution.'
-    : `This run uses your code from the playground, so it needs ${part.name} and the parts before it.`;
   byId('command').textContent = commandFor(part.name, test);
   byId('own').hidden = false;
+
+  const parts = PARTS.filter(({ folder }) => TYPEKV_REFERENCE_FOLDERS.includes(folder));
+  const saved = new SavedFiles(TYPEKV_STUBS, new VersionStorage(openStorage(), 'debugger'));
+  const isWritten = Object.keys(saved.edited()).some((path) => path.startsWith(`${part.folder}/`));
+  if (!parts.includes(part) && !isWritten)
+    throw new Error(`The debugger runs your own code, and you have not written ${part.page} in the playground yet.`);
+  byId('whose').textContent =
+    `This run uses ${parts.includes(part) ? 'the reference solution' : 'your code from the playground'}.`;
 
   const frame = byId<HTMLIFrameElement>('debugger');
   const ready = whenReady(frame.contentWindow!);
@@ -40,9 +44,8 @@ async function main(): Promise<void> {
     loadScript('assets/playground/grader.js'),
     ready,
   ]);
-  const own = new SavedFiles(TYPEKV_STUBS, new VersionStorage(openStorage(), 'debugger')).all();
   const assumed = { parts: parts.map((each) => each.name), files };
-  frame.contentWindow!.postMessage(debuggedRun({ testId, seed: SEED, variation: {} }, own, assumed), '*');
+  frame.contentWindow!.postMessage(debuggedRun({ testId, seed: SEED, variation: {} }, saved.all(), assumed), '*');
   frame.focus();
 }
 

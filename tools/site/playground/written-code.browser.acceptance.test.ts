@@ -11,7 +11,15 @@ import type { Page } from 'playwright-core';
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
-import { PlaygroundSite, type TabOptions, codeIn, paste, untilShown, playgroundFiles } from './testing/playground-site';
+import {
+  PlaygroundSite,
+  SOLUTION,
+  type TabOptions,
+  codeIn,
+  paste,
+  playgroundFiles,
+  untilShown,
+} from './testing/playground-site';
 import { readPickedFolder, saveInFolder, writePickedFolder } from './testing/picked-folder';
 
 const API = 'labs/lab1/raw-api.ts';
@@ -148,6 +156,19 @@ describeInBrowser('written code in the playground', () => {
     await tab.reload();
     expect(await download(tab)).toEqual({ [API]: '// newer', 'labs/lab1/own.ts': '// my own file' });
     expect(await tab.getByRole('alert').textContent()).toBe('');
+  });
+
+  test('without the reference, the link of a figure runs written code, and says so if there is none', async () => {
+    const figure = await site.openTab({ path: 'debugger.html#lab1/acknowledged-survives-crash' });
+    await figure.getByText('npx typekv debug lab1 --test').waitFor();
+    expect(await figure.getByRole('status').textContent()).toContain('you have not written lab1');
+    expect(await figure.locator('iframe').getAttribute('src')).toBeNull();
+
+    const tab = await openTab();
+    for (const [name, text] of Object.entries(SOLUTION)) await paste(tab, name, text);
+    await figure.reload();
+    await figure.frameLocator('iframe').getByText('The test passes.').first().waitFor();
+    await figure.close();
   });
 
   test('with a full storage, a warning stays until the code is saved', async () => {
