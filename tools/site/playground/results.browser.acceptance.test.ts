@@ -62,7 +62,7 @@ describeInBrowser('the results in the playground', () => {
     await press('Run only this test');
     await page.getByText(/^3 of \d+ points/).waitFor();
     expect(await points().textContent()).toContain('3 of 3 points');
-    expect(await results().getByRole('listitem').count()).toBe(1);
+    expect(await results().getByRole('list', { name: 'Tests' }).getByRole('listitem').count()).toBe(1);
     expect(await results().textContent()).toContain('Only this test ran');
   });
 
