@@ -22,7 +22,7 @@ test.each([
   [
     'soak lab1 2',
     { npm_config_part: 'true', npm_config_minutes: 'true' },
-    'npm took --part and --minutes as its own option',
+    'npm took --part and --minutes as its own options and did not pass them on',
   ],
   ['zoo lab1', { npm_config_quick: 'true' }, 'Run:\nnpx typekv zoo lab1 --quick'],
   ['grade 7 lab1', { npm_config_seed: 'true' }, 'npx typekv grade lab1 --seed 7'],

@@ -26,8 +26,10 @@ export function refuseSwallowedOptions(
     .filter((option) => wasSwallowed(option, words, environment))
     .sort((left, right) => variables.indexOf(variableFor(left)) - variables.indexOf(variableFor(right)));
   if (swallowed.length === 0) return;
+  const names = swallowed.map(({ long }) => long).join(' and ');
+  const [options, them] = swallowed.length === 1 ? ['option', 'it'] : ['options', 'them'];
   throw new UsageError(
-    `npm took ${swallowed.map(({ long }) => long).join(' and ')} as its own option and did not pass it on. Run:\n` +
+    `npm took ${names} as its own ${options} and did not pass ${them} on. Run:\n` +
       shellCommand(['npx', 'typekv', ...typedWords(swallowed, words, environment)]),
   );
 }

@@ -54,14 +54,18 @@ test.concurrent.each([
 });
 
 test.concurrent.each([
-  ['--seed 7', ['lab1', '--seed', '7'], '--seed'],
-  ['several options', ['lab1', '--test', 'scan', '--seed', '7'], '--test and --seed'],
-])('through npm without --: %s', async (_, words, options) => {
+  ['--seed 7', ['lab1', '--seed', '7'], '--seed as its own option and did not pass it on'],
+  [
+    'several options',
+    ['lab1', '--test', 'scan', '--seed', '7'],
+    '--test and --seed as its own options and did not pass them on',
+  ],
+])('through npm without --: %s', async (_, words, taken) => {
   const { status, stdout, stderr } = await runNpm('grade', ...words);
   expect(status).not.toBe(EXIT.pass);
   // Expect either our message or npm's error code: npm 12 rejects unknown options before TypeKV starts.
   const command = `npx typekv grade ${words.join(' ')}`;
-  const message = `npm took ${options} as its own option and did not pass it on. Run:\n${command}\n`;
+  const message = `npm took ${taken}. Run:\n${command}\n`;
   expect([message, 'EUNKNOWNCONFIG'].filter((text) => stderr.includes(text))).toHaveLength(1);
   // Nothing was graded.
   expect(stdout).not.toContain('points');
