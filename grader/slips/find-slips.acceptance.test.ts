@@ -162,9 +162,9 @@ test('a shared helper is searched, but not a test or a file with a syntax error'
   ]);
 });
 
-test('the page has a section for each kind of slip, and no other', () => {
+test('the page has a subsection for each kind of slip, and no other', () => {
   const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'javascript.md')));
-  const sections = [...page.matchAll(/^## (.*)$/gm)].map(([, title]) => slug(title!));
+  const sections = [...page.matchAll(/^### (.*)$/gm)].map(([, title]) => slug(title!));
   expect(new Set(slips.map(({ anchor }) => anchor))).toEqual(new Set(sections));
 });
 
