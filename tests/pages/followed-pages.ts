@@ -39,7 +39,7 @@ export const WALKS: readonly Walk[] = [
     // The reader presses "Start load" on the status page.
     before: { 'npx typekv cluster status': ({ home }) => callCluster(join(home, '.cluster'), 'POST', '/load/start') },
     // Any number of regions will do, if there are several and each store has one.
-    varying: [/(?<= up\* )[1-9]\d*/g, /^\d+ regions with [\d.]+ [KM]iB/g],
+    varying: [/(?<= up\* )[1-9]\d*/g, /^\d+ regions with (?:at least )?[\d.]+ [KM]iB/g],
   },
   {
     page: 'docs/lab4c.md',
