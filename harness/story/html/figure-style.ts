@@ -89,7 +89,7 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 .story-data { margin-top: auto; color: var(--ink); }
 .story-figure .story-stage .story-cell.story-blamed { outline: 3px solid var(--blue); outline-offset: 1px; }
 .story-figure .story-actor.story-cut-off { border: 1.5px dashed var(--red); box-shadow: none; }
-.story-cut-off .story-detail { color: var(--red); font-weight: 700; }
+.story-cut-off .story-detail { color: var(--red); }
 
 .story-side { display: flex; flex-direction: column; gap: 12px; padding: 16px 20px; }
 .story .story-sentences { display: grid; align-content: start; gap: 9px; padding: 0; list-style: none; }
