@@ -168,13 +168,13 @@ describe('a new project', () => {
       try {
         const page = await browser.newPage();
         await page.goto(address!);
-        const figure = page.locator('[data-simulation="leader-dies"]');
+        const figure = page.locator('.story-auto');
         await figure.getByText('Kill the leader', { exact: true }).click();
-        await figure.getByText(/leader, term [2-9]/).waitFor({ timeout: 120_000 });
+        await figure.locator('.story-now', { hasText: 'The leader is dead' }).waitFor();
 
-        await page.locator('article').getByRole('link', { name: 'a store on one machine' }).click();
+        await page.getByRole('main').getByRole('link', { name: 'a store on one machine' }).click();
         await page.locator('details.hint').first().waitFor();
-        expect(await page.locator('details[open]').count()).toBe(0);
+        expect(await page.locator('details.hint[open]').count()).toBe(0);
         await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
         await page.getByText(join(project.path, 'labs', 'lab1', 'raw-api.ts')).waitFor();
         expect(await page.locator('pre').textContent()).toContain('// My <b>own</b> $& line.');
