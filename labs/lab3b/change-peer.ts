@@ -24,11 +24,11 @@ import type { ChangePeerRequest, RaftCmdRequest } from '#kit/wire/raft-command';
  * answered at once with a `refusal` that has the current term. Its error comes
  * from `#kit/store/region-errors`:
  *
+ * - `adminRefused`, if the new peer's store already has a peer of the region,
+ *   or if Raft refuses the change (`ConfChangeRefused`);
  * - `notLeader` without a peer, if this leader is transferring its leadership;
  * - `notLeader` with the other peer, if the command removes the leader of two
- *   peers. In this case, start a transfer to the other peer;
- * - `adminRefused`, if the new peer's store already has a peer of the region,
- *   or if Raft refuses the change (`ConfChangeRefused`).
+ *   peers. In this case, start a transfer to the other peer.
  */
 export function proposeChangePeer(
   peer: RegionPeer,
@@ -48,7 +48,8 @@ export function proposeChangePeer(
  * If this peer is not in the new region, the batch gets a tombstone instead
  * (`putTombstone`, from the same module). It names this peer, and has the
  * region's range and the new epoch. Once the tombstone is on disk, the region
- * is discarded (`peer.discard`).
+ * is discarded (`peer.discard`). Both also apply to each later change of the
+ * same round, after the one that removed this peer.
  *
  * @returns the response with the new region, and in `afterWrite` anything that
  *   has to wait until the batch is written

@@ -2,10 +2,9 @@
  * Part 3a: membership changes (Raft, section 6; Raft thesis, chapter 4). Members are added and removed one at a time,
  * so a majority of the old members and a majority of the new ones always have a member in common.
  *
- * A change is an entry of the log (`EntryConfChange`). Its data is a command of the host, the program
- * around Raft; Raft does not read it. A
- * change takes effect on a node when the node applies its entry, as in etcd's raft: the host then calls
- * `applyConfChange`.
+ * A change is an entry of the log (`EntryConfChange`). Its data is a command of the host, the program around Raft; Raft
+ * does not read it. A change takes effect on a node when the node applies its entry, as in etcd's raft: the host then
+ * calls `applyConfChange`.
  */
 import { becomeFollower, broadcastHeartbeat } from '#labs/lab2a/election';
 import { entriesBetween, lastIndex } from '#labs/lab2a/log';

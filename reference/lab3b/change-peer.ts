@@ -21,11 +21,11 @@ import { AdminCmdType, type ChangePeerRequest, type RaftCmdRequest } from '#kit/
  * If the change is not possible, nothing is proposed, and the callback is answered at once with a `refusal` that has
  * the current term. Its error comes from `#kit/store/region-errors`:
  *
+ * - `adminRefused`, if the new peer's store already has a peer of the region, or if Raft refuses the change
+ *   (`ConfChangeRefused`);
  * - `notLeader` without a peer, if this leader is transferring its leadership;
  * - `notLeader` with the other peer, if the command removes the leader of two peers. In this case, start a transfer to
- *   the other peer;
- * - `adminRefused`, if the new peer's store already has a peer of the region, or if Raft refuses the change
- *   (`ConfChangeRefused`).
+ *   the other peer.
  *
  * @hint
  * Handle the two cases that Raft cannot handle first: a second peer on a store (`peerOnStore`), and the leader of two.
@@ -76,7 +76,7 @@ function confChange(changeType: ConfChangeType, { id: nodeId }: Peer): ConfChang
  *
  * If this peer is not in the new region, the batch gets a tombstone instead (`putTombstone`, from the same module). It
  * names this peer, and has the region's range and the new epoch. Once the tombstone is on disk, the region is discarded
- * (`peer.discard`).
+ * (`peer.discard`). Both also apply to each later change of the same round, after the one that removed this peer.
  *
  * @returns the response with the new region, and in `afterWrite` anything that has to wait until the batch is written
  *

@@ -30,6 +30,8 @@ export interface Prewrite {
  * The scene chooses every timestamp. Each key has a box with its name.
  */
 export class VersionedKeys {
+  /** Whether a lock shows its primary key. A story in which that key plays no part leaves it out. */
+  showsPrimary = true;
   private readonly stores = new Map<string, SimulatedNode<MvccStore>>();
 
   /** @param print how a timestamp is shown */
@@ -116,7 +118,8 @@ export class VersionedKeys {
     const standing = `on store ${[...this.stores.keys()].indexOf(key) + 1}`;
     if (encoded === undefined) return { standing, rows: { lock: [], versions } };
     const { startTimestamp, primary } = decodeLock(encoded);
-    const note = textOf(primary) === key ? 'primary' : `primary: ${textOf(primary)}`;
+    const role = textOf(primary) === key ? 'primary' : `primary: ${textOf(primary)}`;
+    const note = this.showsPrimary ? role : undefined;
     versions.push({ text: valueAt(startTimestamp), note: 'not committed', is: 'pending' });
     return { standing, rows: { lock: [{ text: `transaction ${this.print(startTimestamp)}`, note }], versions } };
   }

@@ -1,8 +1,14 @@
 import { putOf, splitOf } from '#cluster/store/testing/driven-cluster';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
+import type { Peer } from '#cluster/store/peer';
+import type { RegionState } from '#harness/story/story';
+import { commandOf, decodeCommand } from '#kit/store/command';
 import { MessageType } from '#kit/wire/raft';
 import type { Scene } from '#tools/figures/stage';
 import { RegionStores } from '#tools/figures/systems/region-stores';
+
+const DANGER =
+  'Nothing orders two logs. If her put counted, stores 1 and 2 would end with her 1, while store 3 could apply it first, and end with Bob’s 2.';
 
 export const scene: Scene = {
   title: 'A region splits while Alice’s put waits',
@@ -13,8 +19,7 @@ export const scene: Scene = {
     const stores = await RegionStores.start(stage, {
       stores: 3,
       config: { regions: [whole] },
-      // The put that prepares `x` is not part of the story.
-      region: (region) => ({ ...region, log: region.log!.filter(({ text }) => text !== 'x=0') }),
+      region: drawRegion,
     });
     const { cluster } = stores;
     const leader = await cluster.elect(1);
@@ -33,11 +38,16 @@ export const scene: Scene = {
 
     void cluster.store(1).execute(splitOf(whole, 'm', 8));
     await cluster.settle();
-    stage.step('Region 7 holds all keys, and a split at `m` waits in its log, dashed until it is applied.');
+    stage.step(
+      'Region 7 holds all keys and has version 4, a number that grows with each split; a split at `m` waits in its log, dashed until it is applied.',
+    );
 
     const put = await stores.send(alice, 1, putOf(whole, 'x', '1'));
     alice.knows = 'sent with version 4';
-    stage.step('Alice’s put of `x` is still valid, so it joins the log behind the split.', { show: ['Alice'] });
+    stage.step(
+      'Alice’s put of `x` names the region’s version, which is still 4, so it joins the log behind the split, marked “v4”.',
+      { show: ['Alice'] },
+    );
 
     stores.cutOff.add(3);
     await commitUpTo(splitIndex);
@@ -52,18 +62,21 @@ export const scene: Scene = {
     bob.knows = { text: 'wrote x = 2', is: 'safe' };
     stage.step('Bob writes `x` in region 8, which has its own log and does not wait for region 7.', { show: ['Bob'] });
     const verify = stage.ask('Alice’s put is next in region 7’s log. Should it change `x`?', [
-      { text: 'Yes', reply: 'Nothing orders two logs, so another store could apply her put before Bob’s.' },
-      { text: 'No', reply: 'Nothing orders two logs, so the stores could end with different values.', isRight: true },
+      { text: 'Yes', reply: DANGER },
+      { text: 'No', reply: DANGER, isRight: true },
     ]);
 
     await commitUpTo(Infinity);
     await cluster.until(() => cluster.peer(2, 7)!.status().applied > splitIndex);
     verify(put.response?.header?.error?.epochNotMatch !== undefined && valuesOfX() === '220' ? 'No' : 'Yes');
     alice.knows = { text: 'version 4 is stale', is: 'bad' };
-    stage.step('Alice’s put is stale: it carries version 4 and meets version 5, so both stores refuse it.', {
-      show: ['Alice'],
-      blame: ['region 7: version 5'],
-    });
+    stage.step(
+      'Alice’s put names version 4, but the split has made it 5, so both stores can tell that the put is unsafe, and refuse it with the error `EpochNotMatch`.',
+      {
+        show: ['Alice'],
+        blame: ['region 7: version 5', /Store [12], region 7: x=1/],
+      },
+    );
 
     stores.cutOff.clear();
     await cluster.until(() => valuesOfX() === '222');
@@ -72,6 +85,19 @@ export const scene: Scene = {
     await stores.send(alice, self.storeId, putOf(right, 'x', '1'));
     await cluster.until(() => valuesOfX() === '111');
     alice.knows = { text: 'wrote x = 1', is: 'safe' };
-    stage.step('Alice tries again in region 8, where one log puts both writes in order.', { show: ['Alice'] });
+    stage.step('Alice tries again in region 8, whose one log makes every store apply her put after Bob’s.', {
+      show: ['Alice'],
+    });
   },
 };
+
+/** Each put shows the version that it names. Leaders, and the put that prepares `x`, are not part of the story. */
+function drawRegion(region: RegionState, peer: Peer): RegionState {
+  const commands = peer.inspect().log.entries.filter(({ data }) => data.length > 0);
+  const log = region.log!.map((cell, i) => {
+    const { header, adminRequest } = decodeCommand(commandOf(commands[i]!));
+    return adminRequest ? cell : { ...cell, text: `${cell.text} v${header!.regionEpoch!.version}` };
+  });
+  const facts = region.facts.filter(({ text }) => text !== 'leader');
+  return { ...region, facts, log: log.filter(({ text }) => !text.startsWith('x=0')) };
+}

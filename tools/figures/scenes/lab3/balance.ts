@@ -23,8 +23,8 @@ export const scene: Scene = {
     const moveFrom = (storeId: number): number => {
       const done = move();
       stage.check(done?.fromStore === storeId && done.toStore === 4, `a region moves from store ${storeId} to store 4`);
-      stage.message(scheduler.name, 'Store 4', `add region ${done!.regionId}`);
-      stage.message(scheduler.name, `Store ${storeId}`, `remove region ${done!.regionId}`);
+      stage.message(scheduler.name, 'Store 4', `first add region ${done!.regionId}`);
+      stage.message(scheduler.name, `Store ${storeId}`, `then remove region ${done!.regionId}`);
       return done!.regionId;
     };
     stage.begin();
@@ -34,12 +34,21 @@ export const scene: Scene = {
     stage.step(`Store 2 is now one of the fullest, so it gives up region ${moveFrom(2)}, which store 4 lacks.`);
     stage.step(`Store 3 gives up region ${moveFrom(3)} in the same way.`);
     const verify = stage.ask('Store 1 holds 40 MB, and store 4 holds 30 MB. Should another region move?', [
-      { text: 'Move one', reply: 'Store 4 would be the fuller one, and the next decision would move a region back.' },
-      { text: 'Stop', reply: 'After a move, store 4 would be the fuller one, and give a region back.', isRight: true },
+      {
+        text: 'Move one',
+        reply: 'After a move, store 4 would hold 40 MB and store 1 just 30 MB, so a region would move back.',
+      },
+      {
+        text: 'Stop',
+        reply: 'After a move, store 4 would be the fuller one, so a region would move back.',
+        isRight: true,
+      },
     ]);
 
     verify(move() === undefined ? 'Stop' : 'Move one');
-    stage.step('The scheduler stops, because moving 10 MB would just swap the sizes of the two stores.');
+    stage.step('The scheduler stops, because moving 10 MB would just swap the sizes of the two stores.', {
+      blame: ['Store 1: 40 MB', 'Store 4: 30 MB'],
+    });
 
     cluster.report(4, [1, 2, 3], 20 * MEGABYTE);
     scheduler.knows = 'compares the stores';
@@ -63,8 +72,9 @@ class BalancedCluster {
             text: `region ${id}`,
             note: `${approximateSize / MEGABYTE} MB`,
             tint: id,
+            index: id,
           }));
-        return { detail: `${this.size(storeId) / MEGABYTE} MB`, rows: { regions } };
+        return { rows: { size: [{ text: `${this.size(storeId) / MEGABYTE} MB` }], regions } };
       });
   }
 

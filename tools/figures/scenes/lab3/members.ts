@@ -1,4 +1,6 @@
+import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { EMPTY_BYTES } from '#kit/bytes';
+import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChange, ConfChangeType, EntryType, MessageType } from '#kit/wire/raft';
 import type { Scene, Stage } from '#tools/figures/stage';
 import { RaftNodes, among, isVote, labelMessage } from '#tools/figures/systems/raft-nodes';
@@ -9,7 +11,8 @@ export const scene: Scene = {
   title: 'A group adds node 4, and then the network splits',
   freePlay: 'lab3a/simulated-membership',
   async run(stage) {
-    const nodes = startNodes(stage);
+    let isSplit = false;
+    const nodes = startNodes(stage, () => isSplit);
     const counts = (): string => nodes.ids.map((id) => nodes.status(id).members.length).join(' ');
     nodes.campaign(3);
     nodes.settle();
@@ -20,14 +23,20 @@ export const scene: Scene = {
     stage.step('Node 3 leads a group of three, and sends the others the entry “add 4”, dashed until it is applied.');
 
     nodes.deliver();
+    isSplit = true;
     nodes.tick(3);
-    nodes.settle(among(3, 4));
-    nodes.drop();
-    stage.check(counts() === '3 3 4 4', 'just nodes 3 and 4 have applied the change');
+    nodes.drop((message) => !among(3, 4)(message));
     stage.step(
-      'Node 3 commits the change and tells node 4, but from now on the network separates them from nodes 1 and 2.',
+      'Node 3 commits and applies the change, but before nodes 1 and 2 hear of that, the network cuts nodes 3 and 4 off.',
       { show: [/Node 3 → Node [12]: heartbeat/], fault: 'network splits' },
     );
+
+    nodes.settle(among(3, 4));
+    nodes.drop();
+    stage.check(counts() === '3 3 4 4', 'just nodes 3 and 4 know the new members');
+    stage.step('Node 4 is empty, so node 3 sends it a snapshot, from which it learns the four members.', {
+      show: ['Node 3 → Node 4: snapshot'],
+    });
 
     const campaign = (id: number, side: readonly number[]): void => {
       nodes.campaign(id);
@@ -43,8 +52,9 @@ export const scene: Scene = {
     nodes.start(3);
     campaign(4, [3, 4]);
     nodes.deliver(isVote);
-    stage.step('On the other side node 3 restarts, and node 4 campaigns in the same term 2.', {
+    stage.step('Node 3 restarts as a follower, so its side has no leader, and node 4 campaigns in the same term 2.', {
       show: ['Node 4 → Node 3'],
+      fault: 'node 3 restarts',
     });
     const verify = stage.ask('Node 3 votes for node 4. Does term 2 get a second leader?', [
       { text: 'Yes', reply: 'Node 4 counts four members, and two votes of four are not a majority.' },
@@ -53,10 +63,14 @@ export const scene: Scene = {
 
     nodes.deliver(isVote);
     verify(nodes.status(4).role === 'leader' ? 'Yes' : 'No');
-    stage.step('Node 4 needs a third vote, but nodes 1 and 2 have both given theirs to node 1.', {
-      blame: ['Node 4: 1 2 3 4'],
-    });
+    stage.step(
+      'Node 4 needs three votes, and any three nodes include node 1 or node 2, which have already voted in term 2.',
+      {
+        blame: ['Node 4: 1 2 3 4'],
+      },
+    );
 
+    isSplit = false;
     nodes.settle();
     nodes.tick(1);
     nodes.settle();
@@ -67,20 +81,37 @@ export const scene: Scene = {
   },
 };
 
-function startNodes(stage: Stage): RaftNodes {
-  return new RaftNodes(stage, {
+/** Nodes 1 to 3 start with a compacted log, as every group of the lesson does, and node 4 starts empty. */
+function startNodes(stage: Stage, isSplit: () => boolean): RaftNodes {
+  const nodes = new RaftNodes(stage, {
     size: 4,
-    config: () => ({ members: [1, 2, 3], changesMembers: true }),
+    config: () => ({ members: [], changesMembers: true }),
     cell: (_, { entryType, index }, { applied }) =>
       entryType === EntryType.EntryConfChange
         ? { text: 'add 4', is: index > applied ? 'pending' : undefined }
         : undefined,
     box(state, node) {
       const { id, members } = node.status();
-      const rows = { ...state.rows, members: [{ text: members.join(' ') }] };
-      return members.includes(id) ? { ...state, rows } : { ...state, standing: 'new', detail: 'not in yet', rows };
+      const isNew = !members.includes(id);
+      const entries = state.rows!['log']!.filter(({ text }) => text !== 'snapshot');
+      const rows = {
+        log: id === 4 && !isNew ? [{ text: 'snapshot' }] : entries,
+        members: isNew ? [] : [{ text: members.join(' ') }],
+        reaches: [{ text: isSplit() ? `node ${id % 2 === 1 ? id + 1 : id - 1}` : 'all' }],
+      };
+      const detail = `${state.detail}${isSplit() && id > 2 ? ', cut off' : ''}`;
+      return { ...state, ...(isNew && { standing: 'new' }), detail, rows };
     },
-    label: (message) =>
-      message.msgType === MessageType.MsgAppend ? labelMessage(message, () => '“add 4”') : undefined,
+    label(message) {
+      if (message.msgType === MessageType.MsgSnapshot) return 'snapshot';
+      return message.msgType === MessageType.MsgAppend ? labelMessage(message, () => '“add 4”') : undefined;
+    },
   });
+  for (const id of [1, 2, 3]) {
+    const storage = new MemoryRaftStorage();
+    storage.reset(1, 0, [1, 2, 3]);
+    storage.setHardState({ term: 0, vote: 0, commit: 1 });
+    nodes.start(id, new RaftDisk(storage));
+  }
+  return nodes;
 }

@@ -9,6 +9,7 @@ export const scene: Scene = {
   async run(stage) {
     const [first, second] = [stage.client('Transaction 7', 'starts'), stage.client('Transaction 8', 'starts')];
     const keys = new VersionedKeys(stage);
+    keys.showsPrimary = false;
     await keys.add('alice', 30, 6n);
     stage.given(AMOUNT);
     stage.begin();
@@ -26,21 +27,26 @@ export const scene: Scene = {
     const prewrite = { key: 'alice', value: read8 - AMOUNT, start: 8n };
     stage.check((await keys.prewrite(second, prewrite))?.locked !== undefined, 'the prewrite meets the lock');
     second.knows = 'waits';
-    stage.step('Transaction 8’s prewrite meets that lock, and has to wait.', { blame: ['alice: transaction 7'] });
+    stage.step('Transaction 8’s prewrite meets that lock and is refused, so its client waits.', {
+      blame: ['alice: transaction 7'],
+    });
 
     await keys.commit(first, 'alice', 7n, 9n);
     first.knows = { text: 'committed at 9', is: 'safe' };
-    stage.step('Transaction 7 commits at 9, and its lock is replaced with a version.');
+    stage.step('Transaction 7 commits at 9, which removes its lock and makes 20 the newest version.');
 
     let verify = (_: string): void => undefined;
     const onItsWay = (): void => {
       second.knows = `read ${read8}, as of 8`;
       stage.step('The lock is gone, so transaction 8 sends its prewrite again.');
       verify = stage.ask('Nobody holds a lock now. Should the store accept this prewrite?', [
-        { text: 'Accept it', reply: 'If it did, Alice would pay twice and still have 20: a lost update.' },
+        {
+          text: 'Accept it',
+          reply: 'Transaction 8 computed its 20 from the old 30, so accepting it would lose the first payment.',
+        },
         {
           text: 'Refuse it',
-          reply: 'If the store accepted it, Alice would pay twice and still have 20.',
+          reply: 'Transaction 8 computed its 20 from the old 30, so Alice would pay twice and still have 20.',
           isRight: true,
         },
       ]);
@@ -52,13 +58,16 @@ export const scene: Scene = {
       blame: ['alice: 20, committed at 9'],
     });
 
-    const read10 = Number(await keys.get(second, 'alice', 10n));
-    await keys.prewrite(second, { key: 'alice', value: read10 - AMOUNT, start: 10n });
-    stage.check((await keys.commit(second, 'alice', 10n, 11n)) === undefined, 'the second attempt commits');
-    second.title = 'Transaction 10';
-    second.knows = { text: 'committed at 11', is: 'safe' };
-    stage.step('The client starts again as transaction 10, reads 20, and writes 10, so both payments count.', {
-      show: ['alice is', 'commit at'],
-    });
+    const read11 = Number(await keys.get(second, 'alice', 11n));
+    await keys.prewrite(second, { key: 'alice', value: read11 - AMOUNT, start: 11n });
+    stage.check((await keys.commit(second, 'alice', 11n, 12n)) === undefined, 'the second attempt commits');
+    second.title = 'Transaction 11';
+    second.knows = { text: 'committed at 12', is: 'safe' };
+    stage.step(
+      'The client starts again as transaction 11, reads 20, prewrites 10 and commits, so both payments count.',
+      {
+        show: ['prewrite', 'commit at'],
+      },
+    );
   },
 };

@@ -22,27 +22,37 @@ export const scene: Scene = {
 
     await prewrite(keys, payer);
     payer.knows = `moves ${AMOUNT} to Bob`;
-    stage.step('Transaction 20 moves 9 from Alice to Bob, so it locks both keys and stores the new balances.', {
-      show: ['prewrite'],
-    });
+    stage.step(
+      'Transaction 20 moves 9 from Alice to Bob, so it “prewrites” both keys: it locks them, and stores the new balances.',
+      {
+        show: ['prewrite'],
+      },
+    );
 
     await keys.commit(payer, 'alice', START, COMMIT);
     isDead = true;
-    stage.step('Its client commits the primary key `alice` at 25, and dies before it gets to `bob`.', {
-      show: ['commit at'],
-      fault: 'client dies',
-    });
+    payer.knows = 'sends nothing more';
+    stage.step(
+      'Its client commits one chosen key first, the “primary key” `alice`, at timestamp 25, and dies before it gets to `bob`.',
+      {
+        show: ['commit at'],
+        fault: 'client dies',
+      },
+    );
 
     stage.check((await keys.get(reader, 'bob', READ)) === undefined, 'the reader meets the lock');
     reader.knows = 'cannot read bob';
     stage.step('A reader asks for `bob`, and meets a lock whose owner will never return.');
     const verify = stage.ask('What should the reader do with Bob’s uncommitted balance of 14?', [
       { text: 'Commit it', reply: 'Alice’s payment is already visible, so Bob has to receive it.', isRight: true },
-      { text: 'Throw it away', reply: 'Alice’s payment is already visible, so the 9 that she paid would vanish.' },
+      {
+        text: 'Throw it away',
+        reply: 'Alice’s payment is already visible, so without Bob’s 14 the 9 that she paid would vanish.',
+      },
     ]);
 
     const { commitVersion } = await checkStatus(stage, keys, READ);
-    reader.knows = `it committed at ${commitVersion}`;
+    reader.knows = 'transfer committed';
     stage.step('The lock names `alice` as the primary key, and there the reader finds that the transfer committed.');
 
     await resolve(stage, keys, commitVersion);
@@ -55,19 +65,23 @@ export const scene: Scene = {
 
     const again = await openAccounts(stage);
     await prewrite(again, payer);
-    const expired = await checkStatus(stage, again, composeTimestamp({ physicalMs: TTL_MS + 1, logical: 0 }));
-    stage.check(expired.action === Action.TTLExpireRollback, 'the status check rolls back the primary key');
-    reader.knows = 'it is rolled back';
+    stage.check((await checkStatus(stage, again, READ)).lockTtl === TTL_MS, 'the lock has not expired');
+    reader.knows = 'waits';
     stage.step(
-      'Back to step 1: had the client died there, the reader would wait for the lock to expire, and roll back `alice`.',
-      { after: 1, show: ['status', 'rolled back'] },
+      'Back to step 1: if the client dies there instead, the reader finds `alice` still locked, and waits for that lock to expire.',
+      { after: 1, show: ['did 20 commit', 'still locked'], blame: ['alice: transaction 20'], fault: 'client dies' },
     );
 
+    const expired = await checkStatus(stage, again, composeTimestamp({ physicalMs: TTL_MS + 1, logical: 0 }));
+    stage.check(expired.action === Action.TTLExpireRollback, 'the status check rolls back the primary key');
     await resolve(stage, again, expired.commitVersion);
     reader.knows = { text: `Bob has ${await again.get(reader, 'bob', READ)}`, is: 'safe' };
-    stage.step('Again `bob` follows the primary key, so this time no money moves at all.', {
-      show: ['Reader → bob: roll back', 'bob is'],
-    });
+    stage.step(
+      'The lock expires, so the reader rolls back `alice` and then `bob`: each gets a rollback mark, and no money moves.',
+      {
+        show: ['rolled back', 'Reader → bob: roll back'],
+      },
+    );
   },
 };
 
@@ -84,15 +98,15 @@ async function prewrite(keys: VersionedKeys, payer: Client): Promise<void> {
 }
 
 async function checkStatus(stage: Stage, keys: VersionedKeys, currentTs: bigint): Promise<CheckTxnStatusResponse> {
-  stage.message('Reader', 'alice', `status of ${START}?`);
+  stage.message('Reader', 'alice', `did ${START} commit?`);
   const status = await keys.call('alice', 'kvCheckTxnStatus', {
     primaryKey: bytesOf('alice'),
     lockTs: START,
     currentTs,
   });
-  stage.check(status.lockTtl === 0, 'the transaction has ended');
-  const { commitVersion } = status;
-  stage.message('alice', 'Reader', commitVersion === 0n ? 'rolled back' : `committed at ${commitVersion}`, 'ok');
+  const { lockTtl, commitVersion } = status;
+  const outcome = commitVersion === 0n ? 'expired: rolled back' : `committed at ${commitVersion}`;
+  stage.message('alice', 'Reader', lockTtl > 0 ? 'still locked' : outcome, lockTtl > 0 ? undefined : 'ok');
   return status;
 }
 

@@ -9,6 +9,7 @@ export const scene: Scene = {
   async run(stage) {
     const [auditor, payer] = [stage.client('Auditor', 'starts at 7'), stage.client('Alice’s client')];
     const keys = new VersionedKeys(stage);
+    keys.showsPrimary = false;
     await keys.add('alice', 30, 6n);
     await keys.add('bob', 5, 6n);
     stage.given(AMOUNT);
@@ -22,33 +23,51 @@ export const scene: Scene = {
       const value = Number(await keys.get(payer, key, 8n)) + change;
       await keys.prewrite(payer, { key, value, start: 8n, primary: 'alice' });
     }
-    payer.knows = 'is transaction 8';
-    stage.step('Alice pays 20 to Bob: her client locks both keys, and stores the new balances beside the old ones.', {
-      show: ['prewrite'],
-    });
+    payer.knows = 'pays as transaction 8';
+    stage.step(
+      'Alice pays 20 to Bob, so her client “prewrites” both keys: it locks them, and stores the new balances beside the old ones.',
+      {
+        show: ['prewrite'],
+      },
+    );
 
     for (const key of ['alice', 'bob']) await keys.commit(payer, key, 8n, 9n);
     payer.knows = { text: 'committed at 9', is: 'safe' };
-    stage.step('The payment commits at timestamp 9, so each key has two versions.', { show: ['commit at'] });
+    stage.step('The payment commits, which means that it takes effect, at timestamp 9: each key has two versions.', {
+      show: ['commit at'],
+    });
 
-    stage.message(auditor.name, 'bob', 'get bob');
+    stage.message(auditor.name, 'bob', 'get bob at 7');
     stage.step('Only now does the auditor ask for Bob’s balance.');
     const verify = stage.ask('Which of Bob’s versions should the auditor get?', [
-      { text: '5', reply: 'It belongs to the same moment as the 30 that the auditor read for Alice.', isRight: true },
-      { text: '25', reply: 'With the 30 that it has read for Alice, the auditor would count the payment twice.' },
+      {
+        text: 'The old 5',
+        reply: 'Bob’s 5 belongs to the same moment as the 30 that the auditor read for Alice.',
+        isRight: true,
+      },
+      {
+        text: 'The new 25',
+        reply: 'Together with Alice’s old 30, Bob’s 25 would make the auditor count the payment twice.',
+      },
     ]);
 
     const bob = Number(await keys.get(auditor, 'bob', 7n));
-    verify(`${bob}`);
-    auditor.knows = { text: `at 7: ${alice} + ${bob} = ${alice + bob}`, is: 'safe' };
+    verify(`The ${bob === 5 ? 'old' : 'new'} ${bob}`);
+    auditor.knows = { text: `total: ${alice} + ${bob} = ${alice + bob}`, is: 'safe' };
     stage.step('The auditor reads as of its start at 7, so the store skips the version at 9, and the total is right.', {
       show: ['bob is'],
+      blame: ['bob: 5, committed at 6'],
     });
 
     const later = [Number(await keys.get(auditor, 'alice', 10n)), Number(await keys.get(auditor, 'bob', 10n))] as const;
-    auditor.knows = { text: `at 10: ${later.join(' + ')} = ${later[0] + later[1]}`, is: 'safe' };
-    stage.step('A new audit at timestamp 10 sees the whole payment, and finds the same total of 35.', {
-      show: [' is '],
-    });
+    auditor.title = 'Second auditor';
+    auditor.knows = { text: `total: ${later.join(' + ')} = ${later[0] + later[1]}`, is: 'safe' };
+    stage.step(
+      'A second auditor, which starts at timestamp 10, sees the whole payment, and finds the same total of 35.',
+      {
+        show: [' is '],
+        blame: [', committed at 9'],
+      },
+    );
   },
 };
