@@ -8,7 +8,8 @@ import type { Scene } from '#tools/figures/stage';
 import { RegionStores } from '#tools/figures/systems/region-stores';
 
 const DANGER =
-  'Nothing orders two logs. If her put counted, stores 1 and 2 would end with her 1, while store 3 could apply it first, and end with Bob’s 2.';
+  'Nothing orders two logs. If her put counted, stores 1 and 2 would end with her 1, ' +
+  'while store 3 could apply it first, and end with Bob’s 2.';
 
 export const scene: Scene = {
   title: 'A region splits while Alice’s put waits',
@@ -39,13 +40,15 @@ export const scene: Scene = {
     void cluster.store(1).execute(splitOf(whole, 'm', 8));
     await cluster.settle();
     stage.step(
-      'Region 7 holds all keys and has version 4, a number that grows with each split; a split at `m` waits in its log, dashed until it is applied.',
+      'Region 7 holds all keys and has version 4, a number that grows with each split; ' +
+        'a split at `m` waits in its log, dashed until it is applied.',
     );
 
     const put = await stores.send(alice, 1, putOf(whole, 'x', '1'));
     alice.knows = 'sent with version 4';
     stage.step(
-      'Alice’s put of `x` names the region’s version, which is still 4, so it joins the log behind the split, marked “v4”.',
+      'Alice’s put of `x` names the region’s version, which is still 4, so it joins the log behind the split, ' +
+        'marked “v4”.',
       { show: ['Alice'] },
     );
 
@@ -71,7 +74,8 @@ export const scene: Scene = {
     verify(put.response?.header?.error?.epochNotMatch !== undefined && valuesOfX() === '220' ? 'No' : 'Yes');
     alice.knows = { text: 'version 4 is stale', is: 'bad' };
     stage.step(
-      'Alice’s put names version 4, but the split has made it 5, so both stores can tell that the put is unsafe, and refuse it with the error `EpochNotMatch`.',
+      'Alice’s put names version 4, but the split has made it 5, ' +
+        'so both stores can tell that the put is unsafe, and refuse it with the error `EpochNotMatch`.',
       {
         show: ['Alice'],
         blame: ['region 7: version 5', /Store [12], region 7: x=1/],

@@ -27,7 +27,8 @@ export const scene: Scene = {
     nodes.tick(3);
     nodes.drop((message) => !among(3, 4)(message));
     stage.step(
-      'Node 3 commits and applies the change, but before nodes 1 and 2 hear of that, the network cuts nodes 3 and 4 off.',
+      'Node 3 commits and applies the change, but before nodes 1 and 2 hear of that, ' +
+        'the network cuts nodes 3 and 4 off.',
       { show: [/Node 3 → Node [12]: heartbeat/], fault: 'network splits' },
     );
 

@@ -23,7 +23,8 @@ export const scene: Scene = {
     await prewrite(keys, payer);
     payer.knows = `moves ${AMOUNT} to Bob`;
     stage.step(
-      'Transaction 20 moves 9 from Alice to Bob, so it “prewrites” both keys: it locks them, and stores the new balances.',
+      'Transaction 20 moves 9 from Alice to Bob, so it “prewrites” both keys: it locks them, ' +
+        'and stores the new balances.',
       {
         show: ['prewrite'],
       },
@@ -33,7 +34,8 @@ export const scene: Scene = {
     isDead = true;
     payer.knows = 'sends nothing more';
     stage.step(
-      'Its client commits one chosen key first, the “primary key” `alice`, at timestamp 25, and dies before it gets to `bob`.',
+      'Its client commits one chosen key first, the “primary key” `alice`, at timestamp 25, ' +
+        'and dies before it gets to `bob`.',
       {
         show: ['commit at'],
         fault: 'client dies',
@@ -68,7 +70,8 @@ export const scene: Scene = {
     stage.check((await checkStatus(stage, again, READ)).lockTtl === TTL_MS, 'the lock has not expired');
     reader.knows = 'waits';
     stage.step(
-      'Back to step 1: if the client dies there instead, the reader finds `alice` still locked, and waits for that lock to expire.',
+      'Back to step 1: if the client dies there instead, the reader finds `alice` still locked, ' +
+        'and waits for that lock to expire.',
       { after: 1, show: ['did 20 commit', 'still locked'], blame: ['alice: transaction 20'], fault: 'client dies' },
     );
 
@@ -77,7 +80,8 @@ export const scene: Scene = {
     await resolve(stage, again, expired.commitVersion);
     reader.knows = { text: `Bob has ${await again.get(reader, 'bob', READ)}`, is: 'safe' };
     stage.step(
-      'The lock expires, so the reader rolls back `alice` and then `bob`: each gets a rollback mark, and no money moves.',
+      'The lock expires, so the reader rolls back `alice` and then `bob`: each gets a rollback mark, ' +
+        'and no money moves.',
       {
         show: ['rolled back', 'Reader → bob: roll back'],
       },

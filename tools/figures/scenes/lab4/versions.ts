@@ -25,7 +25,8 @@ export const scene: Scene = {
     }
     payer.knows = 'pays as transaction 8';
     stage.step(
-      'Alice pays 20 to Bob, so her client “prewrites” both keys: it locks them, and stores the new balances beside the old ones.',
+      'Alice pays 20 to Bob, so her client “prewrites” both keys: it locks them, ' +
+        'and stores the new balances beside the old ones.',
       {
         show: ['prewrite'],
       },
