@@ -9,7 +9,6 @@ import { PLAYGROUND_FOLDER as FOLDER } from '#cli/docs/playground-data';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
-import { FIGURE_STYLE } from '#harness/story/html/figure-style';
 import { STORY_STYLE } from '#harness/story/html/style';
 import { decodeText } from '#kit/decode-text';
 import { FREE_PLAY_PAGE } from '#tools/site/figures';
@@ -29,7 +28,7 @@ export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
     script('browser/playground/page/free-play.ts'),
   ]);
   return new Map([
-    [`${FOLDER}/style.css`, decodeText(readFileSync(join(__dirname, 'style.css'))) + STORY_STYLE + FIGURE_STYLE],
+    [`${FOLDER}/style.css`, decodeText(readFileSync(join(__dirname, 'style.css'))) + STORY_STYLE],
     [`${FOLDER}/page.js`, page],
     [FREE_PLAY_PAGE, FREE_PLAY],
     [`${FOLDER}/free-play.js`, freePlay],
