@@ -117,9 +117,9 @@ export function maybeAppend(
  * `index` (end of section 5.3). For example, with the log `1@1 2@1 3@3 4@3`,
  * index 4 and term 2 give `2@1`. (2ab)
  *
- * @returns the index and term of that entry. If the search gets to an index
- *   before `snapshotIndex`, where the terms are unknown, it returns that index
- *   with term 0
+ * @returns the index and term of that entry. If no entry from `snapshotIndex`
+ *   on qualifies, it returns term 0 and an index before `snapshotIndex`, at
+ *   most `index`
  */
 export function findConflictByTerm(
   log: LogState,

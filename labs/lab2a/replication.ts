@@ -77,7 +77,9 @@ export function handleAppendResponse(state: RaftState, message: Message): void {
 /**
  * Called when follower `to` has responded to a heartbeat. If it has not
  * acknowledged the whole log, appends or their responses may have been lost, so
- * one append is sent to it, even an empty one. Sends nothing to any other node.
+ * one append is sent to it, even an empty one. If the limit of appends in
+ * flight is reached, the oldest of them counts as lost. A follower that has
+ * acknowledged the whole log gets no append.
  */
 export function resumeAppends(state: RaftState, to: number): void {
   throw new NotImplemented('lab2a: resumeAppends');

@@ -10,6 +10,9 @@ export const REGION = 7;
 
 /** Three stores as in lab2: they have one region that never changes, so each is drawn as its log and its data. */
 export class OneRegion {
+  /** The keys that some store has had. Each keeps its slot in the boxes after it is deleted. */
+  private readonly keys = new Set<string>();
+
   private constructor(readonly stores: RegionStores) {}
 
   /** @param firstShown the index of the first entry that gets a cell of its own. The earlier ones share one */
@@ -43,6 +46,10 @@ export class OneRegion {
     const { role, term, log } = this.peer(storeId).inspect();
     const [first, last] = [log.snapshotIndex + 1, firstShown - 1];
     const earlier: Cell[] = first > last ? [] : [{ text: `${first} to ${last}`, index: last }];
+    const discarded: Cell[] =
+      log.snapshotIndex === 0
+        ? []
+        : [{ text: `1 to ${log.snapshotIndex}`, note: 'discarded', index: log.snapshotIndex }];
     const entries = log.entries
       .filter(({ index }) => index >= firstShown)
       .map((entry): Cell => {
@@ -52,7 +59,13 @@ export class OneRegion {
     return {
       standing: role,
       detail: `term ${term}${this.stores.cutOff.has(storeId) ? ', cut off' : ''}`,
-      rows: { data: this.data(storeId).map((text) => ({ text })), log: [...earlier, ...entries] },
+      rows: { data: this.dataCells(storeId), log: [...discarded, ...earlier, ...entries] },
     };
+  }
+
+  private dataCells(storeId: number): Cell[] {
+    const values = new Map(this.stores.data(storeId));
+    for (const key of values.keys()) this.keys.add(key);
+    return [...this.keys].map((key) => ({ text: values.has(key) ? `${key}=${values.get(key)}` : `no ${key}` }));
   }
 }

@@ -36,7 +36,9 @@ export class SingleStore {
 
   /** Cuts the power. All writes that are not synced are lost. */
   losePower(): void {
-    this.lost = this.memory().flatMap((cell) => (cell.is === 'pending' ? { ...cell, note: 'lost', is: 'lost' } : []));
+    this.lost = this.memory().map((cell) =>
+      cell.is === 'pending' ? { ...cell, note: 'lost', is: 'lost' } : { text: 'erased' },
+    );
     this.node.crash('lost');
   }
 

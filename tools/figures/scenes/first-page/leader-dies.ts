@@ -1,4 +1,5 @@
 import { textOf } from '#kit/bytes';
+import { MessageType } from '#kit/wire/raft';
 import type { Scene } from '#tools/figures/stage';
 import { RaftNodes, isVote, labelMessage } from '#tools/figures/systems/raft-nodes';
 
@@ -13,7 +14,10 @@ export const scene: Scene = {
       // The first page comes before any lesson, so it shows neither terms nor no-ops.
       box: (state) => ({ ...state, detail: undefined }),
       cell: ({ note, is = 'safe' }) => (note === undefined ? undefined : { text: note.replace('=', ' = '), is }),
-      label: (message) => labelMessage(message, ({ data }) => textOf(data)),
+      label: (message) =>
+        message.msgType === MessageType.MsgAppendResponse
+          ? 'I have it'
+          : labelMessage(message, ({ data }) => textOf(data)),
     });
     const put = (id: number, write: string): number => {
       stage.message(client.name, stores.name(id), `put ${write}`);
@@ -38,7 +42,9 @@ export const scene: Scene = {
     stage.step('A client writes, and the leader copies the write to two more stores.');
 
     answer(1, first, 'x = 1');
-    stage.step('A majority has the write on disk, so the leader answers.', { show: ['Client'] });
+    stage.step('A majority has the write on disk, so it is safe, and the leader answers.', {
+      show: ['I have it', 'Client'],
+    });
 
     stores.tick(1);
     stores.settle();
@@ -58,9 +64,13 @@ export const scene: Scene = {
 
     stores.settle();
     const second = put(3, 'x=2');
-    stage.step('The client tries again, and finds the new leader.', { show: ['put', 'Store 2: append x=2'] });
+    stage.step('The client tries the other stores, and finds the new leader.', {
+      show: ['put', 'Store 2: append x=2'],
+    });
 
     answer(3, second, 'x = 2');
-    stage.step('A machine died, and no write was lost: you build this in lab2.', { show: ['Client'] });
+    stage.step('A machine died, but two others have the data, so no write was lost: you build this in lab2.', {
+      show: ['Client'],
+    });
   },
 };

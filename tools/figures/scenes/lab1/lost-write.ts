@@ -15,8 +15,8 @@ export const scene: Scene = {
     await store.put(client, 'x', 'x2', () => stage.step('The store writes `"x2"` without sync.'));
     client.knows = 'believes x = "x2"';
     stage.step('It acknowledges the write.');
-    const verify = stage.ask('Now the power fails, and the store restarts. What can `get x` return?', [
-      { text: 'Only "x2"', reply: 'The store said "ok", but `"x2"` was only in memory, and memory needs power.' },
+    const verify = stage.ask('Now the power fails at once, and the store restarts. What does `get x` return?', [
+      { text: 'The new "x2"', reply: 'The store said "ok", but `"x2"` was only in memory, and memory needs power.' },
       { text: 'The old "x1"', reply: '`"x2"` was only in memory, and memory needs power.', isRight: true },
     ]);
 
@@ -32,10 +32,10 @@ export const scene: Scene = {
     store.syncs = true;
     await store.put(client, 'x', 'x2');
     client.knows = 'believes x = "x2"';
-    stage.step('Try again with sync: the store answers only when `"x2"` is on the disk.');
+    stage.step('Try again with sync: the store waits until the value `"x2"` is on the disk, and only then answers.');
 
     store.losePower();
-    stage.step('The power fails again, but the disk keeps the write.', { fault: 'power fails' });
+    stage.step('The power fails again and erases the memory, but the disk keeps the write.', { fault: 'power fails' });
 
     await store.start();
     const found = await store.get(client, 'x', 'x2');

@@ -16,9 +16,11 @@ export const scene: Scene = {
 
     letNode5Campaign(nodes);
     stage.check(nodes.status(5).role === 'leader', 'node 5 wins');
-    stage.step('(d) Node 1 is cut off, and node 5 wins term 5, because its `2@3` has a later term than `2@2`.', {
-      show: [/Node [23] → Node 5: vote: yes/],
-    });
+    stage.step(
+      'Node 1 is cut off, and node 5 returns and wins term 5, because voters compare last entries, ' +
+        'and its `2@3` has a later term than theirs.',
+      { show: ['Node 5: vote: yes'] },
+    );
 
     nodes.connect(1);
     nodes.settle();
@@ -26,7 +28,11 @@ export const scene: Scene = {
       nodes.ids.every((id) => nodes.driver(id).disk.termAt(2) === 3),
       'all logs have 2@3',
     );
-    stage.step('Node 5 overwrites every log, so `2@2` is gone although a majority had it.', { show: ['append 2@3'] });
+    stage.step(
+      'Node 5 adds `3@5` and overwrites every log, including that of node 1 when it returns, ' +
+        'so `2@2` is gone although a majority had it.',
+      { show: ['append 2@3'] },
+    );
 
     const again = startNodes(stage);
     reachThreeCopies(again, () => undefined);
@@ -34,10 +40,14 @@ export const scene: Scene = {
     stage.check(again.status(1).commit === 3, 'node 1 commits 3@4');
     letNode5Campaign(again);
     stage.check(again.status(5).role === 'candidate', 'node 5 loses');
-    stage.step('(e) Back to step 4: if node 1 also gets `3@4`, of its own term, onto a majority, node 5 cannot win.', {
-      after: 4,
-      show: [/Node [23] → Node 5: vote: no/],
-    });
+    stage.step(
+      'Back to step 4: once a majority also has `3@4`, of node 1’s own term, `2@2` is safe and committed, ' +
+        'because these nodes reject node 5, whose last entry has an earlier term.',
+      {
+        after: 4,
+        show: [/Node [23] → Node 5: vote: no/, 'Node 4 → Node 5: vote: yes'],
+      },
+    );
   },
 };
 
@@ -46,15 +56,17 @@ function startNodes(stage: Stage): RaftNodes {
   return new RaftNodes(stage, {
     size: 5,
     initial: () => ({ term: 1, log: [1], commit: 1 }),
-    cell(cell, _, { id }) {
+    cell(cell, _, { id, commit }) {
       if (cell.text === '2@2') holders.add(id);
+      const isCommitted = cell.text === '2@2' && commit >= 2;
+      const hasReplaced = cell.text === '2@3' && holders.has(id);
       // No entry is dashed, because that would answer the question.
-      return { ...cell, is: undefined, note: cell.text === '2@3' && holders.has(id) ? 'was 2@2' : undefined };
+      return { ...cell, is: undefined, note: isCommitted ? 'safe' : hasReplaced ? 'was 2@2' : undefined };
     },
   });
 }
 
-/** Steps (a) to (c). Each of these entries is the no-op with which a leader begins its term. */
+/** Steps 1 to 4. Each of these entries is the no-op with which a leader begins its term. */
 function reachThreeCopies(nodes: RaftNodes, step: (say: string, show: readonly (string | RegExp)[]) => void): void {
   const elect = (id: number): void => {
     nodes.campaign(id);
@@ -63,10 +75,10 @@ function reachThreeCopies(nodes: RaftNodes, step: (say: string, show: readonly (
   elect(1);
   nodes.settle(among(1, 2));
   nodes.drop();
-  step('(a) Node 1 leads term 2, and its entry `2@2` (index 2, term 2) reaches only node 2.', ['Node 2: append 2@2']);
+  step('Node 1 leads term 2, and its entry `2@2` (index 2, term 2) reaches only node 2.', ['Node 2: append 2@2']);
 
   elect(5);
-  step('(b) Nodes 3 and 4, which never saw that entry, elect node 5 in term 3, and it writes `2@3`.', [
+  step('Nodes 3 and 4 hear nothing from node 1, so they elect node 5 in term 3, and it writes `2@3`.', [
     'Node 5: vote: yes',
   ]);
 
@@ -81,7 +93,7 @@ function reachThreeCopies(nodes: RaftNodes, step: (say: string, show: readonly (
   // the scene cuts it after `2@2`.
   nodes.inFlight.find(among(1, 3))!.entries.length = 1;
   nodes.deliver(among(1, 3));
-  step('(c) Node 1 leads term 4 and writes `3@4`, but first copies its old entry `2@2` to node 3.', [
+  step('The others elect node 1 in term 4, and it writes `3@4`, but first copies its old `2@2` to node 3.', [
     'Node 3: append 2@2',
   ]);
 }

@@ -49,23 +49,25 @@ export const scene: Scene = {
     await region.heartbeat(1);
     const { probing, inflight } = leader.inspect().progress.get(region.peer(3).self.id)!;
     stage.check(probing && inflight[0] === compactIndex + 1, 'a snapshot as of entry 13 is in flight');
-    stage.message('Store 1', 'Store 3', `snapshot: ${region.data(1).join(', ')}`);
+    stage.message('Store 1', 'Store 3', `snapshot as of ${inflight[0]}: ${region.data(1).join(', ')}`);
     stage.step(
-      'Store 3 returns and needs entry 11, which is gone, so the leader sends a copy of its data: a snapshot.',
+      'Store 3 returns and needs entry 11, which is gone, ' +
+        'so the leader sends a snapshot: a copy of its data as of entry 13.',
       {
-        show: ['snapshot:'],
+        show: ['snapshot as of'],
       },
     );
     const verify = stage.ask('The snapshot has `y=2` and nothing else. What should store 3 do with its `x=1`?', [
       { text: 'Delete it', reply: 'A snapshot has all keys, so a key that it lacks was deleted.', isRight: true },
-      { text: 'Keep it', reply: 'Then it would forever have a key that the other stores have deleted.' },
+      { text: 'Keep it', reply: 'A store that keeps `x` would forever have a key that the others have deleted.' },
     ]);
 
     letSnapshotArrive();
     await cluster.until(() => region.peer(3).applyState.appliedIndex > compactIndex);
     verify(region.data(3).includes('x=1') ? 'Keep it' : 'Delete it');
     stage.step(
-      'Store 3 replaces all of its data and its log with the snapshot, as if it had applied entry 13 itself.',
+      'Store 3 replaces all of its data with the snapshot, ' +
+        'as if it had applied and discarded the entries up to 13 itself.',
       {
         show: ['Store 3 → Store 1: match 13'],
       },
@@ -73,6 +75,6 @@ export const scene: Scene = {
 
     await cluster.put(REGION, 'y', '3');
     await region.heartbeat(1);
-    stage.step('From entry 14 on, ordinary appends keep all three stores equal again.', { show: ['append'] });
+    stage.step('From entry 14 on, ordinary appends keep the data of all three stores equal.', { show: ['append'] });
   },
 };

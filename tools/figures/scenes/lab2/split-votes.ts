@@ -10,18 +10,28 @@ export const scene: Scene = {
   freePlay: 'lab2a',
   async run(stage) {
     let attempt: 0 | 1 = 0;
+    /** What each box says about its timer. The new timeouts would answer the question, so they come after it. */
+    const timers = new Map<number, string>();
     const nodes = new RaftNodes(stage, {
       size: 3,
       config: (id) => ({ random: () => (TIMEOUTS[id]?.[attempt] ?? ELECTION_TICKS) - ELECTION_TICKS }),
       // The lesson has not introduced the notation of entries yet, and an election needs none.
       box(state, node) {
-        const { vote, term } = node.status();
-        return { ...state, rows: { vote: [{ text: `for node ${vote}`, note: `in term ${term}` }] } };
+        const { id, vote, term } = node.status();
+        const timer = timers.has(id) ? [{ text: timers.get(id)! }] : [];
+        return { ...state, rows: { vote: [{ text: `for node ${vote}`, note: `in term ${term}` }], timer } };
       },
     });
     const tickBoth = (times: number): void => [1, 2].forEach((id) => nodes.tick(id, times));
+    const readTimeouts = (): number[] =>
+      [1, 2].map((id) => {
+        const { electionTimeout } = nodes.driver(id).node.inspect();
+        timers.set(id, `${electionTimeout} ticks`);
+        return electionTimeout;
+      });
     nodes.campaign(3);
     nodes.settle();
+    readTimeouts();
     stage.begin();
 
     nodes.cutOff(3, 'dead');
@@ -30,6 +40,7 @@ export const scene: Scene = {
     tickBoth(TIMEOUTS[1]![0] - 1);
     attempt = 1;
     tickBoth(1);
+    timers.set(1, 'expired').set(2, 'expired');
     nodes.deliver();
     stage.step('Both time out at the same moment, so each starts term 2, votes for itself, and asks the other.', {
       show: [/Node [12]: vote for me/],
@@ -38,31 +49,34 @@ export const scene: Scene = {
     nodes.settle();
     stage.step('Each has already used its one vote of term 2, so each says no, and neither has two of three votes.');
     const verify = stage.ask('Nobody leads. What ends the tie?', [
-      { text: 'Node 1 wins', reply: 'One vote of three is not a majority, so they have to vote again.' },
+      { text: 'The lower id wins', reply: 'One vote of three is not a majority, so they have to vote again.' },
       {
-        text: 'Both wait a random time',
-        reply: 'One of them will probably wake up first, and get both votes of the next term.',
+        text: 'Random timeouts',
+        reply: 'One candidate will probably time out first, and get both votes of the next term.',
         isRight: true,
       },
-      { text: 'One changes its vote', reply: 'A node that votes twice in one term could help to elect two leaders.' },
+      {
+        text: 'One votes twice',
+        reply: 'A node that votes twice in one term could help to elect two leaders.',
+      },
     ]);
 
-    const [slow, fast] = [1, 2].map((id) => nodes.driver(id).node.inspect().electionTimeout) as [number, number];
-    stage.given(slow, fast);
+    const [slow, fast] = readTimeouts() as [number, number];
+    stage.step(`Each draws a new random timeout: node 1 waits for ${slow} ticks, and node 2 for ${fast}.`);
+
     tickBoth(fast);
-    stage.step(
-      `Both wait for a new random timeout, node 1 for ${slow} ticks of its clock ` +
-        `and node 2 for ${fast}, so node 2 starts term 3 alone.`,
-    );
+    timers.set(1, `${slow} ticks, running`).set(2, 'expired');
+    stage.step('The timer of node 2 expires first, so it is the only candidate of term 3.');
 
     nodes.deliver();
-    stage.step('Node 1 has not voted in term 3 yet, so it enters that term and votes for node 2.', {
+    timers.set(1, 'restarted');
+    stage.step('A new term brings a new vote, so node 1 enters term 3 and votes for node 2.', {
       show: ['Node 1: vote for me'],
     });
 
     nodes.settle(isVote);
     const { role, term } = nodes.status(2);
-    verify(role === 'leader' && term === 3 ? 'Both wait a random time' : 'Node 1 wins');
+    verify(role === 'leader' && term === 3 ? 'Random timeouts' : 'The lower id wins');
     stage.step('With two of three votes, node 2 becomes the leader of term 3.');
   },
 };

@@ -34,26 +34,33 @@ export const scene: Scene = {
     stage.message('Store 2', bob.name, 'done', 'ok');
     await region.heartbeat(2);
     bob.knows = { text: 'wrote x=2', is: 'safe' };
-    stage.step('Stores 2 and 3 elect store 2, which commits Bob’s put of `x=2` and acknowledges it.', {
-      show: ['Bob'],
-    });
+    stage.step(
+      'Stores 2 and 3 elect store 2, which begins with an empty entry (a no-op), ' +
+        'and then commits Bob’s put of `x=2` and acknowledges it.',
+      {
+        show: ['Bob'],
+      },
+    );
 
     stage.message(alice.name, 'Store 1', 'get x');
     alice.knows = 'waits';
     stage.step('Afterwards, Alice asks store 1 for `x`.');
     const verify = stage.ask('Store 1 has heard nothing of all this. How should it handle a get?', [
-      { text: 'Read its own data', reply: 'Its data lack Bob’s put, which was acknowledged before Alice asked.' },
-      { text: 'Check its role, then read', reply: 'Its role still says "leader", because no message has reached it.' },
+      { text: 'Read its own data', reply: 'Store 1’s data lack Bob’s put, which was acknowledged before Alice asked.' },
+      {
+        text: 'Check its role, then read',
+        reply: 'Store 1’s role still says "leader", because no message has reached it.',
+      },
       {
         text: 'Commit an entry, then read',
-        reply: 'It cannot see that it was replaced, but a replaced leader cannot commit.',
+        reply: 'Store 1 cannot see that it was replaced, but a replaced leader cannot commit.',
         isRight: true,
       },
     ]);
 
     const [own] = region.data(1);
     stage.check(region.peer(1).status().role === 'leader' && own === 'x=1', 'store 1 leads, and has the old value');
-    stage.message('Store 1', alice.name, own!, 'ok');
+    stage.message('Store 1', alice.name, own!, 'refused');
     alice.knows = { text: `reads ${own}`, is: 'bad' };
     stage.step('If store 1 trusts its role and reads its own data, Alice gets a value that Bob has already replaced.', {
       isBroken: true,
@@ -61,12 +68,17 @@ export const scene: Scene = {
 
     const ofOldLeader = await readThroughLog(1);
     alice.knows = 'waits';
-    stage.step('Back to step 3: if it puts the read into its log instead, it cannot commit it, and gives no answer.', {
-      after: 3,
-    });
+    stage.step(
+      'Back to step 3: if store 1 adds the entry `read` to its log instead, the copies are lost, ' +
+        'so it cannot commit the entry, and gives no answer.',
+      {
+        after: 3,
+      },
+    );
 
     stage.message(alice.name, 'Store 2', 'get x');
     const ofNewLeader = await readThroughLog(2);
+    await region.heartbeat(2);
     verify(ofOldLeader === undefined && ofNewLeader === '2' ? 'Commit an entry, then read' : 'Read its own data');
     stage.message('Store 2', alice.name, `x=${ofNewLeader}`, 'ok');
     alice.knows = { text: `reads x=${ofNewLeader}`, is: 'safe' };
