@@ -22,8 +22,8 @@ export function withOldAnchors(body: string, file: string, moves: readonly Move[
   let [html, links] = [body, ''];
   for (const move of moves.filter(({ from }) => from.file === file)) {
     const id = escapeMarkup(move.from.anchor);
-    const heading = move.to.anchor === '' ? /<\/h1>/ : new RegExp(`(?<=<h\\d id="${move.to.anchor}">.*)</h\\d>`);
-    if (move.to.file === file) html = html.replace(heading, (end) => `<span id="${id}"></span>${end}`);
+    const heading = move.to.anchor === '' ? /(?=<\/h1>)/ : new RegExp(`<h\\d id="${move.to.anchor}">.*?(?=</h\\d>)`);
+    if (move.to.file === file) html = html.replace(heading, (start) => `${start}<span id="${id}"></span>`);
     else links += `<a id="${id}" href="${newAddress(move)}" data-moved hidden></a>\n`;
   }
   return links === '' ? html : html + links + FOLLOW_MOVE;
