@@ -45,13 +45,13 @@ export function renderPages(
   return new Map([...pages, ...sourcePages]);
 }
 
-/** The page of a part links to the playground, below its first paragraph. */
+/** The page of a part links to the playground, where its tasks begin. */
 function withPlaygroundLink(body: string, page: string): string {
   const part = PARTS.find((each) => `${each.page}.html` === page);
   if (part === undefined) return body;
   const href = `${PLAYGROUND_PAGE}#${part.name}`;
   const link = `<p><a class="in-browser" href="${href}">Write this part in the browser</a></p>`;
-  return body.replace('</p>\n', (end) => `${end}${link}\n`);
+  return body.replace(/<h2 id="tasks".*\n/, (heading) => `${heading}${link}\n`);
 }
 
 /**
