@@ -5,13 +5,17 @@ const FIRST = 21_000;
 const LAST = 31_000;
 
 /**
- * Finds `count` consecutive free ports and returns the first one. Concurrent processes start their search at different
- * ports.
+ * The distance between the ports at which processes with consecutive ids begin to search, as the workers of a test run
+ * have. A port that is free now may be promised to a server of the other process, which has not started yet.
  */
+const SPACING = 211;
+
+/** Finds `count` consecutive free ports and returns the first one. */
 export async function freePorts(count: number): Promise<number> {
   const blocks = Math.floor((LAST - FIRST) / count);
+  const start = Math.floor(((process.pid * SPACING) % (LAST - FIRST)) / count);
   for (let i = 0; i < blocks; i++) {
-    const first = FIRST + ((process.pid + i) % blocks) * count;
+    const first = FIRST + ((start + i) % blocks) * count;
     if (await areFree(first, count)) return first;
   }
   throw new Error(

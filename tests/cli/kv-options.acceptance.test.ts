@@ -20,7 +20,8 @@ function kv(words: readonly string[], input = ''): Promise<Ended> {
 
 beforeAll(async () => {
   const start = `cluster --detach --stores 1 --solution reference --base-port ${await freePorts(1)}`;
-  expect(await runTypekv(...start.split(' '), '--directory', directory)).toMatchObject({ status: EXIT.pass });
+  const { status, stderr } = await runTypekv(...start.split(' '), '--directory', directory);
+  if (status !== EXIT.pass) throw new Error(`The cluster has not started: ${stderr}`);
   writeFileSync(emptyExport, '{"typekv":2}\n{"entries":0}\n');
   await kv(['shell'], ['x1', 'x2', 'y'].map((key) => `put ${key} 1\nraw put ${key} 2\n`).join(''));
 });

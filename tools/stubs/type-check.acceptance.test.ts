@@ -140,9 +140,6 @@ function messageOf(error: ts.Diagnostic): string {
 
 it('the stubs have no type errors', () => {
   expect(typeErrors()).toEqual([]);
-  tree.write(
-    'labs/lab1/log.ts',
-    tree.read('labs/lab1/log.ts')!.replace('count(from: number | undefined', 'count(from?: number'),
-  );
+  tree.write('labs/lab1/log.ts', tree.read('labs/lab1/log.ts')!.replace('from: number | undefined', 'from?: number'));
   expect(typeErrors()).toEqual([expect.stringContaining('A required parameter cannot follow an optional parameter')]);
 });

@@ -59,8 +59,9 @@ export interface PageScript {
   readonly output: string;
 }
 
+/** The scripts of the manual. Those of a lesson depend on each other, so only `tests/pages` runs them. */
 export function pageScripts(): readonly PageScript[] {
-  return DOCUMENTS.flatMap((name) => {
+  return DOCUMENTS.filter((name) => !/^docs\/lab\d/.test(name)).flatMap((name) => {
     const page = decodeText(readFileSync(join(PROJECT_ROOT, name)));
     return [...page.matchAll(/^\$ npx ts-node (\S+)\n(.*?)^```$/gms)].map(({ index, 1: file, 2: output }) => {
       const [, code] = [...page.slice(0, index).matchAll(/^```ts\n(.*?)^```$/gms)].at(-1)!;
