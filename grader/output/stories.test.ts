@@ -71,8 +71,18 @@ test('a write without sync is shown in memory, then lost in the crash, then miss
   const crash = story.steps.findIndex(({ fault }) => fault === 'power fails');
   const memory = statesAfterSteps(story).map((states) => states.get('store 1')!.rows!['memory']?.[0]?.is);
   expect(memory.slice(crash - 1, crash + 2)).toEqual(['pending', 'lost', undefined]);
-  expect(story.steps[crash - 1]!.say).toMatch(/, and gets `ok` without sync\.$/);
-  expect(story.steps[crash + 1]!.say).toMatch(/calls `get /);
+  expect(story.steps[crash - 1]!.say).toBe('Store 1 writes `x = "x2"` without sync.');
+  expect(statesAfterSteps(story)[crash]!.get('store 1')!.rows!['disk']).toEqual([
+    { text: 'x = "x1"', note: 'survived by chance' },
+  ]);
+  expect(story.steps.slice(crash + 1)).toMatchObject([
+    {
+      say: '`get x` returns `"x1"` instead of `"x2"`.',
+      isBroken: true,
+      messages: [{ label: 'get x' }, { is: 'wrong' }],
+    },
+  ]);
+  expect(story.summary).toBe('Your code acknowledged `put x = "x2"`. After a crash, `get x` returned `"x1"`.');
   expect(story.steps.at(-1)!.state).toMatchObject({ 'client 1': { rows: { '': [{ is: 'bad' }] } } });
   const { place, excerpt, step } = clues![0]!;
   expect([place.function, step]).toEqual(['write', crash]);
@@ -89,6 +99,11 @@ test.each([LOST_WRITE, 'lab2a/answer-says-last-index'])(
     expect(text.includes(' --more')).toBe(text.includes(report.hint!.text));
   },
 );
+
+test('a story about two column families names them', async () => {
+  const { story } = (await explained('lab1/delete-ignores-family')).report;
+  expect(story.steps.at(-1)!.say).toBe('`get lock/"key"` returns `"in lock"` instead of nothing.');
+});
 
 test('a wrong answer of a follower follows the appends that led to it', async () => {
   const { story } = (await explained('lab2a/answer-says-last-index')).report;
@@ -117,8 +132,8 @@ test('a run that is stuck says who waits for what, and which store is down', () 
   });
   expect(story.steps.map(({ say }) => say).slice(-4)).toEqual([
     'Store 2 loses power.',
-    'Client 2 calls `put "a"="1"`, and waits.',
-    'Client 1 calls `get "b"`, and waits.',
+    'Client 2 calls `put a = "1"`, and waits.',
+    'Client 1 calls `get b`, and waits.',
     'No event is left.',
   ]);
 });

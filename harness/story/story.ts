@@ -4,6 +4,8 @@
  * In every text, `backticks` enclose code and values. Texts may contain text of the solution.
  */
 export interface Story {
+  /** What went wrong, in one or two plain sentences. Missing if only the failure's message can say it. */
+  readonly summary?: string;
   /** The actors that take part. Clients are drawn above the machines. */
   readonly actors: readonly Actor[];
   /** At least one, and at most `STEPS_MAX`. */
@@ -110,7 +112,7 @@ export interface StoryMessage {
   readonly from: string;
   readonly to: string;
   readonly label: string;
-  readonly is?: 'ok' | 'refused' | 'lost';
+  readonly is?: 'ok' | 'refused' | 'lost' | 'wrong';
 }
 
 type States = ReadonlyMap<string, ActorState>;

@@ -4,7 +4,8 @@ import type { ActorState, Cell } from '#harness/story/story';
 
 import { STATE_KINDS } from './episodes';
 import { KeyRecords } from './key-records';
-import { clipped } from './sentences';
+import { plainPut } from './plain-keys';
+import { clipped, withoutValueLabel } from './sentences';
 import { type Subject, isField } from './subject';
 
 const ROWS_MAX = 3;
@@ -20,6 +21,8 @@ export class ActorStates {
   private fields = new Map<string, string>();
   private readonly records: KeyRecords | undefined;
   private call: Cell | undefined;
+  /** What the client's last request puts. */
+  private put: string | undefined;
 
   /**
    * @param place see `KeyRecords`
@@ -40,14 +43,17 @@ export class ActorStates {
   add(event: ReportEvent): void {
     const { kind, data } = event;
     this.records?.add(event);
-    if (kind === 'invoke') this.call = { text: 'waits', is: 'pending' };
+    if (kind === 'invoke')
+      [this.call, this.put] = [{ text: 'waits', is: 'pending' }, plainPut(String(data['what']), this.subject)];
     if (kind === 'return')
       this.call = {
         text:
           data['outcome'] === 'unknown'
             ? 'no answer'
-            : `got ${clipped(String(data['result'] || data['outcome']), TEXT_MAX / 2)}`,
+            : `got ${clipped(withoutValueLabel(String(data['result'] || data['outcome'])), TEXT_MAX / 2)}`,
       };
+    if (kind === 'return' && data['result'] === 'ok' && this.put !== undefined)
+      this.call = { text: clipped(`believes ${this.put}`, TEXT_MAX) };
     if (kind === 'crash') this.condition = 'down';
     if (kind === 'pause') this.condition = 'paused';
     if (kind === 'resume') this.condition = '';

@@ -1,6 +1,7 @@
 import type { ReportEvent } from '#harness/report/report-data';
 import type { Cell } from '#harness/story/story';
 
+import { plainKey } from './plain-keys';
 import { clipped } from './sentences';
 
 const VALUE_MAX = 24;
@@ -16,6 +17,8 @@ export class KeyRecords {
   /** The values of the writes since the last sync; `undefined` for a write that does not have the key. */
   private unsynced: (string | undefined)[] = [];
   private lost: string | undefined;
+  /** The last value that has survived a crash, although it was not synced. */
+  private lucky: string | undefined;
   private lock: Cell | undefined;
   private readonly versions: Cell[] = [];
   private isTransactional = false;
@@ -42,14 +45,18 @@ export class KeyRecords {
     if (this.isTransactional)
       return { lock: this.lock === undefined ? [] : [this.lock], versions: this.versions.slice(-VERSIONS_MAX) };
     if (this.visible === undefined && this.lost === undefined) return {};
-    const cell = (value: string | undefined): Cell => ({ text: clipped(value ?? 'nothing', VALUE_MAX) });
-    if (!showsSync) return { [clipped(this.key, VALUE_MAX)]: [cell(this.visible)] };
+    const key = clipped(plainKey(this.key), VALUE_MAX);
+    if (!showsSync) return { [key]: [{ text: clipped(this.visible ?? 'nothing', VALUE_MAX) }] };
+    const cell = (value = 'nothing'): Cell => ({
+      text: value === 'nothing' ? `no ${key}` : `${key} = ${clipped(value, VALUE_MAX)}`,
+    });
     const isPending = this.visible !== this.durable;
     const memory: Cell =
       this.lost !== undefined
         ? { ...cell(this.lost), note: 'lost', is: 'lost' }
         : { ...cell(this.visible), ...(isPending && { note: 'not synced', is: 'pending' }) };
-    return { memory: [memory], disk: [cell(this.durable)] };
+    const isLucky = this.lucky !== undefined && this.lucky === this.durable;
+    return { memory: [memory], disk: [{ ...cell(this.durable), ...(isLucky && { note: 'survived by chance' }) }] };
   }
 
   private complete(write: ReportEvent | undefined): void {
@@ -59,6 +66,7 @@ export class KeyRecords {
     const value = operations.map((operation) => this.rawValueAfter(operation)).findLast((each) => each !== undefined);
     this.visible = value ?? this.visible;
     this.unsynced.push(value);
+    if (write.data['sync'] === true && value !== undefined) this.lucky = undefined;
     if (write.data['sync'] === true) [this.durable, this.unsynced] = [this.visible, []];
   }
 
@@ -87,7 +95,8 @@ export class KeyRecords {
 
   private crash(survived: number): void {
     const before = this.visible;
-    this.durable = this.unsynced.slice(0, survived).findLast((value) => value !== undefined) ?? this.durable;
+    const kept = this.unsynced.slice(0, survived).findLast((value) => value !== undefined);
+    [this.durable, this.lucky] = [kept ?? this.durable, kept ?? this.lucky];
     [this.visible, this.unsynced] = [this.durable, []];
     this.lost = before === this.visible ? undefined : before;
   }

@@ -2,7 +2,8 @@
 import { dropReason, shortLabel, withoutType } from '#harness/report/model/messages';
 import { quantity } from '#kit/quantity';
 
-import { type Episode, type IndexedEvent, eventsOfKind } from './episodes';
+import { type Episode, type IndexedEvent, eventsOfKind, inputText } from './episodes';
+import { plainPut, plainRequest } from './plain-keys';
 import { type Subject, capitalized, isField, namesKey } from './subject';
 
 /** The maximum number of characters of a quotation from the trace. */
@@ -54,15 +55,28 @@ function joined(cause: string, effects: readonly string[], before = ', and '): s
 function tellRequest(episode: Episode, subject: Subject): string {
   const [answer] = eventsOfKind(episode, 'return');
   const { outcome, result } = answer?.data ?? {};
-  const call = `${episode.actor} calls ${quoted(episode.events[0]!.data['what'])}`;
+  const call = `${episode.actor} calls ${quotedRequest(episode, subject)}`;
   const response = eventsOfKind(episode, 'send').findLast(({ data }) => data['to'] === episode.actor);
   if (answer === undefined && response === undefined) return joined(call, ['waits']);
   if (answer === undefined) return joined(call, [`${response!.actor} answers ${quoted(labelFor(response!))}`]);
   if (outcome === 'unknown') return joined(call, ['gets no answer']);
-  const got = `gets ${quoted(String(result || outcome).replace(/^value /, ''), subject.key)}`;
+  const got = `gets ${quoted(withoutValueLabel(String(result || outcome)), subject.key)}`;
   const write = ownWrite(episode, subject);
   const isUnsynced = write?.data['sync'] === false && subject.fields.length === 0;
+  const put = plainPut(inputText(episode), subject);
+  const isAsRequested = String(write?.data['operations']).replace(' default/', ' ') === inputText(episode);
+  if (isUnsynced && isAsRequested && result === 'ok' && put !== undefined)
+    return joined(`${write.actor} writes ${quoted(put)} without sync`, []);
   return joined(call, [isUnsynced ? `${got} without sync` : got]);
+}
+
+export function quotedRequest(request: Episode, subject: Subject): string {
+  return quoted(plainRequest(inputText(request), subject));
+}
+
+/** The trace describes the answer to a get as `value "1"`. */
+export function withoutValueLabel(result: string): string {
+  return result.replace(/^value /, '');
 }
 
 /** The last write of the key in an episode. */
@@ -97,9 +111,11 @@ function tellCall(episode: Episode, subject: Subject, effects: readonly string[]
 }
 
 function tellCrash({ actor, events }: Episode): string {
-  const { lost = 0, keepsPower } = events[0]!.data;
+  const { lost = 0, survived = 0, keepsPower } = events[0]!.data;
   if (keepsPower === true) return joined(`the process of ${actor} ends`, []);
-  return joined(`${actor} loses power`, lost === 0 ? [] : [`loses ${quantity(Number(lost), 'unsynced write')}`]);
+  if (lost === 0) return joined(`${actor} loses power`, []);
+  const all = quantity(Number(lost) + Number(survived), 'unsynced write');
+  return joined(`${actor} loses power and ${survived === 0 ? '' : `${lost} of `}${all}`, []);
 }
 
 /** The effects of an episode as predicates, the most relevant first. */
@@ -207,7 +223,7 @@ function quotedBatch({ data }: IndexedEvent, { key }: Subject): string {
 }
 
 /** Quotes a text of the trace. Of a long list, the items that name `key` are kept. */
-function quoted(value: unknown, key?: string, length = QUOTED_MAX): string {
+export function quoted(value: unknown, key?: string, length = QUOTED_MAX): string {
   const text = String(value).replaceAll('`', "'");
   const items = text.split('; ').filter((item) => key !== undefined && namesKey(item, key));
   return `\`${clipped(text.length > length && items.length > 0 ? items.join('; ') : text, length)}\``;

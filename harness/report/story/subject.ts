@@ -15,6 +15,8 @@ export interface Subject extends Topic {
   readonly key: string | undefined;
   /** The fields that the verdict names, and then those of the property's topic. */
   readonly fields: readonly string[];
+  /** The prefix of the keys of all requests in the story, which it leaves out: `write/`, or empty for the default. */
+  readonly family?: string | undefined;
 }
 
 /** A key or value, as `printBytes` prints it. */

@@ -13,9 +13,11 @@ import {
 import { ActorStates } from './actor-states';
 import { type Episode, type IndexedEvent, endIndex, eventsOfKind, inputText } from './episodes';
 import type { FailedRun } from './failed-run';
-import { chosenMessage, clipped, fakeMessageIn, labelFor, sentenceFor } from './sentences';
+import { onlyFamily, plainRequest } from './plain-keys';
+import { chosenMessage, clipped, fakeMessageIn, labelFor, sentenceFor, withoutValueLabel } from './sentences';
 import { type Subject, capitalized } from './subject';
 import type { Witness } from './witness';
+import { type WrongAnswer, wrongAnswerIn } from './wrong-answer';
 
 const LABEL_MAX = 28;
 
@@ -35,7 +37,8 @@ export interface ToldStory {
   readonly episodes: readonly (Episode | undefined)[];
 }
 
-export function tellStory(run: FailedRun, subject: Subject, witness: Witness, all: readonly Episode[]): ToldStory {
+export function tellStory(run: FailedRun, about: Subject, witness: Witness, all: readonly Episode[]): ToldStory {
+  const subject = { ...about, family: run.property === 'column families' ? undefined : onlyFamily(witness.episodes) };
   const told = witness.episodes.map((episode, i) =>
     draft(episode, subject, ticksBetween(witness.episodes[i - 1], episode, all)),
   );
@@ -44,10 +47,12 @@ export function tellStory(run: FailedRun, subject: Subject, witness: Witness, al
   const until = run.illegalOperations.length > 0 && witness.culprit !== undefined ? endIndex(witness.culprit) : last;
   // If the trace has no episode, the test has only called a function, and its message says with what.
   const situation = told.length > 0 ? [] : subject.situation.slice(1 - STEPS_MAX);
+  const steps = [...told, ...faults].sort((left, right) => left.until - right.until);
+  const wrong = steps.at(-1)?.episode === witness.culprit ? wrongAnswerIn(run, subject, witness) : undefined;
+  const verdict = { say: clipped(subject.verdict, SENTENCE_MAX), isBroken: true, event: Math.max(0, until), until };
   const drafts: Draft[] = [
     ...situation.map((say) => ({ say: clipped(say, SENTENCE_MAX), until })),
-    ...[...told, ...faults].sort((left, right) => left.until - right.until),
-    { say: clipped(subject.verdict, SENTENCE_MAX), isBroken: true, event: Math.max(0, until), until },
+    ...(wrong === undefined ? [...steps, verdict] : steps.with(-1, asViolation(steps.at(-1)!, wrong))),
   ];
   const names = castFor(subject, witness, drafts);
   const [before, ...after] = statesAt(
@@ -57,14 +62,15 @@ export function tellStory(run: FailedRun, subject: Subject, witness: Witness, al
     subject,
     witness,
   );
-  after[after.length - 1] = withWrongAnswer(after.at(-1)!, run, subject, witness);
+  after[after.length - 1] = withWrongAnswer(after.at(-1)!, run, subject, witness, wrong);
   const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
   return {
     story: {
+      ...(wrong?.summary !== undefined && { summary: wrong.summary }),
       actors: names.map((name) => ({
         name,
         kind: name === TEST || isClientActor(name) ? 'client' : 'machine',
-        state: before![name] ?? {},
+        state: withUnchangedDisk(before![name]!, after[0]![name]!),
       })),
       steps: drafts.map(({ until: _, episode: __, messages = [], ...step }, i) => ({
         ...step,
@@ -74,6 +80,20 @@ export function tellStory(run: FailedRun, subject: Subject, witness: Witness, al
     },
     episodes: drafts.map(({ episode }) => episode),
   };
+}
+
+/** The step of a request whose answer is the violation. */
+function asViolation(request: Draft, { say }: WrongAnswer): Draft {
+  const messages = (request.messages ?? []).map((message): StoryMessage =>
+    message.to === request.episode!.actor ? { ...message, is: 'wrong' } : message,
+  );
+  return { ...request, say: clipped(say, SENTENCE_MAX), messages, isBroken: true };
+}
+
+/** If the first write of a key is not synced, the disk that it brings into the picture was the same before. */
+function withUnchangedDisk(before: ActorState, { rows = {} }: ActorState): ActorState {
+  const isPending = rows['memory']?.[0]?.is === 'pending';
+  return isPending ? { ...before, rows: { memory: [], disk: rows['disk']!, ...before.rows } } : before;
 }
 
 const FAULT_LABELS: Readonly<Record<string, string>> = { crash: 'power fails', pause: 'paused', fault: 'fault' };
@@ -103,7 +123,7 @@ function messagesIn(episode: Episode, subject: Subject): StoryMessage[] {
   const arrow = (send: IndexedEvent): StoryMessage => ({
     from: send.actor,
     to: String(send.data['to']),
-    label: label(labelFor(send)),
+    label: label(withoutValueLabel(plainRequest(labelFor(send), subject))),
     ...(labelFor(send) === 'ok' && { is: 'ok' }),
     ...(/\b(rejected|refused)\b/.test(String(send.data['summary'])) && { is: 'refused' }),
   });
@@ -139,7 +159,9 @@ function networkFaults({ faults, events }: FailedRun, subject: Subject, { episod
   // A partition lists every client on its side. Those that the story does not mention would bury the stores.
   const mentioned = new Set([...subject.actors, ...episodes.map(({ actor }) => actor)]);
   const shortened = (label: string): string =>
-    label.replace(/, (client \d+)/g, (item, name: string) => (mentioned.has(name) ? item : ''));
+    label
+      .replace(/, (client \d+)/g, (item, name: string) => (mentioned.has(name) ? item : ''))
+      .replace(/^(.*\d) (?=partitioned )/, (_, side: string) => `${side} ${side.includes(',') ? 'are' : 'is'} `);
   const matters = ({ kind, toMicros }: ReportFault): boolean =>
     /partition/.test(kind) && (toMicros ?? Infinity) > first!.events[0]!.at;
   return (first === undefined ? [] : faults.filter(matters))
@@ -204,11 +226,19 @@ function placeInBatches(key: string | undefined, episodes: readonly Episode[]): 
 }
 
 /** If the violation is the result of a request, marks that result in its client's box. */
-function withWrongAnswer(states: States, run: FailedRun, { situation }: Subject, { culprit }: Witness): States {
-  const isAboutResult = run.illegalOperations.length > 0 || /\breturned\b/.test(situation.at(-1) ?? '');
+function withWrongAnswer(
+  states: States,
+  run: FailedRun,
+  { situation }: Subject,
+  { culprit }: Witness,
+  wrong: WrongAnswer | undefined,
+): States {
+  const isAboutResult =
+    wrong !== undefined || run.illegalOperations.length > 0 || /\breturned\b/.test(situation.at(-1) ?? '');
   if (culprit?.cause !== 'request' || !isAboutResult) return states;
   const [result] = states[culprit.actor]?.rows?.[''] ?? [];
-  return result === undefined ? states : { ...states, [culprit.actor]: { rows: { '': [{ ...result, is: 'bad' }] } } };
+  const text = wrong?.expected === undefined ? result?.text : clipped(`expected ${wrong.expected}`, LABEL_MAX);
+  return text === undefined ? states : { ...states, [culprit.actor]: { rows: { '': [{ text, is: 'bad' }] } } };
 }
 
 function changesBetween(before: States, after: States): States {
