@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 
 import { isFileError } from '#grader/file-error';
-import type { Clue } from '#harness/story/clue';
+import { type Clue, isDocComment } from '#harness/story/clue';
 import { decodeText } from '#kit/decode-text';
 
 const LINES_AROUND = 5;
@@ -19,8 +19,8 @@ export function withExcerpt(clue: Clue, folder: string): Clue {
   try {
     const lines = decodeText(readFileSync(path)).split(/\r?\n/);
     if (lines[line - 1] === undefined) return clue;
-    const firstLine = line - linesToShow(lines.slice(0, line - 1).reverse());
-    const lastLine = line + linesToShow(lines.slice(line));
+    const firstLine = line - linesBefore(lines.slice(0, line - 1));
+    const lastLine = line + linesAfter(lines.slice(line));
     const shown = lines.slice(firstLine - 1, lastLine).map((text) => text.slice(0, LINE_LENGTH_MAX));
     return { ...clue, excerpt: { firstLine, lines: shown } };
   } catch (error) {
@@ -30,12 +30,15 @@ export function withExcerpt(clue: Clue, folder: string): Clue {
   }
 }
 
-/**
- * How many of these lines to show, counted from the clue's line outwards. A doc comment ends the excerpt, because only
- * a piece of it would fit.
- */
-function linesToShow(outwards: readonly string[]): number {
-  const near = outwards.slice(0, LINES_AROUND);
-  const comment = near.findIndex((text) => /^\s*(?:\/\*\*|\*)/.test(text));
+/** How many of the last lines to show. A doc comment ends them, because only a piece of it would fit. */
+function linesBefore(lines: readonly string[]): number {
+  const near = lines.slice(-LINES_AROUND).reverse();
+  const comment = near.findIndex(isDocComment);
   return near.slice(0, comment < 0 ? undefined : comment).findLastIndex((text) => text.trim() !== '') + 1;
+}
+
+/** How many of the first lines to show. A page folds doc comments, so their lines do not count. */
+function linesAfter(lines: readonly string[]): number {
+  const counted = [...lines.keys()].filter((i) => !isDocComment(lines[i]!)).slice(0, LINES_AROUND);
+  return (counted.findLast((i) => lines[i]!.trim() !== '') ?? -1) + 1;
 }

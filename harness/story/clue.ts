@@ -27,3 +27,7 @@ export interface Excerpt {
   readonly firstLine: number;
   readonly lines: readonly string[];
 }
+
+export function isDocComment(line: string): boolean {
+  return /^\s*(?:\/\*\*|\*(?:[ /]|$))/.test(line);
+}

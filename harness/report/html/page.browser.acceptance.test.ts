@@ -80,7 +80,7 @@ describeInBrowser('the report page', () => {
 
   it('opens on the story, and a step leads to its event in the trace', async () => {
     const page = await openStory(sampleReport());
-    expect(await page.locator('h1').textContent()).toBe('A leader without a majority never answers a read');
+    expect(await page.locator('h1').textContent()).toBe('All answers must fit one order of the requests.');
     expect(await page.getByText('This line made the write that was lost.').first().isVisible()).toBe(true);
     expect(await page.locator('#canvas').isVisible()).toBe(false);
     await page.getByRole('button', { name: 'Show step 1 in the trace' }).click();

@@ -3,6 +3,7 @@ import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
+import { headline } from '#harness/report/html/headline';
 import { powerFailuresOf } from '#harness/report/model/files';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
@@ -11,7 +12,7 @@ import { shrunkRun } from '#harness/report/shrunk-run';
 import { standalonePage } from '#harness/report/html/standalone-page';
 import { STYLE } from '#harness/report/html/style';
 import { DATA_ID, type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
-import { inline } from '#harness/story/html/markup';
+import { inline, sentence } from '#harness/story/html/markup';
 import { renderStory } from '#harness/story/html/render-story';
 import { quantity } from '#kit/quantity';
 
@@ -40,7 +41,7 @@ ${header(report)}
 ${renderStory(report.story, report.clues)}
 ${nextActions(report, site)}
 <details id="trace"><summary><b>Raw trace</b> <span>All ${quantity(report.events.length, 'event')}</span></summary>
-${notes(omission(report))}
+${notes([...(report.story.summary === undefined ? [] : [report.message]), ...omission(report)])}
 ${renderPowerFailures(powerFailuresOf(report.events))}
 ${trace(report)}
 </details>
@@ -48,13 +49,17 @@ ${trace(report)}
 <script type="application/json" id="${DATA_ID}">${data}</script>`;
 }
 
+/** A longer headline is set in smaller type. */
+const SHORT_HEADLINE_MAX = 50;
+
 function header(report: FailureReport): string {
-  const { title, testId, seed, verdict, property, message, story } = report;
+  const { testId, seed, verdict, property, message, story } = report;
+  const title = headline(report);
   const about = `${testId}, seed ${seed}, ${verdict}: ${property}`;
   return `<header>
   <p class="verdict"><strong class="badge">Failed</strong> ${text(about)}</p>
-  <h1>${text(title)}</h1>
-  ${failureMessage(message)}
+  <h1${title.length > SHORT_HEADLINE_MAX ? ' class="long"' : ''}>${text(title)}</h1>
+  ${story.summary === undefined ? failureMessage(message) : `<p class="subtitle">${sentence(story.summary)}</p>`}
   ${notes(entryNotation(`${message}\n${JSON.stringify(story)}`))}
 </header>`;
 }
@@ -90,6 +95,7 @@ function nextActions(report: FailureReport, site: string | undefined): string {
     debug === undefined ? '' : action('Debug', commandLine(text(debug))),
     report.hasHints === false ? '' : hintAction(report),
     action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
+    headline(report) === report.title ? '' : action('Test', text(report.title)),
   ];
   return `<dl class="actions">${actions.join('\n')}</dl>`;
 }
@@ -102,7 +108,8 @@ function hintAction({ hint, testId, replay }: FailureReport): string {
   const next = commandLine(text(hintCommand(testId, replay)));
   if (hint === undefined) return action('Hints', next);
   if (hint.count === 1) return action('Hint', inline(hint.text));
-  return action(`Hint 1 of ${hint.count}`, inline(hint.text)) + action('Next hint', next);
+  const more = `<details class="more"><summary>Next hint</summary>${next}</details>`;
+  return action(`Hint 1 of ${hint.count}`, inline(hint.text) + more);
 }
 
 /** @param docs `docs/lab1.md#requests` */

@@ -16,12 +16,16 @@ main > .story { display: contents; }
 main > * { flex: 1 1 100%; min-width: 0; }
 main > .actions { flex-basis: 680px; }
 main > .story > .story-clues { flex-basis: 480px; }
+/* The arrows already show what a client has got. */
+main > .story .story-beliefs .story-cell.story-changed:not(.story-bad) { background: none; }
 header { display: grid; grid-template-columns: minmax(0, 1fr); gap: 8px; overflow-wrap: anywhere; }
 .verdict, .subtitle { color: var(--soft); }
 .badge { margin-right: 6px; padding: 3px 9px; border-radius: 12px; background: var(--red);
   color: var(--on); }
-h1 { margin-top: 2px; font-size: 28px; text-wrap: pretty; }
-.subtitle { font-size: 18px; }
+h1 { margin-top: 4px; font-size: 36px; text-wrap: pretty; }
+h1.long { font-size: 26px; }
+.subtitle { font-size: 19px; }
+.subtitle code { color: var(--ink); font-size: 0.9em; }
 .more summary, .actions a { width: fit-content; color: var(--blue); }
 .more pre { margin: 6px 0 0; white-space: pre-wrap; }
 .caption { color: var(--soft); font-size: 11px; letter-spacing: 0.05em; text-transform: uppercase; }
@@ -147,7 +151,8 @@ tr.current td { background: var(--blue-soft); }
 
 @media (max-width: 700px) {
   main { gap: 14px; }
-  h1 { font-size: 23px; }
+  h1 { font-size: 27px; }
+  h1.long { font-size: 20px; }
   .subtitle { font-size: 16px; }
   .actions > div { grid-template-columns: minmax(0, 1fr); }
   .actions > div, #trace > summary { padding-inline: 14px; }

@@ -5,6 +5,20 @@ export function inline(text: string): string {
   return escapeMarkup(text).replace(/`([^`]+)`/g, '<code>$1</code>');
 }
 
+const SHORT_CODE_MAX = 14;
+
+/** Like `inline`, for running text: a short piece of code stays in one line. */
+export function sentence(text: string): string {
+  const parts = text
+    .split(/(`[^`]+`)/)
+    .map((part, i) =>
+      i % 2 === 1 && part.length - 2 <= SHORT_CODE_MAX
+        ? `<span class="story-whole">${inline(part)}</span>`
+        : inline(part),
+    );
+  return parts.join('');
+}
+
 /** Text for screen readers only. It says what the picture shows with a colour or an arrow. */
 export function spoken(text: string): string {
   return `<span class="story-spoken">${escapeMarkup(text)}</span>`;

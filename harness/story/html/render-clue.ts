@@ -1,5 +1,5 @@
 import { escapeMarkup } from '#harness/story/html/escape';
-import type { Clue, Excerpt, Place } from '#harness/story/clue';
+import { type Clue, type Excerpt, type Place, isDocComment } from '#harness/story/clue';
 
 import { classes, inline, spoken } from './markup';
 
@@ -34,8 +34,12 @@ function renderExcerpt({ firstLine, lines }: Excerpt, markedLine: number, claim:
   const indentation = Math.min(...lines.map((line) => line.search(/\S/)).filter((column) => column >= 0));
   const rows = lines.map((line, i) => {
     const isMarked = firstLine + i === markedLine;
+    // A doc comment is folded into one line.
+    const isFolded = !isMarked && isDocComment(line);
+    if (isFolded && isDocComment(lines[i - 1] ?? '')) return '';
+    const shown = isFolded ? line.replace(/\S.*/, '/** … */') : line;
     return `<div ${classes('line', isMarked && 'marked')}><span>${firstLine + i}</span> \
-<code>${highlight(line.slice(indentation))}</code></div>${isMarked ? claim : ''}`;
+<code>${highlight(shown.slice(indentation))}</code></div>${isMarked ? claim : ''}`;
   });
   return rows.join('');
 }

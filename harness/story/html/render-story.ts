@@ -2,7 +2,7 @@ import { type SceneSize, boxesAt } from '#harness/story/boxes';
 import type { Clue } from '#harness/story/clue';
 import { STEPS_MAX, type Story, statesAfterSteps } from '#harness/story/story';
 
-import { classes, inline, spoken } from './markup';
+import { classes, sentence, spoken } from './markup';
 import { renderActors } from './render-actors';
 import { renderClue } from './render-clue';
 import { renderMessages } from './render-messages';
@@ -11,13 +11,13 @@ import { LINE_WIDTH } from './style';
 /** Estimates for the width that a step needs, in pixels. A longer text wraps. */
 const PIXELS = {
   cell: { perCharacter: 7.6, around: 48, min: 112, max: 134 },
-  sentence: { perCharacter: 1.8, max: 240 },
+  caption: { perCharacter: 1.8, max: 240 },
 };
 
 /**
  * All steps of a story side by side, and the lines of the solution. The page needs `STORY_STYLE`.
  *
- * A step that tells of an event has a button with the event's index in `data-event`. The page decides what it does.
+ * If a step tells of an event, its number is a button with the event's index in `data-event`. The page handles it.
  */
 export function renderStory(story: Story, clues: readonly Clue[] = []): string {
   const shape = story.actors.length === 0 ? 'list' : `columns-${columns(story)}`;
@@ -34,14 +34,14 @@ aria-label="${label}">${steps.join('\n')}</ol>${code}</div>`;
  */
 export function renderStep(story: Story, index: number): string {
   const { say, isBroken, event } = story.steps[index]!;
-  const link =
+  const name = `Show step ${index + 1} in the trace`;
+  const number =
     event === undefined
-      ? ''
-      : `<button type="button" class="story-event" data-event="${event}" \
-aria-label="Show step ${index + 1} in the trace">in the trace</button>`;
-  return `<li ${classes('step', isBroken && 'broken')}><div class="story-caption">\
-<span class="story-number">${spoken('Step ')}${index + 1}</span>\
-<p>${inline(say)}${isBroken ? spoken(' This step violates the property.') : ''}</p>${link}</div>\
+      ? `<span class="story-number">${spoken('Step ')}${index + 1}</span>`
+      : `<button type="button" ${classes('number', 'event')} data-event="${event}" title="${name}" \
+aria-label="${name}">${index + 1}</button>`;
+  return `<li ${classes('step', isBroken && 'broken')}><div class="story-caption">${number}\
+<p>${sentence(say)}${isBroken ? spoken(' This step violates the property.') : ''}</p></div>\
 ${renderScene(story, index, 'strip')}</li>`;
 }
 
@@ -65,7 +65,7 @@ function columns(story: Story): number {
 }
 
 function neededWidth(story: Story): number {
-  const { cell, sentence } = PIXELS;
+  const { cell, caption } = PIXELS;
   const machines = story.actors.filter(({ kind }) => kind === 'machine');
   const states = statesAfterSteps(story).flatMap((all) => machines.map(({ name }) => all.get(name)!));
   const cells = states.flatMap(({ rows }) => Object.values(rows ?? {}).flat());
@@ -76,6 +76,6 @@ function neededWidth(story: Story): number {
   return Math.max(
     machines.length * Math.min(widestCell, cell.max),
     (story.actors.length - machines.length) * Math.max(cell.min, widestWord),
-    ...story.steps.map(({ say }) => Math.min(sentence.max, say.length * sentence.perCharacter)),
+    ...story.steps.map(({ say }) => Math.min(caption.max, say.length * caption.perCharacter)),
   );
 }

@@ -38,22 +38,17 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-step { display: grid; grid-row: span 2; grid-template: subgrid / minmax(0, 1fr);
   box-shadow: 1px 0 var(--line), 0 -1px var(--line), 0 1px var(--line); }
 .story-steps:not(.story-list) { grid-auto-rows: max-content auto; }
-.story-caption { display: grid; grid-template-columns: auto 1fr; align-content: start; gap: 8px; padding: 12px 14px; }
-.story-caption p { grid-area: 2 / 1 / 3 / 3; }
-.story .story-step:not(.story-broken) .story-caption code { padding: 0 2px; border-radius: 3px;
-  background: var(--stage); }
-.story .story-event { grid-area: 1 / 2; justify-self: end; min-height: 24px; padding: 0; border: 0; background: none;
-  color: var(--soft); font: inherit; font-size: 12px; font-weight: 400; text-decoration: underline;
-  text-underline-offset: 3px; cursor: pointer; }
-.story .story-event:hover { color: var(--blue); }
+.story-caption { display: grid; align-content: start; gap: 8px; padding: 12px 14px; }
+.story-whole { white-space: nowrap; }
+.story-broken .story-caption code { font-weight: 700; }
+.story .story-event { min-height: 0; padding: 0; border: 0; cursor: pointer; }
+.story .story-event:hover { background: var(--blue); color: var(--on); }
 .story-broken .story-caption { background: var(--red-soft); color: var(--red); font-weight: 700; }
 .story-broken .story-number { background: var(--red); }
 
 /* A story without actors is a list of sentences. */
 .story .story-list { flex: 3 1 480px; grid-template-columns: minmax(0, 1fr); align-self: start; }
-.story-list .story-caption { grid-template-columns: auto 1fr auto; align-items: baseline; gap: 12px; }
-.story-list .story-caption p { grid-area: 1 / 2; }
-.story .story-list .story-event { grid-area: 1 / 3; }
+.story-list .story-caption { grid-template-columns: auto 1fr; align-items: baseline; gap: 12px; }
 
 .story-scene { display: flex; flex-direction: column; padding: 14px 10px; background: var(--stage); }
 .story-actors { display: grid; grid-auto-flow: column; grid-auto-columns: minmax(0, 1fr); gap: 0 6px; }
@@ -85,6 +80,9 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-cell b { font: 700 12.5px/16px var(--mono); }
 .story-cell b code { font: inherit; }
 .story-cell small, .story-empty { font-size: 12px; line-height: 14px; }
+/* A machine that is alone has room for more air. Its cells have the same height with and without a note. */
+.story-step .story-machines .story-actor:only-child { padding: 9px; }
+.story-step .story-actor:only-child .story-single .story-cell { min-height: 42px; }
 .story-sequence .story-cell { flex-grow: 0; }
 .story-brief { display: flex; flex-wrap: wrap; align-items: center; column-gap: 4px; }
 .story-brief .story-label { min-width: 44px; margin: 0; }
@@ -104,6 +102,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-beliefs .story-cell b { font: inherit; font-size: 13px; line-height: 18px; }
 .story-beliefs .story-cell:not(.story-changed) { background: none; }
 .story-beliefs .story-cell.story-changed { background: var(--yellow-soft); }
+.story-beliefs .story-cell.story-bad { background: var(--red-soft); }
 .story-beliefs :is(.story-bad, .story-safe) b { font-weight: 700; }
 
 .story-gap { position: relative; display: flex; flex: 1; flex-direction: column; justify-content: center; gap: 5px;
@@ -115,7 +114,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-fault .story-icon { width: 20px; height: 20px; fill: currentColor; }
 .story-message { --wire: var(--blue); }
 .story-message.story-ok { --wire: var(--green); }
-.story-message:is(.story-refused, .story-lost) { --wire: var(--red); }
+.story-message:is(.story-refused, .story-lost, .story-wrong) { --wire: var(--red); }
 .story-wire { position: absolute; inset: 0; width: 100%; height: 100%; overflow: visible; fill: none;
   stroke: var(--wire); stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }
 .story-wire svg { overflow: visible; }
