@@ -2,6 +2,7 @@ import { relativeAddress } from '#cli/docs/output-path';
 import { topBar } from '#harness/look/frame';
 import { FAVICON } from '#harness/look/logo';
 import { escapeMarkup } from '#harness/story/html/escape';
+import { PARTS } from '#kit/parts';
 
 import type { Heading } from './document';
 import { figureScript, hasFigure } from './figures';
@@ -32,14 +33,13 @@ export interface PageParts {
 
 /** A complete page. It uses only files of the site: no server and no other host. */
 export function pageTemplate(parts: PageParts): string {
-  const { page, title, body, sidebar } = parts;
+  const { page, title, sidebar } = parts;
   if (page === 'index.html') return firstPage(parts);
   const content = `<div class="columns${parts.wide === true ? ' wide' : ''}">
 ${pagesMenu(sidebar, page)}
 ${contents(parts)}
 <main id="content">
-${kicker(parts)}<article${page.startsWith('cheatsheets/') ? ' class="sheet"' : ''}>
-${body}</article>
+${article(parts)}
 ${neighbours(parts)}
 </main>
 </div>`;
@@ -123,7 +123,16 @@ function groupOf(sidebar: readonly SidebarGroup[], page: string): SidebarGroup |
   return sidebar.find(({ links }) => links.some((link) => link.page === page));
 }
 
-/** The name of the page's group, above its title. */
+/** The text of a page. Above its title is a small line: the part's name in a lesson, and otherwise the page's group. */
+function article(parts: PageParts): string {
+  const { page, body } = parts;
+  if (PARTS.some((part) => `${part.page}.html` === page)) {
+    const text = body.replace(/(<h1 .*?>)(\w+): /, '$1<span class="kicker">$2<span>: </span></span>');
+    return `<article>\n${text}</article>`;
+  }
+  return `${kicker(parts)}<article${page.startsWith('cheatsheets/') ? ' class="sheet"' : ''}>\n${body}</article>`;
+}
+
 function kicker({ sidebar, page }: PageParts): string {
   const group = groupOf(sidebar, page);
   return group === undefined ? '' : `<p class="kicker">${escapeMarkup(group.title)}</p>\n`;

@@ -1,5 +1,5 @@
 'use strict';
-/** What helps to read a long page: tables that fit a phone, and the reader's place in the contents. */
+/** What helps to read a long page: tables and diagrams that fit a phone, and the reader's place in the contents. */
 (() => {
   // Tables. If a phone leaves too little room for the sentences of a table, each row becomes a block in which every
   // cell has the name of its column. All widths are numbers of characters.
@@ -27,6 +27,11 @@
         cell.classList.toggle('sentence', isLong);
       }
   }
+
+  // Diagrams. On a phone, the style sheet chooses a font size at which the longest line fits.
+
+  for (const code of document.querySelectorAll('pre > .language-text'))
+    code.parentElement.style.setProperty('--characters', String(longest(code.textContent.split('\n'))));
 
   // The contents. On a narrow screen they are a bar that names the current section, and opens as a list.
 
