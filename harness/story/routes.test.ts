@@ -14,6 +14,12 @@ test('equal messages are one bundle only if they have one sender or one receiver
   expect(bundles.map(({ from, to }) => `${from.join('')}→${to.join('')}`)).toEqual(['1→23', '2→3', '1→A']);
 });
 
+test('the label of a fork sits on its trunk if it is too wide for a branch', () => {
+  const actors = ACTORS.slice(0, 3);
+  const [route] = planRoutes(actors, [message('1', 'A', 'alice is 30'), message('1', 'B', 'alice is 30')], 'figure');
+  expect(route!.x).toBe(50);
+});
+
 test.each(['strip', 'figure'] as const)('in a %s, two arrows touch their own boxes, and never at one point', (size) => {
   const pairs = ACTORS.flatMap((from) => ACTORS.flatMap((to) => (from === to ? [] : [[from.name, to.name] as const])));
   const boxAt = ({ x, isAbove }: { x: number; isAbove: boolean }): string =>

@@ -39,7 +39,7 @@ const SHIFT = 0.22;
 const CLIENT_REACH = 11;
 /** The width of a character of a label, and of the label's margins, on a phone. */
 const LABEL = { perCharacter: 2.2, around: 9 };
-const COST = { sharedEnd: 1000, crossing: 200, coveredWire: 250, swappedLanes: 30 };
+const COST = { sharedEnd: 1000, crossing: 200, coveredWire: 250, hiddenBend: 40, swappedLanes: 30 };
 
 export function bundleMessages(messages: readonly StoryMessage[]): Bundle[] {
   const bundles: { from: string[]; to: string[]; label: string; is: StoryMessage['is'] }[] = [];
@@ -133,7 +133,7 @@ function obstacles(wires: readonly (readonly Wire[])[], lane: number): number[] 
   );
 }
 
-/** Puts the label on its arrow, near the middle of the shortest one, where it covers no other arrow. */
+/** Puts the label on its arrow, near the middle of the shortest one, where it hides no other arrow and no fork. */
 function placeLabel(
   bundle: Bundle,
   wires: readonly Wire[],
@@ -146,11 +146,15 @@ function placeLabel(
   const [from, to] = wires.reduce((shortest, wire) => (length(wire) < length(shortest) ? wire : shortest));
   const middle = (from.x + to.x) / 2;
   const half = (bundle.label.length * LABEL.perCharacter + LABEL.around) / 2;
+  // Between the outer ends of a fork, the label may sit exactly on a branch: all lines then lead straight out of it.
+  const bends = wires.length > 1 ? [...new Set(xs)] : [];
+  const branches = bends.filter((x) => x > left && x < right);
   const costAt = (x: number): number => {
+    const hidden = bends.filter((bend) => Math.abs(bend - x) < half && !(bend === x && branches.includes(x)));
     const covered = passing.map((other) => Math.max(0, 1 - Math.abs(other - x) / half));
-    return Math.abs(x - middle) + Math.max(0, ...covered) * COST.coveredWire;
+    return Math.abs(x - middle) + Math.max(0, ...covered) * COST.coveredWire + hidden.length * COST.hiddenBend;
   };
-  const candidates = [middle, ...Array.from({ length: 21 }, (_, i) => left + ((right - left) * i) / 20)];
+  const candidates = [middle, ...branches, ...Array.from({ length: 21 }, (_, i) => left + ((right - left) * i) / 20)];
   const x = candidates.reduce((best, other) => (costAt(other) < costAt(best) ? other : best));
   const crossings = passing.filter((other) => other > left - 2 && other < right + 2).length;
   return { route: { ...bundle, wires, x }, cost: costAt(x) + crossings * COST.crossing + (right - left) / 10 };

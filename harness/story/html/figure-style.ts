@@ -9,6 +9,8 @@ const TINTED = upTo(TINTS).map(
   (n) => `.story-tint-${n} { --tint: var(--tint-${n}); --tint-soft: var(--tint-${n}-soft); }`,
 );
 
+const FEW = ':is(.story-machines-1, .story-machines-2) .story-stage';
+
 /** What a figure needs besides `STORY_STYLE`. It adapts to its own width, not to that of the page. */
 export const FIGURE_STYLE = `
 ${TINTED.join('\n')}
@@ -166,6 +168,14 @@ ${variable('to', upTo(BANDS_MAX + 1))}
   .story-slot .story-cell b { font-size: 13px; }
   .story-slot .story-cell small { font-size: 11px; }
   :is(.story-lock, .story-versions) .story-cell { padding-inline: 6px; }
+  /* One or two machines have room for the sizes of a wide figure. */
+  ${FEW} .story-scene { --between: 10px; }
+  ${FEW} .story-machines .story-actor { padding: 9px 8px; }
+  .story-figure.story-machines-1 .story-machines .story-actor { padding: 12px; }
+  ${FEW} .story-machines .story-head { font-size: 16px; }
+  ${FEW} .story-machines :is(.story-standing, .story-label, .story-slot small) { font-size: 13px; }
+  ${FEW} .story-slot .story-cell b { font-size: 15px; }
+  .story-machines-1 :is(.story-lock, .story-versions) .story-cell { padding-inline: 10px; }
   .story-region { padding-inline: 4px; font-size: 14px; }
   .story-entries { gap: 3px; }
   .story-entries > small { flex-basis: 100%; font-size: 12px; line-height: 14px; }
@@ -173,7 +183,7 @@ ${variable('to', upTo(BANDS_MAX + 1))}
   .story-entries .story-cell b { font-size: 11.5px; }
   .story-side { padding: 14px; }
   .story-sentences .story-now { font-size: 16px; line-height: 23px; }
-  .story-figure:not(.story-auto) .story-text { min-height: 92px; }
+  .story-figure:not(.story-auto) .story-text { min-height: 69px; }
   .story-auto .story-side:has(.story-controls) { flex-direction: column; align-items: stretch; gap: 8px; }
   .story-auto .story-text { flex: none; min-height: 70px; }
   .story-auto .story .story-main { flex: 1; }

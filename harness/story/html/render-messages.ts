@@ -51,7 +51,7 @@ function renderTips([from, to]: Wire, isLost: boolean): string {
   const at = ({ x, isAbove }: End, shape: string): string =>
     `<svg x="${percent(x)}" y="${isAbove ? '0' : '100%'}">\
 <g transform="scale(1 ${isAbove ? 1 : -1})">${shape}</g></svg>`;
-  return at(from, '<circle cy="2" r="3"/>') + at(to, `<path d="${isLost ? TIPS.lost : TIPS.arrived}"/>`);
+  return at(from, '<circle cy="4" r="3"/>') + at(to, `<path d="${isLost ? TIPS.lost : TIPS.arrived}"/>`);
 }
 
 /** The end of an arrow that points up to the origin, as a path of SVG. */
