@@ -31,7 +31,7 @@ export const scene: Scene = {
 
     stage.step('Stores 1, 2 and 3 each hold a copy of five regions of 10 MB, and store 4 is new and empty.');
     stage.step(`The scheduler moves store 1’s copy of region ${moveFrom(1)} to store 4.`);
-    stage.step(`Store 2 is now one of the fullest, so it gives up region ${moveFrom(2)}, which store 4 lacks.`);
+    stage.step(`At 50 MB, store 2 is among the fullest, so it gives up region ${moveFrom(2)}, which store 4 lacks.`);
     stage.step(`Store 3 gives up region ${moveFrom(3)} in the same way.`);
     const verify = stage.ask('Store 1 holds 40 MB, and store 4 holds 30 MB. Should another region move?', [
       {
