@@ -16,7 +16,7 @@ export const scene: Scene = {
     const nodes = startNodes(stage);
     stage.begin();
     stage.step(
-      'Nodes 1, 2 and 3 vote, and node 4, in the same building as node 3, is a learner: it has the log, but no vote.',
+      'Nodes 1, 2 and 3 vote, and node 4, in the same building as node 3, is a learner: it gets the log, but no vote.',
     );
 
     change(nodes, ENTER);

@@ -45,7 +45,7 @@ export const scene: Scene = {
     reader.knows = 'meets a lock';
     stage.step('A reader wants the value of `bob`, and meets the lock that was left behind.');
     const verify = stage.ask('What should the reader do with this lock?', [
-      { text: 'Roll it back', reply: 'A rollback would leave Bob with nothing, although Alice has paid.' },
+      { text: 'Roll it back', reply: 'After a rollback, Bob would not get the money that Alice has paid.' },
       { text: 'Wait for the client', reply: 'The client does not come back, so the reader would wait forever.' },
       { text: 'Commit it', reply: 'Alice has already paid, so Bob must get his money.', isRight: true },
     ]);
