@@ -1,14 +1,12 @@
 import { runScenario } from '#harness/scenario/run-scenario';
 import { violation } from '#harness/verdict/verdict';
-import { KINDS as ALL_KINDS, isTactic } from '#harness/simulation/faults/kinds';
+import { SIMPLE_KINDS as KINDS } from '#harness/simulation/faults/kinds';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 
 import type { Assumption } from './assumptions/assumption';
 import { LINE_ASSUMPTIONS } from './assumptions/line-assumptions';
 import { STORE_ASSUMPTIONS } from './assumptions/store-assumptions';
 
-/** Tactics only combine the other kinds. The mutants of lab7b show their effect. */
-const KINDS = ALL_KINDS.filter((kind) => !isTactic(kind));
 const ASSUMPTIONS = [...LINE_ASSUMPTIONS, ...STORE_ASSUMPTIONS];
 /** Enough seeds to violate each assumption. */
 const SEEDS_ON = 150;
@@ -36,7 +34,7 @@ async function firstViolation(
   return undefined;
 }
 
-test('every kind of fault violates at least one assumption', () => {
+test('every simple kind of fault violates at least one assumption', () => {
   expect([...new Set(ASSUMPTIONS.map(({ brokenBy }) => brokenBy))].sort()).toEqual([...KINDS].sort());
 });
 

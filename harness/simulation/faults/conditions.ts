@@ -25,6 +25,8 @@ export interface LinkCondition {
   duplicationPerMille: number;
   /** If set, the link holds the duplicates until this window ends. */
   lateDuplicates: Window | undefined;
+  /** How many of the messages on the link, and on its reverse, bring ghosts; see `kinds/ghosts.ts`. */
+  ghostsPerMille: number;
   reorderingPerMille: number;
   reorderingMs: number;
   delayMs: number;
@@ -50,6 +52,7 @@ export function normalLink(): LinkCondition {
     lossPerMille: 0,
     duplicationPerMille: 0,
     lateDuplicates: undefined,
+    ghostsPerMille: 0,
     reorderingPerMille: 0,
     reorderingMs: 0,
     delayMs: 0,

@@ -2,10 +2,12 @@ import type { FaultDefinition, FaultDescription } from '#harness/simulation/faul
 import { asymmetricPartition } from '#harness/simulation/faults/kinds/asymmetric-partition';
 import { clock } from '#harness/simulation/faults/kinds/clock';
 import { crash } from '#harness/simulation/faults/kinds/crash';
+import { crashAfterSend } from '#harness/simulation/faults/kinds/crash-after-send';
 import { delay } from '#harness/simulation/faults/kinds/delay';
 import { diskError } from '#harness/simulation/faults/kinds/disk-error';
 import { duplication } from '#harness/simulation/faults/kinds/duplication';
 import { FILE_FAULTS, type FileFault } from '#harness/simulation/faults/kinds/files';
+import { ghosts } from '#harness/simulation/faults/kinds/ghosts';
 import { loss } from '#harness/simulation/faults/kinds/loss';
 import { partition } from '#harness/simulation/faults/kinds/partition';
 import { pause } from '#harness/simulation/faults/kinds/pause';
@@ -49,6 +51,8 @@ const DEFINITIONS = [
   lateRetry,
   powerCut,
   handover,
+  ghosts,
+  crashAfterSend,
 ] as const;
 
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;
@@ -70,6 +74,9 @@ export const KINDS: readonly FaultKind[] = DEFINITIONS.map(({ kind }) => kind);
 const BY_KIND = new Map<string, FaultDefinition<Fault>>(
   DEFINITIONS.map((definition) => [definition.kind, definition as FaultDefinition<Fault>]),
 );
+
+/** The kinds that have one effect each. All other kinds combine these effects. */
+export const SIMPLE_KINDS: readonly FaultKind[] = KINDS.filter((kind) => BY_KIND.get(kind)!.isCompound !== true);
 
 export function definitionOf(kind: FaultKind): FaultDefinition<Fault> {
   return BY_KIND.get(kind)!;

@@ -6,6 +6,7 @@ import { Batches } from './batches';
 import { copyMessage } from './copy-message';
 import type { MessagesInFlight } from '#harness/simulation/event-queue';
 import { SentMessages } from './flood';
+import { PastMessages } from './past-messages';
 import type { NodeCall } from '#harness/simulation/node-call';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
@@ -15,6 +16,16 @@ const DUPLICATION = purpose('network: does it come twice');
 const SECOND_LATENCY = latencyPurpose('network: how much later the second time');
 const REORDERING = latencyPurpose('network: is it late');
 const LATENESS = latencyPurpose('network: how late');
+const GHOSTS = purpose('ghosts: does the message bring any');
+const GHOST_ANSWERS = purpose('ghosts: does the message bring any from its receiver');
+const GHOST_COPIES = purpose('ghosts: does it come twice');
+const GHOST_LATENCY = latencyPurpose('ghosts: latency');
+
+/**
+ * A link has ghosts at most once in this many virtual microseconds. The answers to ghosts bring further ghosts, and
+ * that must not grow into a flood.
+ */
+const GHOSTS_INTERVAL = 20_000;
 
 export interface NetworkOptions {
   /** The inclusive bounds of a message's latency without faults, in virtual microseconds. */
@@ -48,6 +59,15 @@ export interface Message {
 /** @param messages the contents of one network message, in the order of sending */
 export type Receive = (from: Address, messages: readonly Message[]) => void;
 
+/** What `SimulatedNetwork.watch` reports about a network message. */
+export interface Departure {
+  readonly from: Address;
+  readonly to: Address;
+  readonly atMs: number;
+  /** See `PastMessages.rarity`. */
+  readonly rarity: number;
+}
+
 interface Link {
   readonly key: number;
   readonly from: Address;
@@ -57,6 +77,10 @@ interface Link {
   lastArrival: number;
   readonly batches: Batches<Flight>;
   readonly recent: SentMessages;
+  /** Empty unless `rememberMessages` was called. */
+  readonly past: PastMessages<Flight>;
+  ghosts: number;
+  lastGhostsAt: number;
 }
 
 /** A network message in flight. It carries one message or a batch. */
@@ -65,8 +89,9 @@ export interface Flight extends MessagesInFlight {
   /** The sequence number of the network message on its link. The link and this number identify its random choices. */
   readonly ordinal: number;
   readonly messages: Message[];
-  /** How many copies have not arrived yet. */
+  /** How many copies have not arrived yet. The link's past counts as a copy that never arrives. */
   copies: number;
+  isDelivered: boolean;
   /** If the network message was dropped at the time of sending, the reason why. */
   lost?: string;
 }
@@ -83,7 +108,9 @@ export class SimulatedNetwork {
   private readonly links = new Map<number, Link>();
   private readonly receivers = new Map<Address, Receive>();
   private readonly held = new Map<Window, Flight[]>();
+  private readonly watchers = new Set<(departure: Departure) => void>();
   private messages = 0;
+  private remembers = false;
 
   constructor(
     private readonly simulation: Simulation,
@@ -132,9 +159,56 @@ export class SimulatedNetwork {
     }));
     if (begun !== undefined) return this.join(begun, copy);
     if (link.recent.add(this.simulation.now)) throw this.simulation.flood();
-    const flight: Flight = { kind: 'message', link, ordinal: ++link.sent, messages: [copy], copies: 1 };
+    const flight: Flight = {
+      kind: 'message',
+      link,
+      ordinal: ++link.sent,
+      messages: [copy],
+      copies: 1,
+      isDelivered: false,
+    };
     if (region !== undefined) link.batches.begin(flight);
     this.depart(flight, this.faults.link(from, to));
+    if (this.remembers && !isOnConnection(flight)) this.remember(flight, type);
+  }
+
+  /** Keeps all messages from now on, for `watch` and for ghosts. This costs time, but does not change the run. */
+  rememberMessages(): void {
+    this.remembers = true;
+  }
+
+  /** Calls `watcher` for each message that is remembered, until the returned function is called. */
+  watch(watcher: (departure: Departure) => void): () => void {
+    this.watchers.add(watcher);
+    return () => this.watchers.delete(watcher);
+  }
+
+  private remember(flight: Flight, type: string): void {
+    const { link } = flight;
+    const { from, to, past } = link;
+    const rarity = past.rarity(type);
+    if (this.happens(GHOSTS, flight, rarity * this.faults.link(from, to).ghostsPerMille)) this.sendGhosts(from, to);
+    if (this.happens(GHOST_ANSWERS, flight, rarity * this.faults.link(to, from).ghostsPerMille))
+      this.sendGhosts(to, from);
+    flight.copies++;
+    past.add(type, flight);
+    const atMs = this.simulation.now / MICROSECONDS_PER_MILLISECOND;
+    for (const watcher of this.watchers) watcher({ from, to, atMs, rarity });
+  }
+
+  /** Delivers one old message of each type, some of them twice. They tend to be faster than a new message. */
+  sendGhosts(from: Address, to: Address): void {
+    const link = this.link(from, to);
+    if (this.simulation.now < link.lastGhostsAt + GHOSTS_INTERVAL) return;
+    link.lastGhostsAt = this.simulation.now;
+    for (const flight of link.past.pick()) {
+      const ordinal = ++link.ghosts;
+      const delay = this.choices.choose(GHOST_LATENCY, link.key, ordinal, this.options.latencyMax >> 1 || 1);
+      for (let copies = this.choices.choose(GHOST_COPIES, link.key, ordinal, 3) === 0 ? 2 : 1; copies > 0; copies--) {
+        flight.copies++;
+        this.simulation.schedule(delay, () => this.arrive(flight, 'ghost'), flight);
+      }
+    }
   }
 
   /**
@@ -167,11 +241,14 @@ export class SimulatedNetwork {
   private link(from: Address, to: Address): Link {
     const key = from * ADDRESSES + to;
     let link = this.links.get(key);
-    if (link === undefined)
-      this.links.set(
-        key,
-        (link = { key, from, to, sent: 0, lastArrival: 0, batches: new Batches(), recent: new SentMessages() }),
-      );
+    if (link !== undefined) return link;
+    const logs = {
+      batches: new Batches<Flight>(),
+      recent: new SentMessages(),
+      past: new PastMessages<Flight>(this.choices, key),
+    };
+    link = { key, from, to, sent: 0, lastArrival: 0, ghosts: 0, lastGhostsAt: -Infinity, ...logs };
+    this.links.set(key, link);
     return link;
   }
 
@@ -220,15 +297,18 @@ export class SimulatedNetwork {
     this.drop(flight.messages, 'loss', flight.link.to);
   }
 
-  private arrive(flight: Flight): void {
+  private arrive(flight: Flight, as?: 'ghost'): void {
     const { link, messages } = flight;
     const isLastCopy = --flight.copies === 0;
     const receive = this.receivers.get(link.to);
     if (receive === undefined) return this.drop(messages, 'receiver down', link.to);
     // A partition also drops messages in flight.
-    if (this.faults.link(link.from, link.to).cut) return this.drop(messages, 'cut', link.to);
-    for (const { number } of messages)
-      this.simulation.record(actorName(link.to), 'receive', { message: number!, from: actorName(link.from) });
+    if (as !== 'ghost' && this.faults.link(link.from, link.to).cut) return this.drop(messages, 'cut', link.to);
+    flight.isDelivered = true;
+    for (const { number } of messages) {
+      const data = { message: number!, from: actorName(link.from) };
+      this.simulation.record(actorName(link.to), 'receive', as === 'ghost' ? { ...data, isGhost: true } : data);
+    }
     // The receiver may modify the messages, so it gets copies as long as a duplicate is still in flight.
     receive(link.from, isLastCopy ? messages : messages.map(copyOf));
   }

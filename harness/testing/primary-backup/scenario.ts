@@ -1,6 +1,6 @@
 import { keyValueModel } from '#harness/checkers/linearizability/models/key-value';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
-import { KINDS, isTactic } from '#harness/simulation/faults/kinds';
+import { SIMPLE_KINDS } from '#harness/simulation/faults/kinds';
 import { checkLinearizable } from '#harness/scenario/check-linearizable';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { History } from '#harness/scenario/history';
@@ -57,10 +57,7 @@ export const COVERAGE_POINTS = [
 ] as const;
 
 /** Clients read and write a replicated register under faults. Then all faults end, and every operation must succeed. */
-export function primaryBackup(
-  checks: Partial<Checks> = {},
-  faults: Scenario['faults'] = KINDS.filter((kind) => !isTactic(kind)),
-): Scenario {
+export function primaryBackup(checks: Partial<Checks> = {}, faults: Scenario['faults'] = SIMPLE_KINDS): Scenario {
   const run = (context: ScenarioContext): Promise<void> => runClients(context, { ...ALL_CHECKS, ...checks });
   return { id: 'primary-backup', faults, maxEvents: 2000, maxMilliseconds: 5000, run };
 }

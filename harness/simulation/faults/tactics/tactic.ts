@@ -30,6 +30,7 @@ export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): Fau
     draw,
     describe,
     tacticsMax: countMax,
+    isCompound: true,
     time: ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     addresses: () => [],
     schedule: (fault, { tactics }: TacticEnvironment) =>
