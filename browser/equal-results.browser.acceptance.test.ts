@@ -25,6 +25,12 @@ describeInBrowser('the grader', () => {
     expect(browser).toEqual(node);
   });
 
+  test('a disk error that nothing handles crashes its server at the same event', async () => {
+    const tests = [{ id: 'lab7b/crashes', firstSeed: 1, seeds: 3 }];
+    const { node, browser } = await hosts.grade(join(PROJECT_ROOT, 'reference'), tests);
+    expect(browser).toEqual(node);
+  });
+
   test('a wrong solution fails with the same shrunk run', async () => {
     const { node, browser } = await hosts.gradeMutant(MUTANT, { confirm: true });
     expect(node[0]).toHaveProperty('verdict', 'violation');

@@ -1,6 +1,6 @@
 /**
- * The browser's replacement for `harness/simulation/yield.ts`. It relies on the fact that a browser delivers a message
- * only when the microtask queue is empty.
+ * The browser's replacement for `harness/simulation/yield.ts`. A browser starts a task only when the microtask queue is
+ * empty. It reports unhandled rejections in a task of their own, which it queues at that moment.
  */
 
 const { port1, port2 } = new MessageChannel();
@@ -14,34 +14,28 @@ function message(): Promise<void> {
   });
 }
 
-/**
- * Newer browsers have `scheduler.yield`, which is cheaper than posting a message. It is missing in TypeScript's types.
- */
-const { scheduler } = globalThis as { readonly scheduler?: { yield?(): Promise<void> } };
+/** Newer browsers have `scheduler.postTask`. It is missing in TypeScript's types. */
+const { scheduler } = globalThis as {
+  readonly scheduler?: { postTask(task: () => void, options: { priority: 'background' }): Promise<void> };
+};
 
-/** Waits until the microtask queue is empty. It runs once per event, so it takes a large part of a run's time. */
-export const microtasksDone: () => Promise<void> =
-  scheduler?.yield === undefined ? message : scheduler.yield.bind(scheduler);
-
-let reportRejection: (reason: unknown) => void = () => undefined;
-const rejections: unknown[] = [];
+const nothing = (): void => undefined;
 
 /**
- * Calls `report` for each unhandled rejection. As in Node, the call comes in a later turn of the event loop, not at the
- * event that caused it.
+ * Resolves when the microtask queue is empty, and all unhandled rejections have been reported. It runs once per event,
+ * so it takes a large part of a run's time.
+ *
+ * A task of the lowest priority runs after the report. Without priorities, it takes two messages: the report can come
+ * after the first one, but always comes before the second one.
  */
-export function onUnhandledRejection(report: (reason: unknown) => void): void {
-  reportRejection = report;
-  addEventListener('unhandledrejection', (event) => {
-    event.preventDefault();
-    rejections.push(event.reason);
-  });
+export function hostTurn(): Promise<void> {
+  return scheduler?.postTask(nothing, { priority: 'background' }) ?? message().then(message);
 }
 
-export async function hostTurn(): Promise<void> {
-  // Wait for two messages, because the browser reports unhandled rejections in a task of its own. That task can run
-  // after the first message arrives, but always runs before the second does.
-  await message();
-  await message();
-  for (const reason of rejections.splice(0)) reportRejection(reason);
+/** Calls `report` for each unhandled rejection. */
+export function onUnhandledRejection(report: (reason: unknown) => void): void {
+  addEventListener('unhandledrejection', (event) => {
+    event.preventDefault();
+    report(event.reason);
+  });
 }

@@ -130,6 +130,15 @@ test('a syntax error is shown with its file and line, without a stack', async ()
   expect(message).not.toMatch(/^ +at /m);
 });
 
+test('a rejection counts as unhandled after the event that caused it, as it does in a real process', async () => {
+  const { property } = await grade(
+    inDelete(`const late = Promise.reject(new Error('late'));
+      await storage.write([{ type: 'delete', cf: 'default', key: request.key }]);
+      await late.catch(() => undefined);`),
+  );
+  expect(property).toBe('unhandled rejection');
+});
+
 test('an unhandled rejection ends its run', async () => {
   const { verdict, property, message, other } = await grade(
     inDelete("    void Promise.reject(new Error('forgotten'));"),

@@ -4,17 +4,27 @@
  */
 
 /**
- * Resolves when the microtask queue is empty. It uses `process.nextTick`, whose callbacks run once all microtasks are
- * done. That takes a fifth of the time of a turn of the event loop.
- *
- * Call this function from a microtask, that is, after some `await`. If it is called directly from a timer or message
- * callback, Node runs the `nextTick` callback before the microtasks.
+ * A turn of Node's event loop takes five times as long as an immediate that is already queued. So immediates are
+ * queued in advance, this many at a time. The number affects only the speed.
  */
-export function microtasksDone(): Promise<void> {
-  return new Promise((resolve) => process.nextTick(resolve));
+const IMMEDIATES_PER_LOOP = 64;
+
+const waiting: (() => void)[] = [];
+let queued = 0;
+
+function wakeNext(): void {
+  queued--;
+  waiting.shift()?.();
 }
 
-/** Completes after a turn of the host's event loop: unhandled rejections have been reported, messages have arrived. */
+/**
+ * Resolves when the microtask queue is empty, and all unhandled rejections have been reported. Node does both between
+ * any two immediates.
+ */
 export function hostTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+  return new Promise((resolve) => {
+    if (waiting.push(resolve) <= queued) return;
+    for (let i = 0; i < IMMEDIATES_PER_LOOP; i++) setImmediate(wakeNext);
+    queued += IMMEDIATES_PER_LOOP;
+  });
 }

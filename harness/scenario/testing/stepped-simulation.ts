@@ -1,6 +1,6 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
-import { microtasksDone } from '#harness/simulation/yield';
+import { hostTurn } from '#harness/simulation/yield';
 
 /** The simulations of the current test, from the oldest to the newest. */
 let running: SteppedSimulation[] = [];
@@ -77,6 +77,6 @@ export class SteppedSimulation {
   private pace(): Promise<void> | undefined {
     if (this.stepsInProgress > 0) return undefined;
     // Pending microtasks may still schedule events, so resume only after they have run.
-    return new Promise((resolve) => (this.resume = () => void microtasksDone().then(resolve)));
+    return new Promise((resolve) => (this.resume = () => void hostTurn().then(resolve)));
   }
 }
