@@ -125,9 +125,11 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     schedule: decided,
   });
   options.onStart?.((error) => simulation.failWith(error));
+  const { furtherFaults } = scenario;
   const context = new ScenarioContext({
     simulation,
     kinds: scenario.faults,
+    furtherKinds: furtherFaults && options.seed >= furtherFaults.fromSeed ? furtherFaults.kinds : undefined,
     network: scenario.network ?? DEFAULT_NETWORK,
     loadCode: (actor) => instanceOf(options.code, simulation, actor),
     hasPart: (folder) => options.code.hasPart?.(folder) ?? true,

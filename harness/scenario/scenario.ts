@@ -8,6 +8,11 @@ export interface Scenario {
   readonly id: string;
   /** The kinds of random faults. Each seed draws from them. */
   readonly faults: readonly FaultKind[];
+  /**
+   * Kinds that only the seeds from `fromSeed` on draw, and so all seeds of a soak. The earlier seeds keep their runs,
+   * on which mutants rely. A run has one of the tactics; list a tactic several times to make it more likely.
+   */
+  readonly furtherFaults?: { readonly fromSeed: number; readonly kinds: readonly FaultKind[] };
   /** @throws RunFailed, made by the functions of `verdict.ts`, if a property is violated */
   run(context: ScenarioContext): Promise<void>;
   /** The one-way latency of the network. Default: 50 to 500 virtual microseconds. */

@@ -1,4 +1,5 @@
 import type { EventSubject } from '#harness/simulation/event-queue';
+import type { HeldWaits, Wait } from '#harness/simulation/held-waits';
 import type { Simulation } from '#harness/simulation/simulation';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
@@ -12,6 +13,8 @@ export interface IncarnationHost {
    * milliseconds.
    */
   delayMs(): number;
+  /** Default: no wait is ever held. */
+  readonly waits?: HeldWaits;
 }
 
 /**
@@ -102,7 +105,8 @@ export class Incarnation {
     const wake = (): void => {
       if (!cancelled) this.guard(run);
     };
-    const event = this.simulation.schedule(delay + this.slowness(), () => this.wake(wake), this.timers);
+    const wait: Wait = { kind: 'timer', name: delay };
+    const event = this.simulation.schedule(delay + this.slowness(), () => this.end(wait, wake), this.timers);
     const cancel = (): void => {
       cancelled = true;
       event.run = undefined;
@@ -114,8 +118,9 @@ export class Incarnation {
    * A promise that resolves `delay` virtual microseconds from now with the result of `complete` at that time. After a
    * crash the promise stays pending forever.
    * @param subject what the store waits for: by default, its disk
+   * @param wait lets a fault hold the wait
    */
-  later<T>(delay: number, complete: () => T, subject = this.operations): Promise<T> {
+  later<T>(delay: number, complete: () => T, subject = this.operations, wait?: Wait): Promise<T> {
     return new Promise((resolve, reject) => {
       if (!this.alive) return;
       const settle = (): void => {
@@ -125,8 +130,22 @@ export class Incarnation {
           reject(error as Error);
         }
       };
-      this.simulation.schedule(delay + this.slowness(), () => this.wake(settle), subject);
+      this.simulation.schedule(delay + this.slowness(), () => this.end(wait, settle), subject);
     });
+  }
+
+  private end(wait: Wait | undefined, run: () => void): void {
+    if (wait === undefined || !this.holds(wait, run)) this.wake(run);
+  }
+
+  /** Ends a wait: runs `run` now, or later if a fault holds the wait. */
+  endWait(wait: Wait, run: () => void): void {
+    if (!this.holds(wait, run)) run();
+  }
+
+  private holds(wait: Wait, run: () => void): boolean {
+    const resume = (): void => void this.simulation.schedule(0, () => this.wake(() => this.guard(run)), this.arrivals);
+    return this.alive && this.host.waits?.takes(wait, resume) === true;
   }
 
   /** Creates the `EventSubject` that describes a disk operation in the debugger. */

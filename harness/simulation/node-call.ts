@@ -50,7 +50,7 @@ export interface CallerHost {
 
 /** The calls of one client, or of one incarnation of a node, that have no answer yet. */
 export class OpenCalls {
-  private readonly open = new Map<number, (answer: NodeAnswer) => void>();
+  private readonly open = new Map<number, { readonly method: string; settle(answer: NodeAnswer): void }>();
 
   constructor(private readonly host: CallerHost) {}
 
@@ -73,7 +73,7 @@ export class OpenCalls {
         timeout?.cancel();
         resolve(answer);
       };
-      this.open.set(number, settle);
+      this.open.set(number, { method, settle });
       const timeout =
         timeoutMs === Infinity
           ? undefined
@@ -83,8 +83,13 @@ export class OpenCalls {
     return outcome === 'answered' ? { kind: 'answered', response } : { kind: outcome };
   }
 
+  /** The method of the call that this answers; `undefined` if the answer is late or a duplicate. */
+  methodOf(answer: NodeAnswer): string | undefined {
+    return this.open.get(answer.call)?.method;
+  }
+
   /** Handles an answer. Late and duplicate answers are ignored. */
   receive(answer: NodeAnswer): void {
-    this.open.get(answer.call)?.(answer);
+    this.open.get(answer.call)?.settle(answer);
   }
 }

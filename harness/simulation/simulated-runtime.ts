@@ -38,9 +38,11 @@ export class SimulatedRuntime implements Runtime {
   }
 
   sleep(delayMs: number): Promise<void> {
-    return this.incarnation.call(() =>
-      this.incarnation.later(this.clock.microseconds(ownNumber(delayMs)), () => undefined, this.incarnation.timers),
-    );
+    const { incarnation } = this;
+    return incarnation.call(() => {
+      const delay = this.clock.microseconds(ownNumber(delayMs));
+      return incarnation.later(delay, () => undefined, incarnation.timers, { kind: 'timer', name: delay });
+    });
   }
 
   random(bound: number): number {

@@ -6,6 +6,7 @@ import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import type { Region } from '#kit/wire/meta';
 import { ConfChangeType } from '#kit/wire/raft';
 
+import { regionControl } from './region-control';
 import { type Order, OrderClient, additionOf, removalOf, splitOf, transferOf } from './region-orders';
 
 const KIND = purpose('operator: kind of change');
@@ -30,6 +31,7 @@ export interface OperatorOptions {
 
 /**
  * A client that requests random changes of regions: it adds and removes peers, splits regions and transfers leadership.
+ * It also sends the orders of tactics.
  */
 export class RegionOperator {
   private readonly orders: OrderClient;
@@ -41,6 +43,19 @@ export class RegionOperator {
     private readonly options: OperatorOptions,
   ) {
     this.orders = new OrderClient(context, group);
+    const failWith = (error: unknown): void => context.simulation.failWith(error);
+    context.tactics.regions = regionControl(group, {
+      movesPeers: options.mix.includes('change peer'),
+      splitKeys: options.mix.includes('split') ? options.splitKeys : [],
+      send: (region, order) => {
+        const leader = group.leader(region.id);
+        if (leader !== undefined) this.orders.send(leader, region, order).catch(failWith);
+      },
+      withPeerId: (use) => {
+        if (group.replicated === undefined) use(group.allocateId());
+        else this.idOfScheduler().then((id) => id !== undefined && use(id), failWith);
+      },
+    });
   }
 
   async run(): Promise<void> {
@@ -69,10 +84,13 @@ export class RegionOperator {
    * peers too, all ids must come from it.
    */
   private async addWithIdOfScheduler(region: Region, storeId: number, number: number): Promise<void> {
-    const scheduler = this.group.replicated!.clientFor(this.orders.client);
-    const id = await scheduler.allocateId().catch(ifUnknown(undefined));
+    const id = await this.idOfScheduler();
     if (id === undefined) return;
     await this.orders.send(this.storeFor(region, number), region, additionOf(region, { id, storeId }));
+  }
+
+  private idOfScheduler(): Promise<number | undefined> {
+    return this.group.replicated!.clientFor(this.orders.client).allocateId().catch(ifUnknown(undefined));
   }
 
   /** Chooses the store for a request: usually the leader's, sometimes another one, which must reject it. */

@@ -3,6 +3,7 @@ import type { EngineSnapshot } from '#kit/engine';
 import type { RaftStatus } from '#kit/raft/state';
 import type { Proposal } from '#kit/store/store-peer';
 import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { StateNotes } from '#harness/scenario/state-notes';
 import { describePeer, storeOf } from '#harness/scenario/store/describe-peer';
 import { actorName } from '#harness/simulation/address';
@@ -14,19 +15,21 @@ import type { WatchedRegions } from './watched-regions';
 export class IncarnationObserver implements StoreObserver {
   /** The last status in the trace, keyed by region id. */
   private readonly recorded = new Map<number, RaftStatus>();
+  private readonly simulation: Simulation;
   private readonly notes: StateNotes;
   /** Maps each reader that was handed out with the answer to a read to the log index of that read. */
   private readonly readers = new WeakMap<EngineSnapshot, number>();
 
   /** @param namesRegions whether the trace events of a peer include the id of its region */
   constructor(
-    private readonly simulation: Simulation,
+    private readonly context: Pick<ScenarioContext, 'simulation' | 'tactics'>,
     private readonly storeId: number,
     private readonly regions: WatchedRegions,
     private readonly namesRegions: boolean,
     private readonly isAlive: () => boolean,
   ) {
-    this.notes = new StateNotes(simulation, actorName(storeId));
+    this.simulation = context.simulation;
+    this.notes = new StateNotes(this.simulation, actorName(storeId));
   }
 
   changed(peer: ObservedPeer): void {
@@ -43,6 +46,7 @@ export class IncarnationObserver implements StoreObserver {
     if (before !== undefined && isSameStatus(before, status)) return;
     this.recorded.set(peer.regionId, status);
     const { role, term, commit, applied } = status;
+    if (role === 'leader' && before?.role !== role) this.context.tactics.observe({ kind: 'lead', actor: this.storeId });
     const leader = storeOf(peer, status.leader);
     this.simulation.record(actorName(this.storeId), 'status', {
       ...this.nameRegion(peer),

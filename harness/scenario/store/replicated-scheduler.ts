@@ -86,7 +86,7 @@ export class ReplicatedScheduler implements SchedulerClients {
       lifetimeMs,
       engine: secondEngine!,
       wallClock: () => runtime.now(),
-      observer: new IncarnationObserver(this.context.simulation, address, this.watched, true, isAlive),
+      observer: new IncarnationObserver(this.context, address, this.watched, true, isAlive),
       connect: () => connectionOf(interfaces, this.directoryOf(interfaces)),
       discovery: this.discoveryOf(interfaces),
       elected: () => {

@@ -26,6 +26,7 @@ import { SimulatedTransport } from '#harness/simulation/network/simulated-transp
 import { IncarnationObserver } from './incarnation-observer';
 import { addressOf, ReplicatedScheduler, type ReplicatedSchedulerOptions } from './replicated-scheduler';
 import { type SimulatedCalls, ifUnknown, simulatedCalls, simulatedSchedulerCalls } from './simulated-calls';
+import { StoreObservations } from './store-observations';
 import { WatchedRegions } from './watched-regions';
 
 /** The first id to allocate. It is greater than the ids of the initial regions and their peers. */
@@ -98,6 +99,7 @@ export class StoreGroup {
   readonly replicated: ReplicatedScheduler | undefined;
   /** The ids of the stores that have left the cluster, and never run again. */
   readonly removed = new Set<number>();
+  private readonly observations: readonly StoreObservations[];
   private readonly incarnations: number[] = [];
   private lastId = FIRST_ID;
 
@@ -112,6 +114,7 @@ export class StoreGroup {
     this.stores.forEach(({ actor }, i) =>
       context.simulation.note(actor, 'subject', () => ({ name: `store ${i + 1}`, kind: 'store' })),
     );
+    this.observations = this.stores.map((store) => (store.callListener = new StoreObservations(context, store.id)));
     const { invariants = [], config } = options;
     this.watched = new WatchedRegions(
       context,
@@ -142,7 +145,8 @@ export class StoreGroup {
   }
 
   private async boot(interfaces: NodeInterfaces, code: ModuleScope): Promise<KvStoreService> {
-    const { address: storeId, engine, runtime } = interfaces;
+    const { address: storeId, runtime } = interfaces;
+    const observations = this.observations[storeId - 1]!;
     const { simulation } = this.context;
     const incarnation = (this.incarnations[storeId] = (this.incarnations[storeId] ?? 0) + 1);
     this.checkDisk(storeId, `store ${storeId} at its start`);
@@ -150,21 +154,25 @@ export class StoreGroup {
     const transport = new SimulatedTransport(interfaces.messages, runtime, incarnation, {
       receive: (messages) => {
         this.replicated?.hearSender(interfaces, messages);
+        for (const message of messages) observations.received(message);
         this.receive(assembled, storeId, messages);
       },
-      sending: (message) => this.checkSending(storeId, message),
+      sending: (message) => {
+        this.checkSending(storeId, message);
+        observations.sent(message);
+      },
       namesRegions: this.hasManyRegions,
     });
     const scheduler =
       this.replicated?.clientOfStore(interfaces, () => store.schedulerRestarted()) ??
       this.options.scheduler?.clientOf(interfaces);
     const assembled: AssembledStore = new AssembledStore(code, this.assemblyOptions(storeId, code), {
-      engine: this.observed(storeId, engine),
+      engine: this.observed(storeId, observations.engine(interfaces)),
       runtime,
       transport: this.replicated?.toKnownStores(interfaces, transport.facade()) ?? transport.facade(),
       scheduler,
       failed: (error) => simulation.failWith(error),
-      observer: new IncarnationObserver(simulation, storeId, this.watched, this.hasManyRegions, () =>
+      observer: new IncarnationObserver(this.context, storeId, this.watched, this.hasManyRegions, () =>
         interfaces.isAlive(),
       ),
       collectBatch: () => runtime.sleep(COLLECT_BATCH_MS),
@@ -172,6 +180,7 @@ export class StoreGroup {
     });
     const { store, schedulerCalls } = assembled;
     const calls = simulatedCalls(await assembled.start());
+    if (interfaces.isAlive()) observations.started();
     const admin = (command: RaftCmdRequest) =>
       store.execute(command).then(({ response }) => response, ifUnknown(undefined));
     return { store, assembled, ...calls, ...(schedulerCalls && simulatedSchedulerCalls(schedulerCalls)), admin };

@@ -40,7 +40,8 @@ export class SimulatedBackend implements EngineBackend {
       this.record('written', { number });
     };
     const subject = this.incarnation.operation(() => `write ${number} is complete: ${describeBatch(begun.batch)}`);
-    return this.incarnation.later(this.timing.latency(sync ? 'sync' : 'write'), complete, subject);
+    const wait = { kind: 'disk write', name: sync ? 'synced' : 'unsynced' } as const;
+    return this.incarnation.later(this.timing.latency(sync ? 'sync' : 'write'), complete, subject, wait);
   }
 
   view(): BackendView {
@@ -58,7 +59,7 @@ export class SimulatedBackend implements EngineBackend {
       record: value === undefined ? `${describeKey(cf, key)}: nothing` : describeRecord(cf, key, value),
       ...this.incarnation.simulation.runningLine(),
     }));
-    return this.read(value);
+    return this.read(cf, value);
   }
 
   private cursor(tree: MemTree, cf: string, range: IteratorRange): BackendCursor {
@@ -69,13 +70,16 @@ export class SimulatedBackend implements EngineBackend {
         record: entry === undefined ? `${cf}: no more` : describeRecord(cf, entry.key, entry.value),
         ...this.incarnation.simulation.runningLine(),
       }));
-      return this.read(entry);
+      return this.read(cf, entry);
     };
     return { next, close: () => undefined };
   }
 
-  private read<Result>(result: Result): Promise<Result> {
-    return this.incarnation.later(this.timing.latency('read'), () => result);
+  private read<Result>(cf: string, result: Result): Promise<Result> {
+    return this.incarnation.later(this.timing.latency('read'), () => result, undefined, {
+      kind: 'disk read',
+      name: cf,
+    });
   }
 
   close(): void {

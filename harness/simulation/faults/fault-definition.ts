@@ -43,6 +43,8 @@ export interface FaultDefinition<Fault extends FaultData> {
   readonly name?: string;
   /** Set only for a tactic (see `tactics/`): the maximum number of faults of this kind in a run. */
   readonly tacticsMax?: number;
+  /** For any other kind: the maximum number of its faults in a run. Default: 3. */
+  readonly countMax?: number;
   /** Whether the fault combines the effects of simpler kinds, and aims them. A tactic does so, too. */
   readonly isCompound?: boolean;
   draw(draw: FaultDraw): Fault;

@@ -8,6 +8,7 @@ import { diskError } from '#harness/simulation/faults/kinds/disk-error';
 import { duplication } from '#harness/simulation/faults/kinds/duplication';
 import { FILE_FAULTS, type FileFault } from '#harness/simulation/faults/kinds/files';
 import { ghosts } from '#harness/simulation/faults/kinds/ghosts';
+import { hold } from '#harness/simulation/faults/kinds/hold';
 import { loss } from '#harness/simulation/faults/kinds/loss';
 import { partition } from '#harness/simulation/faults/kinds/partition';
 import { pause } from '#harness/simulation/faults/kinds/pause';
@@ -24,6 +25,7 @@ import { handover } from '#harness/simulation/faults/tactics/handover';
 import { interruption } from '#harness/simulation/faults/tactics/interruption';
 import { lateRetry } from '#harness/simulation/faults/tactics/late-retry';
 import { powerCut } from '#harness/simulation/faults/tactics/power-cut';
+import { roundTrip } from '#harness/simulation/faults/tactics/round-trip';
 
 /**
  * All kinds of faults, except those of files and of requests. The random choices for a kind depend on its position in
@@ -53,6 +55,8 @@ const DEFINITIONS = [
   handover,
   ghosts,
   crashAfterSend,
+  hold,
+  roundTrip,
 ] as const;
 
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;

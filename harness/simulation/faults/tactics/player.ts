@@ -5,6 +5,7 @@ import type { AsymmetricPartitionFault } from '#harness/simulation/faults/kinds/
 import type { CrashFault } from '#harness/simulation/faults/kinds/crash';
 import type { DiskErrorFault } from '#harness/simulation/faults/kinds/disk-error';
 import type { DuplicationFault } from '#harness/simulation/faults/kinds/duplication';
+import type { HoldFault } from '#harness/simulation/faults/kinds/hold';
 import type { PartitionFault } from '#harness/simulation/faults/kinds/partition';
 import type { SlowDiskFault } from '#harness/simulation/faults/kinds/slow-disk';
 import type { StallFault } from '#harness/simulation/faults/kinds/stall';
@@ -19,15 +20,42 @@ export interface Observation {
    * - `write`: a store begins a write. If it reacts to a message, `other` is the sender.
    * - `send`: a store sends a message to `other`.
    * - `ready`: a store has started.
+   * - `hold`: a fault has begun to hold a wait of a store.
+   * - `lead`: a store has become a leader. Only scenarios that know the protocol report it.
    */
-  readonly kind: 'call' | 'answer' | 'write' | 'send' | 'ready';
+  readonly kind: 'call' | 'answer' | 'write' | 'send' | 'ready' | 'hold' | 'lead';
   readonly actor: Address;
   readonly other?: Address | undefined;
   /** For `call` and `answer`: whether the operation may change data. */
   readonly isUpdate?: boolean;
+  /** For `call`, if `other` names its store: whether an earlier request has been waiting there for long. */
+  readonly hasOldRequest?: boolean;
+  /** For `answer`: the region of the request, if it names one. */
+  readonly region?: number | undefined;
 }
 
-type LastingMove = AsymmetricPartitionFault | DuplicationFault | PartitionFault | SlowDiskFault | StallFault;
+/** Tells whether an order has taken effect by now. `undefined` if no order was needed. */
+export type PendingOrder = (() => boolean) | undefined;
+
+/** Sends orders to the leaders of regions. An order may be lost or refused. `choice` is any whole number. */
+export interface RegionControl {
+  readonly movesPeers: boolean;
+  readonly splits: boolean;
+  ledBy(store: Address): readonly number[];
+  transferTo(region: number, store: Address): PendingOrder;
+  transferFrom(region: number, store: Address, choice: number): PendingOrder;
+  remove(region: number, store: Address): PendingOrder;
+  add(region: number, store: Address): PendingOrder;
+  split(region: number, choice: number): void;
+}
+
+type LastingMove =
+  | AsymmetricPartitionFault
+  | DuplicationFault
+  | HoldFault
+  | PartitionFault
+  | SlowDiskFault
+  | StallFault;
 type WithoutWindow<Fault> = Fault extends Window ? Omit<Fault, keyof Window> : never;
 
 /** A simple fault that a tactic has started. */
@@ -45,6 +73,8 @@ interface Wait {
 export class TacticPlayer {
   /** The faults that tactics have started so far. */
   readonly moves: Move[] = [];
+  /** Set by a scenario whose regions may change. */
+  regions: RegionControl | undefined;
   private readonly open = new Set<() => void>();
   private wait: Wait | undefined;
   private queue = Promise.resolve();
