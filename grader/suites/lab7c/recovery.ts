@@ -1,6 +1,9 @@
 /** Clients that crash, and the clients that meet their locks. */
 import { CommitCases, KEYS, RECOVERY_MS_MAX } from '#grader/scenarios/commit/cases';
 import { type Fate, type Fates, SPLIT, at } from '#grader/scenarios/commit/client-process';
+import { leaveAndResolveLocks } from '#grader/scenarios/commit/leftovers';
+import { Draws } from '#grader/scenarios/draws';
+import { purpose } from '#harness/simulation/choices/choices';
 
 import { commitTest } from './commit-test';
 
@@ -10,6 +13,8 @@ const NO_CRASH: Fate = 'is not sent: the client crashes';
 const RESOLVER_REQUESTS = [1, 2, 3, 4];
 /** A retry may need this long after the locks are gone. */
 const RETRY_MS = 1000;
+const LEFTOVERS = purpose('commit: leftovers');
+const RANDOM_CASES = 150;
 
 export const crashedClient = commitTest('crashed-client', {
   title: 'If a client crashes at any request, a reader finishes or undoes its transaction within 5 seconds',
@@ -54,7 +59,7 @@ export const blockedWriter = commitTest('blocked-writer', {
 });
 
 export const twoCrashes = commitTest('two-crashes', {
-  title: 'A reader that meets the locks of two crashed clients gives each transaction its own outcome',
+  title: 'A reader that meets the locks of two or more crashed clients gives each transaction its own outcome',
   points: 5,
   docsAnchor: 'recovery',
   async run(context) {
@@ -67,6 +72,8 @@ export const twoCrashes = commitTest('two-crashes', {
         await cases.other.write(['b', 'f']);
         await cases.readAll();
       });
+    for (let number = 1; number <= RANDOM_CASES; number++)
+      await cases.one(() => leaveAndResolveLocks(context, cases, new Draws(context, LEFTOVERS, number)));
   },
 });
 
