@@ -1,15 +1,21 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { drawnRuns } from '#grader/scenarios/draws';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
+import { purpose } from '#harness/simulation/choices/choices';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { expectRedraws, RESTARTS_BY_APPENDS } from './election-redraws';
+import { randomProgress } from './replication-progress';
 import { appendResponse, storageWith } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+
+const PROGRESS = purpose('progress between quorum checks');
+const RANDOM_RUNS = 6;
 
 export const responses = gradedTest('lab2ab', 'responses', {
   title:
@@ -23,6 +29,7 @@ export const responses = gradedTest('lab2ab', 'responses', {
     await expectRedraws(context, RESTARTS_BY_APPENDS);
     for (const part of [acceptancesAreActive, rejectionsAreActive]) await context.part(part);
     for (const late of LATE) await context.part(() => matchStays(context, late));
+    await drawnRuns(context, PROGRESS, RANDOM_RUNS, (draws) => randomProgress(context, draws));
   },
 });
 
