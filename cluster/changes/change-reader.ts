@@ -42,7 +42,7 @@ export class ChangeReader {
   private advancedAt: number;
 
   constructor(private readonly options: ChangeReaderOptions) {
-    this.merger = new ChangeMerger(options.range, options.from);
+    this.merger = new ChangeMerger({ ...options.range }, options.from);
     this.regions = new RegionPoller(options, this.merger);
     this.resolved = options.from;
     this.advancedAt = options.runtime.now();

@@ -99,8 +99,9 @@ export class RegionFeeds {
   }
 }
 
+/** Copies the operations, because all feeds of the region get the same batch. */
 function inRange(batch: RegionRead['applied'][number], range: KeyRange): RegionRead['applied'][number] {
-  return batch.filter(({ key }) => contains(range, key));
+  return batch.filter(({ key }) => contains(range, key)).map((operation) => ({ ...operation }));
 }
 
 function within(range: KeyRange, reader: StorageReader): StorageReader {

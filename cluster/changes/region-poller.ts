@@ -76,7 +76,7 @@ export class RegionPoller {
       const reply = await this.options.requests.send('kvChanges', lockKey(start), (context, region) => {
         const current = this.rangeIn(region, start);
         if (range === undefined || !isSame(range, current))
-          [range, from, changes] = [current, afterTimestamp(this.merger.resolvedIn(current)), []];
+          [range, from, changes] = [current, afterTimestamp(this.merger.resolvedIn({ ...current })), []];
         const { feedId, skipsCopies: skipCopies } = this.options;
         const keys = { startKey: current.start, endKey: current.end ?? EMPTY_BYTES };
         return ChangesRequest.create({
@@ -95,7 +95,11 @@ export class RegionPoller {
       else {
         // A new session between two pages can have an earlier resolved timestamp. The next poll repeats what is later.
         const resolved = response.resolvedVersion;
-        this.merger.add(range!, { changes: changes.filter((change) => change.commitTimestamp <= resolved), resolved });
+        // The merger may keep the range and change it, so it gets a copy.
+        this.merger.add(
+          { ...range! },
+          { changes: changes.filter((change) => change.commitTimestamp <= resolved), resolved },
+        );
         return range!.end;
       }
     }

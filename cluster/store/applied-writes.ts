@@ -82,7 +82,7 @@ export class AppliedWrites {
    * The commands that are being applied. They may not be in the engine yet, so they are not published yet. They are
    * recorded also without subscribers: one that subscribes now can take a snapshot that lacks them.
    */
-  private accepted: RaftCmdRequest[] = [];
+  private accepted: WriteBatch[] = [];
   /** Raft's applied index when these commands were accepted. */
   private acceptedAt = 0;
 
@@ -100,14 +100,15 @@ export class AppliedWrites {
   accept(command: RaftCmdRequest, appliedIndex = 0): void {
     if (appliedIndex !== this.acceptedAt) this.written();
     this.acceptedAt = appliedIndex;
-    if (command.requests.some(({ put, delete: remove }) => (put ?? remove) !== undefined)) this.accepted.push(command);
+    // The command belongs to lab2b, which may change it while it applies it.
+    const batch = toBatch(command);
+    if (batch.length > 0) this.accepted.push(batch);
   }
 
   /** Publishes the accepted batches. Called when they are written, so that every new reader sees them. */
   written(): void {
     if (this.accepted.length === 0) return;
-    const batches = this.subscriptions.length === 0 ? [] : this.accepted.map(toBatch);
-    for (const subscription of this.subscriptions) for (const batch of batches) subscription.add(batch);
+    for (const subscription of this.subscriptions) for (const batch of this.accepted) subscription.add(batch);
     this.accepted = [];
   }
 
@@ -128,9 +129,12 @@ export class AppliedWrites {
 }
 
 function toBatch({ requests }: RaftCmdRequest): WriteBatch {
-  return requests.flatMap(({ put, delete: remove }): WriteOperation[] =>
-    put !== undefined ? [{ type: 'put', ...put }] : remove !== undefined ? [{ type: 'delete', ...remove }] : [],
-  );
+  const batch: WriteOperation[] = [];
+  for (const { put, delete: remove } of requests) {
+    if (put !== undefined) batch.push({ type: 'put', cf: put.cf, key: put.key, value: put.value });
+    else if (remove !== undefined) batch.push({ type: 'delete', cf: remove.cf, key: remove.key });
+  }
+  return batch;
 }
 
 /** The number of keys that a command deletes. Locks do not count: every transaction deletes the locks that it wrote. */

@@ -287,7 +287,7 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   hardStateOf(regionId: number): HardState {
-    return this.#environment.regions!.hardStateOf(regionId);
+    return { ...this.#environment.regions!.hardStateOf(regionId) };
   }
 
   tombstoneOf(region: Region): Region | undefined {

@@ -141,8 +141,10 @@ export class StorePeers implements PeerHost {
   /** Creates an uninitialized peer. It learns its range and its members from a snapshot. */
   private create({ regionId, toPeer, regionEpoch }: RaftMessage): Peer | undefined {
     if (this.removed.hasDataOf(regionId)) return undefined;
-    const raftState = { ...NO_LOG.raftState, hardState: this.hardStateOf(regionId) };
-    const persisted = { region: unknownRegion(regionId, regionEpoch!), raftState, applyState: NO_LOG.applyState };
+    const raftState = { ...NO_LOG.raftState, hardState: { ...this.hardStateOf(regionId) } };
+    // Each peer gets its own states, because a solution may change them in place.
+    const applyState = { ...NO_LOG.applyState };
+    const persisted = { region: unknownRegion(regionId, regionEpoch!), raftState, applyState };
     const peer = new Peer({ ...withStorage(persisted, []), self: toPeer }, this.environment);
     this.add(peer);
     return peer;

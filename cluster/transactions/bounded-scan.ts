@@ -27,7 +27,8 @@ export function boundedScan(
       store.read(version, (transaction) => run({ ...transaction, reader: budget.meter(transaction.reader) })),
     update: (version, keys, run) => store.update(version, keys, run),
   };
-  return kvScan(metered, request).then((response) => {
+  // The handler may change its request, for example count the limit down.
+  return kvScan(metered, { ...request }).then((response) => {
     const { resumeKey } = budget;
     if (resumeKey === undefined) return response;
     // The handler may have seen later keys before the budget ran out, but not all of their records.

@@ -63,10 +63,12 @@ export class LatchedStore implements MvccStore {
     keys: readonly Uint8Array[],
     request: (transaction: MvccTransaction) => Promise<Response>,
   ): Promise<Response> {
-    const release = await this.#latches.acquire(keys, this.#options);
+    // The handler may change its list while it runs, for example take one key after the other from it.
+    const latched = [...keys];
+    const release = await this.#latches.acquire(latched, this.#options);
     try {
       const region = await this.#open('update');
-      const { response, batch } = await this.#run(region, startTimestamp, keys, request);
+      const { response, batch } = await this.#run(region, startTimestamp, latched, request);
       if (batch.length > 0) await region.write(batch);
       else if (region.confirm !== undefined) await region.confirm();
       return response;
