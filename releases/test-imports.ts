@@ -35,6 +35,7 @@ export const CHANGED_MODULES: ReadonlyMap<string, Adapter> = new Map<string, Ada
   ['#cluster/store/snapshots/log-sizes', moved('#cluster/production/logs/log-sizes')],
   ['#grader/scenarios/mvcc/transaction-requests', (load, name) => ({ ...load(name), moduleOf: handlerModule })],
   ['#grader/scenarios/raft/node-among-fakes', renamed('drawnRuns', 'drawnRuns', '#grader/scenarios/draws')],
+  ['#grader/scenarios/sql/frozen', moved('#harness/simulation/own-data')],
   ['#grader/suites/lab2a/random-steps', () => ({ RandomSteps })],
   ['#grader/suites/production/sql-client', renamed('SqlClient', 'SimulatedSqlClient')],
   ['#grader/suites/production/sql-tables', renamed('Notes', 'NoteRows')],

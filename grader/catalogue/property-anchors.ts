@@ -247,7 +247,11 @@ const PROPERTY_ANCHORS: Readonly<
   'stale heartbeats': 'lab3c#stale-heartbeats',
   'store counters': 'lab3c#store-counters',
   tolerance: 'lab3c#tolerance',
-  'unmodified input': 'lab3c#source-and-target',
+  'unmodified input': {
+    lab2b: 'lab2b#shared-objects',
+    lab2c: 'lab2b#shared-objects',
+    lab3b: 'lab2b#shared-objects',
+  },
 
   'batch of a request': 'lab4a#the-batch',
   locks: 'lab4a#locks',

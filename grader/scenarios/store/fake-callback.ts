@@ -1,5 +1,6 @@
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
+import { frozen } from '#harness/simulation/own-data';
 import type { EngineSnapshot } from '#kit/engine';
 import type { Callback } from '#kit/store/callback';
 import type { RegionError } from '#kit/wire/error';
@@ -39,7 +40,8 @@ export class FakeCallback implements Callback {
   /** Returns the object that is passed to the solution. It exposes only the methods of `Callback`. */
   view(): Callback {
     return Object.freeze<Callback>({
-      answer: (response, reader) => this.answer(response, reader),
+      // The caller of a command reads the response later.
+      answer: (response, reader) => this.answer(frozen(response, 'response'), reader),
       outcomeUnknown: () => this.outcomeUnknown(),
     });
   }

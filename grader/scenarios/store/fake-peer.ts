@@ -2,6 +2,7 @@ import { assert } from '#kit/assert';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { describeInput } from '#harness/trace/describe-ready';
+import { frozen } from '#harness/simulation/own-data';
 import { type DurableApplyState, type DurableRaftState, putApplyState, putRaftState } from '#kit/store/records';
 import { peerOnStore } from '#kit/store/region';
 import type { AppliedAdmin, Proposal, StorePeer } from '#kit/store/store-peer';
@@ -94,7 +95,7 @@ function viewOf(fake: FakePeer): StorePeer {
   const { regionId, self } = fake;
   return Object.freeze<StorePeer>({
     regionId,
-    self: Object.freeze({ ...self }),
+    self: frozen({ ...self }, 'peer.self'),
     raft: fake.raft.view(),
     get region() {
       return fake.region;
@@ -120,7 +121,7 @@ function viewOf(fake: FakePeer): StorePeer {
     set proposals(proposals) {
       fake.proposals = proposals;
     },
-    send: (message) => fake.send(message),
+    send: (message) => fake.send(frozen(message, 'message')),
     checkApply: (command) => fake.checkApply(command),
     applyAdmin: (entry, command, batch) => fake.applyAdmin(entry, command, batch),
     installSnapshot: (snapshot, batch) => fake.installSnapshot(snapshot, batch),

@@ -1,4 +1,5 @@
 import { describeReady } from '#harness/trace/describe-ready';
+import { frozen, share } from '#harness/simulation/own-data';
 import { TypeKVError } from '#kit/errors';
 import { makeEntry } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
@@ -155,13 +156,22 @@ export class FakeRaft implements PeerRaft {
 
   /** Returns the object that is passed to the solution. It exposes only the methods of `PeerRaft`. */
   view(): PeerRaft {
+    let checkBytes: ((called: string) => void) | undefined;
     return Object.freeze<PeerRaft>({
       propose: (data) => this.propose(data),
       hasReady: () => this.hasReady(),
-      ready: () => this.ready(),
-      advance: (done) => this.advance(done),
+      ready: () => {
+        const ready = this.ready();
+        checkBytes = shareReady(ready);
+        return ready;
+      },
+      advance: (done) => {
+        checkBytes?.('handleReadies');
+        this.advance(done);
+      },
       compact: () => this.compact(),
-      status: () => this.status(),
+      // A real node returns its own list of members.
+      status: () => ({ ...this.status(), members: frozen(this.members, 'status().members') }),
     });
   }
 
@@ -173,4 +183,9 @@ export class FakeRaft implements PeerRaft {
     const { id, role, term, vote, leader, committed: commit, applied, members } = this;
     return { id, role, term, vote, leader, commit, applied, lastIndex: this.log.length, members: [...members] };
   }
+}
+
+/** The entries of a ready are those of Raft's log, and `advance` reads the rest. Only the messages are given away. */
+function shareReady({ entries, committedEntries, hardState, snapshot }: Ready): (called: string) => void {
+  return share({ ready: { entries, committedEntries, hardState, snapshot } });
 }

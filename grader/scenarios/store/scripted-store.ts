@@ -4,6 +4,7 @@ import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { Simulation } from '#harness/simulation/simulation';
+import { frozen, share } from '#harness/simulation/own-data';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { FakeCallback } from './fake-callback';
@@ -53,7 +54,9 @@ export class ScriptedStore {
 
   proposeFor(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback): void {
     this.notes.proposes(peer, command, callback);
+    const checkBytes = share({ 'peer.region': peer.region, command });
     this.code.load('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
+    checkBytes('proposeCommand');
     this.notes.returned([peer], 'proposeCommand');
   }
 
@@ -61,6 +64,7 @@ export class ScriptedStore {
   async handle(...peers: readonly FakePeer[]): Promise<void> {
     const busy = peers.filter(({ raft }) => raft.hasReady());
     this.notes.handles(busy);
+    for (const { region } of busy) frozen(region, 'peer.region');
     const ended = this.simulation.earlyAnswers?.handle(this.actor, { name: 'handleReadies', method: 'handleReadies' });
     try {
       await this.code.load('#labs/lab2b/handle-readies').handleReadies(

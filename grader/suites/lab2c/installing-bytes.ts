@@ -13,6 +13,7 @@ import { check, checkBytes } from '#harness/scenario/check';
 import { contains } from '#kit/store/key-range';
 import { putRegion } from '#kit/store/records';
 import type { ModuleScope } from '#harness/simulation/code-source';
+import { share } from '#harness/simulation/own-data';
 import { EMPTY_BYTES, bytesOf, compareBytes, concatBytes, equalBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, EngineIterator, EngineSnapshot, KeyRange, WriteOperation } from '#kit/engine';
@@ -176,7 +177,10 @@ async function install(
 ): Promise<void> {
   const peer = await loadPeer(code, engine.view());
   const part = code.load('#labs/lab2c/install-snapshot');
-  await part.installSnapshot(installOn, peer, snapshotAt({ index: 20, term: 4, data }), batch);
+  const snapshot = snapshotAt({ index: 20, term: 4, data });
+  const checkBytes = share({ 'peer.region': peer.region, snapshot });
+  await part.installSnapshot(installOn, peer, snapshot, batch);
+  checkBytes('installSnapshot');
 }
 
 /** Checks that the installation closes its reader if a disk read fails. */

@@ -4,6 +4,7 @@ import { storeConfigWithDefaults } from '#cluster/store/store-config';
 import { NOBODY } from '#cluster/store/store-observer';
 import { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import type { ModuleScope } from '#harness/simulation/code-source';
+import { frozen } from '#harness/simulation/own-data';
 import type { Engine, WriteOperation } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import type { Transport } from '#kit/transport';
@@ -16,6 +17,7 @@ export async function loadPeer(code: ModuleScope, engine: Engine, transport: Tra
   const { loadPeers } = code.load('#cluster/store/disk/load-peers');
   const { Peer: PeerClass } = code.load('#cluster/store/peer');
   const [loaded] = await loadPeers(engine);
+  frozen(loaded!.region, 'peer.region');
   return new PeerClass(loaded!, environment(engine, transport));
 }
 

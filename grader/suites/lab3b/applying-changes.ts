@@ -212,9 +212,10 @@ async function afterSplit(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());
   await store.apply(peer, splitAt('g', 8)).finish();
-  const [right, before] = [peer.startedRegions[0], peer.started[0]?.region];
+  const right = peer.started[0]?.region;
   // Skip the check if the split started no peer for the right half. Other tests report that.
-  if (before === undefined) return;
+  if (right === undefined) return;
+  const before = copyRegion(right);
   await store.apply(peer, addPeer(peerOf(7, 4))).finish();
   expectRegion(right, before, PROPERTY, 'A split created region 8, and then peer 74 was added to region 7. Region 8');
 }

@@ -1,4 +1,5 @@
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
+import { frozen } from '#harness/simulation/own-data';
 import type { InitialPeer } from '#kit/store/initial-peer';
 import type { RegionPeer } from '#kit/store/region-peer';
 import type { Region } from '#kit/wire/meta';
@@ -19,11 +20,6 @@ export class FakeRegionPeer extends FakePeer {
   readonly tombstones = new Map<number, Region>();
   /** The arguments of all calls of `startPeer`. */
   readonly started: InitialPeer[] = [];
-  /**
-   * The regions passed to `startPeer`, not copied. The store keeps these objects, so the test can detect if the
-   * solution modifies them later.
-   */
-  readonly startedRegions: Region[] = [];
   /** The arguments of all calls of `discard`. */
   readonly discarded: Region[] = [];
   /**
@@ -39,14 +35,13 @@ export class FakeRegionPeer extends FakePeer {
 
   private startPeer(initial: InitialPeer): void {
     this.raft.onCall(`startPeer of region ${initial.region.id}`);
-    this.started.push({ ...initial, region: copyRegion(initial.region) });
-    this.startedRegions.push(initial.region);
+    this.started.push({ ...initial, region: frozen(initial.region, 'initial.region') });
     this.onHostCall('startPeer', initial.region.id);
   }
 
   private discard(region: Region): void {
     this.raft.onCall(`discard of region ${region.id}`);
-    this.discarded.push(copyRegion(region));
+    this.discarded.push(frozen(region, 'region'));
     this.onHostCall('discard', region.id);
   }
 
@@ -54,7 +49,7 @@ export class FakeRegionPeer extends FakePeer {
   private regionView(): RegionPeer {
     const more: Omit<RegionPeer, keyof FakePeer['view']> = {
       hardStateOf: (regionId) => ({ ...(this.hardStates.get(regionId) ?? { term: 0, vote: 0, commit: 0 }) }),
-      tombstoneOf: ({ id }) => this.tombstones.get(id),
+      tombstoneOf: ({ id }) => frozen(this.tombstones.get(id), 'tombstone'),
       startPeer: (initial) => this.startPeer(initial),
       discard: (region) => this.discard(region),
     };

@@ -2,6 +2,7 @@ import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
+import { frozen, share } from '#harness/simulation/own-data';
 import { makeEntry } from '#kit/raft/message';
 import type { WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
@@ -59,9 +60,13 @@ export class RegionStore {
     return peer;
   }
 
-  /** Calls the solution's `checkEpoch` with copies of the arguments. */
+  /** Calls the solution's `checkEpoch`. It gets a copy of the command, which can belong to the solution's lab2b. */
   checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
-    return this.scripted.code.load('#labs/lab3b/epoch').checkEpoch(copyRegion(region), command);
+    const given = { region: copyRegion(region), command: structuredClone(command) };
+    const checkBytes = share(given);
+    const refused = this.scripted.code.load('#labs/lab3b/epoch').checkEpoch(given.region, given.command);
+    checkBytes('checkEpoch');
+    return refused;
   }
 
   proposeChangePeer(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
@@ -106,7 +111,9 @@ export class RegionStore {
       transferLeader: () => this.scripted.code.load('#labs/lab3b/transfer-leader').transferLeader,
     };
     const { term } = peer.raft;
+    const checkBytes = share({ 'peer.region': peer.region, command });
     functions[name]()(peer.view, command, callback.view());
+    checkBytes(name);
     notes.returned([peer], name);
     expectAnswerOf(peer, term, callback);
     return callback;
@@ -136,7 +143,11 @@ export class RegionStore {
     command: RaftCmdRequest,
     batch: WriteOperation[],
   ): AppliedAdmin {
+    const checkBytes = share({ 'peer.region': peer.region, entry });
     const applied = this.callApply(peer, entry, command, batch);
+    checkBytes(command.adminRequest?.split === undefined ? 'applyChangePeer' : 'applySplit');
+    // Requests can get the new region while the batch is written, so `afterWrite` must not change it.
+    frozen(peer.region, 'peer.region');
     expectResponseTo(command.adminRequest!, applied.response);
     return applied;
   }

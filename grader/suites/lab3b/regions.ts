@@ -34,7 +34,7 @@ export function peerOf(regionId: number, storeId: number): Peer {
   return { id: regionId * 10 + storeId, storeId };
 }
 
-/** Deep-copies a region, because a solution may modify the object that it receives. */
+/** Deep-copies a region, so that a solution cannot reach the test's own. */
 export function copyRegion({ id, startKey, endKey, regionEpoch, peers }: Region): Region {
   return {
     id,

@@ -9,6 +9,7 @@ import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-in
 
 import { whyForbidden } from './balance-model';
 import { describeInput, describeMove, indented } from '#grader/scenarios/describe';
+import { share } from '#harness/simulation/own-data';
 
 interface BalanceModule {
   readonly balanceRegion: typeof balanceRegion;
@@ -28,18 +29,11 @@ export class BalanceDecisions {
 
   /** Returns the solution's move, and checks that the solution has not modified the input. */
   decide(input: BalanceInput): RegionMove | undefined {
-    const before = describeInput(input);
-    this.notes.call(() => `balanceRegion of ${before}`);
+    this.notes.call(() => `balanceRegion of ${describeInput(input)}`);
+    const checkBytes = share({ input });
     const move = this.solution.balanceRegion(input) ?? undefined;
     this.notes.result(() => `returns ${describeMove(move)}`);
-    const after = describeInput(input);
-    check(
-      before === after,
-      'unmodified input',
-      () =>
-        `balanceRegion was called. Expected that its input is as before:\n${indented(before)}\nFound:\n` +
-        `${indented(after)}`,
-    );
+    checkBytes('balanceRegion');
     return move;
   }
 

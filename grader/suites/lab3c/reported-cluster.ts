@@ -19,6 +19,7 @@ import {
   indented,
 } from '#grader/scenarios/describe';
 import type { Modules } from '#harness/simulation/modules';
+import { frozen, share } from '#harness/simulation/own-data';
 
 type HeartbeatModule = Modules['#labs/lab3c/region-heartbeat'];
 
@@ -61,7 +62,7 @@ export class ReportedCluster {
 
   /** Sets the view as if these heartbeats had been accepted, without calling the solution. */
   preload(infos: readonly RegionInfo[]): void {
-    for (const info of infos) this.cluster.regions.put(info);
+    for (const info of infos) this.cluster.regions.put(frozen(info, 'heartbeat'));
     for (const [storeId, counters] of recount(infos)) this.cluster.counters.set(storeId, counters);
   }
 
@@ -76,17 +77,12 @@ export class ReportedCluster {
 
   /** @returns whether the heartbeat was accepted */
   report(info: RegionInfo): boolean {
-    const text = describeInfo(info);
-    this.notes.call(() => `handleRegionHeartbeat of ${text}`);
+    this.notes.call(() => `handleRegionHeartbeat of ${describeInfo(info)}`);
+    const checkBytes = share({ heartbeat: info });
     const result: unknown = this.solution.handleRegionHeartbeat(this.cluster, info);
     this.notes.result(() => `returns ${String(result)}`);
     this.notes.show(() => this.describe());
-    const after = describeInfo(info);
-    check(
-      text === after,
-      'region heartbeats',
-      () => `A heartbeat was handled. Expected that it is not modified:\n  ${text}\nFound:\n  ${after}`,
-    );
+    checkBytes('handleRegionHeartbeat');
     check(
       typeof result === 'boolean',
       'region heartbeats',

@@ -6,10 +6,11 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
-import { check, checkAccepted, checkEqual, checkRefused } from '#harness/scenario/check';
+import { checkAccepted, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { Modules } from '#harness/simulation/modules';
+import { frozen } from '#harness/simulation/own-data';
 import { describeConfState, newConfState } from '#kit/raft/conf-state';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import { ConfChangeTransition, ConfChangeV2, type ConfStateV2 } from '#kit/wire/raft';
@@ -174,10 +175,8 @@ async function expectChange(
   next: ConfStateV2 | undefined,
 ): Promise<ConfStateV2> {
   const change = ConfChangeV2.fromPartial(original);
-  const describeArguments = (): string =>
-    `The configuration is: ${describeConfState(confState)}. The change: ${describeConfChangeV2(change)}`;
-  const what = describeArguments();
-  const call = (): ConfStateV2 => code.changeConfiguration(confState, change);
+  const what = `The configuration is: ${describeConfState(confState)}. The change: ${describeConfChangeV2(change)}`;
+  const call = (): ConfStateV2 => code.changeConfiguration(frozen(confState, 'confState'), frozen(change, 'change'));
   let changed = confState;
   if (next === undefined) await checkRefused('ConfChangeRefused', PROPERTY, what, call);
   else {
@@ -185,11 +184,5 @@ async function expectChange(
     const [expected, found] = [next, changed].map(describeConfState);
     checkEqual(found, expected, PROPERTY, `${what}. Expected:`, '; found:');
   }
-  const after = describeArguments();
-  check(
-    after === what,
-    PROPERTY,
-    () => `${what}. Expected that the function does not modify its arguments, found afterwards: ${after}.`,
-  );
   return changed;
 }

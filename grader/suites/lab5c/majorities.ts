@@ -5,6 +5,7 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
 import { check, checkEqual } from '#harness/scenario/check';
 import { purpose } from '#harness/simulation/choices/choices';
+import { frozen } from '#harness/simulation/own-data';
 import { describeConfState } from '#kit/raft/conf-state';
 import type { ConfStateV2 } from '#kit/wire/raft';
 
@@ -45,16 +46,10 @@ function expectAnswers(
   confState: ConfStateV2,
   sides: readonly (readonly number[])[],
 ): void {
-  const before = describeConfState(confState);
-  const what = `The configuration is: ${before}`;
+  frozen(confState, 'confState');
+  const what = `The configuration is: ${describeConfState(confState)}`;
   const [expected, found] = [nodesOf(confState).join(', '), membersOf(confState).join(', ')];
   checkEqual(found, expected, 'learners', `${what}. Expected the members`);
-  const after = describeConfState(confState);
-  check(
-    after === before,
-    'learners',
-    () => `${what}. Expected that membersOf does not modify it, found afterwards: ${after}.`,
-  );
   for (const node of [...NODES, ...NODE_IDS]) {
     const votes = votersOf(confState).includes(node);
     check(

@@ -16,6 +16,7 @@ import { describeReady } from '#harness/trace/describe-ready';
 import { RaftDisk, type Unpersisted } from '#harness/scenario/raft/raft-disk';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { purpose } from '#harness/simulation/choices/choices';
+import { frozen } from '#harness/simulation/own-data';
 import { bytesOf } from '#kit/bytes';
 import { describeMessage } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
@@ -149,6 +150,9 @@ class DrawnStore {
 
   private ready(): Ready {
     const ready = this.node.ready();
+    // The node keeps these objects. The lists and the messages are the replicator's own.
+    for (const entry of [...ready.entries, ...ready.committedEntries]) frozen(entry, 'entry');
+    frozen(ready.hardState, 'ready.hardState');
     for (const message of ready.messages) this.bases.set(message, basisOf(message, this.node.inspect()));
     this.note(() => `ready: ${describeReady(ready)}`);
     return ready;

@@ -1,5 +1,5 @@
 import type { Draws } from '#grader/scenarios/draws';
-import { frozen } from '#grader/scenarios/sql/frozen';
+import { frozen } from '#harness/simulation/own-data';
 import type { ColumnType } from '#kit/sql/column-type';
 import { Decimal } from '#kit/sql/decimal';
 import type { Column, Index, Table } from '#kit/sql/table';
@@ -58,7 +58,7 @@ export function drawTable(draws: Draws, version = 1): TableWithValues {
     indexes,
     nextIndexId: 300,
   };
-  return { table: frozen(table), values: columns.map((column, id) => valuesOf(column, types[id]![1])) };
+  return { table: frozen(table, 'table'), values: columns.map((column, id) => valuesOf(column, types[id]![1])) };
 }
 
 /** Draws an index. Its name lists its columns, to make failure messages readable. */

@@ -1,4 +1,4 @@
-import { frozen } from '#grader/scenarios/sql/frozen';
+import { frozen } from '#harness/simulation/own-data';
 import type { ColumnType } from '#kit/sql/column-type';
 import type { Column, Index, Table } from '#kit/sql/table';
 
@@ -31,17 +31,20 @@ export function sampleTable({ name, columns, primaryKey, indexes = {} }: SampleT
     isUnique: index.startsWith('unique'),
     state: 'public',
   }));
-  return frozen({
-    id: 7,
-    database: 'test',
-    name,
-    version: 1,
-    columns: all,
-    order: all.map((_, id) => id),
-    primaryKey: idsOf(primaryKey ?? names.slice(0, 1)),
-    indexes: described,
-    nextIndexId: described.length + 1,
-  });
+  return frozen(
+    {
+      id: 7,
+      database: 'test',
+      name,
+      version: 1,
+      columns: all,
+      order: all.map((_, id) => id),
+      primaryKey: idsOf(primaryKey ?? names.slice(0, 1)),
+      indexes: described,
+      nextIndexId: described.length + 1,
+    },
+    'table',
+  );
 }
 
 /** People with a city and an email address. Two people can live in one city. */

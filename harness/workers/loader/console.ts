@@ -27,8 +27,7 @@ export function makeConsole(watcher: CodeWatcher): unknown {
   const print: Method = (...values) => {
     // Formatting a large object takes much longer than the function that prints it.
     if (watcher.wantsOutput?.() === false) return;
-    const plain = watcher.replaceModule === undefined ? values : values.map(unwatched);
-    const text = formatWithOptions(PRINTED_BY_NODE, ...plain);
+    const text = formatWithOptions(PRINTED_BY_NODE, ...values.map(unwatched));
     watcher.output(groups === 0 ? text : text.replace(/^/gm, '  '.repeat(Math.min(groups, INDENTED_GROUPS_MAX))));
   };
   const group: Method = (...label) => {
