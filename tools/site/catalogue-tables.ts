@@ -1,4 +1,5 @@
-import type { GradedTest } from '#grader/catalogue/graded-test';
+import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
+import { isTactic } from '#harness/simulation/faults/kinds';
 import { suiteOf } from '#grader/catalogue/suites';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { COURSE_PARTS, PARTS, type Part } from '#kit/parts';
@@ -17,8 +18,15 @@ export function gradedTestsTable(part: string): string {
   });
 }
 
+function describeFaults({ faults, furtherFaults }: SimulatedTest): string {
+  if (furtherFaults === undefined) return faults.join(', ');
+  const { fromSeed, kinds } = furtherFaults;
+  const names = new Set(kinds.map((kind) => (isTactic(kind) ? 'tactics' : kind)));
+  return `${faults.join(', ')}; from seed ${fromSeed} also ${[...names].join(', ')}`;
+}
+
 function testRow(test: GradedTest): string[] {
-  const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), test.faults.join(', ')];
+  const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), describeFaults(test)];
   const anchor = escapeMarkup(test.docsAnchor);
   const gate = test.gate === true ? ' (gate)' : '';
   return [

@@ -1,3 +1,4 @@
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 
 export const UNRELIABLE: readonly FaultKind[] = ['loss', 'duplication', 'reordering', 'delay', 'clog'];
@@ -14,3 +15,16 @@ export const ALL_FAULTS: readonly FaultKind[] = [
   'slow store',
   'clock',
 ];
+
+/** Faults that aim at one wait or one message. */
+const AIMED_FAULTS: readonly FaultKind[] = ['hold', 'ghosts', 'crash after send'];
+
+/** Half of the runs have round trips, the others one of the tactics against consensus protocols. */
+const TACTICS: readonly FaultKind[] = (
+  ['ambush', 'chase', 'duel', 'handover', 'interruption', 'power cut'] as const
+).flatMap((kind) => [kind, 'round trip']);
+
+/** The number of seeds of a test, and its further faults: `usual` seeds without them, and then `further` seeds. */
+export function withFurtherFaults(usual: number, further: number): Pick<SimulatedTest, 'seeds' | 'furtherFaults'> {
+  return { seeds: usual + further, furtherFaults: { fromSeed: usual + 1, kinds: [...AIMED_FAULTS, ...TACTICS] } };
+}

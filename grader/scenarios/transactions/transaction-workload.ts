@@ -1,3 +1,4 @@
+import type { RegionRequestsOptions } from '#cluster/client/region-requests';
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import type { Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 import { type Purpose, chooseBetween, purpose } from '#harness/simulation/choices/choices';
@@ -40,6 +41,8 @@ export interface TransactionWorkloadOptions {
   readonly crashOneOf?: number;
   /** The maximum pause between two transactions of a client, in virtual milliseconds. Default 40. */
   readonly everyMs?: number;
+  /** How soon a client gives up an attempt and makes the next. Default: as a real client. */
+  readonly patience?: Pick<RegionRequestsOptions, 'tryTimeoutMs' | 'retryDelayMaxMs'>;
 }
 
 /** Clients that run transactions on shared keys, one after the other. */
@@ -52,7 +55,10 @@ export class TransactionWorkload {
     private readonly cluster: TransactionCluster,
     private readonly options: TransactionWorkloadOptions,
   ) {
-    this.sessions = Array.from({ length: options.clients }, () => new TransactionSession(context, cluster));
+    this.sessions = Array.from(
+      { length: options.clients },
+      () => new TransactionSession(context, cluster, options.patience),
+    );
     this.numbers = this.sessions.map(() => 0);
   }
 

@@ -2,7 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { paper } from '#grader/suites/references';
 
-import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, UNRELIABLE, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { type ClusterSimulation, simulateCluster } from '#grader/scenarios/store/simulate-cluster';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
@@ -67,7 +67,7 @@ export const allFaults = linearizabilityTest('everything', {
     'Requests are linearizable under network faults, crashes, disk errors, slow and paused stores and wrong ' +
     'clocks together',
   points: 3,
-  seeds: 14,
+  ...withFurtherFaults(14, 3),
   faults: ALL_FAULTS,
   coveragePoints: ['a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
 });

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, UNRELIABLE, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { simulateCluster } from '#grader/scenarios/store/simulate-cluster';
 import { LINEARIZABILITY } from '#grader/scenarios/store/store-defaults';
 import type { NodeChange } from '#harness/checkers/raft/node-view';
@@ -72,7 +72,7 @@ export const unreliableSnapshots = compactingTest(
 export const compactedLogs = compactingTest('everything', {
   title: 'Gets, puts, deletes and scans are linearizable under all faults together while logs are compacted',
   points: 2,
-  seeds: 14,
+  ...withFurtherFaults(14, 2),
   faults: ALL_FAULTS,
   references: LINEARIZABILITY,
   docsAnchor: 'linearizability',

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, UNRELIABLE, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 import { bytesOf } from '#kit/bytes';
@@ -63,7 +63,7 @@ export const everything = regionsTest(
   {
     title: 'Requests are linearizable while regions are split, peers and leaders move, and all faults occur',
     points: 6,
-    seeds: 20,
+    ...withFurtherFaults(20, 4),
     faults: ALL_FAULTS,
     docsAnchor: 'linearizability',
     coveragePoints: [

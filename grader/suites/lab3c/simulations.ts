@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ClientWorkload } from '#grader/scenarios/store/client-workload';
-import { ALL_FAULTS } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { finishRegions } from '#grader/scenarios/regions/simulate-regions';
@@ -24,7 +24,7 @@ export const mixed = gradedTest('lab3c', 'everything', {
     'Requests are linearizable while the scheduler moves regions that are split by size, and all faults hit ' +
     'stores and scheduler',
   points: 4,
-  seeds: 10,
+  ...withFurtherFaults(10, 1),
   faults: ALL_FAULTS,
   references: LINEARIZABILITY,
   docsAnchor: 'whole-stores',

@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { ALL_FAULTS } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { RegionOperator } from '#grader/scenarios/regions/region-operator';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -110,7 +110,7 @@ export const everything = transactionsTest(
       'Transactions have snapshot isolation while clients, stores and the scheduler crash, regions are split and ' +
       'moved, and all faults occur',
     points: 6,
-    seeds: 16,
+    ...withFurtherFaults(16, 2),
     faults: ALL_FAULTS,
     coveragePoints: [
       'a client crashed during a transaction',

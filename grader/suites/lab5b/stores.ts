@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { ALL_FAULTS } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { simulateCluster, startCluster, waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { thesis } from '#grader/suites/references';
@@ -30,7 +30,7 @@ export const linearizableReads = gradedTest('lab5b', 'linearizable-reads', {
   title:
     'Requests are linearizable under all faults of lab2b if reads do not go through the log, with and without leases',
   points: 12,
-  seeds: 20,
+  ...withFurtherFaults(20, 6),
   faults: ALL_FAULTS,
   coveragePoints: ['a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
   references: `${thesis('section 6.4')}; ${LINEARIZABILITY}`,

@@ -5,6 +5,7 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { withFurtherFaults } from '#grader/scenarios/store/faults';
 import { HEALED_WITHIN_MS } from '#grader/scenarios/store/simulate-cluster';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { startTransactions } from '#grader/scenarios/transactions/transaction-cluster';
@@ -71,7 +72,7 @@ export const crashes = concurrentTest(
   {
     title: 'Rows and entries agree in every snapshot, also if stores and clients crash during a transaction',
     points: 6,
-    seeds: 8,
+    ...withFurtherFaults(8, 2),
     docsAnchor: 'rows-and-entries',
     faults: ['crash', 'pause', 'loss', 'delay'],
     coveragePoints: ['a transaction was aborted', 'a client crashed during a transaction', 'a store crashed'],

@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { RegionOperator } from '#grader/scenarios/regions/region-operator';
 import { ROW_IDS, RowWorkload } from '#grader/scenarios/sql/row-workload';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { withFurtherFaults } from '#grader/scenarios/store/faults';
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { startTransactions } from '#grader/scenarios/transactions/transaction-cluster';
 import { f1 } from '#grader/suites/references';
@@ -35,7 +36,7 @@ export const everything = gradedTest('lab6b', 'everything', {
     'An index becomes complete while SQL nodes and stores crash and are paused, messages are lost, and regions ' +
     'are split; no update is lost',
   points: 7,
-  seeds: 3,
+  ...withFurtherFaults(3, 1),
   faults: ['loss', 'delay', 'partition', 'crash', 'pause', 'slow store'],
   references: f1('section 3'),
   docsAnchor: 'the-two-invariants',

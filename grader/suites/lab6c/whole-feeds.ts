@@ -1,7 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { type FeedSimulation, simulateFeed } from '#grader/scenarios/changes/simulate-feed';
-import { ALL_FAULTS } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { spanner } from '#grader/suites/references';
 
@@ -72,7 +72,7 @@ export const everything = feedTest(
       'The copy equals the source while clients, stores, the scheduler and the reader crash, regions change, and ' +
       'all faults occur',
     points: 6,
-    seeds: 8,
+    ...withFurtherFaults(8, 2),
     faults: ALL_FAULTS,
     coveragePoints: [
       'a reader crashed',

@@ -2,7 +2,7 @@
 import { COVERAGE_POINTS } from '#cluster/coverage';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { ALL_FAULTS } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 import { runExchange } from './exchange-run';
@@ -13,6 +13,7 @@ import { LEASE_COVERAGE, runLeases } from './lease-run';
 import { runOvertakenLoad } from './overtaken-load-run';
 import { runProduction } from './production-run';
 import { runReelection } from './reelection-run';
+import { runRoundTrips } from './round-trip-run';
 import { runSilentStore } from './silent-store-run';
 import { SQL_COVERAGE } from './sql-workload';
 
@@ -37,7 +38,7 @@ export const tests: readonly GradedTest[] = [
     ...STORE_DEFAULTS,
     title: 'The store of a real cluster keeps all its guarantees for all kinds of clients, under all faults',
     points: 0,
-    seeds: 5,
+    ...withFurtherFaults(5, 1),
     references: 'Zhou et al., FoundationDB: A Distributed Unbundled Transactional Key Value Store (2021), section 4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,
@@ -50,6 +51,19 @@ export const tests: readonly GradedTest[] = [
       lab6c: FEED_COVERAGE,
     },
     run: runProduction,
+  }),
+  gradedTest('production', 'round-trips', {
+    ...STORE_DEFAULTS,
+    title: 'Transactions have snapshot isolation while single waits are held, and leaders and regions leave and return',
+    points: 0,
+    seeds: 4,
+    references: 'Zhou et al., FoundationDB: A Distributed Unbundled Transactional Key Value Store (2021), section 4',
+    docsAnchor: 'the-production-suite',
+    // Harsher faults would leave the stores no time for trips. The test `everything` has both.
+    faults: ['loss', 'duplication', 'reordering', 'slow disk', 'clock'],
+    furtherFaults: { fromSeed: 0, kinds: ['hold', 'ghosts', 'round trip'] },
+    coveragePoints: ['a wait was held'],
+    run: runRoundTrips,
   }),
   gradedTest('production', 'failover', {
     ...STORE_DEFAULTS,
@@ -85,7 +99,7 @@ export const tests: readonly GradedTest[] = [
     ...STORE_DEFAULTS,
     title: 'No snapshot has a child without its parent, while clients delete parents and insert children under faults',
     points: 0,
-    seeds: 2,
+    ...withFurtherFaults(2, 0),
     references: 'Bailis et al., Feral Concurrency Control (2015), section 5.4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,

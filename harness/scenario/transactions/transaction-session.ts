@@ -1,3 +1,4 @@
+import type { RegionRequestsOptions } from '#cluster/client/region-requests';
 import type { StoreConnection } from '#cluster/client/store-connection';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
@@ -48,6 +49,7 @@ export class TransactionSession {
   constructor(
     private readonly context: ScenarioContext,
     private readonly cluster: TransactionCluster,
+    private readonly patience: Pick<RegionRequestsOptions, 'tryTimeoutMs' | 'retryDelayMaxMs'> = {},
   ) {
     this.client = context.client();
     this.runtime = clientRuntime(context.simulation, this.client.id);
@@ -70,7 +72,7 @@ export class TransactionSession {
     const regions = (key: Uint8Array) => crashing.call(() => find(key));
     const timestamps = scheduler.clientFor(this.client);
     const timestamp = (): Promise<bigint> => crashing.call(() => timestamps.timestamp());
-    const requests = new classes.RegionRequests({ connection, regions, runtime });
+    const requests = new classes.RegionRequests({ ...this.patience, connection, regions, runtime });
     return { crashing, transactions: new classes.TransactionClient({ requests, timestamp, runtime, ...options }) };
   }
 

@@ -36,10 +36,13 @@ export const hold: FaultDefinition<HoldFault> = {
   onEnd: (fault, environment) => environment.store(fault.store)?.waits.release(fault),
 };
 
-/** Uses the parameters 0 and 1. @param kinds each entry has the same probability */
-export function drawWait(draw: FaultDraw, kinds: readonly WaitKind[]): WaitChoice {
+/**
+ * @param kinds each entry has the same probability
+ * @param parameter the first of the two parameters that it draws
+ */
+export function drawWait(draw: FaultDraw, kinds: readonly WaitKind[], parameter = 0): WaitChoice {
   return {
-    wait: WAIT_KINDS.indexOf(kinds[draw.parameter(0, 0, kinds.length - 1)]!),
-    nthName: NTH_NAMES[draw.parameter(1, 0, NTH_NAMES.length - 1)]!,
+    wait: WAIT_KINDS.indexOf(kinds[draw.parameter(parameter, 0, kinds.length - 1)]!),
+    nthName: NTH_NAMES[draw.parameter(parameter + 1, 0, NTH_NAMES.length - 1)]!,
   };
 }

@@ -1,44 +1,63 @@
 import { type Address, actorName } from '#harness/simulation/address';
 import { drawWait } from '#harness/simulation/faults/kinds/hold';
 import { WAIT_KINDS, type WaitChoice, type WaitKind } from '#harness/simulation/held-waits';
+import { quantity } from '#kit/quantity';
 
 import type { Observation, PendingOrder, RegionControl, TacticPlayer } from './player';
 import { SETTLE_MS, type TacticData, tactic } from './tactic';
 
 /**
- * One wait of a store that serves is held. Meanwhile the store loses its role or its regions, and gets them back. So
- * the old request finds everything as it was before, although another store has served in between (the ABA problem).
+ * A few single waits of a store that serves are held. Meanwhile the store loses its role or its regions, and gets them
+ * back. So an old request finds everything as before, although another store has served in between (the ABA problem).
  */
-export interface RoundTripFault extends TacticData, WaitChoice {
+export interface RoundTripFault extends TacticData {
   readonly kind: 'round trip';
-  /** An index into `ROUTES`. A scenario that cannot change regions in that way has elections instead. */
+  readonly waits: readonly WaitChoice[];
+  /** An index into `ROUTES`. If the scenario cannot change regions in that way, the trip takes a simpler route. */
   readonly route: number;
   /** Whether the trip takes place only if a client's request waits, too. Many held waits block nobody. */
   readonly needsRequest: boolean;
   /** Selects the other store, and the key of a split. */
   readonly choice: number;
-  /** How long each stage lasts, so that clients can queue behind the held wait, or find the other store. */
-  readonly stayMs: number;
+  /** How long clients can queue behind a held wait before the trip begins. */
+  readonly queueMs: number;
 }
 
-const ROUTES = [
-  'it is isolated until another store serves, and returns to its role',
-  'its leaderships are transferred to other stores, and back',
-  'its regions leave it, and return',
-  'its regions are split',
-  'its leaderships are transferred, the regions are split, and the leaderships return',
-] as const;
+interface Route {
+  readonly text: string;
+  /** How the store loses its role. */
+  readonly leaves?: 'by isolation' | 'by transfer';
+  readonly movesPeers?: boolean;
+  readonly splits?: boolean;
+}
 
-const DRAWN_ROUTES = [0, 1, 1, 1, 2, 2, 3, 4];
+const ISOLATION: Route = { text: 'it loses its role in an election, and regains it', leaves: 'by isolation' };
+const TRANSFER: Route = { text: 'its leaderships move away, and back', leaves: 'by transfer' };
 
-/** A held write or timer often stops all of Raft on its store, which then cannot return. So they are drawn rarely. */
-const DRAWN_WAITS: readonly WaitKind[] = [...WAIT_KINDS, 'disk read', 'disk read', 'reply', 'reply', 'reply'];
+const ROUTES: readonly Route[] = [
+  ISOLATION,
+  TRANSFER,
+  { text: 'its regions leave it, and return', leaves: 'by transfer', movesPeers: true },
+  { text: 'its regions are split', splits: true },
+  { text: 'its leaderships move away, and back after a split', leaves: 'by transfer', splits: true },
+];
 
-/** How long the tactic waits for the wait that it holds, and for a request that this blocks. */
-const CATCH_MS = 100;
+/** A transfer is the fastest route, so it costs little to draw it often. */
+const DRAWN_ROUTES = [0, 1, 1, 1, 1, 1, 1, 1, 2, 2, 3, 4];
+
+const WAITS_MAX = 4;
+
+/** A held write or timer often stops all of Raft on its store, which then follows no order. */
+const WAITS_WITH_ORDERS: readonly WaitKind[] = ['disk read', 'request', 'answer', 'reply', 'reply', 'reply'];
+
+/** How long the tactic waits for a wait to hold, and for a request that this blocks. */
+const CATCH_MS = 150;
 /** An order is sent again after this time, and given up after `ORDERS_MAX` attempts. */
 const ORDER_MS = 4 * SETTLE_MS;
 const ORDERS_MAX = 4;
+/** The store stays away until the others have given so many answers, but at most for `AWAY_MS_MAX`. */
+const AWAY_ANSWERS = 4;
+const AWAY_MS_MAX = 300;
 /** Less than an election timeout, so that a store that restarts at this interval never campaigns. */
 const RESTART_MS = 400;
 const RESTARTS_MAX = 6;
@@ -46,38 +65,43 @@ const RESTARTS_MAX = 6;
 export const roundTrip = tactic<RoundTripFault>({
   kind: 'round trip',
   countMax: 40,
-  draw: (draw) => ({
-    kind: 'round trip',
-    // A trip takes long, so it begins early.
-    atMs: Math.floor(draw.atMs() / 4),
-    ...drawWait(draw, DRAWN_WAITS),
-    route: DRAWN_ROUTES[draw.parameter(2, 0, DRAWN_ROUTES.length - 1)]!,
-    needsRequest: draw.parameter(4, 0, 5) > 0,
-    choice: draw.parameter(3, 0, 999),
-    stayMs: draw.lateness(2 * SETTLE_MS, 200),
-  }),
-  describe: ({ wait }) => `one ${WAIT_KINDS[wait]} of a store that serves is held, while its role leaves and returns`,
+  draw(draw) {
+    const route = DRAWN_ROUTES[draw.parameter(0, 0, DRAWN_ROUTES.length - 1)]!;
+    const kinds = ROUTES[route] === ISOLATION ? WAIT_KINDS : WAITS_WITH_ORDERS;
+    return {
+      kind: 'round trip',
+      // A trip takes long, so it begins early.
+      atMs: Math.floor(draw.atMs() / 4),
+      waits: Array.from({ length: draw.amount(1, WAITS_MAX) }, (_, i) => drawWait(draw, kinds, 3 + 2 * i)),
+      route,
+      needsRequest: draw.parameter(1, 0, 5) > 0,
+      choice: draw.parameter(2, 0, 999),
+      queueMs: draw.lateness(0, 150),
+    };
+  },
+  describe: ({ waits }) =>
+    `a store that serves loses its role and regains it, with ${quantity(waits.length, 'held wait')}`,
   async play(fault, player) {
     const served = await player.next(({ kind }) => kind === 'answer');
     if (served === undefined) return;
-    const { wait, nthName, stayMs } = fault;
     const store = served.actor;
     const route = possibleRoute(fault, player.regions);
-    const release = player.start({ kind: 'hold', store, wait, nthName }, `meanwhile ${ROUTES[route]}`);
+    const releases = fault.waits.map((wait) => player.start({ kind: 'hold', store, ...wait }, `then ${route.text}`));
     const held = await player.next(({ kind, actor }) => kind === 'hold' && actor === store, CATCH_MS);
     const findsWaiting = ({ kind, other = store, hasOldRequest = true }: Observation): boolean =>
       kind === 'call' && other === store && hasOldRequest;
     if (fault.needsRequest && (held === undefined || (await player.next(findsWaiting, CATCH_MS)) === undefined)) return;
-    await player.sleep(stayMs);
-    await new Trip(player, served, fault).take(route);
-    release();
+    await player.sleep(fault.queueMs);
+    await new Trip(player, served).take(route, fault.choice);
+    for (const release of releases) release();
     await player.sleep(2 * SETTLE_MS);
   },
 });
 
-function possibleRoute({ route }: RoundTripFault, regions: RegionControl | undefined): number {
-  if (regions === undefined || ROUTES[route] === undefined) return 0;
-  return (route === 2 && !regions.movesPeers) || (route > 2 && !regions.splits) ? 1 : route;
+function possibleRoute(fault: RoundTripFault, regions: RegionControl | undefined): Route {
+  const route = ROUTES[fault.route];
+  if (regions === undefined || route === undefined) return ISOLATION;
+  return (route.movesPeers && !regions.movesPeers) || (route.splits && !regions.splits) ? TRANSFER : route;
 }
 
 class Trip {
@@ -88,33 +112,28 @@ class Trip {
   constructor(
     private readonly player: TacticPlayer,
     private readonly served: Observation,
-    private readonly fault: RoundTripFault,
   ) {
     this.store = served.actor;
     this.led = player.regions?.ledBy(this.store) ?? [];
   }
 
-  async take(route: number): Promise<void> {
+  async take({ leaves, movesPeers, splits }: Route, choice: number): Promise<void> {
     const { player, store } = this;
     const { regions } = player;
-    const { choice } = this.fault;
-    if (route === 0) await this.isolate();
+    if (leaves === 'by isolation') await this.isolate();
     if (regions === undefined) return this.elect();
-    if (route !== 0 && route !== 3) await this.order((id) => regions.transferFrom(id, store, choice));
-    if (route === 2) await this.order((id) => regions.remove(id, store));
-    if (route > 2) for (const id of this.led) regions.split(id, choice);
+    if (leaves === 'by transfer') await this.order((id) => regions.transferFrom(id, store, choice));
+    if (movesPeers) await this.order((id) => regions.remove(id, store));
+    if (splits) for (const id of this.led) regions.split(id, choice);
     if (this.led.length > 0) await this.stayAway();
-    if (route === 2) await this.order((id) => regions.add(id, store));
+    if (movesPeers) await this.order((id) => regions.add(id, store));
     await this.order((id) => regions.transferTo(id, store));
   }
 
-  /** Lasts until other stores have served some clients. */
   private async stayAway(): Promise<void> {
     let answers = 0;
-    await this.player.next(
-      ({ kind, actor }) => kind === 'answer' && actor !== this.store && ++answers >= 4,
-      RESTART_MS,
-    );
+    const isElsewhere = ({ kind, actor }: Observation): boolean => kind === 'answer' && actor !== this.store;
+    await this.player.next((event) => isElsewhere(event) && ++answers >= AWAY_ANSWERS, AWAY_MS_MAX);
   }
 
   private async isolate(): Promise<void> {
@@ -127,7 +146,7 @@ class Trip {
   private async elect(): Promise<void> {
     const { player, store } = this;
     const name = actorName(store);
-    await player.sleep(this.fault.stayMs);
+    await this.stayAway();
     const admit = player.start({ kind: 'partition', side: player.storesExcept() }, `${name} must catch up`);
     await player.sleep(ORDER_MS);
     admit();
