@@ -20,7 +20,7 @@ test.each<[string, Change]>([
 });
 
 test('frozen data can be copied and printed, and sorted if that changes nothing', () => {
-  const region = frozen(makeRegion());
+  const region = frozen(makeRegion(), 'region');
   region.peers.sort((left, right) => right.id - left.id);
   structuredClone(region).regionEpoch.version++;
   region.peers.slice().push({ id: 3 });

@@ -85,10 +85,15 @@ function kindOf(value: unknown): string {
 
 /**
  * Deeply freezes plain data that the solution shares with the given code. JavaScript cannot freeze bytes: see `share`.
- * @param name what the solution calls the data, such as `peer.region`
+ * @param name what the solution calls the data, such as `peer.region`. Without a name, a change throws JavaScript's
+ *   `TypeError`, which has the line, too. That is much faster, so it suits tests with thousands of inputs
  */
-export function frozen<Data>(data: Data, name = 'argument'): Data {
+export function frozen<Data>(data: Data, name?: string): Data {
   if (!isContainer(data) || Object.isFrozen(data)) return data;
+  if (name === undefined) {
+    for (const value of Object.values(data)) frozen(value);
+    return Object.freeze(data);
+  }
   for (const [path, value] of children(data, name)) frozen(value, path);
   refuseChanges(data, (access) => {
     throw changedInPlace(`Your code changed \`${name}${access}\``, callerFrames());

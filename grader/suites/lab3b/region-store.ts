@@ -55,18 +55,18 @@ export class RegionStore {
 
   /** Connects a peer to the functions of the solution. */
   host(peer: FakeRegionPeer): FakeRegionPeer {
-    peer.onCheck = (command) => this.checkEpoch(peer.region, command);
+    peer.onCheck = (command) => this.callCheckEpoch(frozen(peer.region, 'peer.region'), command);
     peer.onAdmin = (entry, command, batch) => this.applyAdmin(peer, entry, command, batch);
     return peer;
   }
 
-  /** Calls the solution's `checkEpoch`. It gets a copy of the command, which can belong to the solution's lab2b. */
+  /** Calls the solution's `checkEpoch` with frozen arguments. */
   checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
-    const given = { region: copyRegion(region), command: structuredClone(command) };
-    const checkBytes = share(given);
-    const refused = this.scripted.code.load('#labs/lab3b/epoch').checkEpoch(given.region, given.command);
-    checkBytes('checkEpoch');
-    return refused;
+    return this.callCheckEpoch(frozen(copyRegion(region)), frozen(command));
+  }
+
+  private callCheckEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
+    return this.scripted.code.load('#labs/lab3b/epoch').checkEpoch(region, command);
   }
 
   proposeChangePeer(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
@@ -84,7 +84,7 @@ export class RegionStore {
   /** Sends a command to the peer, which must be the leader. */
   request(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
     const callback = new FakeCallback(what, property);
-    const refused = this.checkEpoch(peer.region, command);
+    const refused = this.callCheckEpoch(frozen(peer.region, 'peer.region'), frozen(command, 'command'));
     if (refused !== undefined) {
       callback.answer(refusal(peer.raft.term, refused));
       return callback;
