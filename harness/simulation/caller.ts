@@ -14,14 +14,13 @@ const OURS = /[\\/](harness|grader)[\\/]/;
  * (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the stack has no such frame.
  */
 export function callerOfInterface(): string {
-  return callerFrames().map(nameOf).join(', called by ');
-}
-
-/** The same code as lines of a stack trace. If a failure's message has them, its story shows the first one's line. */
-export function callerFrames(): readonly string[] {
   milestones.stacks++;
   const frames = describeThrown(new Error('to see the stack')).split('\n').slice(1);
-  return frames.filter((frame) => !OURS.test(frame) && nameOf(frame) !== '').slice(0, NAMED_MAX);
+  const named = frames
+    .filter((frame) => !OURS.test(frame))
+    .map(nameOf)
+    .filter((name) => name !== '');
+  return named.slice(0, NAMED_MAX).join(', called by ');
 }
 
 function nameOf(frame: string): string {

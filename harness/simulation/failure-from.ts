@@ -1,4 +1,4 @@
-import { type RunFailed, crash, shorten } from '#harness/verdict/verdict';
+import { type RunFailed, crash, shorten, violation } from '#harness/verdict/verdict';
 import type { TypeKVError } from '#kit/errors';
 
 /** The names of errors with a specific meaning, and the property under which each is reported. */
@@ -8,16 +8,21 @@ const KNOWN: Readonly<Record<string, string>> = {
   SolutionError: 'does not load',
 };
 
-/**
- * Converts a value that the solution threw, or rejected with, into the failure of the run (a crash). `error` may be any
- * value.
- */
+/** How V8 refuses to change a frozen object or array. The group is the name of the field, unless it is an index. */
+const FROZEN = /^Cannot (?:(?:assign to read only|add|define|delete) property '?([a-z]\w*)?|\S+ \w+ array elements)/;
+
+/** Converts a value that the solution threw, or rejected with, into the failure of the run. It may be any value. */
 export function failureFrom(error: unknown): RunFailed {
   if (!isError(error)) return crash('exception', `A value that is not an Error was thrown: ${describeThrown(error)}`);
   const { name, message, stack } = fieldsOf(error);
   const known = KNOWN[name];
   if (known !== undefined) return crash(known, message);
   if (name === 'TypeKVError') return crash('exception', uncaught(error, message, stack));
+  const refused = name === 'TypeError' ? FROZEN.exec(message) : null;
+  if (refused !== null) {
+    const what = refused[1] === undefined ? 'an array' : `the field \`${refused[1]}\` of an object`;
+    return changedInPlace(`Your code changed ${what}`, framesOf(stack));
+  }
   return crash(name === 'AssertionError' ? 'assertion' : 'exception', stack);
 }
 
@@ -27,8 +32,17 @@ export function failureFrom(error: unknown): RunFailed {
  */
 function uncaught(error: Error, message: string, stack: string): string {
   const code = attempt(() => shorten(String((error as Partial<TypeKVError>).code))) ?? '';
-  const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
-  return [`The error "${code}: ${message}" was thrown, and nothing caught it.`, ...frames].join('\n');
+  return [`The error "${code}: ${message}" was thrown, and nothing caught it.`, ...framesOf(stack)].join('\n');
+}
+
+/** The failure of a solution that has changed data which it shares with other code; see `own-data.ts`. */
+export function changedInPlace(what: string, frames: readonly string[] = []): RunFailed {
+  const message = `${what} in place, but other code still uses it. Make a copy, and change the copy.`;
+  return violation('unmodified input', [message, ...frames].join('\n'));
+}
+
+function framesOf(stack: string): string[] {
+  return stack.split('\n').filter((line) => /^\s+at /.test(line));
 }
 
 /** Converts any thrown value to a text of bounded length. Never throws. */

@@ -1,4 +1,4 @@
-import { unwatched } from './changes/watch';
+import { failureFrom } from './failure-from';
 import { frozen, share } from './own-data';
 
 function makeRegion() {
@@ -7,24 +7,28 @@ function makeRegion() {
 
 type Change = (region: ReturnType<typeof makeRegion>) => unknown;
 
-test.each<[string, Change]>([
-  ['region.endKey', (region) => (region.endKey = Uint8Array.of(2))],
-  ['region.regionEpoch.version', (region) => region.regionEpoch.version++],
-  ['region.peers', (region) => region.peers.push({ id: 3 })],
-  ['region.peers[0]', (region) => region.peers.sort((left, right) => left.id - right.id)],
-  ['region.peers[1].id', (region) => (region.peers[1]!.id = 3)],
-])('a change of %s is refused by name, and has no effect', (name, change) => {
-  const region = frozen(makeRegion(), 'region');
-  expect(() => change(region)).toThrow(`changed \`${name}\` in place`);
-  expect(region).toEqual(makeRegion());
-});
+function messageAfter(change: Change): string | undefined {
+  try {
+    change(frozen(makeRegion()));
+    return undefined;
+  } catch (error) {
+    return failureFrom(error).failure.message;
+  }
+}
 
-test('frozen data can be copied and printed, and sorted if that changes nothing', () => {
-  const region = frozen(makeRegion(), 'region');
-  region.peers.sort((left, right) => right.id - left.id);
-  structuredClone(region).regionEpoch.version++;
-  region.peers.slice().push({ id: 3 });
-  expect(Object.getOwnPropertyDescriptor(unwatched(region), 'endKey')).toHaveProperty('value', Uint8Array.of(1));
+test.each<[string, string, Change]>([
+  ['an assignment', 'the field `endKey` of an object', (region) => (region.endKey = Uint8Array.of(2))],
+  ['an increment', 'the field `version` of an object', (region) => region.regionEpoch.version++],
+  ['a new field', 'the field `isDone` of an object', (region) => Object.assign(region, { isDone: true })],
+  ['a change of an element', 'the field `id` of an object', (region) => (region.peers[1]!.id = 3)],
+  ['push', 'an array', (region) => region.peers.push({ id: 3 })],
+  ['pop', 'an array', (region) => region.peers.pop()],
+  ['shift', 'an array', (region) => region.peers.shift()],
+  ['splice', 'an array', (region) => region.peers.splice(0, 1)],
+  ['sort', 'an array', (region) => region.peers.sort((left, right) => left.id - right.id)],
+])('%s in frozen data is reported as a change of %s, with its line', (_, what, change) => {
+  expect(messageAfter(change)).toContain(`Your code changed ${what} in place`);
+  expect(messageAfter(change)).toContain('own-data.test.ts');
 });
 
 test('a change of shared bytes is found after the call', () => {
@@ -32,5 +36,5 @@ test('a change of shared bytes is found after the call', () => {
   const checkBytes = share({ region });
   checkBytes('applySplit');
   region.endKey[0] = 2;
-  expect(() => checkBytes('applySplit')).toThrow('applySplit changed the bytes of `region.endKey`');
+  expect(() => checkBytes('applySplit')).toThrow('applySplit changed bytes of `region`');
 });

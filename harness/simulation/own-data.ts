@@ -3,16 +3,14 @@
  *
  * - If the solution may change a value after it has passed it, the simulation takes a copy. The value may be a subclass
  *   or a proxy of the expected class, so it is read once, and only by means that the solution cannot replace.
- * - If the solution and the given code share a value, a test freezes it. A change then fails the run at once, and the
- *   failure names the object and the line. Otherwise the damage would show much later, and only in rare schedules.
+ * - If the solution and the given code share a value, a test freezes it. A change then fails the run at once, at the
+ *   line that makes it. Otherwise the damage would show much later, and only in rare schedules.
  */
-import { violation } from '#harness/verdict/verdict';
 import { copyBytes, equalBytes } from '#kit/bytes';
 import type { IteratorRange, WriteBatch, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 
-import { callerFrames } from './caller';
-import { refuseChanges } from './changes/watch';
+import { changedInPlace } from './failure-from';
 import { countArray } from './milestones';
 
 const typedArrayLength = Object.getOwnPropertyDescriptor(
@@ -83,22 +81,11 @@ function kindOf(value: unknown): string {
   return value === null ? 'null' : typeof value;
 }
 
-/**
- * Deeply freezes plain data that the solution shares with the given code. JavaScript cannot freeze bytes: see `share`.
- * @param name what the solution calls the data, such as `peer.region`. Without a name, a change throws JavaScript's
- *   `TypeError`, which has the line, too. That is much faster, so it suits tests with thousands of inputs
- */
-export function frozen<Data>(data: Data, name?: string): Data {
+/** Deeply freezes plain data that the solution shares with the given code. Bytes cannot be frozen: see `share`. */
+export function frozen<Data>(data: Data): Data {
   if (!isContainer(data) || Object.isFrozen(data)) return data;
-  if (name === undefined) {
-    for (const value of Object.values(data)) frozen(value);
-    return Object.freeze(data);
-  }
-  for (const [path, value] of children(data, name)) frozen(value, path);
-  refuseChanges(data, (access) => {
-    throw changedInPlace(`Your code changed \`${name}${access}\``, callerFrames());
-  });
-  return data;
+  for (const value of Object.values(data)) frozen(value);
+  return Object.freeze(data);
 }
 
 /**
@@ -107,30 +94,18 @@ export function frozen<Data>(data: Data, name?: string): Data {
  * @returns a function that fails the run if the bytes have changed since. It gets the name of the solution's function
  */
 export function share(named: Readonly<Record<string, unknown>>): (called: string) => void {
-  const buffers: { path: string; bytes: Uint8Array; copy: Uint8Array }[] = [];
-  const collect = (value: unknown, path: string): void => {
-    if (value instanceof Uint8Array) buffers.push({ path, bytes: value, copy: copyBytes(value) });
-    else if (isContainer(value)) for (const [inner, child] of children(value, path)) collect(child, inner);
+  const buffers: { name: string; bytes: Uint8Array; copy: Uint8Array }[] = [];
+  const collect = (value: unknown, name: string): void => {
+    if (value instanceof Uint8Array && value.length > 0) buffers.push({ name, bytes: value, copy: copyBytes(value) });
+    else if (isContainer(value)) for (const child of Object.values(value)) collect(child, name);
   };
-  for (const [name, data] of Object.entries(named)) collect(frozen(data, name), name);
+  for (const [name, data] of Object.entries(named)) collect(frozen(data), name);
   return (called) => {
     const changed = buffers.find(({ bytes, copy }) => !equalBytes(bytes, copy));
-    if (changed !== undefined) throw changedInPlace(`${called} changed the bytes of \`${changed.path}\``);
+    if (changed !== undefined) throw changedInPlace(`${called} changed bytes of \`${changed.name}\``);
   };
 }
 
 function isContainer(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
-}
-
-/** The objects in an object or an array, each with its path. */
-function children(data: object, path: string): [path: string, value: unknown][] {
-  return Object.entries(data)
-    .filter(([, value]) => typeof value === 'object')
-    .map(([key, value]) => [Array.isArray(data) ? `${path}[${key}]` : `${path}.${key}`, value]);
-}
-
-function changedInPlace(what: string, frames: readonly string[] = []): Error {
-  const message = `${what} in place, but the given code still uses this object. Make a copy, and change the copy.`;
-  return violation('unmodified input', [message, ...frames].join('\n'));
 }

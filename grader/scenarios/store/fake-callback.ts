@@ -41,7 +41,7 @@ export class FakeCallback implements Callback {
   view(): Callback {
     return Object.freeze<Callback>({
       // The caller of a command reads the response later.
-      answer: (response, reader) => this.answer(frozen(response, 'response'), reader),
+      answer: (response, reader) => this.answer(frozen(response), reader),
       outcomeUnknown: () => this.outcomeUnknown(),
     });
   }

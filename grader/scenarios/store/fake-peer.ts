@@ -95,7 +95,7 @@ function viewOf(fake: FakePeer): StorePeer {
   const { regionId, self } = fake;
   return Object.freeze<StorePeer>({
     regionId,
-    self: frozen({ ...self }, 'peer.self'),
+    self: frozen({ ...self }),
     raft: fake.raft.view(),
     get region() {
       return fake.region;
@@ -121,7 +121,7 @@ function viewOf(fake: FakePeer): StorePeer {
     set proposals(proposals) {
       fake.proposals = proposals;
     },
-    send: (message) => fake.send(frozen(message, 'message')),
+    send: (message) => fake.send(frozen(message)),
     checkApply: (command) => fake.checkApply(command),
     applyAdmin: (entry, command, batch) => fake.applyAdmin(entry, command, batch),
     installSnapshot: (snapshot, batch) => fake.installSnapshot(snapshot, batch),

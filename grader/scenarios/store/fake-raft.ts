@@ -171,7 +171,7 @@ export class FakeRaft implements PeerRaft {
       },
       compact: () => this.compact(),
       // A real node returns its own list of members.
-      status: () => ({ ...this.status(), members: frozen(this.members, 'status().members') }),
+      status: () => ({ ...this.status(), members: frozen(this.members) }),
     });
   }
 

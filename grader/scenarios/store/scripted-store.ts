@@ -64,7 +64,7 @@ export class ScriptedStore {
   async handle(...peers: readonly FakePeer[]): Promise<void> {
     const busy = peers.filter(({ raft }) => raft.hasReady());
     this.notes.handles(busy);
-    for (const { region } of busy) frozen(region, 'peer.region');
+    for (const { region } of busy) frozen(region);
     const ended = this.simulation.earlyAnswers?.handle(this.actor, { name: 'handleReadies', method: 'handleReadies' });
     try {
       await this.code.load('#labs/lab2b/handle-readies').handleReadies(

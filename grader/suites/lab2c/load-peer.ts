@@ -17,7 +17,7 @@ export async function loadPeer(code: ModuleScope, engine: Engine, transport: Tra
   const { loadPeers } = code.load('#cluster/store/disk/load-peers');
   const { Peer: PeerClass } = code.load('#cluster/store/peer');
   const [loaded] = await loadPeers(engine);
-  frozen(loaded!.region, 'peer.region');
+  frozen(loaded!.region);
   return new PeerClass(loaded!, environment(engine, transport));
 }
 

@@ -35,13 +35,13 @@ export class FakeRegionPeer extends FakePeer {
 
   private startPeer(initial: InitialPeer): void {
     this.raft.onCall(`startPeer of region ${initial.region.id}`);
-    this.started.push({ ...initial, region: frozen(initial.region, 'initial.region') });
+    this.started.push({ ...initial, region: frozen(initial.region) });
     this.onHostCall('startPeer', initial.region.id);
   }
 
   private discard(region: Region): void {
     this.raft.onCall(`discard of region ${region.id}`);
-    this.discarded.push(frozen(region, 'region'));
+    this.discarded.push(frozen(region));
     this.onHostCall('discard', region.id);
   }
 
@@ -49,7 +49,7 @@ export class FakeRegionPeer extends FakePeer {
   private regionView(): RegionPeer {
     const more: Omit<RegionPeer, keyof FakePeer['view']> = {
       hardStateOf: (regionId) => ({ ...(this.hardStates.get(regionId) ?? { term: 0, vote: 0, commit: 0 }) }),
-      tombstoneOf: ({ id }) => frozen(this.tombstones.get(id), 'tombstone'),
+      tombstoneOf: ({ id }) => frozen(this.tombstones.get(id)),
       startPeer: (initial) => this.startPeer(initial),
       discard: (region) => this.discard(region),
     };

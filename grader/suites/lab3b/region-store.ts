@@ -55,7 +55,7 @@ export class RegionStore {
 
   /** Connects a peer to the functions of the solution. */
   host(peer: FakeRegionPeer): FakeRegionPeer {
-    peer.onCheck = (command) => this.callCheckEpoch(frozen(peer.region, 'peer.region'), command);
+    peer.onCheck = (command) => this.callCheckEpoch(frozen(peer.region), command);
     peer.onAdmin = (entry, command, batch) => this.applyAdmin(peer, entry, command, batch);
     return peer;
   }
@@ -84,7 +84,7 @@ export class RegionStore {
   /** Sends a command to the peer, which must be the leader. */
   request(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
     const callback = new FakeCallback(what, property);
-    const refused = this.callCheckEpoch(frozen(peer.region, 'peer.region'), frozen(command, 'command'));
+    const refused = this.callCheckEpoch(frozen(peer.region), frozen(command));
     if (refused !== undefined) {
       callback.answer(refusal(peer.raft.term, refused));
       return callback;
@@ -147,7 +147,7 @@ export class RegionStore {
     const applied = this.callApply(peer, entry, command, batch);
     checkBytes(command.adminRequest?.split === undefined ? 'applyChangePeer' : 'applySplit');
     // Requests can get the new region while the batch is written, so `afterWrite` must not change it.
-    frozen(peer.region, 'peer.region');
+    frozen(peer.region);
     expectResponseTo(command.adminRequest!, applied.response);
     return applied;
   }

@@ -9,7 +9,7 @@ import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-in
 
 import { whyForbidden } from './balance-model';
 import { describeInput, describeMove, indented } from '#grader/scenarios/describe';
-import { frozen, share } from '#harness/simulation/own-data';
+import { share } from '#harness/simulation/own-data';
 
 interface BalanceModule {
   readonly balanceRegion: typeof balanceRegion;
@@ -17,9 +17,6 @@ interface BalanceModule {
 
 /** Calls the solution's balancer with test inputs, and checks its decisions. */
 export class BalanceDecisions {
-  /** Whether a change of an input is reported by name. Random tests switch it off, because it is slow. */
-  namesChanges = true;
-
   private constructor(
     private readonly solution: BalanceModule,
     private readonly notes: SubjectNotes,
@@ -33,10 +30,10 @@ export class BalanceDecisions {
   /** Returns the solution's move, and checks that the solution has not modified the input. */
   decide(input: BalanceInput): RegionMove | undefined {
     this.notes.call(() => `balanceRegion of ${describeInput(input)}`);
-    const checkBytes = this.namesChanges ? share({ input }) : undefined;
-    const move = this.solution.balanceRegion(frozen(input)) ?? undefined;
+    const checkBytes = share({ input });
+    const move = this.solution.balanceRegion(input) ?? undefined;
     this.notes.result(() => `returns ${describeMove(move)}`);
-    checkBytes?.('balanceRegion');
+    checkBytes('balanceRegion');
     return move;
   }
 

@@ -32,7 +32,6 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
   async run(context) {
     const draws = new Draws(context, INPUTS);
     const decisions = await BalanceDecisions.start(context);
-    decisions.namesChanges = false;
     for (const _ of draws.steps('calls', CALLS)) {
       const input = drawInput(draws);
       const expected = bestMove(input);
@@ -53,7 +52,6 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
   async run(context) {
     const draws = new Draws(context, CLUSTERS);
     const decisions = await BalanceDecisions.start(context);
-    decisions.namesChanges = false;
     let regions = drawRegions(draws, 3);
     // Each peer may move several times, because each move changes the sizes of the stores.
     const movesMax = 10 * regions.length;

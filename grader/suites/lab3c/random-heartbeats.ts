@@ -31,7 +31,6 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
   async run(context) {
     const draws = new Draws(context, HEARTBEATS);
     const cluster = await ReportedCluster.start(context);
-    cluster.namesChanges = false;
     const model = new ClusterModel();
     const regions = new RandomRegions(draws);
     const inFlight: RegionInfo[] = [];

@@ -36,8 +36,6 @@ export function heartbeatOf({ range: [start, end] = ['', ''], ...options }: Hear
 
 /** The scheduler's view of a cluster. The test sends heartbeats, and the solution handles them. */
 export class ReportedCluster {
-  /** Whether a change of an input is reported by name. Random tests switch it off, because it is slow. */
-  namesChanges = true;
   private readonly cluster = new ClusterInfo();
   private readonly solution: HeartbeatModule;
   private readonly notes: SubjectNotes;
@@ -64,7 +62,7 @@ export class ReportedCluster {
 
   /** Sets the view as if these heartbeats had been accepted, without calling the solution. */
   preload(infos: readonly RegionInfo[]): void {
-    for (const info of infos) this.cluster.regions.put(frozen(info, 'heartbeat'));
+    for (const info of infos) this.cluster.regions.put(frozen(info));
     for (const [storeId, counters] of recount(infos)) this.cluster.counters.set(storeId, counters);
   }
 
@@ -80,11 +78,11 @@ export class ReportedCluster {
   /** @returns whether the heartbeat was accepted */
   report(info: RegionInfo): boolean {
     this.notes.call(() => `handleRegionHeartbeat of ${describeInfo(info)}`);
-    const checkBytes = this.namesChanges ? share({ heartbeat: info }) : undefined;
-    const result: unknown = this.solution.handleRegionHeartbeat(this.cluster, frozen(info));
+    const checkBytes = share({ heartbeat: info });
+    const result: unknown = this.solution.handleRegionHeartbeat(this.cluster, info);
     this.notes.result(() => `returns ${String(result)}`);
     this.notes.show(() => this.describe());
-    checkBytes?.('handleRegionHeartbeat');
+    checkBytes('handleRegionHeartbeat');
     check(
       typeof result === 'boolean',
       'region heartbeats',

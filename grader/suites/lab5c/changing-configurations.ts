@@ -176,7 +176,7 @@ async function expectChange(
 ): Promise<ConfStateV2> {
   const change = ConfChangeV2.fromPartial(original);
   const what = `The configuration is: ${describeConfState(confState)}. The change: ${describeConfChangeV2(change)}`;
-  const call = (): ConfStateV2 => code.changeConfiguration(frozen(confState, 'confState'), frozen(change, 'change'));
+  const call = (): ConfStateV2 => code.changeConfiguration(frozen(confState), frozen(change));
   let changed = confState;
   if (next === undefined) await checkRefused('ConfChangeRefused', PROPERTY, what, call);
   else {

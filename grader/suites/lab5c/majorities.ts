@@ -46,7 +46,7 @@ function expectAnswers(
   confState: ConfStateV2,
   sides: readonly (readonly number[])[],
 ): void {
-  frozen(confState, 'confState');
+  frozen(confState);
   const what = `The configuration is: ${describeConfState(confState)}`;
   const [expected, found] = [nodesOf(confState).join(', '), membersOf(confState).join(', ')];
   checkEqual(found, expected, 'learners', `${what}. Expected the members`);

@@ -151,8 +151,8 @@ class DrawnStore {
   private ready(): Ready {
     const ready = this.node.ready();
     // The node keeps these objects. The lists and the messages are the replicator's own.
-    for (const entry of [...ready.entries, ...ready.committedEntries]) frozen(entry, 'entry');
-    frozen(ready.hardState, 'ready.hardState');
+    for (const entry of [...ready.entries, ...ready.committedEntries]) frozen(entry);
+    frozen(ready.hardState);
     for (const message of ready.messages) this.bases.set(message, basisOf(message, this.node.inspect()));
     this.note(() => `ready: ${describeReady(ready)}`);
     return ready;

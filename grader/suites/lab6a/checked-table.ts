@@ -2,7 +2,6 @@ import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
 import { indented } from '#grader/scenarios/describe';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { frozen } from '#harness/simulation/own-data';
 import { equalBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { handleOf, indexPrefix, rowPrefix } from '#kit/sql/keys';
@@ -144,7 +143,7 @@ function copyOfChange({ old, next }: RowChange): RowChange {
 }
 
 function copyOfRow({ handle, row }: StoredRow): StoredRow {
-  return { handle: viewOf(handle), row: frozen(row.map(copyOfValue), 'row') };
+  return { handle: viewOf(handle), row: Object.freeze(row.map(copyOfValue)) };
 }
 
 export async function applyChange(

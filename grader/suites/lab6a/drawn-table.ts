@@ -58,7 +58,7 @@ export function drawTable(draws: Draws, version = 1): TableWithValues {
     indexes,
     nextIndexId: 300,
   };
-  return { table: frozen(table, 'table'), values: columns.map((column, id) => valuesOf(column, types[id]![1])) };
+  return { table: frozen(table), values: columns.map((column, id) => valuesOf(column, types[id]![1])) };
 }
 
 /** Draws an index. Its name lists its columns, to make failure messages readable. */

@@ -7,7 +7,6 @@ import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { frozen } from '#harness/simulation/own-data';
 import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { StoredRow } from '#kit/sql/row-change';
 import type { Table } from '#kit/sql/table';
@@ -117,11 +116,8 @@ export const columnsInKeys = gradedTest('lab6a', 'columns-in-keys', {
  */
 function expectConcatenation(code: RowCode, draws: Draws): void {
   const { table, values } = drawTable(draws);
-  const row = frozen(
-    values.map((some) => draws.oneOf(some)),
-    'row',
-  );
-  const ids = frozen(draws.some(table.order, draws.between(1, 3)), 'ids');
+  const row = Object.freeze(values.map((some) => draws.oneOf(some)));
+  const ids = Object.freeze(draws.some(table.order, draws.between(1, 3)));
   const types = ids.map((id) => table.columns[id]!.type);
   const expected = concatBytes(...ids.map((id, i) => code.encodeKeyValue(row[id]!, types[i]!)));
   const found = code.encodeColumns(table, ids, row);

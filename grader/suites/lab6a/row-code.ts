@@ -7,7 +7,6 @@ import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
-import { frozen } from '#harness/simulation/own-data';
 import type { RowConflict, StoredRow } from '#kit/sql/row-change';
 import type { Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
@@ -73,5 +72,5 @@ export function printConflict(conflict: RowConflict | undefined): string {
 
 /** Builds a stored row with its handle, as the server does. */
 export function storedRow({ encodeColumns: encode }: RowCode, table: Table, ...row: Value[]): StoredRow {
-  return { handle: encode(table, table.primaryKey, row), row: frozen(row, 'row') };
+  return { handle: encode(table, table.primaryKey, row), row: Object.freeze(row) };
 }

@@ -31,20 +31,17 @@ export function sampleTable({ name, columns, primaryKey, indexes = {} }: SampleT
     isUnique: index.startsWith('unique'),
     state: 'public',
   }));
-  return frozen(
-    {
-      id: 7,
-      database: 'test',
-      name,
-      version: 1,
-      columns: all,
-      order: all.map((_, id) => id),
-      primaryKey: idsOf(primaryKey ?? names.slice(0, 1)),
-      indexes: described,
-      nextIndexId: described.length + 1,
-    },
-    'table',
-  );
+  return frozen({
+    id: 7,
+    database: 'test',
+    name,
+    version: 1,
+    columns: all,
+    order: all.map((_, id) => id),
+    primaryKey: idsOf(primaryKey ?? names.slice(0, 1)),
+    indexes: described,
+    nextIndexId: described.length + 1,
+  });
 }
 
 /** People with a city and an email address. Two people can live in one city. */

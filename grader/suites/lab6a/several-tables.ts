@@ -3,8 +3,8 @@
  * instance of the solution changes several tables that have equal names, versions, index ids and rows. Then it changes
  * a table with the largest values.
  */
-import type { ScenarioContext } from '#harness/scenario/context';
 import { frozen } from '#harness/simulation/own-data';
+import type { ScenarioContext } from '#harness/scenario/context';
 import type { Table } from '#kit/sql/table';
 
 import { CheckedTable } from './checked-table';
@@ -22,15 +22,12 @@ export const LARGE_BYTES = 500_000;
  */
 export const SIMILAR_TABLES: readonly Table[] = [
   PEOPLE,
-  frozen({ ...PEOPLE, id: PEOPLE.id + 256 }, 'table'),
-  frozen(
-    {
-      ...PEOPLE,
-      id: PEOPLE.id + 65_536,
-      indexes: PEOPLE.indexes.map((index) => ({ ...index, columns: [4 - index.id], isUnique: !index.isUnique })),
-    },
-    'table',
-  ),
+  frozen({ ...PEOPLE, id: PEOPLE.id + 256 }),
+  frozen({
+    ...PEOPLE,
+    id: PEOPLE.id + 65_536,
+    indexes: PEOPLE.indexes.map((index) => ({ ...index, columns: [4 - index.id], isUnique: !index.isUnique })),
+  }),
 ];
 
 /** Changes the tables one after the other, and then at the same time, as the sessions of one server do. */

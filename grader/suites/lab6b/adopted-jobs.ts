@@ -1,7 +1,7 @@
+import { frozen } from '#harness/simulation/own-data';
 import { check } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import { numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
-import { frozen } from '#harness/simulation/own-data';
 import { type Schema, type SchemaJob, findJob, replaceJob } from '#kit/sql/schema';
 import type { SchemaHost } from '#kit/sql/schema-host';
 import { Unavailable } from '#kit/unavailable';
@@ -25,10 +25,7 @@ const JOBS: readonly SchemaJob[] = [
 ];
 
 const TABLE = numbersTable(1, [valueIndex('write-only'), valueIndex('backfill', { id: 2 })]);
-const SCHEMA: Schema = frozen(
-  { version: 1, databases: ['test'], tables: [TABLE], nextTableId: 3, jobs: JOBS },
-  'schema',
-);
+const SCHEMA: Schema = frozen({ version: 1, databases: ['test'], tables: [TABLE], nextTableId: 3, jobs: JOBS });
 
 type Edit = (schema: Schema) => Schema;
 
@@ -68,14 +65,14 @@ class Adoption {
       },
       // The first attempt conflicts with another change.
       changeSchema: async (edit) => {
-        edit(frozen(this.schema, 'schema'));
+        edit(frozen(this.schema));
         await Promise.resolve();
         this.schema = this.meanwhile(this.schema);
-        this.schema = edit(frozen(this.schema, 'schema'));
+        this.schema = edit(frozen(this.schema));
       },
     };
     this.hosts.set(id, host);
-    return this.code.load('#labs/lab6b/index-jobs').adoptJob(host as SchemaHost, frozen({ ...job }, 'job'));
+    return this.code.load('#labs/lab6b/index-jobs').adoptJob(host as SchemaHost, frozen({ ...job }));
   }
 
   expectSchema(expected: Schema, what: string): void {

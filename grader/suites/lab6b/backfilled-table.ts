@@ -1,5 +1,6 @@
 import { check } from '#harness/scenario/check';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
+import { frozen } from '#harness/simulation/own-data';
 import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
 import {
   type NumberRow,
@@ -10,7 +11,6 @@ import {
   valueIndex,
 } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
-import { frozen } from '#harness/simulation/own-data';
 import { compareBytes, concatBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
@@ -18,10 +18,7 @@ import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
 import { contains, rangeOfPrefix } from '#kit/store/key-range';
 
 const INDEX = valueIndex('backfill', { id: 2 });
-const TABLE = frozen(
-  { ...numbersTable(4, [valueIndex('public'), INDEX, valueIndex('backfill', { id: 3 })]), id: 255 },
-  'table',
-);
+const TABLE = frozen({ ...numbersTable(4, [valueIndex('public'), INDEX, valueIndex('backfill', { id: 3 })]), id: 255 });
 
 const ROWS = rangeOfPrefix(rowPrefix(TABLE));
 

@@ -4,12 +4,12 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { similarKeys } from '#grader/scenarios/awkward-data';
+import { frozen } from '#harness/simulation/own-data';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { printRow } from '#grader/suites/lab6a/print-values';
 import { f1 } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import { numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbers-table';
-import { frozen } from '#harness/simulation/own-data';
 import { toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import type { ColumnType } from '#kit/sql/column-type';
@@ -84,7 +84,7 @@ interface Write {
 
 function numberWrites(state: IndexState, isUnique: boolean): readonly Write[] {
   const index = valueIndex(state, { isUnique });
-  const table = frozen(numbersTable(2, [index]), 'table');
+  const table = frozen(numbersTable(2, [index]));
   return CHANGES.map(([what, old, next]) => ({ table, index, what, old: rowOf(old), next: rowOf(next) }));
 }
 
@@ -127,17 +127,14 @@ function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
   return similarValues().flatMap(([type, values], i) => {
     const columns = ['a', 'b'].map((name): Column => ({ name, type, isNullable: true, state: 'public' }));
     // The tables differ in their ids, but have the same name, version and index ids.
-    const table = frozen(
-      {
-        ...numbersTable(2, indexes),
-        id: 255 + i,
-        columns,
-        order: [0, 1],
-        primaryKey: [],
-        nextIndexId: 8,
-      },
-      'table',
-    );
+    const table = frozen({
+      ...numbersTable(2, indexes),
+      id: 255 + i,
+      columns,
+      order: [0, 1],
+      primaryKey: [],
+      nextIndexId: 8,
+    });
     const rowAt = (bits: number): StoredRow => ({
       handle: handles[i % handles.length]![bits >> 2]!.slice(),
       row: [values[bits & 1]!, values[(bits >> 1) & 1]!].map((value) =>

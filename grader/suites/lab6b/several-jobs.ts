@@ -4,9 +4,9 @@
  */
 import { indented } from '#grader/scenarios/describe';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
+import { frozen } from '#harness/simulation/own-data';
 import { check } from '#harness/scenario/check';
 import { handleOfId, numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
-import { frozen } from '#harness/simulation/own-data';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { SqlError } from '#kit/sql/errors';
@@ -25,7 +25,7 @@ import { stateAfterStep } from './job-rules';
 const TABLE_IDS = [1, 11, 257];
 const INDEX_IDS = [1, 11, 257];
 const JOBS = TABLE_IDS.flatMap((tableId) =>
-  INDEX_IDS.map((indexId): IndexJob => frozen({ kind: 'addIndex', owner: 'a', tableId, indexId }, 'job')),
+  INDEX_IDS.map((indexId): IndexJob => frozen({ kind: 'addIndex', owner: 'a', tableId, indexId })),
 );
 
 /** The first table needs two batches. */
@@ -40,25 +40,22 @@ const nameOf = ({ tableId, indexId }: Pick<IndexJob, 'tableId' | 'indexId'>): st
 
 /** A schema and entries in memory, with one host for all jobs. */
 class SeveralJobs {
-  private schema: Schema = frozen(
-    {
-      version: 2,
-      databases: ['test'],
-      tables: TABLE_IDS.map((id) => ({
-        ...numbersTable(2),
-        id,
-        name: `t${id}`,
-        indexes: INDEX_IDS.map((indexId) => ({
-          ...valueIndex('delete-only', { id: indexId, isUnique: indexId > 1 }),
-          name: `i${indexId}`,
-        })),
-        nextIndexId: 258,
+  private schema: Schema = frozen({
+    version: 2,
+    databases: ['test'],
+    tables: TABLE_IDS.map((id) => ({
+      ...numbersTable(2),
+      id,
+      name: `t${id}`,
+      indexes: INDEX_IDS.map((indexId) => ({
+        ...valueIndex('delete-only', { id: indexId, isUnique: indexId > 1 }),
+        name: `i${indexId}`,
       })),
-      nextTableId: 258,
-      jobs: JOBS,
-    },
-    'schema',
-  );
+      nextIndexId: 258,
+    })),
+    nextTableId: 258,
+    jobs: JOBS,
+  });
   private readonly rows: readonly KeyValue[] = TABLE_IDS.flatMap((id) =>
     Array.from({ length: rowCountOf(id) }, (_, row) => ({
       key: rowKey({ id }, handleOfId(row)),
@@ -129,11 +126,8 @@ class SeveralJobs {
 
   /** Adds the job that `DROP INDEX` adds. */
   drop(job: IndexJob): IndexJob {
-    const removal: IndexJob = frozen({ ...job, kind: 'dropIndex' }, 'job');
-    this.schema = frozen(
-      { ...this.schema, version: this.schema.version + 1, jobs: [...this.schema.jobs, removal] },
-      'schema',
-    );
+    const removal: IndexJob = frozen({ ...job, kind: 'dropIndex' });
+    this.schema = frozen({ ...this.schema, version: this.schema.version + 1, jobs: [...this.schema.jobs, removal] });
     return removal;
   }
 
@@ -158,7 +152,7 @@ class SeveralJobs {
         `One step has changed ${nameOf(job)} from ${from} to ${to}. Expected a neighbouring state.`,
       );
     }
-    this.schema = frozen({ ...edited, version: this.schema.version + 1 }, 'schema');
+    this.schema = frozen({ ...edited, version: this.schema.version + 1 });
   }
 
   private batch(tableId: number): BackfillBatch {

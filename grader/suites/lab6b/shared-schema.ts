@@ -1,8 +1,8 @@
 import { indented } from '#grader/scenarios/describe';
+import { frozen } from '#harness/simulation/own-data';
 import { check } from '#harness/scenario/check';
 import { handleOfId, numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
-import { frozen } from '#harness/simulation/own-data';
 import { SqlError } from '#kit/sql/errors';
 import { rowKey } from '#kit/sql/keys';
 import { type IndexJob, type Schema, type SchemaJob, replaceJob, withIndexState } from '#kit/sql/schema';
@@ -57,17 +57,14 @@ function firstSchema(job: IndexJob, isUnique: boolean): Schema {
     { kind: 'dropColumn', owner: 'b', tableId, column: 2 },
     { kind: 'dropIndex', owner: INDEX.owner, tableId: tableId + 1, indexId },
   ];
-  return frozen(
-    {
-      version: 2,
-      databases: ['test'],
-      tables,
-      nextTableId: tableId + 2,
-      jobs,
-      rowFormat: 'rows of lab6a',
-    },
-    'schema',
-  );
+  return frozen({
+    version: 2,
+    databases: ['test'],
+    tables,
+    nextTableId: tableId + 2,
+    jobs,
+    rowFormat: 'rows of lab6a',
+  });
 }
 
 /** A schema in memory, and the host of a node that works on a job. Each change of the schema is checked. */
@@ -104,7 +101,7 @@ export class SharedSchema {
 
   /** Applies a valid schema change by another node, without checking it. */
   replace(edit: (schema: Schema) => Schema): void {
-    this.schema = frozen({ ...edit(this.schema), version: this.schema.version + 1 }, 'schema');
+    this.schema = frozen({ ...edit(this.schema), version: this.schema.version + 1 });
   }
 
   /**
@@ -198,7 +195,7 @@ export class SharedSchema {
     await this.call('changeSchema');
     const edited = edit(this.schema);
     if (edited === this.schema) return this.note('changeSchema: no change');
-    const [before, after] = [this.schema, frozen({ ...edited, version: this.schema.version + 1 }, 'schema')];
+    const [before, after] = [this.schema, frozen({ ...edited, version: this.schema.version + 1 })];
     this.schema = after;
     this.note(`changeSchema: ${this.shown()}`);
     checkStep(before, after, this.progress, (problem) => this.describe(problem));

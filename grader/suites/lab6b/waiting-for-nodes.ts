@@ -1,11 +1,11 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
+import { frozen } from '#harness/simulation/own-data';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
 import { check, checkEqual } from '#harness/scenario/check';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { Modules } from '#harness/simulation/modules';
-import { frozen } from '#harness/simulation/own-data';
 import type { SchemaLease } from '#kit/sql/schema-lease';
 
 /** Table 7 was last changed in schema version 5. In these cases, each node's lease expires at 1,000 ms. */
@@ -109,7 +109,7 @@ function checkDrawn(nodesBehind: Modules['#labs/lab6b/nodes-behind']['nodesBehin
       .map(({ node }) => node)
       .sort()
       .join() || 'no node';
-  const [expected, found] = [print(behind), print(nodesBehind(table, frozen([...leases], 'leases'), times))];
+  const [expected, found] = [print(behind), print(nodesBehind(table, leases.map(frozen), times))];
   check(
     found === expected,
     'waiting for nodes',

@@ -78,27 +78,6 @@ export function watchMethods(target: unknown, called: (method: string, args: rea
 /** The methods that `watchMethods` has defined. */
 const methods = new WeakSet<object>();
 
-/**
- * Freezes an object or an array, but not the values in it. An assignment that would change a field or an element calls
- * `refuse`, and so does a method that adds or removes elements. Other changes throw JavaScript's `TypeError`.
- * @param refuse gets the field or the element, such as `.endKey` or `[0]`; an empty text for a method
- */
-export function refuseChanges(target: object, refuse: (access: string) => never): void {
-  const isArray = Array.isArray(target);
-  for (const [name, value] of Object.entries(target)) {
-    const get = (): unknown => value;
-    const set = (next: unknown): unknown => Object.is(value, next) || refuse(isArray ? `[${name}]` : `.${name}`);
-    getters.add(get);
-    Reflect.defineProperty(target, name, { get, set });
-  }
-  for (const name of isArray ? ARRAY_METHODS : []) {
-    const value = (): never => refuse('');
-    methods.add(value);
-    Reflect.defineProperty(target, name, { value });
-  }
-  Object.freeze(target);
-}
-
 function size(collection: object): number {
   return Array.isArray(collection) ? collection.length : (collection as ReadonlySet<unknown>).size;
 }

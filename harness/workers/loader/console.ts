@@ -27,7 +27,8 @@ export function makeConsole(watcher: CodeWatcher): unknown {
   const print: Method = (...values) => {
     // Formatting a large object takes much longer than the function that prints it.
     if (watcher.wantsOutput?.() === false) return;
-    const text = formatWithOptions(PRINTED_BY_NODE, ...values.map(unwatched));
+    const plain = watcher.replaceModule === undefined ? values : values.map(unwatched);
+    const text = formatWithOptions(PRINTED_BY_NODE, ...plain);
     watcher.output(groups === 0 ? text : text.replace(/^/gm, '  '.repeat(Math.min(groups, INDENTED_GROUPS_MAX))));
   };
   const group: Method = (...label) => {
