@@ -11,8 +11,8 @@ import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
-import { designFiles, designsOf, inPlaceOfReference } from '#grader/zoo/designs';
-import { type Edit, applyEdits } from '#grader/zoo/edits';
+import { designFiles, designWith, designsOf, inPlaceOfReference } from '#grader/zoo/designs';
+import { type Edit, applyEdits, editedPaths } from '#grader/zoo/edits';
 import { type Files, writeFiles } from '#grader/zoo/files';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { readMutantsFolder } from '#grader/zoo/mutants-file';
@@ -49,13 +49,15 @@ export function combinations(): readonly (readonly Variation[])[] {
 }
 
 /**
- * The files of the reference solution, with the edits of these variations applied.
+ * The files of the reference solution, with the edits of these variations applied. If a variation edits a design, that
+ * design replaces the reference of its part.
  * @throws EditRefused if an edit does not apply
  */
 export function variedFiles(variations: readonly Variation[]): Files {
   return variations.reduce((files, { id, edits }) => {
-    if (edits === undefined) return inPlaceOfReference(id, new Map([...files, ...designFiles(id)]));
-    return applyEdits(edits, files);
+    const design = edits === undefined ? id : editedPaths(edits).map(designWith).find(Boolean);
+    if (design === undefined) return applyEdits(edits!, files);
+    return inPlaceOfReference(design, applyEdits(edits ?? [], new Map([...files, ...designFiles(design)])));
   }, referenceFiles());
 }
 
