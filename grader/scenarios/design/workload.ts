@@ -1,5 +1,6 @@
 import { check } from '#harness/scenario/check';
 import type { DesignClient, DesignGroup } from '#harness/scenario/design/design-group';
+import type { Address } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { Operation, Result } from '#kit/design/replicated-store';
 
@@ -15,9 +16,20 @@ const LOG = 'log';
 const KEYS = [LOG, LOG, LOG, 'x', 'y'];
 const OPERATIONS_MAX = 2_000;
 
+export interface WorkloadOptions {
+  /** Whether all operations use `LOG`, where each mistake shows. Default: false. */
+  readonly hasOneKey?: boolean;
+  /** Whether the last client writes, too. Default: it only reads. */
+  readonly allWrite?: boolean;
+  /** Whether `runWhile` has a further client that looks for stale reads; see `probe`. Default: false. */
+  readonly hasProbe?: boolean;
+}
+
 /** Random operations of several clients. Every value is unique. */
 export class MixedWorkload {
   readonly clients: readonly DesignClient[];
+  private readonly prober: DesignClient | undefined;
+  private probing: Promise<unknown> | undefined;
   private readonly acknowledged: string[] = [];
   private readonly counts = new Map<number, number>();
   private readonly lastSeen = new Map<string, string | null>();
@@ -25,8 +37,10 @@ export class MixedWorkload {
   constructor(
     private readonly group: DesignGroup,
     clientCount: number,
+    private readonly options: WorkloadOptions = {},
   ) {
     this.clients = Array.from({ length: clientCount }, () => group.client());
+    this.prober = options.hasProbe === true ? group.client() : undefined;
   }
 
   /** Runs operations with short pauses while `continues` is true. */
@@ -40,6 +54,19 @@ export class MixedWorkload {
       }
     };
     await Promise.all(this.clients.map(run));
+    await this.probing;
+  }
+
+  /**
+   * Reads `LOG` as soon as a new server has acknowledged an append. The reading client has been idle, so it probably
+   * asks the previous server, which may not know yet that it was replaced.
+   */
+  private probe(server: Address | undefined): void {
+    const { prober } = this;
+    if (prober === undefined || this.probing !== undefined || prober.server() === server) return;
+    this.probing = this.execute(prober, { kind: 'get', key: LOG })
+      .catch((error: unknown) => this.group.context.simulation.failWith(error))
+      .finally(() => (this.probing = undefined));
   }
 
   /** Each client runs `count` operations. Each operation must complete in time. */
@@ -71,11 +98,12 @@ export class MixedWorkload {
 
   private draw({ id }: DesignClient, number: number): Operation {
     const { choices } = this.group.context.simulation;
-    const key = KEYS[choices.choose(KEY, id, number, KEYS.length)]!;
+    const key = this.options.hasOneKey === true ? LOG : KEYS[choices.choose(KEY, id, number, KEYS.length)]!;
     const tenth = choices.choose(KIND, id, number, 10);
     const value = `${id}.${number};`;
     // A client that writes soon leaves an isolated leader. The last client only reads, so it may stay.
-    if (tenth < 2 || id === this.clients.at(-1)!.id) return { kind: 'get', key };
+    const onlyReads = this.options.allWrite !== true && id === this.clients.at(-1)!.id;
+    if (tenth < 2 || onlyReads) return { kind: 'get', key };
     if (key === LOG || tenth < 4) return { kind: 'append', key, value };
     if (tenth < 6) return { kind: 'put', key, value };
     return { kind: 'cas', key, expected: this.lastSeen.get(`${id} ${key}`) ?? null, value };
@@ -86,8 +114,11 @@ export class MixedWorkload {
     const before = this.acknowledged.length;
     const result = await client.execute(operation);
     if (result === undefined || operation.key !== LOG) return result;
-    if (operation.kind !== 'get') this.acknowledged.push(operation.value);
-    else checkAppends(client, String(result ?? ''), this.acknowledged.slice(0, before));
+    if (operation.kind === 'get') checkAppends(client, String(result ?? ''), this.acknowledged.slice(0, before));
+    else {
+      this.acknowledged.push(operation.value);
+      this.probe(client.server());
+    }
     return result;
   }
 }

@@ -10,7 +10,7 @@ import {
   powerLoss,
   singleOperations,
 } from '#grader/scenarios/design/scripts';
-import { underFaults } from '#grader/scenarios/design/under-faults';
+import { fewClients, underFaults } from '#grader/scenarios/design/under-faults';
 import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
@@ -52,7 +52,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'concurrent', {
     ...DEFAULTS,
     title: 'The operations of concurrent clients are linearizable',
-    points: 5,
+    points: 3,
     seeds: 2,
     docsAnchor: 'linearizability',
     run: underFaults(1_500, true),
@@ -113,7 +113,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'chase', {
     ...DEFAULTS,
     title: 'Operations are linearizable while each server that serves is isolated',
-    points: 7,
+    points: 5,
     seeds: 20,
     docsAnchor: 'linearizability',
     faults: ['chase', 'duplication'],
@@ -132,7 +132,7 @@ export const tests: readonly GradedTest[] = [
     ...DEFAULTS,
     title: 'A server keeps its promises after a restart',
     points: 5,
-    seeds: 12,
+    seeds: 24,
     docsAnchor: 'durability',
     faults: ['duel', 'handover'],
     run: underFaults(500, false),
@@ -158,11 +158,30 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'echo', {
     ...DEFAULTS,
     title: 'Copies of old messages do no harm',
-    points: 5,
+    points: 3,
     seeds: 8,
     docsAnchor: 'messages',
     faults: ['echo'],
     run: underFaults(500, true),
+  }),
+  gradedTest('lab7b', 'ghosts', {
+    ...DEFAULTS,
+    title: 'Any old message may arrive, any wait may take long, and a server may crash after any message',
+    points: 2,
+    seeds: 16,
+    docsAnchor: 'messages',
+    faults: ['ghosts', 'hold', 'crash after send', 'partition', 'crash'],
+    run: underFaults(3_000, true, fewClients),
+  }),
+  gradedTest('lab7b', 'shifting-majority', {
+    ...DEFAULTS,
+    title: 'Operations are linearizable while each majority shares only one server with the last',
+    points: 6,
+    seeds: 140,
+    maxMilliseconds: 3_600_000,
+    docsAnchor: 'tactics',
+    faults: ['shifting majority'],
+    run: underFaults(100, true, fewClients),
   }),
   gradedTest('lab7b', 'no-change', {
     ...DEFAULTS,
@@ -207,7 +226,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'figures', {
     ...DEFAULTS,
     title: 'One client and 16 clients make progress, also on one key',
-    points: 5,
+    points: 3,
     seeds: 1,
     docsAnchor: 'figures',
     run: figures,

@@ -16,6 +16,8 @@ export interface DesignClient {
   readonly node: SimulatedNode<unknown>;
   /** Returns `undefined` if a shrunk run leaves the operation out. */
   execute(operation: Operation): Promise<Result | undefined>;
+  /** The server from which the client has heard last. */
+  server(): Address | undefined;
 }
 
 /** The servers and clients of a solution of lab7b. */
@@ -58,6 +60,7 @@ export class DesignGroup {
       const { startClient } = code.load('#labs/lab7b/client');
       return Promise.resolve({ execute: startClient(this.host(interfaces).node()) });
     });
+    const lastServer = (): Address | undefined => this.running.get(node.id)?.lastHeard?.from;
     const execute = async (operation: Operation): Promise<Result | undefined> => {
       let result: Result | undefined;
       const run = async (): Promise<{ kind: 'answered'; response: Result }> => {
@@ -65,7 +68,7 @@ export class DesignGroup {
         if (!node.isUp) await node.start();
         context.tactics.observe({ kind: 'call', actor: node.id, isUpdate });
         result = checkedResult(operation, await node.service!.execute({ ...operation }));
-        const server = this.running.get(node.id)!.lastHeard?.from;
+        const server = lastServer();
         if (server !== undefined) context.tactics.observe({ kind: 'answer', actor: server, other: node.id, isUpdate });
         return { kind: 'answered', response: result };
       };
@@ -74,7 +77,7 @@ export class DesignGroup {
       await this.history.record(client.id, operation, call, (response) => ({ result: response }));
       return result;
     };
-    return { id: client.id, node, execute };
+    return { id: client.id, node, execute, server: lastServer };
   }
 
   /** Call it only when no update is in flight. */

@@ -93,6 +93,6 @@ export class DesignNode {
     check(typeof type === 'string', 'messages', () => `${sender} sends ${printObject(message)}, which has no type.`);
     this.costs.messages++;
     messages.send(to, type, message, { summary: printMessage });
-    if (!isClient(address)) this.context.tactics.observe({ kind: 'send', actor: address, other: to });
+    if (!isClient(address)) this.context.tactics.observe({ kind: 'send', actor: address, other: to, type });
   }
 }

@@ -27,6 +27,8 @@ export interface LinkCondition {
   lateDuplicates: Window | undefined;
   /** How many of the messages on the link, and on its reverse, bring ghosts; see `kinds/ghosts.ts`. */
   ghostsPerMille: number;
+  /** Only messages that were sent before this time can be ghosts. */
+  ghostsBeforeMs: number;
   reorderingPerMille: number;
   reorderingMs: number;
   delayMs: number;
@@ -53,6 +55,7 @@ export function normalLink(): LinkCondition {
     duplicationPerMille: 0,
     lateDuplicates: undefined,
     ghostsPerMille: 0,
+    ghostsBeforeMs: Infinity,
     reorderingPerMille: 0,
     reorderingMs: 0,
     delayMs: 0,

@@ -15,6 +15,9 @@ const PARAMETER = purpose('faults: parameter');
 /** The maximum number of parameters of one fault; see `FaultDraw.parameter`. */
 const PARAMETERS_MAX = 64;
 
+/** An upper bound for the number of kinds of faults. */
+const KINDS_MAX = 1_000;
+
 /** The parameters from which the faults of a run are drawn. */
 export interface FaultSpace {
   readonly stores: readonly number[];
@@ -56,6 +59,11 @@ export class FaultDraw {
   /** Draws the `index`-th of several independent parameters: an integer in [`min`, `max`]. */
   parameter(index: number, min: number, max: number): number {
     return chooseBetween(this.choices, PARAMETER, this.subject, this.number * PARAMETERS_MAX + index, min, max);
+  }
+
+  /** The draws for one of several parts of the fault, such as its steps. Each part has parameters of its own. */
+  part(index: number): FaultDraw {
+    return new FaultDraw(this.choices, this.space, this.subject + (index + 1) * KINDS_MAX, this.number);
   }
 
   private one<Element>(what: Purpose, elements: readonly Element[]): Element {

@@ -26,6 +26,7 @@ import { interruption } from '#harness/simulation/faults/tactics/interruption';
 import { lateRetry } from '#harness/simulation/faults/tactics/late-retry';
 import { powerCut } from '#harness/simulation/faults/tactics/power-cut';
 import { roundTrip } from '#harness/simulation/faults/tactics/round-trip';
+import { shiftingMajority } from '#harness/simulation/faults/tactics/shifting-majority';
 
 /**
  * All kinds of faults, except those of files and of requests. The random choices for a kind depend on its position in
@@ -57,6 +58,7 @@ const DEFINITIONS = [
   crashAfterSend,
   hold,
   roundTrip,
+  shiftingMajority,
 ] as const;
 
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;

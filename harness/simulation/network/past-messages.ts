@@ -5,6 +5,7 @@ const AGE_MAX = purpose('ghosts: how old at most');
 const AGE = purpose('ghosts: how old');
 
 interface PastMessage {
+  readonly sentAtMs: number;
   /** Whether a copy has reached the receiver. */
   readonly isDelivered: boolean;
 }
@@ -35,9 +36,12 @@ export class PastMessages<Sent extends PastMessage> {
     return this.count / (this.byType.size * (this.byType.get(type)?.length ?? 1)) || 1;
   }
 
-  /** Picks one message of each type. */
-  pick(): Sent[] {
-    return Array.from(this.byType.values(), (ofType) => this.pickFrom(ofType));
+  /** Picks one message of each type, among those that were sent before `beforeMs`. */
+  pick(beforeMs: number): Sent[] {
+    return [...this.byType.values()].flatMap((ofType) => {
+      const older = beforeMs === Infinity ? ofType : ofType.filter(({ sentAtMs }) => sentAtMs < beforeMs);
+      return older.length === 0 ? [] : [this.pickFrom(older)];
+    });
   }
 
   /** Prefers messages that have never arrived. Each order of magnitude of the age is equally likely. */

@@ -91,6 +91,7 @@ export interface Flight extends MessagesInFlight {
   readonly messages: Message[];
   /** How many copies have not arrived yet. The link's past counts as a copy that never arrives. */
   copies: number;
+  readonly sentAtMs: number;
   isDelivered: boolean;
   /** If the network message was dropped at the time of sending, the reason why. */
   lost?: string;
@@ -165,6 +166,7 @@ export class SimulatedNetwork {
       ordinal: ++link.sent,
       messages: [copy],
       copies: 1,
+      sentAtMs: this.simulation.now / MICROSECONDS_PER_MILLISECOND,
       isDelivered: false,
     };
     if (region !== undefined) link.batches.begin(flight);
@@ -192,8 +194,7 @@ export class SimulatedNetwork {
       this.sendGhosts(to, from);
     flight.copies++;
     past.add(type, flight);
-    const atMs = this.simulation.now / MICROSECONDS_PER_MILLISECOND;
-    for (const watcher of this.watchers) watcher({ from, to, atMs, rarity });
+    for (const watcher of this.watchers) watcher({ from, to, atMs: flight.sentAtMs, rarity });
   }
 
   /** Delivers one old message of each type, some of them twice. They tend to be faster than a new message. */
@@ -201,7 +202,7 @@ export class SimulatedNetwork {
     const link = this.link(from, to);
     if (this.simulation.now < link.lastGhostsAt + GHOSTS_INTERVAL) return;
     link.lastGhostsAt = this.simulation.now;
-    for (const flight of link.past.pick()) {
+    for (const flight of link.past.pick(this.faults.link(from, to).ghostsBeforeMs)) {
       const ordinal = ++link.ghosts;
       const delay = this.choices.choose(GHOST_LATENCY, link.key, ordinal, this.options.latencyMax >> 1 || 1);
       for (let copies = this.choices.choose(GHOST_COPIES, link.key, ordinal, 3) === 0 ? 2 : 1; copies > 0; copies--) {

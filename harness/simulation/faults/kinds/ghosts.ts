@@ -13,6 +13,8 @@ export interface GhostsFault extends Window, Direction {
   readonly kind: 'ghosts';
   /** How many of the new messages bring ghosts, on average. A message of a rare type does so more often. */
   readonly perMille: number;
+  /** Whether all ghosts are older than the fault. Then they tell an isolated store no news. */
+  readonly areOlder?: boolean;
 }
 
 export const ghosts: FaultDefinition<GhostsFault> = {
@@ -32,6 +34,8 @@ export const ghosts: FaultDefinition<GhostsFault> = {
     ON_LINK.schedule(fault, environment);
   },
   worsenLink(fault, condition, from, to) {
-    if (isOnLink(fault, from, to)) condition.ghostsPerMille = Math.max(condition.ghostsPerMille, fault.perMille);
+    if (!isOnLink(fault, from, to)) return;
+    condition.ghostsPerMille = Math.max(condition.ghostsPerMille, fault.perMille);
+    if (fault.areOlder === true) condition.ghostsBeforeMs = Math.min(condition.ghostsBeforeMs, fault.fromMs);
   },
 };

@@ -9,17 +9,25 @@ export interface PartitionFault extends Window {
   readonly side: readonly Address[];
   /** If set, `side` is separated only from these. */
   readonly from?: readonly Address[];
+  /** With `loss`, the messages in flight still arrive. With `stall`, all others do so at the end. Default: `cut`. */
+  readonly border?: 'cut' | 'loss' | 'stall';
 }
 
 export const partition: FaultDefinition<PartitionFault> = {
   kind: 'partition',
   ...DURING_WINDOW,
   draw: (draw) => ({ kind: 'partition', side: draw.side(), ...draw.window() }),
-  describe: ({ side, from }) =>
-    `${side.map(actorName).join(', ')} partitioned from ${from?.map(actorName).join(', ') ?? 'all others'}`,
+  describe: ({ side, from, border }) =>
+    `${side.map(actorName).join(', ')} partitioned from ${from?.map(actorName).join(', ') ?? 'all others'}` +
+    (border === 'stall' ? '; their messages arrive at the end' : ''),
   addresses: ({ side }) => side,
-  worsenLink({ side, from: others }, condition, from, to) {
+  onEnd: (fault, { network }) => network.release(fault),
+  worsenLink(fault, condition, from, to) {
+    const { side, from: others, border = 'cut' } = fault;
     if (side.includes(from) === side.includes(to)) return;
-    if (others === undefined || others.includes(from) || others.includes(to)) condition.cut = true;
+    if (others !== undefined && !others.includes(from) && !others.includes(to)) return;
+    if (border === 'cut') condition.cut = true;
+    else if (border === 'loss') condition.lossPerMille = 1_000;
+    else condition.stall ??= fault;
   },
 };

@@ -10,14 +10,23 @@ import { SETTLE_MS, type TacticData, tactic } from './tactic';
 export interface DuelFault extends TacticData {
   readonly kind: 'duel';
   readonly turns: number;
+  /** Whether the arbiter's disk is so slow that each restart comes before the sync. */
+  readonly hasSlowDisk?: boolean;
 }
+
+const SLOWDOWN = 50;
 
 export const duel = tactic<DuelFault>({
   kind: 'duel',
   countMax: 3,
-  draw: (draw) => ({ kind: 'duel', atMs: draw.atMs(), turns: draw.amount(2, 10) }),
+  draw: (draw) => ({
+    kind: 'duel',
+    atMs: draw.atMs(),
+    turns: draw.amount(2, 10),
+    hasSlowDisk: draw.parameter(0, 0, 2) === 0,
+  }),
   describe: ({ turns }) => `a store hears two rivals in ${turns} turns, and restarts before each turn`,
-  async play({ turns }, player) {
+  async play({ turns, hasSlowDisk }, player) {
     const arbiter = await player.answers(8);
     if (arbiter === undefined) return;
     const others = player.storesExcept(arbiter);
@@ -26,9 +35,12 @@ export const duel = tactic<DuelFault>({
     for (let turn = 0; turn < turns; turn++) {
       player.crash(arbiter, 1, 'it must remember what it has promised');
       await player.next(({ kind, actor }) => kind === 'ready' && actor === arbiter);
+      const slowDisk = { kind: 'slow disk', store: arbiter, factor: SLOWDOWN } as const;
+      const speedUp = hasSlowDisk === true ? player.start(slowDisk, 'it must not promise before the sync') : undefined;
       resumes[turn % 2]!();
       resumes[turn % 2] = hold(player, sides[turn % 2]!, arbiter);
       await player.sleep(SETTLE_MS * 0.6);
+      speedUp?.();
     }
     for (const resume of resumes) resume();
     await player.answers(30);

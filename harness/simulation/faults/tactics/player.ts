@@ -1,10 +1,11 @@
-import { type Address, actorName } from '#harness/simulation/address';
+import { type Address, actorName, isClient } from '#harness/simulation/address';
 import type { Window } from '#harness/simulation/faults/conditions';
 import type { FaultData, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 import type { AsymmetricPartitionFault } from '#harness/simulation/faults/kinds/asymmetric-partition';
 import type { CrashFault } from '#harness/simulation/faults/kinds/crash';
 import type { DiskErrorFault } from '#harness/simulation/faults/kinds/disk-error';
 import type { DuplicationFault } from '#harness/simulation/faults/kinds/duplication';
+import type { GhostsFault } from '#harness/simulation/faults/kinds/ghosts';
 import type { HoldFault } from '#harness/simulation/faults/kinds/hold';
 import type { PartitionFault } from '#harness/simulation/faults/kinds/partition';
 import type { SlowDiskFault } from '#harness/simulation/faults/kinds/slow-disk';
@@ -28,6 +29,8 @@ export interface Observation {
   readonly other?: Address | undefined;
   /** For `call` and `answer`: whether the operation may change data. */
   readonly isUpdate?: boolean;
+  /** For `send`: the type of the message. Tactics only tell types apart, and do not know what they mean. */
+  readonly type?: string;
   /** For `call`, if `other` names its store: whether an earlier request has been waiting there for long. */
   readonly hasOldRequest?: boolean;
   /** For `answer`: the region of the request, if it names one. */
@@ -52,6 +55,7 @@ export interface RegionControl {
 type LastingMove =
   | AsymmetricPartitionFault
   | DuplicationFault
+  | GhostsFault
   | HoldFault
   | PartitionFault
   | SlowDiskFault
@@ -61,8 +65,10 @@ type WithoutWindow<Fault> = Fault extends Window ? Omit<Fault, keyof Window> : n
 /** A simple fault that a tactic has started. */
 export type Move = LastingMove | CrashFault | DiskErrorFault;
 
-/** A tactic gives up if it waits for longer than this. It is enough for several slow elections. */
-const PATIENCE_MS = 6_000;
+/** A tactic gives up if it waits for longer than this. It is the time that lab7b allows for an operation. */
+const PATIENCE_MS = 10_000;
+
+const SENDERS_MAX = 24;
 
 interface Wait {
   readonly fits: (observation: Observation) => boolean;
@@ -75,6 +81,10 @@ export class TacticPlayer {
   readonly moves: Move[] = [];
   /** Set by a scenario whose regions may change. */
   regions: RegionControl | undefined;
+  /** The clients that have begun an update so far. */
+  readonly writers: Address[] = [];
+  /** The senders of the last messages between stores. */
+  private readonly senders: Address[] = [];
   private readonly open = new Set<() => void>();
   private wait: Wait | undefined;
   private queue = Promise.resolve();
@@ -115,6 +125,9 @@ export class TacticPlayer {
 
   /** The scenario calls this for everything that tactics may react to. */
   observe(observation: Observation): void {
+    const { kind, actor, other = actor, isUpdate } = observation;
+    if (kind === 'call' && isUpdate === true && !this.writers.includes(actor)) this.writers.push(actor);
+    if (kind === 'send' && !isClient(other) && this.senders.push(actor) > SENDERS_MAX) this.senders.shift();
     if (this.wait?.fits(observation) === true) this.wait.end(observation);
   }
 
@@ -183,6 +196,20 @@ export class TacticPlayer {
     this.moves.push(move);
     this.note(actorName(store), () => `${this.describe(move)} (${reason})`);
     this.environment.store(store)?.failNextWrite(downMs);
+  }
+
+  /** Old messages of the other stores arrive at `store` now. Call it while a move lets the store have ghosts. */
+  sendGhosts(store: Address): void {
+    for (const from of this.storesExcept(store)) this.environment.network.sendGhosts(from, store);
+  }
+
+  /**
+   * The one of `stores` that has sent the most messages lately. With a leader, this is the leader, even if other stores
+   * pass its answers on to the clients.
+   */
+  busiest(stores: readonly Address[]): Address {
+    const count = (store: Address): number => this.senders.filter((sender) => sender === store).length;
+    return stores.reduce((best, store) => (count(store) > count(best) ? store : best));
   }
 
   /** `store` and as many of the following stores as a minority can have. */

@@ -18,6 +18,8 @@ export const SETTLE_MS = 25;
 interface Tactic<Fault extends TacticData> extends Pick<FaultDefinition<Fault>, 'kind' | 'draw' | 'describe'> {
   /** How many of these tactics a run has at most. */
   readonly countMax: number;
+  /** Whether its moves include ghosts, for which the network must keep all messages from the start. */
+  readonly usesGhosts?: boolean;
   play(fault: Fault, player: TacticPlayer): Promise<void>;
 }
 
@@ -33,7 +35,9 @@ export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): Fau
     isCompound: true,
     time: ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     addresses: () => [],
-    schedule: (fault, { tactics }: TacticEnvironment) =>
-      tactics.enqueue(fault.atMs, describe(fault), () => definition.play(fault, tactics)),
+    schedule(fault, { tactics, network }: TacticEnvironment) {
+      if (definition.usesGhosts === true) network.rememberMessages();
+      tactics.enqueue(fault.atMs, describe(fault), () => definition.play(fault, tactics));
+    },
   };
 }
