@@ -24,7 +24,14 @@ const TACTICS: readonly FaultKind[] = (
   ['ambush', 'chase', 'duel', 'handover', 'interruption', 'power cut'] as const
 ).flatMap((kind) => [kind, 'round trip']);
 
+/** The tactics for a Raft group without stores. They need no clients, because commits count as answers. */
+export const RAFT_TACTICS: readonly FaultKind[] = ['shifting majority', 'shifting majority', 'round trip'];
+
 /** The number of seeds of a test, and its further faults: `usual` seeds without them, and then `further` seeds. */
-export function withFurtherFaults(usual: number, further: number): Pick<SimulatedTest, 'seeds' | 'furtherFaults'> {
-  return { seeds: usual + further, furtherFaults: { fromSeed: usual + 1, kinds: [...AIMED_FAULTS, ...TACTICS] } };
+export function withFurtherFaults(
+  usual: number,
+  further: number,
+  tactics = TACTICS,
+): Pick<SimulatedTest, 'seeds' | 'furtherFaults'> {
+  return { seeds: usual + further, furtherFaults: { fromSeed: usual + 1, kinds: [...AIMED_FAULTS, ...tactics] } };
 }

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { check } from '#harness/scenario/check';
 
 import { NETWORK, healAndElect, startSimulation } from '#grader/scenarios/raft/simulation-run';
@@ -10,7 +11,7 @@ export const electionsUnderFaults = gradedTest('lab2aa', 'simulated-elections', 
   title:
     'A term has at most one leader under network faults and crashes; after healing one leader is elected, and stays',
   points: 2,
-  seeds: 150,
+  ...withFurtherFaults(120, 30, RAFT_TACTICS),
   faults: ['crash', 'pause', 'slow store', 'loss', 'duplication', 'reordering', 'delay', 'clog', 'cut', 'partition'],
   coveragePoints: [
     'a leader was deposed',

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import { check } from '#harness/scenario/check';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
@@ -25,7 +26,7 @@ const NETWORK_FAULTS: readonly FaultKind[] = ['slow store', 'loss', 'duplication
 function simulated(
   name: string,
   part: string,
-  about: Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints'>,
+  about: Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'furtherFaults' | 'coveragePoints'>,
 ): SimulatedTest {
   const mode = part === 'lab2ac' ? 'ready' : 'messages';
   return gradedTest(part, name, {
@@ -104,7 +105,7 @@ export const replicationOnUnreliableNetwork = simulated('simulated-network', 'la
 });
 
 const ALL_FAULTS = {
-  seeds: 120,
+  ...withFurtherFaults(80, 40, RAFT_TACTICS),
   faults: [...NETWORK_FAULTS, 'crash', 'pause', 'cut', 'partition'],
   coveragePoints: [
     'a leader was deposed',

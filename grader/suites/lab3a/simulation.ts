@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import {
   MEMBERSHIP_COVERAGE,
   MEMBERSHIP_FAULTS,
@@ -12,7 +13,7 @@ export const simulatedMembership = gradedTest('lab3a', 'simulated-membership', {
     'Any sequence of changes and transfers, under faults and crashes, keeps all properties of Raft; ' +
     'then the members elect a leader',
   points: 3,
-  seeds: 100,
+  ...withFurtherFaults(70, 30, RAFT_TACTICS),
   faults: MEMBERSHIP_FAULTS,
   coveragePoints: MEMBERSHIP_COVERAGE,
   references: paper('figure 3 and section 6'),

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import {
   MEMBERSHIP_COVERAGE,
   MEMBERSHIP_FAULTS,
@@ -17,7 +18,7 @@ export const simulatedPreVote = gradedTest('lab5a', 'simulated-pre-vote', {
     'Groups with PreVote keep all properties of Raft under changes, transfers, faults and crashes; ' +
     'then the members elect a leader',
   points: 12,
-  seeds: 100,
+  ...withFurtherFaults(80, 30, RAFT_TACTICS),
   faults: MEMBERSHIP_FAULTS,
   coveragePoints: MEMBERSHIP_COVERAGE,
   references: paper('figure 3 and section 6'),

@@ -4,6 +4,7 @@
  * log when it was allowed to answer.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
+import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { MEMBERSHIP_FAULTS } from '#grader/scenarios/raft/simulated-membership';
 import { NETWORK, TICK_MS, poll, propose } from '#grader/scenarios/raft/simulation-run';
 import { thesis } from '#grader/suites/references';
@@ -37,7 +38,7 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
     'A read on any node sees every entry that any node had applied before, under all faults, with and without ' +
     'leases; later each node can read',
   points: 12,
-  seeds: 80,
+  ...withFurtherFaults(60, 30, RAFT_TACTICS),
   faults: [...MEMBERSHIP_FAULTS, 'clock'],
   coveragePoints: [
     'a leader was deposed',

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import {
   MEMBERSHIP_COVERAGE,
   MEMBERSHIP_FAULTS,
@@ -37,7 +38,7 @@ export const simulatedJoint = gradedTest('lab5c', 'simulated-joint-changes', {
     'Any sequence of changes of several members, under faults and crashes, keeps all properties of Raft; ' +
     'then the members elect a leader',
   points: 12,
-  seeds: 100,
+  ...withFurtherFaults(80, 30, RAFT_TACTICS),
   faults: MEMBERSHIP_FAULTS,
   coveragePoints: [
     ...MEMBERSHIP_COVERAGE,

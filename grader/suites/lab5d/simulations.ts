@@ -1,7 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { type ReplicatorSimulation, simulateReplicators } from '#grader/scenarios/replicator/simulate-replicators';
-import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
+import { ALL_FAULTS, RAFT_TACTICS, UNRELIABLE, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import type { ScenarioContext } from '#harness/scenario/context';
 
@@ -14,7 +14,7 @@ const FAST_NETWORK = { latencyMin: 50, latencyMax: 500 } as const;
 
 type Definition = Pick<
   SimulatedTest,
-  'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints' | 'docsAnchor' | 'network'
+  'title' | 'points' | 'seeds' | 'faults' | 'furtherFaults' | 'coveragePoints' | 'docsAnchor' | 'network'
 >;
 
 interface Options extends Omit<ReplicatorSimulation, 'untilMs'> {
@@ -85,7 +85,7 @@ export const simulations: readonly SimulatedTest[] = [
       title:
         'Commands are linearizable under all faults of lab2b together, and every client gets an answer when they end',
       points: 16,
-      seeds: 40,
+      ...withFurtherFaults(40, 10, RAFT_TACTICS),
       faults: ALL_FAULTS,
       coveragePoints: ['a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
       docsAnchor: 'linearizability',

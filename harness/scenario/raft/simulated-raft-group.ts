@@ -5,6 +5,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftGroup, type RaftMember } from '#harness/scenario/raft/raft-group';
 import { type RaftHome, RaftHost } from '#harness/scenario/raft/raft-host';
+import { RaftObservations } from '#harness/scenario/raft/raft-observations';
 import type { SimulatedNode, NodeInterfaces } from '#harness/simulation/simulated-node';
 import type { RaftConfig } from '#kit/raft/config';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
@@ -41,10 +42,13 @@ export class SimulatedRaftGroup extends RaftGroup<RaftMember> {
     super();
     const { simulation } = context;
     const disks = Array.from({ length: options.nodes }, (_, i) => new RaftDisk(options.storage?.(i + 1)));
-    const watcher = new GroupWatcher((node) => this.disk(node), options.invariants);
+    const observations = new RaftObservations(context.tactics);
+    const watcher = new GroupWatcher((node) => this.disk(node), [...options.invariants, observations]);
     this.homes = disks.map((disk) => ({ ...options, simulation, watcher, disk }));
     this.incarnations = disks.map(() => 0);
-    this.stores = disks.map(() => context.store((interfaces, code) => this.boot(interfaces, code)));
+    this.stores = disks.map(() =>
+      context.store((interfaces, code) => this.boot(observations.reportingSends(interfaces), code)),
+    );
     for (const store of this.stores) {
       store.ownData = this.disk(store.id);
       simulation.note(store.actor, 'subject', () => ({ name: `node ${store.id}`, kind: 'store' }));

@@ -5,6 +5,7 @@ import { DurableDisk } from '#harness/checkers/store/durable-disk';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
+import { RaftObservations } from '#harness/scenario/raft/raft-observations';
 import { Figures } from '#harness/scenario/replicator/figures';
 import { LogWriter } from '#harness/scenario/replicator/log-writer';
 import { ReplicatorChecks } from '#harness/scenario/replicator/replicator-checks';
@@ -42,10 +43,13 @@ export class ReplicatorGroup {
   ) {
     const { simulation } = context;
     const region = wholeRegion(options.stores);
-    this.stores = region.peers.map(() => context.store((interfaces, code) => this.boot(interfaces, code)));
+    const observations = new RaftObservations(context.tactics);
+    this.stores = region.peers.map(() =>
+      context.store((interfaces, code) => this.boot(observations.reportingSends(interfaces), code)),
+    );
     this.incarnations = this.stores.map(() => 0);
     const checks = new ReplicatorChecks(this.stores.map(({ disk }) => new DurableDisk(disk, region.id)));
-    const watcher = new GroupWatcher((node) => checks.durable(node), options.invariants);
+    const watcher = new GroupWatcher((node) => checks.durable(node), [...options.invariants, observations]);
     this.home = {
       simulation,
       watcher,
