@@ -4,7 +4,11 @@ import { TypeKVError } from '#kit/errors';
 
 /**
  * One directory of files. There are no handles: each call names its file. Concurrent calls take effect in any order.
- * Every call can fail with `DiskError`. A write that failed may have written a part of its bytes.
+ *
+ * Every call can fail with `DiskError`. A write that failed may have written a part of its bytes, even a part of a
+ * sector. A `sync` that failed may have dropped sectors that were not durable yet: no later `sync` stores such a
+ * sector, unless it is written again. Reads return its new content until the engine is opened again, and then the old
+ * one.
  *
  * A name has 1 to 255 ASCII letters, digits, `_`, `.` and `-`, and does not begin with `.` or `-`. Offsets, lengths and
  * sizes are whole numbers from 0 on. Other arguments fail with `InvalidArgument`, on simulated and on real files.

@@ -203,10 +203,15 @@ const lastInputs: Rule = ({ past, culprit, subject }) => {
   });
 };
 
-/** The last crash, or else the last pause or other fault that the trace records. */
+/**
+ * The last crash, or else the last pause or other fault that the trace records. A failed call of files or a flipped bit
+ * often shows only after a crash, so these are told as well.
+ */
 function lastFaults(past: readonly Episode[]): readonly (Episode | undefined)[] {
+  const hasFiles = past.some((each) => eventsOfKind(each, 'file').length > 0);
   return [
     past.find(({ cause }) => cause === 'crash') ?? past.find(({ cause }) => cause === 'pause' || cause === 'fault'),
+    ...(hasFiles ? past.filter(({ cause }) => cause === 'fault').slice(0, 2) : []),
   ];
 }
 

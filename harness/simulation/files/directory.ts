@@ -28,6 +28,11 @@ export class SimulatedDirectory {
     return [...this.visible.values()].reduce((sum, file) => sum + file.visible.size, 0);
   }
 
+  /** The number of changes of names that a power failure could undo. */
+  get unsyncedNames(): number {
+    return this.pending.length;
+  }
+
   list(): FileInfo[] {
     return [...this.visible.keys()].sort().map((name) => ({ name, size: this.file(name).visible.size }));
   }
@@ -76,20 +81,35 @@ export class SimulatedDirectory {
     };
   }
 
+  /** See `Inode.evict`. */
+  evict(): void {
+    for (const file of this.visible.values()) file.evict();
+  }
+
+  /** Adds a durable copy of each file of `other`. */
+  copyFrom(other: SimulatedDirectory): void {
+    for (const [name, file] of other.visible) {
+      const copy = file.copy();
+      for (const names of [this.visible, this.durable]) names.set(name, copy);
+    }
+  }
+
   /**
    * Decides what survives a power failure, and describes it in notes of `actor`.
    * @param below draws an integer. With the smallest ones nothing unsynced survives, and with the largest ones all does
+   * @param reorders whether earlier changes are lost and later ones survive: those of names, and of half of the files
    */
-  losePower(simulation: Simulation, actor: string, below: (bound: number) => number): void {
-    for (const change of this.pending.splice(0)) {
-      const survived = below(2) === 1;
+  losePower(simulation: Simulation, actor: string, below: (bound: number) => number, reorders = false): void {
+    const lost = reorders ? 1 + below(Math.max(1, this.pending.length - 1)) : undefined;
+    for (const [i, change] of this.pending.splice(0).entries()) {
+      const survived = lost === undefined ? below(2) === 1 : i >= lost;
       if (survived) applyName(this.durable, change);
       simulation.note(actor, 'crashed name', () => ({ call: change.call, name: change.name, to: change.to, survived }));
     }
     for (const file of new Set([...this.visible.values(), ...this.durable.values()])) {
       const [before, after] = [nameOf(this.visible, file), nameOf(this.durable, file)];
       const [synced, written] = [file.durable.size, file.visible.size];
-      const sectors = file.losePower(below, (offset) => this.garbage(offset, below));
+      const sectors = file.losePower(below, (offset) => this.garbage(offset, below), reorders && below(2) === 0);
       const survived = after === undefined ? 0 : file.visible.size;
       simulation.note(actor, 'crashed file', () => ({ before, after, synced, written, survived, sectors }));
     }

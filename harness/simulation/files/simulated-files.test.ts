@@ -116,3 +116,58 @@ test('the arguments that real files refuse are refused, and a long read is not',
     expect(await files.read('f', 0, 2 ** 40)).toHaveLength(2 * SECTOR_BYTES);
   }, 1);
 });
+
+/** Runs `script` with a first call of `method` that fails and does its harm, and collects what the files then have. */
+async function outcomesOfFailure(method: keyof Files, script: (files: Files, evict: () => void) => Promise<unknown>) {
+  const found = new Set<string>();
+  for (let seed = 1; seed <= 30; seed++) {
+    const directory = new SimulatedDirectory();
+    directory.changeName('create', 'f');
+    directory.write('f', 0, sectors('aa'));
+    directory.file('f').beginSync().complete();
+    const run = await runStores(
+      async ({ simulation }) => {
+        let [calls, draws] = [0, 0];
+        const below = (bound: number): number => simulation.choices.choose(FATE, 0, draws++, bound);
+        const fails = (call: keyof Files) => call === method && ++calls === 1 && below;
+        const timing = new DiskTiming(simulation.choices, 1, () => 1);
+        const host = { simulation, actor: 'store 1', directory, timing, isAlive: () => true, fails };
+        await script(new SimulatedFiles(host).facade(), () => directory.evict());
+      },
+      { seed },
+    );
+    expect(run.failure).toBeUndefined();
+    found.add(lettersOf(directory.read('f', 0, Infinity)));
+  }
+  return [...found].sort();
+}
+
+async function syncTwice(files: Files): Promise<void> {
+  await overwrite(files);
+  await expect(files.sync('f')).rejects.toMatchObject({ code: 'DiskError' });
+  await files.sync('f');
+}
+
+test('a failed sync drops sectors that no second sync stores, but reads see them until an eviction', async () => {
+  expect(await outcomesOfFailure('sync', syncTwice)).toEqual(['bb']);
+  expect(await outcomesOfFailure('sync', (files, evict) => syncTwice(files).then(evict))).toEqual([
+    'aa',
+    'ab',
+    'ba',
+    'bb',
+  ]);
+});
+
+test('a dropped sector is stored if it is written again', async () => {
+  const rewrite = async (files: Files, evict: () => void): Promise<void> => {
+    await syncTwice(files);
+    await files.write('f', 0, sectors('b').subarray(0, 1));
+    await files.sync('f');
+    evict();
+  };
+  expect(await outcomesOfFailure('sync', rewrite)).toEqual(['ba', 'bb']);
+});
+
+test('a failed write can stop inside a sector', async () => {
+  expect(await outcomesOfFailure('write', (files) => overwrite(files).catch(() => undefined))).toEqual(['?a', 'b?']);
+});

@@ -11,7 +11,17 @@ export const AFTER_STAGE = 0;
 
 /** What happens. `call` counts the calls of the stage from 1, and `file` the files that are not empty from 0. */
 export type FileEffect =
-  | { readonly kind: 'power failure' | 'process exit' | 'failing call'; readonly call: number }
+  | { readonly kind: 'power failure' | 'process exit'; readonly call: number }
+  | {
+      readonly kind: 'failing call';
+      readonly call: number;
+      /** Whether a write stores a part of its bytes, and a sync drops sectors. Default: the call has no effect. */
+      readonly doesHarm?: boolean;
+      /** So many later calls of the same method fail too, until the stage ends. Default: 0. */
+      readonly repeats?: number;
+      /** Whether the power fails in the next call of the same method, which could repair the harm. Default: false. */
+      readonly precedesPowerFailure?: boolean;
+    }
   | { readonly kind: 'full disk'; readonly freeBytes: number }
   | { readonly kind: 'flipped bit'; readonly file: number; readonly byte: number; readonly bit: number };
 

@@ -126,7 +126,7 @@ function filesOf(directory: SimulatedDirectory, beforeSync: () => Promise<void> 
     syncDirectory: async () => directory.beginSync()(),
     async sync(name) {
       await beforeSync();
-      directory.file(name).beginSync()();
+      directory.file(name).beginSync().complete();
     },
   };
 }
