@@ -3,14 +3,16 @@ import { CheckedEngine } from '#kit/engines/checked-engine';
 import { Draws } from '#grader/scenarios/draws';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { violation } from '#harness/verdict/verdict';
-import { purpose } from '#harness/simulation/choices/choices';
+import { latencyPurpose, purpose } from '#harness/simulation/choices/choices';
 import { DiskTiming } from '#harness/simulation/disk/disk-timing';
 import { AFTER_STAGE, type FileEffect } from '#harness/simulation/faults/kinds/files';
 import { SimulatedDirectory } from '#harness/simulation/files/directory';
-import { SimulatedFiles } from '#harness/simulation/files/simulated-files';
+import { type About, type FilesHost, SimulatedFiles } from '#harness/simulation/files/simulated-files';
 import type { SimulatedNode, Unsynced } from '#harness/simulation/simulated-node';
 
 const FATE = purpose('files: what a power failure leaves');
+const HARM = purpose('files: what a failed call leaves');
+const SLOW = latencyPurpose('files: slow call');
 
 export function isDiskError(error: unknown): boolean {
   return (error as { code?: unknown } | undefined)?.code === 'DiskError';
@@ -21,15 +23,39 @@ export function allowDiskError(error: unknown): void {
   if (!isDiskError(error)) throw error;
 }
 
+/** Chooses the fault of a stage while it runs. It sees each call as it begins, with its number in the stage. */
+export type Aim = (about: About, call: number) => FileEffect | undefined;
+
 /** A store that consists of the solution's engine on simulated files. */
 export class EngineStore {
   readonly directory = new SimulatedDirectory();
   readonly node: SimulatedNode<Engine>;
   readsFail = false;
+  /** Whether single calls take hundreds of times as long as usual, so that many others overtake them. */
+  hasSlowCalls = false;
+  /** Whether crashes prefer the outcomes that show a missing sync. */
+  hasHarshCrashes = false;
+  /** Whether an `open` that has failed is called once more, on the same engine. */
+  repeatsOpen = false;
+  /** Whether a call was made to fail since the last engine was created. */
+  hasFailedCall = false;
+  /** The last fault that was not scripted. */
+  lastFault: FileEffect | undefined;
+  /** Called when a call begins. */
+  onCall: ((about: About) => void) | undefined;
+  /** Names the place of a flipped bit in reports. */
+  describeByte = (name: string, byte: number): string => `byte ${byte} of ${JSON.stringify(name)}`;
   private files: SimulatedFiles | undefined;
+  private create!: () => Engine;
+  private reopened: Engine | undefined;
   /** The fault that waits for a call. */
-  private armed: { readonly atCall: number; readonly fault: FileEffect } | undefined;
+  private aim: Aim | undefined;
+  private repeats = { call: '', count: 0 };
+  /** The method in whose next call the power fails. */
+  private fatalCall: string | undefined;
+  private isInStage = false;
   private stage = 0;
+  private callsBeforeStage = 0;
   private hasStruck = false;
   private readonly waitingForCrash: (() => void)[] = [];
 
@@ -39,29 +65,37 @@ export class EngineStore {
   ) {
     const { simulation } = context;
     const { directory } = this;
-    const timing = new DiskTiming(simulation.choices, 1, () => 1);
-    const fails = (call: string): boolean => {
-      if (directory.counters.calls !== this.armed?.atCall) return this.readsFail && call === 'read';
-      this.strike(this.armed.fault);
-      return true;
-    };
-    this.node = context.store(async ({ isAlive }, code) => {
+    const isSlow = (): boolean => simulation.choices.choose(SLOW, 1, directory.counters.calls, 12) === 11;
+    const timing = new DiskTiming(simulation.choices, 1, () => (this.hasSlowCalls && isSlow() ? 500 : 1));
+    const fails: FilesHost['fails'] = (_, about) => this.fails(about);
+    this.node = context.store(({ isAlive }, code) => {
       this.files = new SimulatedFiles({ simulation, actor: this.node.actor, directory, timing, isAlive, fails });
+      const files = this.files.facade();
       const { createEngine } = code.load('#labs/lab7a/engine');
-      const engine = new CheckedEngine(createEngine(this.files.facade(), { memoryBytes }));
-      try {
-        await this.noted('open()', () => engine.open());
-      } catch (error) {
-        await this.noted('close()', () => engine.close()).catch(allowDiskError);
-        throw error;
-      }
-      return engine;
+      this.create = () => new CheckedEngine(createEngine(files, { memoryBytes }));
+      this.reopened = undefined;
+      return this.open();
     });
     this.node.onCrash((unsynced) => this.afterCrash(unsynced));
   }
 
   get engine(): Engine {
-    return this.node.service!;
+    return this.reopened ?? this.node.service!;
+  }
+
+  private async open(): Promise<Engine> {
+    this.hasFailedCall = false;
+    const engine = this.create();
+    for (let isLast = !this.repeatsOpen; ; isLast = true)
+      try {
+        this.directory.evict();
+        await this.noted('open()', () => engine.open());
+        return engine;
+      } catch (error) {
+        if (!isLast && isDiskError(error) && this.hasFailedCall) continue;
+        await this.noted('close()', () => engine.close()).catch(allowDiskError);
+        throw error;
+      }
   }
 
   /**
@@ -69,24 +103,46 @@ export class EngineStore {
    * calls for a crash, the crash follows it. Returns whether the fault has happened.
    * @param stage is unique in the run. By this number, a shrunk run keeps the fault or leaves it out
    */
-  async during(stage: number, drawn: FileEffect | undefined, work: () => Promise<unknown>): Promise<boolean> {
-    const fault = this.context.fileFault(stage, drawn);
-    [this.stage, this.hasStruck] = [stage, false];
-    if (fault !== undefined && 'call' in fault)
-      this.armed = { atCall: this.directory.counters.calls + fault.call, fault };
+  async during(stage: number, drawn: FileEffect | Aim | undefined, work: () => Promise<unknown>): Promise<boolean> {
+    const chosen = this.context.fileFault(stage, drawn);
+    const fault = typeof chosen === 'function' ? undefined : chosen;
+    [this.stage, this.callsBeforeStage, this.hasStruck] = [stage, this.directory.counters.calls, false];
+    if (typeof chosen === 'function') this.aim = chosen;
+    else if (fault !== undefined && 'call' in fault) this.aim = (_, call) => (call === fault.call ? fault : undefined);
     else if (fault !== undefined) this.strike(fault);
+    this.isInStage = true;
     await this.untilCrash(work);
-    this.armed = undefined;
+    [this.aim, this.repeats.count, this.isInStage] = [undefined, 0, false];
     this.directory.capacity = Infinity;
     const isCrash = fault?.kind === 'power failure' || fault?.kind === 'process exit';
     if (isCrash && this.node.isUp) this.strike({ kind: fault.kind, call: AFTER_STAGE });
     return this.hasStruck;
   }
 
+  private fails(about: About): ReturnType<FilesHost['fails']> {
+    this.onCall?.(about);
+    if (about.call === this.fatalCall && this.isInStage) {
+      this.crash();
+      return true;
+    }
+    const fault = this.aim?.(about, this.directory.counters.calls - this.callsBeforeStage);
+    if (fault === undefined)
+      return (
+        (this.readsFail && about.call === 'read') || (about.call === this.repeats.call && this.repeats.count-- > 0)
+      );
+    this.strike(fault);
+    if (fault.kind !== 'failing call') return true;
+    this.hasFailedCall = true;
+    this.repeats = { call: about.call, count: fault.repeats ?? 0 };
+    if (fault.precedesPowerFailure === true) this.fatalCall = about.call;
+    const draws = new Draws(this.context, HARM, this.stage);
+    return fault.doesHarm === true ? (bound) => draws.below(bound) : true;
+  }
+
   private strike(planned: FileEffect): void {
     const fault = planned.kind === 'flipped bit' ? this.flip(planned) : planned;
     if (fault === undefined) return;
-    [this.armed, this.hasStruck] = [undefined, true];
+    [this.aim, this.hasStruck, this.lastFault] = [undefined, true, fault];
     this.context.cover(fault.kind);
     this.context.recordFileFault({ ...fault, stage: this.stage, store: this.node.id }, 'random');
     if (fault.kind === 'full disk') this.directory.capacity = this.directory.bytesUsed + fault.freeBytes;
@@ -103,16 +159,17 @@ export class EngineStore {
     const byte = fault.byte % size;
     const { visible, durable } = this.directory.file(name);
     for (const { bytes } of [visible, durable]) bytes[byte]! ^= 1 << fault.bit;
-    this.note(`a bit flips in byte ${byte} of ${JSON.stringify(name)}`);
+    this.note(`a bit flips in ${this.describeByte(name, byte)}`);
     return { ...fault, file, byte };
   }
 
-  /** A power failure that belongs to the script of the test. */
-  crash(): void {
+  /** A crash that belongs to the script of the test. By default the power fails, and chance decides what survives. */
+  crash(unsynced?: Unsynced): void {
     if (!this.node.isUp) return;
     const { stage, node } = this;
-    this.context.recordFileFault({ kind: 'power failure', call: AFTER_STAGE, stage, store: node.id }, 'scripted');
-    node.crash();
+    const kind = unsynced === 'cached' ? 'process exit' : 'power failure';
+    this.context.recordFileFault({ kind, call: AFTER_STAGE, stage, store: node.id }, 'scripted');
+    node.crash(unsynced);
   }
 
   private afterCrash(unsynced: Unsynced | undefined): void {
@@ -122,8 +179,10 @@ export class EngineStore {
       if (unsynced === 'lost') return 0;
       return unsynced === 'kept' ? bound - 1 : draws.below(bound);
     };
-    this.files?.interrupt(below);
-    if (unsynced !== 'cached') this.directory.losePower(this.context.simulation, this.node.actor, below);
+    this.fatalCall = undefined;
+    this.files?.interrupt(below, this.hasHarshCrashes && unsynced !== 'kept');
+    const reorders = this.hasHarshCrashes && unsynced === undefined && !draws.oneIn(3);
+    if (unsynced !== 'cached') this.directory.losePower(this.context.simulation, this.node.actor, below, reorders);
     for (const resolve of this.waitingForCrash.splice(0)) resolve();
   }
 
@@ -150,12 +209,21 @@ export class EngineStore {
   }
 
   /** Starts an incarnation. Returns whether its engine is open. */
-  async start(mayRefuse = false): Promise<boolean> {
+  start(mayRefuse = false): Promise<boolean> {
+    return this.tryToOpen(() => this.node.start(), mayRefuse);
+  }
+
+  /** Opens a new engine in the process of the closed one, which can still make calls. Returns whether it is open. */
+  reopen(mayRefuse = false): Promise<boolean> {
+    return this.tryToOpen(async () => void (this.reopened = await this.open()), mayRefuse);
+  }
+
+  private async tryToOpen(open: () => Promise<void>, mayRefuse: boolean): Promise<boolean> {
     try {
-      return await this.untilCrash(() => this.node.start());
+      return await this.untilCrash(open);
     } catch (error) {
       allowDiskError(error);
-      if (mayRefuse) return false;
+      if (mayRefuse || this.hasFailedCall) return false;
       throw violation('durability', `The engine does not open, although its disk works: ${(error as Error).message}`);
     }
   }

@@ -59,7 +59,7 @@ function alreadyOpen(engine: Engine): Engine {
 
 export const conformance = gradedTest('lab7a', 'conformance', {
   title: 'With a tiny and with a large budget of memory, the engine passes the conformance suite of all engines',
-  points: 10,
+  points: 5,
   gate: true,
   seeds: 1,
   references: 'Petrov, Database Internals (2019), part I',

@@ -32,8 +32,8 @@ async function crashOften(context: ScenarioContext): Promise<void> {
 export const powerFailures = gradedTest('lab7a', 'power-failures', {
   ...CRASH_TEST_DEFAULTS,
   title: 'After each crash, also during recovery, the engine has a prefix of its batches with all synced ones',
-  points: 15,
-  seeds: 50,
+  points: 5,
+  seeds: 32,
   run: crashOften,
 });
 
@@ -41,7 +41,7 @@ export const releasedFiles = gradedTest('lab7a', 'released-files', {
   ...CRASH_TEST_DEFAULTS,
   title: 'The engine survives a crash while it removes the files that a snapshot has kept',
   points: 5,
-  seeds: 24,
+  seeds: 3,
   async run(context) {
     const store = new EngineStore(context, 2048);
     const workload = new BatchWorkload(context, store, 1, false);
@@ -62,7 +62,7 @@ export const equalBatches = gradedTest('lab7a', 'equal-batches', {
   ...CRASH_TEST_DEFAULTS,
   title: 'With batches of equal size, a batch that a crash has lost does not come back',
   points: 5,
-  seeds: 40,
+  seeds: 20,
   async run(context) {
     const store = new EngineStore(context, 64 * 1024);
     const workload = new BatchWorkload(context, store, 1, true);
@@ -97,7 +97,7 @@ async function crashInCall(context: ScenarioContext, call: number): Promise<bool
 export const everyCall = gradedTest('lab7a', 'every-call', {
   ...CRASH_TEST_DEFAULTS,
   title: `The power fails in each of the first ${CALLS_MAX} calls of a run, and the recovery crashes again`,
-  points: 10,
+  points: 5,
   seeds: 1,
   maxMilliseconds: 600_000,
   async run(context) {

@@ -7,23 +7,23 @@ import type { Property } from '#harness/verdict/property';
 
 /** Numbered keys in a scattered order, with values that cannot be compressed. */
 export class DataSet {
-  /** For each key that exists, the number of its last put. */
-  private readonly latest = new Map<number, number>();
+  /** For each key that exists, the number and the length of its last put. */
+  private readonly latest = new Map<number, [number, number]>();
   puts = 0;
 
   constructor(
     private readonly store: EngineStore,
     private readonly keyBytes: number,
-    private readonly valueBytes: number,
+    readonly valueBytes: number,
   ) {}
 
   get numbers(): number[] {
     return [...this.latest.keys()];
   }
 
-  put(number: number): WriteOperation {
-    this.latest.set(number, ++this.puts);
-    return { type: 'put', cf: 'default', key: this.keyOf(number), value: noise(this.puts, this.valueBytes) };
+  put(number: number, length = this.valueBytes): WriteOperation {
+    this.latest.set(number, [++this.puts, length]);
+    return { type: 'put', cf: 'default', key: this.keyOf(number), value: noise(this.puts, length) };
   }
 
   delete(number: number): WriteOperation {
@@ -36,7 +36,7 @@ export class DataSet {
     const value = await snapshot.get('default', this.keyOf(number)).finally(() => snapshot.close());
     const put = this.latest.get(number);
     if (put === undefined) checkBytes(value, undefined, 'delete', `get of the deleted key number ${number}`);
-    else checkBytes(value, noise(put, this.valueBytes), 'last put', `get of key number ${number}`);
+    else checkBytes(value, noise(...put), 'last put', `get of key number ${number}`);
   }
 
   async checkAllKeys(): Promise<void> {

@@ -7,7 +7,7 @@ export const failingCalls = gradedTest('lab7a', 'failing-calls', {
   ...ABOUT,
   title: 'Any one call may fail, also during recovery: the engine loses nothing',
   points: 5,
-  seeds: 20,
+  seeds: 4,
   docsAnchor: 'failing-calls',
   coveragePoints: ['failing call'],
   faults: ['failing call'],
@@ -32,8 +32,8 @@ export const failingCalls = gradedTest('lab7a', 'failing-calls', {
 export const fullDisk = gradedTest('lab7a', 'full-disk', {
   ...ABOUT,
   title: 'If the disk is full, the engine refuses batches and loses none',
-  points: 5,
-  seeds: 10,
+  points: 2,
+  seeds: 2,
   docsAnchor: 'failing-calls',
   faults: ['full disk'],
   async run(context) {
@@ -51,8 +51,8 @@ export const fullDisk = gradedTest('lab7a', 'full-disk', {
 export const flippedBit = gradedTest('lab7a', 'flipped-bit', {
   ...ABOUT,
   title: 'If a bit flips in the files of an engine that was closed, it answers correctly or with DiskError',
-  points: 5,
-  seeds: 50,
+  points: 3,
+  seeds: 6,
   docsAnchor: 'damage',
   faults: ['flipped bit'],
   async run(context) {

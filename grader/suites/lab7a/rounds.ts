@@ -33,3 +33,17 @@ export async function close(store: EngineStore, workload: BatchWorkload): Promis
   workload.expectDurable(workload.completed, 'It was acknowledged before the engine was closed');
   store.crash();
 }
+
+/**
+ * Runs `run` as parts with the numbers from 1 to `runsMax`, until they have made `callsMax` calls of `Files`. So a
+ * design that makes few calls gets more runs, and a test takes about the same time for all designs.
+ */
+export async function runWithin(
+  context: ScenarioContext,
+  { runsMax, callsMax }: { readonly runsMax: number; readonly callsMax: number },
+  run: (number: number) => Promise<EngineStore>,
+): Promise<void> {
+  let calls = 0;
+  for (let number = 1; number <= runsMax && calls < callsMax; number++)
+    await context.part(async () => void (calls += (await run(number)).directory.counters.calls));
+}

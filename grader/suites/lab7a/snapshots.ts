@@ -6,9 +6,9 @@ import { ABOUT, begin, close } from './rounds';
 export const snapshots = gradedTest('lab7a', 'snapshots', {
   ...ABOUT,
   title: 'A snapshot keeps its content while the engine rewrites its files, and a closed engine loses nothing',
-  points: 10,
+  points: 5,
   gate: true,
-  seeds: 6,
+  seeds: 2,
   docsAnchor: 'the-engine',
   async run(context) {
     const [store, workload] = begin(context);

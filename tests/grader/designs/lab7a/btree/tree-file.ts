@@ -1,5 +1,5 @@
 /** A copy-on-write B+ tree in a file that only grows. The first sector points to the root. Pointers have checksums. */
-import { EMPTY_BYTES, compareBytes, copyBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, copyBytes, equalBytes } from '#kit/bytes';
 import { checksum } from '#kit/design/checksum';
 import { type Files, SECTOR_BYTES } from '#kit/design/files';
 import { TypeKVError } from '#kit/errors';
@@ -10,9 +10,12 @@ export type Change = { key: Uint8Array; value: Uint8Array | undefined };
 type Node = { height: number; items: Item[] };
 
 const NODE_BYTES = 768;
+const HEADER_BYTES = 20;
 const pack = (...numbers: number[]) => new Uint8Array(Uint32Array.from(numbers).buffer);
 const unpack = (bytes: Uint8Array) => new Uint32Array(copyBytes(bytes).buffer);
 const sizeOf = (items: Item[]) => items.reduce((sum, { key, value }) => sum + 8 + key.length + value.length, 1);
+const isValidHeader = (bytes: Uint8Array) =>
+  bytes.length === HEADER_BYTES && checksum(bytes.subarray(0, 16)) === unpack(bytes)[4];
 /** A pointer has the offset, length and checksum of a node, and the bytes of its whole subtree. */
 export const bytesBelow = (pointer: Uint8Array): number => unpack(pointer)[3]!;
 
@@ -30,8 +33,12 @@ export class TreeFile {
   ) {}
 
   async recover(): Promise<Uint8Array> {
-    const header = await this.files.read(this.name, 0, 20);
-    if (header.length < 20 || checksum(header.subarray(0, 16)) !== unpack(header)[4]) throw this.damaged();
+    const both = await this.files.read(this.name, 0, 2 * HEADER_BYTES);
+    const [first, second] = [both.subarray(0, HEADER_BYTES), both.subarray(HEADER_BYTES)];
+    const header = [first, second].find(isValidHeader);
+    if (header === undefined) throw this.damaged();
+    // The next commit can tear the first copy, so the second must not be older.
+    if (!equalBytes(header, second)) await this.files.write(this.name, HEADER_BYTES, header);
     // If only the process has ended, the header may not be durable yet.
     await this.files.sync(this.name);
     // The root is the last node that matters.
@@ -39,10 +46,10 @@ export class TreeFile {
     return header.subarray(0, 16);
   }
 
-  /** The header lies in one sector, so writing it is atomic. */
+  /** A crash cannot tear the header, which lies in one sector. But a failed write can, so there are two copies. */
   async commit(root: Uint8Array): Promise<void> {
     await this.files.sync(this.name);
-    await this.files.write(this.name, 0, pack(...unpack(root), checksum(root)));
+    for (const at of [0, HEADER_BYTES]) await this.files.write(this.name, at, pack(...unpack(root), checksum(root)));
     await this.files.sync(this.name);
   }
 
