@@ -164,6 +164,7 @@ class Grouping {
   private follows(event: IndexedEvent, { cause, events }: Episode): boolean {
     const last = this.lastEvents.get(event.actor);
     if (cause === 'call' && event.kind === 'write') return !events.some(isEndOfCall);
+    if (cause === 'call' && event.kind === 'file') return !events.some(({ kind }) => kind === 'result');
     // A call is followed by one note of the state. A second one is what the test prepares for its next call.
     if (cause === 'call') return event.kind !== 'state' || last?.kind !== 'state';
     return last !== undefined && (last.at === event.at || WAITS.has(last.kind) || isClientActor(event.actor));

@@ -51,7 +51,10 @@ export function findWitness(run: FailedRun, subject: Subject, all: readonly Epis
   take(evidenceFor(search), EPISODES_MAX);
   take(subject.key === undefined || chosen.size === 1 ? [lastInputs] : [], WITH_CONTEXT);
   const since = Math.min(...[...chosen].map(endIndex));
-  take([({ past: before }) => lastFaults(before.filter((each) => endIndex(each) > since))], EPISODES_MAX);
+  take(
+    [({ past: before }) => lastFaults(before.filter((each) => endIndex(each) > since)), faultsOfFiles],
+    EPISODES_MAX,
+  );
   return { episodes: [...chosen].sort((left, right) => endIndex(left) - endIndex(right)), culprit };
 }
 
@@ -203,15 +206,16 @@ const lastInputs: Rule = ({ past, culprit, subject }) => {
   });
 };
 
-/**
- * The last crash, or else the last pause or other fault that the trace records. A failed call of files or a flipped bit
- * often shows only after a crash, so these are told as well.
- */
+/** A failed call of files or a flipped bit often shows only much later, after a crash or two. */
+const faultsOfFiles: Rule = ({ past }) =>
+  past.some((each) => eventsOfKind(each, 'file').length > 0)
+    ? past.filter(({ cause }) => cause === 'fault').slice(0, 2)
+    : [];
+
+/** The last crash, or else the last pause or other fault that the trace records. */
 function lastFaults(past: readonly Episode[]): readonly (Episode | undefined)[] {
-  const hasFiles = past.some((each) => eventsOfKind(each, 'file').length > 0);
   return [
     past.find(({ cause }) => cause === 'crash') ?? past.find(({ cause }) => cause === 'pause' || cause === 'fault'),
-    ...(hasFiles ? past.filter(({ cause }) => cause === 'fault').slice(0, 2) : []),
   ];
 }
 

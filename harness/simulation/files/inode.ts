@@ -101,7 +101,19 @@ export class Inode {
    * @param reorders whether the earlier changes are lost and the later ones survive. Default: each moment is drawn
    */
   losePower(below: (bound: number) => number, garbage: (offset: number) => Uint8Array, reorders = false): string {
+    const dropped = new Set(this.dropped.keys());
     this.evict();
+    const fates = this.keepMoments(below, garbage, reorders);
+    return fates.replace(/./g, (fate, sector: number) =>
+      dropped.has(sector) && fate === SectorFate.synced ? SectorFate.old : fate,
+    );
+  }
+
+  private keepMoments(
+    below: (bound: number) => number,
+    garbage: (offset: number) => Uint8Array,
+    reorders: boolean,
+  ): string {
     const { pending, durable, visible } = this;
     const last = pending.length;
     if (last === 0) return SectorFate.synced.repeat(Math.ceil(visible.size / SECTOR_BYTES));
