@@ -2,10 +2,11 @@ import { type Choices, withMinimalLatency } from '#harness/simulation/choices/ch
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { Fault } from '#harness/simulation/faults/kinds';
+import type { PlayedTactic } from '#harness/simulation/faults/tactics/player';
 import type { CodeSource, ModuleScope } from '#harness/simulation/code-source';
 import { type RunVariation, ScenarioContext, type Timetable } from '#harness/scenario/context';
 import type { InputValues } from '#harness/scenario/inputs';
-import type { Scenario } from '#harness/scenario/scenario';
+import { type Scenario, furtherKindsOf } from '#harness/scenario/scenario';
 import { Trace, type TraceEvent } from '#harness/trace/trace';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 import { type Failure, RunFailed, crash } from '#harness/verdict/verdict';
@@ -59,6 +60,8 @@ export interface RunResult {
   readonly faults: readonly Fault[];
   /** The faults that the scenario injects in every run. */
   readonly scriptedFaults: readonly Fault[];
+  /** The tactics among `faults` that have begun, in this order. */
+  readonly playedTactics: readonly PlayedTactic[];
   /** The scenario's description of its state; empty if the run passed. */
   readonly description: string;
   readonly trace: readonly TraceEvent[];
@@ -125,11 +128,10 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     schedule: decided,
   });
   options.onStart?.((error) => simulation.failWith(error));
-  const { furtherFaults } = scenario;
   const context = new ScenarioContext({
     simulation,
     kinds: scenario.faults,
-    furtherKinds: furtherFaults && options.seed >= furtherFaults.fromSeed ? furtherFaults.kinds : undefined,
+    furtherKinds: furtherKindsOf(scenario, options.seed),
     network: scenario.network ?? DEFAULT_NETWORK,
     loadCode: (actor) => instanceOf(options.code, simulation, actor),
     hasPart: (folder) => options.code.hasPart?.(folder) ?? true,
@@ -152,6 +154,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     figures: Object.fromEntries(context.figures),
     faults: context.faults,
     scriptedFaults: context.scriptedFaults,
+    playedTactics: context.tactics.played.filter(({ tactic }) => context.faults.includes(tactic as Fault)),
     description: failure === undefined ? '' : context.describe(),
     trace: trace.events(),
     operations: context.operations,

@@ -2,17 +2,32 @@ import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
 import type { ScenarioContext } from '#harness/scenario/context';
 
+/**
+ * Kinds of faults that only some seeds draw. From seed 1 on, `usualSeeds` seeds without them alternate with
+ * `furtherSeeds` seeds with them. So a grade has the same mix with any first seed.
+ */
+export interface FurtherFaults {
+  readonly usualSeeds: number;
+  readonly furtherSeeds: number;
+  /** A run has one kind of tactic. List a tactic several times to make it more likely. */
+  readonly kinds: readonly FaultKind[];
+}
+
+/** The further kinds that a seed draws; `undefined` for a usual seed. */
+export function furtherKindsOf({ furtherFaults }: Scenario, seed: number): readonly FaultKind[] | undefined {
+  if (furtherFaults === undefined) return undefined;
+  const { usualSeeds, furtherSeeds, kinds } = furtherFaults;
+  const period = usualSeeds + furtherSeeds;
+  return (seed + period - 1) % period < usualSeeds ? undefined : kinds;
+}
+
 /** A program that runs in the simulation: it starts stores, acts as their clients, and checks properties. */
 export interface Scenario {
   /** The scenario's name. All random choices depend on it, as well as on the seed. */
   readonly id: string;
   /** The kinds of random faults. Each seed draws from them. */
   readonly faults: readonly FaultKind[];
-  /**
-   * Kinds that only the seeds from `fromSeed` on draw, and so all seeds of a soak. The earlier seeds keep their runs,
-   * on which mutants rely. A run has one of the tactics; list a tactic several times to make it more likely.
-   */
-  readonly furtherFaults?: { readonly fromSeed: number; readonly kinds: readonly FaultKind[] };
+  readonly furtherFaults?: FurtherFaults;
   /** @throws RunFailed, made by the functions of `verdict.ts`, if a property is violated */
   run(context: ScenarioContext): Promise<void>;
   /** The one-way latency of the network. Default: 50 to 500 virtual microseconds. */

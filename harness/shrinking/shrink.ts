@@ -3,8 +3,10 @@ import type { RunVariation, Timetable } from '#harness/scenario/context';
 import type { InputValues } from '#harness/scenario/inputs';
 import { type RunOptions, type RunResult, maxEventsOf, runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
-import type { Fault } from '#harness/simulation/faults/kinds';
+import { type Fault, isTactic } from '#harness/simulation/faults/kinds';
 import { STEP_COST, costSince, milestones } from '#harness/simulation/milestones';
+import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import type { TraceEvent } from '#harness/trace/trace';
 
 import { countEvents } from './count-events';
 import { minimize } from './minimize';
@@ -64,6 +66,12 @@ const SEEDS_PER_SMALL = 4;
 /** The share of the shrinking budget that may be spent on the runs in `SMALL`. */
 const SMALL_SHARE = 1 / 3;
 
+/** The share of the shrinking budget that may be spent on runs with a single tactic. */
+const TACTIC_SHARE = 1 / 3;
+
+/** When a single tactic is tried, as shares of the time at which it began in the failed run. */
+const TACTIC_STARTS = [1, 0, 0.5, 0.75];
+
 /**
  * The number of seeds that are tried for a candidate that changes the latency, the faults, the stores or the clients.
  */
@@ -100,6 +108,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   if (isTooLong(options)) return search.result();
   await search.leaveOutParts();
   await search.reduceSizes();
+  await search.isolateTactic();
   await search.findSmall();
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const before = search.size();
@@ -120,6 +129,23 @@ function isTooLong({ run, scenario, maxEvents }: ShrinkOptions): boolean {
   return (
     run.failure?.verdict === 'stuck' && run.events > maxEventsOf(scenario) && run.events * ENDLESS_RUNS_MIN > maxEvents
   );
+}
+
+/**
+ * The tactics that had begun before the last operation of the violation, the latest first. Each is listed with several
+ * starts, because alone it meets another state of the stores.
+ */
+function suspectedTactics({ playedTactics, failure, trace }: RunResult): Fault[] {
+  const isIllegal = ({ kind, actor, data }: TraceEvent): boolean =>
+    kind === 'invoke' &&
+    (failure?.operations ?? []).some((each) => each.actor === actor && each.operation === data['operation']);
+  const beforeMs = (trace.findLast(isIllegal)?.at ?? Infinity) / MICROSECONDS_PER_MILLISECOND;
+  return playedTactics
+    .filter(({ atMs }) => atMs <= beforeMs)
+    .reverse()
+    .flatMap(({ tactic, atMs }) =>
+      TACTIC_STARTS.map((share) => ({ ...tactic, atMs: Math.floor(share * atMs) }) as Fault),
+    );
 }
 
 function countSteps({ inputs }: RunResult): number {
@@ -163,6 +189,24 @@ class Search {
       for (const size of SMALL_SIZES.filter((small) => small < usual))
         if (await this.tryInputs({ sizes: { ...this.variation.sizes, [name]: size } })) break;
     }
+  }
+
+  /**
+   * Tries single tactics as the only fault. Tactics play one after another, so removing one moves all later ones. A
+   * tactic finds its moment again only while the clients are busy, so this comes before operations are removed.
+   */
+  async isolateTactic(): Promise<void> {
+    const { faults, playedTactics, seed, events } = this.best;
+    if (faults.length === 1 || playedTactics.length === 0) return;
+    const until = this.spent + this.options.maxEvents * TACTIC_SHARE;
+    for (const tactic of suspectedTactics(this.best)) {
+      if (this.spent > until) break;
+      // With fewer faults, the stores do more work.
+      if (await this.tryRun(seed, { ...this.variation, faults: [tactic] }, 2 * events)) return;
+    }
+    const hasActed = (fault: Fault): boolean =>
+      !isTactic(fault.kind) || playedTactics.some(({ tactic }) => tactic === fault);
+    if (!faults.every(hasActed)) await this.tries({ faults: faults.filter(hasActed) }, 1);
   }
 
   /**

@@ -18,6 +18,10 @@ export function clientAddress(clientId: number): Address {
   return FIRST_CLIENT + clientId;
 }
 
+export function isStore(address: Address): boolean {
+  return address !== SCHEDULER && address < FIRST_SQL_NODE;
+}
+
 export function isClient(address: Address): boolean {
   return address >= FIRST_CLIENT;
 }

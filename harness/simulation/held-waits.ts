@@ -1,3 +1,5 @@
+import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+
 /**
  * The kinds of waits of a node. Each can be late on its own in a real process, because a disk, a peer or the operating
  * system is slow. A request that waits for a latch or a barrier is late if the request before it is.
@@ -31,15 +33,18 @@ export interface WaitChoice {
 
 interface Hold {
   readonly names: Set<Wait['name']>;
-  held?: { readonly wait: Wait; readonly resume: () => void };
+  held?: { readonly wait: Wait; readonly since: number; readonly resume: () => void };
 }
 
 /** Keeps single waits of a node from ending, while everything else on the node continues. */
 export class HeldWaits {
   private readonly holds = new Map<WaitChoice, Hold>();
 
-  /** @param report is called when a wait is held, and when it is released */
-  constructor(private readonly report: (what: string, isHeld: boolean) => void) {}
+  constructor(
+    private readonly simulation: Simulation,
+    private readonly actor: string,
+    private readonly onHold?: () => void,
+  ) {}
 
   /** Holds the next wait that fits, until `release`. */
   hold(choice: WaitChoice): void {
@@ -50,7 +55,10 @@ export class HeldWaits {
     const held = this.holds.get(choice)?.held;
     this.holds.delete(choice);
     if (held === undefined) return;
-    this.report(`${describeWait(held.wait)} is no longer held`, false);
+    const { simulation, actor } = this;
+    const heldMs = Math.round((simulation.now - held.since) / MICROSECONDS_PER_MILLISECOND);
+    const what = (): string => `${actor} continues after ${describeWait(held.wait)} was held for ${heldMs} ms`;
+    simulation.note(actor, 'fault', () => ({ what: what(), heldMs }));
     held.resume();
   }
 
@@ -60,8 +68,9 @@ export class HeldWaits {
     for (const [choice, hold] of this.holds) {
       if (hold.held !== undefined || WAIT_KINDS[choice.wait] !== wait.kind) continue;
       if (hold.names.add(wait.name).size < choice.nthName) continue;
-      hold.held = { wait, resume };
-      this.report(`${describeWait(wait)} is held`, true);
+      hold.held = { wait, since: this.simulation.now, resume };
+      this.simulation.note(this.actor, 'fault', () => ({ what: `${describeWait(wait)} is held on ${this.actor}` }));
+      this.onHold?.();
       return true;
     }
     return false;

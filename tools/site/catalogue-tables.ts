@@ -20,9 +20,8 @@ export function gradedTestsTable(part: string): string {
 
 function describeFaults({ faults, furtherFaults }: SimulatedTest): string {
   if (furtherFaults === undefined) return faults.join(', ');
-  const { fromSeed, kinds } = furtherFaults;
-  const names = new Set(kinds.map((kind) => (isTactic(kind) ? 'tactics' : kind)));
-  return `${faults.join(', ')}; from seed ${fromSeed} also ${[...names].join(', ')}`;
+  const names = new Set(furtherFaults.kinds.map((kind) => (isTactic(kind) ? 'tactics' : kind)));
+  return `${faults.join(', ')}; some seeds also ${[...names].join(', ')}`;
 }
 
 function testRow(test: GradedTest): string[] {

@@ -33,5 +33,8 @@ export function withFurtherFaults(
   further: number,
   tactics = TACTICS,
 ): Pick<SimulatedTest, 'seeds' | 'furtherFaults'> {
-  return { seeds: usual + further, furtherFaults: { fromSeed: usual + 1, kinds: [...AIMED_FAULTS, ...tactics] } };
+  return {
+    seeds: usual + further,
+    furtherFaults: { usualSeeds: usual, furtherSeeds: further, kinds: [...AIMED_FAULTS, ...tactics] },
+  };
 }

@@ -12,6 +12,7 @@ import { FOREIGN_KEY_COVERAGE, runForeignKeys } from './foreign-key-run';
 import { LEASE_COVERAGE, runLeases } from './lease-run';
 import { runOvertakenLoad } from './overtaken-load-run';
 import { runProduction } from './production-run';
+import { runRawRequests } from './raw-request-run';
 import { runReelection } from './reelection-run';
 import { runRoundTrips } from './round-trip-run';
 import { runSilentStore } from './silent-store-run';
@@ -38,7 +39,7 @@ export const tests: readonly GradedTest[] = [
     ...STORE_DEFAULTS,
     title: 'The store of a real cluster keeps all its guarantees for all kinds of clients, under all faults',
     points: 0,
-    ...withFurtherFaults(5, 1),
+    ...withFurtherFaults(5, 3),
     references: 'Zhou et al., FoundationDB: A Distributed Unbundled Transactional Key Value Store (2021), section 4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,
@@ -61,9 +62,20 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'the-production-suite',
     // Harsher faults would leave the stores no time for trips. The test `everything` has both.
     faults: ['loss', 'duplication', 'reordering', 'slow disk', 'clock'],
-    furtherFaults: { fromSeed: 0, kinds: ['hold', 'ghosts', 'round trip'] },
+    furtherFaults: { usualSeeds: 0, furtherSeeds: 1, kinds: ['hold', 'ghosts', 'round trip'] },
     coveragePoints: ['a wait was held'],
     run: runRoundTrips,
+  }),
+  gradedTest('production', 'raw-requests', {
+    ...STORE_DEFAULTS,
+    title: 'Frequent raw requests are linearizable while logs are short, regions change, and all faults occur',
+    points: 0,
+    ...withFurtherFaults(0, 8),
+    references: LINEARIZABILITY,
+    docsAnchor: 'the-production-suite',
+    faults: ALL_FAULTS,
+    coveragePoints: ['a snapshot was installed'],
+    run: runRawRequests,
   }),
   gradedTest('production', 'failover', {
     ...STORE_DEFAULTS,
@@ -99,7 +111,7 @@ export const tests: readonly GradedTest[] = [
     ...STORE_DEFAULTS,
     title: 'No snapshot has a child without its parent, while clients delete parents and insert children under faults',
     points: 0,
-    ...withFurtherFaults(2, 0),
+    ...withFurtherFaults(2, 2),
     references: 'Bailis et al., Feral Concurrency Control (2015), section 5.4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,

@@ -9,15 +9,18 @@ const OPERATIONS_MAX = 2;
 const KEYS_MAX = 3;
 const VERSIONS_MAX = 3;
 
-/** Tells an anomaly in the order of the timestamps: each transaction reads at its start, and writes at its commit. */
-export function anomalyStory(anomaly: Anomaly): Story {
+/**
+ * Tells an anomaly in the order of the timestamps: each transaction reads at its start, and writes at its commit.
+ * @param faults are told before the verdict
+ */
+export function anomalyStory(anomaly: Anomaly, faults: readonly Step[]): Story {
   const { moments, name, explanation } = anomaly;
   const transactions = anomaly.transactions.slice(-(ACTORS_MAX - 1));
   const timed = moments
     .flatMap((moment) =>
       transactions.flatMap((transaction) => stepAt(moment, transaction).map((step) => ({ moment, step }))),
     )
-    .slice(-(STEPS_MAX - 1));
+    .slice(-(STEPS_MAX - 1 - faults.length));
   const versionsUpTo = (position: number): { rows: Record<string, Cell[]> } => ({
     rows: versionRows(anomaly, position),
   });
@@ -31,6 +34,7 @@ export function anomalyStory(anomaly: Anomaly): Story {
         ...step,
         state: { ...step.state, [DATABASE]: versionsUpTo(moments.indexOf(moment)) },
       })),
+      ...faults,
       {
         say: clipped(`${capitalized(name)}${explanation.length === 0 ? '.' : `: ${explanation[0]}`}`, SENTENCE_MAX),
         isBroken: true,

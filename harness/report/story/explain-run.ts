@@ -5,6 +5,7 @@ import { anomalyStory, listedStory } from './anomaly-story';
 import { episodesIn } from './episodes';
 import { findFact } from './fact';
 import type { FailedRun } from './failed-run';
+import { heldWaitStep } from './held-wait-step';
 import { subjectIn } from './subject';
 import { tellStory } from './tell-story';
 import { findWitness } from './witness';
@@ -21,7 +22,7 @@ export function explainRun(
 ): Required<Pick<FailureReport, 'story' | 'clues' | 'events'>> {
   const events = recorded.events.filter(({ kind }) => kind !== 'change');
   const run = { ...recorded, events };
-  if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly), clues: [], events };
+  if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly, heldWaitStep(run)), clues: [], events };
   if (run.property === 'snapshot isolation') return { story: listedStory(run.message), clues: [], events };
   const subject = subjectIn(run);
   const all = episodesIn(recorded.events);

@@ -212,10 +212,12 @@ const faultsOfFiles: Rule = ({ past }) =>
     ? past.filter(({ cause }) => cause === 'fault').slice(0, 2)
     : [];
 
-/** The last crash, or else the last pause or other fault that the trace records. */
+/** The last crash, or else the last held wait, or else the last pause or other fault that the trace records. */
 function lastFaults(past: readonly Episode[]): readonly (Episode | undefined)[] {
   return [
-    past.find(({ cause }) => cause === 'crash') ?? past.find(({ cause }) => cause === 'pause' || cause === 'fault'),
+    past.find(({ cause }) => cause === 'crash') ??
+      past.find(({ events }) => events[0]!.data['heldMs'] !== undefined) ??
+      past.find(({ cause }) => cause === 'pause' || cause === 'fault'),
   ];
 }
 

@@ -1,4 +1,4 @@
-import { type Address, actorName, isClient } from '#harness/simulation/address';
+import { type Address, actorName, isClient, isStore } from '#harness/simulation/address';
 import type { Window } from '#harness/simulation/faults/conditions';
 import type { FaultData, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 import type { AsymmetricPartitionFault } from '#harness/simulation/faults/kinds/asymmetric-partition';
@@ -70,6 +70,12 @@ const PATIENCE_MS = 10_000;
 
 const SENDERS_MAX = 24;
 
+/** A tactic that has begun, and when it did. */
+export interface PlayedTactic {
+  readonly tactic: FaultData;
+  readonly atMs: number;
+}
+
 interface Wait {
   readonly fits: (observation: Observation) => boolean;
   readonly end: (observation: Observation | undefined) => void;
@@ -79,6 +85,7 @@ interface Wait {
 export class TacticPlayer {
   /** The faults that tactics have started so far. */
   readonly moves: Move[] = [];
+  readonly played: PlayedTactic[] = [];
   /** Set by a scenario whose regions may change. */
   regions: RegionControl | undefined;
   /** The clients that have begun an update so far. */
@@ -98,16 +105,17 @@ export class TacticPlayer {
     private readonly describe: (move: Move) => string,
   ) {}
 
-  /** Plays a tactic at `atMs`, or as soon as the earlier ones have ended. Its moves end with it. */
-  enqueue(atMs: number, description: string, play: () => Promise<void>): void {
+  /** Plays a tactic at its time, or as soon as the earlier ones have ended. Its moves end with it. */
+  enqueue(tactic: FaultData & { readonly atMs: number }, description: string, play: () => Promise<void>): void {
     this.unfinished++;
     const turn = async (): Promise<void> => {
+      this.played.push({ tactic, atMs: this.nowMs });
       this.note(SIMULATION_ACTOR, () => description);
       await play();
       for (const end of this.open) end();
       if (--this.unfinished === 0) this.onFinished?.();
     };
-    this.environment.at(atMs, () => {
+    this.environment.at(tactic.atMs, () => {
       this.queue = this.queue.then(turn).catch((error: unknown) => this.simulation.failWith(error));
     });
   }
@@ -131,9 +139,9 @@ export class TacticPlayer {
     if (this.wait?.fits(observation) === true) this.wait.end(observation);
   }
 
-  /** The ids of all stores, except the given ones. */
+  /** The ids of all stores, except the given ones. The scheduler and SQL nodes are not stores. */
   storesExcept(...excluded: readonly Address[]): Address[] {
-    return this.environment.storeIds().filter((id) => !excluded.includes(id));
+    return this.environment.storeIds().filter((id) => isStore(id) && !excluded.includes(id));
   }
 
   /** Waits for the next observation that fits. Returns `undefined` if there is none within `patienceMs`. */

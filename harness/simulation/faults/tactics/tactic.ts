@@ -37,7 +37,7 @@ export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): Fau
     addresses: () => [],
     schedule(fault, { tactics, network }: TacticEnvironment) {
       if (definition.usesGhosts === true) network.rememberMessages();
-      tactics.enqueue(fault.atMs, describe(fault), () => definition.play(fault, tactics));
+      tactics.enqueue(fault, describe(fault), () => definition.play(fault, tactics));
     },
   };
 }
