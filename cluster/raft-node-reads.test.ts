@@ -67,6 +67,21 @@ const without =
   ({ from, to }: Message): boolean =>
     !ids.includes(from) && !ids.includes(to);
 
+test('a snapshot that is queued during a read waits for the ready, and does not leave with the heartbeats', () => {
+  const group = new Group([1, 2, 3], { maxInflightAppends: 1 });
+  const leader = group.node(1);
+  group.passes = without(3);
+  for (const data of ['a', 'b', 'c']) {
+    leader.propose(bytesOf(data));
+    group.settle();
+  }
+  leader.compact(leader.status().applied);
+  const typesOf = (messages: readonly Message[]): MessageType[] => messages.map(({ msgType }) => msgType);
+  const early = leader.takeMessagesOf(() => leader.readIndex(bytesOf('r')));
+  expect(typesOf(early)).toEqual([MessageType.MsgHeartbeat, MessageType.MsgHeartbeat]);
+  expect(typesOf(leader.ready().messages)).toEqual([MessageType.MsgSnapshot]);
+});
+
 test('a leader reads after a majority has answered its heartbeats, and nothing is added to a log', () => {
   const group = new Group();
   const { lastIndex } = group.node(1).status();

@@ -255,10 +255,14 @@ export class RaftNode {
 
   /**
    * Removes and returns the queued outgoing messages from `position` on, so that the host can send them without waiting
-   * for the next `ready`. `production/early-messages` says when that is safe.
+   * for the next `ready`. `production/early-messages` says when that is safe. A `MsgSnapshot` stays for the `ready`,
+   * because the host must add its data. After a compaction, any event can queue one.
    */
   takeMessagesFrom(position: number): Message[] {
-    return this.#state.messages.splice(position);
+    const { messages } = this.#state;
+    const taken = messages.splice(position);
+    messages.push(...taken.filter(({ msgType }) => msgType === MessageType.MsgSnapshot));
+    return taken.filter(({ msgType }) => msgType !== MessageType.MsgSnapshot);
   }
 
   /**

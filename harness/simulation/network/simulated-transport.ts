@@ -1,3 +1,4 @@
+import { assert } from '#kit/assert';
 import { concatBytes } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
 import { describeMessage, messageName } from '#kit/raft/message';
@@ -5,6 +6,7 @@ import type { Runtime } from '#kit/runtime';
 import { MAX_SNAPSHOT_CHUNK_BYTES, type Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import { describeCommand } from '#kit/store/describe-command';
+import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 import { RunningHash } from '#harness/trace/hash';
 import { copyMessage } from './copy-message';
@@ -70,8 +72,10 @@ export class SimulatedTransport implements Transport {
 
   send(message: RaftMessage): void {
     const { sending, namesRegions = false } = this.host;
+    const to = storeOf(message);
+    assert(message.message?.msgType !== MessageType.MsgSnapshot, 'a snapshot was sent without its data');
     const summary = namesRegions ? describeWithRegion : describe;
-    this.messages.send(storeOf(message), nameOf(message), message, { summary, sending, region: message.regionId });
+    this.messages.send(to, nameOf(message), message, { summary, sending, region: message.regionId });
   }
 
   async sendSnapshot(message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
