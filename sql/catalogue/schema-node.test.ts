@@ -101,6 +101,15 @@ describe('after the lease has expired', () => {
     await change;
   });
 
+  test('a server whose first start has failed can write after its second start', async () => {
+    const { clock, link, first, run } = await setUp();
+    link.isCut = true;
+    await expect(clock.run(first.start())).rejects.toThrow(Unavailable);
+    link.isCut = false;
+    await clock.run(first.start());
+    expect(await run('INSERT INTO t VALUES (1, 1)')).toBe('1');
+  });
+
   test('sessions that wait for a new lease do not wait for the timeouts of each other', async () => {
     const { clock, link, first } = await setUp();
     link.isCut = true;

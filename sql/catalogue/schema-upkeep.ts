@@ -23,12 +23,13 @@ export class SchemaUpkeep {
     private readonly log: (message: string) => void,
   ) {}
 
+  /** After an error, it can be called again. */
   async start(): Promise<void> {
     try {
       await this.node.refresh();
     } catch (error) {
       // Give up the lease. Otherwise schema changes would wait for this node until the lease expires.
-      await this.node.leave().catch(() => undefined);
+      await this.node.deleteLease().catch(() => undefined);
       throw error;
     }
     this.work = this.refreshLoop();

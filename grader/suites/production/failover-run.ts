@@ -98,12 +98,14 @@ export async function runFailover(context: ScenarioContext): Promise<void> {
   await context.within(STEP_MS_MAX, 'Each large write is answered', steps.writeLargeValues());
   await context.within(STEP_MS_MAX, 'A write to slow disks outlives its leader', steps.killSlowLeader());
   await checkRefused();
-  if (hasSql(context)) await runSqlSteps(context, new SqlSteps(context, cluster));
+  const sql = hasSql(context) ? new SqlSteps(context, cluster) : undefined;
+  if (sql !== undefined) await runSqlSteps(context, sql);
   await context.within(STEP_MS_MAX, 'A read waits for a slow commit', steps.readDuringSlowCommit());
   await context.within(STEP_MS_MAX, 'A read finishes an async commit', steps.abandonAsyncCommit());
   await context.within(STEP_MS_MAX, 'A read between two prewrites is answered', steps.readBetweenPrewrites());
   await context.within(STEP_MS_MAX, 'Reads during two slow commits are answered', steps.readDuringTwoCommits());
   await context.within(STEP_MS_MAX, 'A key that was written long ago is read', steps.readOldKey());
+  if (sql !== undefined) await context.within(STEP_MS_MAX, 'A SQL server starts after a partition', sql.startLate());
 }
 
 async function runSqlSteps(context: ScenarioContext, sql: SqlSteps): Promise<void> {

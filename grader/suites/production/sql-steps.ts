@@ -27,6 +27,9 @@ const INDEXED_ROWS = 270;
 /** The updates end after this time, because a row that is always locked can hold a backfill up for a minute. */
 const UPDATES_MS = 10_000;
 
+/** Longer than a server waits for its first timestamp. */
+const CUT_OFF_MS = 8_000;
+
 export class SqlSteps {
   private readonly first: SqlServerNode;
   private readonly second: SqlServerNode;
@@ -138,6 +141,14 @@ export class SqlSteps {
       'answers',
       () => `A new index has other rows than its table. Expected the count and the sum ${ofTable}, found ${ofIndex}.`,
     );
+  }
+
+  /** A server starts while it is cut off, so that its first attempt fails. Then it must be able to write. */
+  async startLate(): Promise<void> {
+    const { context, second } = this;
+    const rejoin = context.startFault({ kind: 'partition', side: [second.id] });
+    await Promise.all([second.start(), context.simulation.sleep(CUT_OFF_MS).then(rejoin)]);
+    await this.run(second, "INSERT INTO counts VALUES (0, 'late')");
   }
 
   /** @returns a function that ends the fault */
