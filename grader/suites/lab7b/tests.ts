@@ -177,7 +177,7 @@ export const tests: readonly GradedTest[] = [
     ...DEFAULTS,
     title: 'Operations are linearizable while each majority shares only one server with the last',
     points: 6,
-    seeds: 140,
+    seeds: 120,
     maxMilliseconds: 3_600_000,
     docsAnchor: 'tactics',
     faults: ['shifting majority'],

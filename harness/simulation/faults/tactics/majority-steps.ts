@@ -28,6 +28,8 @@ export interface MajorityStep {
   /** Who gets ghosts, and among whom new messages are duplicated. */
   readonly ghosts: StoreSet;
   readonly duplicates: Exclude<StoreSet, 'pivot'>;
+  /** Whether all links lose and reorder some messages, so that stores get requests with gaps. */
+  readonly isLossy: boolean;
   /** The wait of each outsider that is held until it is part of the majority again, and `delayMs` longer. */
   readonly holds: 'nothing' | 'timer' | 'disk write';
   /** Whether the messages among the outsiders arrive only after the next step. */
@@ -53,12 +55,24 @@ const CALM = {
   ghosts: 'nobody',
   duplicates: 'nobody',
   slowDisks: 'nobody',
+  isLossy: false,
 } as const;
+
+const LONG = { ...CALM, shape: 'swap', delaysOutsiders: false, until: 'update' } as const;
 
 /** An opening fixes some choices of the first steps. It leads to a situation that the walk would rarely reach. */
 const OPENINGS: readonly (readonly Partial<MajorityStep>[])[] = [
   // The outsiders fall behind a compacted log.
-  ...[20, 45, 90].map((count) => [{ ...CALM, shape: 'swap', delaysOutsiders: false, until: 'update', count }] as const),
+  [{ ...LONG, count: 90 }],
+  // They also catch up, are needed for some updates, and must then keep these although old snapshots arrive.
+  ...[3, 45].map(
+    (count) =>
+      [
+        { ...LONG, count: 45 },
+        { ...LONG, pivot: 'actor', restarts: 'nobody', count },
+        { pivot: 'receiver', shape: 'swap', ghosts: 'pivot', until: 'linger' },
+      ] as const,
+  ),
   // A store takes over with some helpers, and completes its first update with others. One of these is the next pivot.
   ...[true, true, false].map(
     (delaysOutsiders) =>
@@ -76,9 +90,26 @@ const OPENINGS: readonly (readonly Partial<MajorityStep>[])[] = [
         { pivot: 'bystander', shape: 'swap', border: 'loss', restarts: 'nobody', until: 'linger' },
       ] as const,
   ),
+  // A store has asked a question. The answers and its timeout come only after the others have moved on.
+  ...Array.from(
+    { length: 2 },
+    () =>
+      [
+        { shape: 'any', pivot: 'actor', restarts: 'nobody', writers: 'free', until: 'phase' },
+        {
+          ...CALM,
+          pivot: 'receiver',
+          shape: 'swap',
+          border: 'stall',
+          holds: 'timer',
+          restarts: 'nobody',
+          until: 'linger',
+        },
+      ] as const,
+  ),
   // The store that serves is replaced without its knowledge.
-  ...Array.from({ length: 7 }, () => [{ pivot: 'receiver', shape: 'swap' }] as const),
-  ...Array.from({ length: 4 }, () => []),
+  ...Array.from({ length: 6 }, () => [{ pivot: 'receiver', shape: 'swap' }] as const),
+  ...Array.from({ length: 3 }, () => []),
 ];
 
 /**
@@ -119,5 +150,6 @@ function drawStep(tactic: FaultDraw, step: FaultDraw): MajorityStep {
     until,
     count: between(1, countMax),
     delayMs: between(25, 100),
+    isLossy: between(0, 5) === 0,
   };
 }

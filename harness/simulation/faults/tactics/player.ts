@@ -7,7 +7,9 @@ import type { DiskErrorFault } from '#harness/simulation/faults/kinds/disk-error
 import type { DuplicationFault } from '#harness/simulation/faults/kinds/duplication';
 import type { GhostsFault } from '#harness/simulation/faults/kinds/ghosts';
 import type { HoldFault } from '#harness/simulation/faults/kinds/hold';
+import type { LossFault } from '#harness/simulation/faults/kinds/loss';
 import type { PartitionFault } from '#harness/simulation/faults/kinds/partition';
+import type { ReorderingFault } from '#harness/simulation/faults/kinds/reordering';
 import type { SlowDiskFault } from '#harness/simulation/faults/kinds/slow-disk';
 import type { StallFault } from '#harness/simulation/faults/kinds/stall';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
@@ -57,7 +59,9 @@ type LastingMove =
   | DuplicationFault
   | GhostsFault
   | HoldFault
+  | LossFault
   | PartitionFault
+  | ReorderingFault
   | SlowDiskFault
   | StallFault;
 type WithoutWindow<Fault> = Fault extends Window ? Omit<Fault, keyof Window> : never;

@@ -23,6 +23,10 @@ export interface ShiftingMajorityFault extends TacticData {
 /** Ghosts at outsiders cause no further messages, so there can be more of them. */
 const GHOSTS_PER_MILLE = { nobody: 0, pivot: 80, outsiders: 150, all: 40 };
 const SLOWDOWN = 15;
+const LOSSY = [
+  { kind: 'loss', from: 'any', to: 'any', perMille: 100 },
+  { kind: 'reordering', from: 'any', to: 'any', perMille: 250, extraMs: 40 },
+] as const;
 const DUPLICATES_PER_MILLE = 400;
 
 export const shiftingMajority = tactic<ShiftingMajorityFault>({
@@ -88,6 +92,7 @@ class MajorityWalk {
     for (const store of sets[step.slowDisks])
       this.start({ kind: 'slow disk', store, factor: SLOWDOWN }, 'much can happen during a sync');
     this.duplicate(step, outsiders);
+    if (step.isLossy) for (const move of LOSSY) this.start(move, 'messages may come with gaps');
     this.holdWaits(step, outsiders);
   }
 
