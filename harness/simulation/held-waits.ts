@@ -46,6 +46,10 @@ export class HeldWaits {
     private readonly onHold?: () => void,
   ) {}
 
+  get isHolding(): boolean {
+    return [...this.holds.values()].some(({ held }) => held !== undefined);
+  }
+
   /** Holds the next wait that fits, until `release`. */
   hold(choice: WaitChoice): void {
     this.holds.set(choice, { names: new Set() });

@@ -6,6 +6,7 @@ import { LINEARIZABILITY } from '#grader/scenarios/store/store-defaults';
 import type { NodeChange } from '#harness/checkers/raft/node-view';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 
 import { COMPACTING_CONFIG, LOG_LIMIT, SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
@@ -21,18 +22,24 @@ function compactingTest(name: string, definition: Definition, longestFaultMs?: n
     ...SNAPSHOT_DEFAULTS,
     method: 'simulation',
     ...definition,
-    run: async (context) => void (await simulateCluster(context, { ...run, invariants: [new LogSize(LOG_LIMIT)] })),
+    run: async (context) =>
+      void (await simulateCluster(context, { ...run, invariants: [new LogSize(context, LOG_LIMIT)] })),
   });
 }
 
 /**
  * The invariant that a store keeps at most twice the limit of applied entries. Unapplied entries cannot be compacted,
- * so they do not count.
+ * so they do not count. A leader compacts at its ticks, so the invariant ends when a fault holds a wait, such as a
+ * tick.
  */
 class LogSize implements RaftInvariant {
-  constructor(private readonly limit: number) {}
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly limit: number,
+  ) {}
 
   check({ after }: NodeChange): void {
+    if (this.context.covered.has('a wait was held')) return;
     const { node, start, applied } = after;
     const kept = applied - start;
     const max = this.limit * 2;

@@ -17,7 +17,9 @@ export async function watchLogBytes(context: ScenarioContext, group: StoreGroup,
   const excessMs = new Map<number, number>();
   for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += INTERVAL_MS) {
     await context.simulation.sleep(INTERVAL_MS);
-    for (const { id, actor, service } of group.stores) {
+    for (const { id, actor, service, waits } of group.stores) {
+      // A held wait can delay the end of a round for any time.
+      if (waits.isHolding) continue;
       const bytes = service === undefined ? 0 : appliedBytes(service.store);
       excessMs.set(id, bytes > STORE_LOG_BYTES_LIMIT ? (excessMs.get(id) ?? 0) + INTERVAL_MS : 0);
       check(
