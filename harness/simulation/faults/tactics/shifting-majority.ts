@@ -45,7 +45,8 @@ export const shiftingMajority = tactic<ShiftingMajorityFault>({
       walk.begin(step, last);
       last = await walk.finish(step);
     }
-    await player.answers(2);
+    // The last majority serves a little longer, unless it waits for a held write.
+    if (last?.losesWrite !== true) await walk.finish({ until: 'update', count: 1, delayMs: 0 });
   },
 });
 
@@ -97,7 +98,7 @@ class MajorityWalk {
   }
 
   /** Waits for the end of the step. Returns `undefined` if the stores have fallen silent. */
-  async finish(step: MajorityStep): Promise<StepEnd | undefined> {
+  async finish(step: Pick<MajorityStep, 'until' | 'count' | 'delayMs'>): Promise<StepEnd | undefined> {
     const { player } = this;
     const progress = new StepProgress(step, this.unreachable);
     let [last, isOver]: [Observation | undefined, boolean] = [undefined, false];
