@@ -24,3 +24,9 @@ test('a test that one of the grades does not have, or could not decide, is not c
   const after = part(['a', 'pass'], ['b', 'unknown'], ['new', 'crash']);
   expect(compareGrades(before, after)).toEqual({ part: 'lab1', points: 0, nowPassing: [], nowFailing: [] });
 });
+
+test('a test that is worth less after an upgrade has lost no points', () => {
+  const after = part(['a', 'pass']);
+  const before = { ...after, tests: after.tests.map((test) => ({ ...test, points: 5, earned: 5 })) };
+  expect(compareGrades(before, after).points).toBe(0);
+});

@@ -20,7 +20,8 @@ export function compareGrades(before: PartResult, after: PartResult): GradeDiffe
     pairs.flatMap(({ earlier, test }) => (isNow(test) && !isNow(earlier) ? [test.id] : []));
   return {
     part: after.part,
-    points: pairs.reduce((sum, { earlier, test }) => sum + test.earned - earlier.earned, 0),
+    // An upgrade can change what a test is worth, so the earlier grade counts with today's points.
+    points: pairs.reduce((sum, { earlier, test }) => sum + test.earned - (earlier.earned > 0 ? test.points : 0), 0),
     nowPassing: changed(({ verdict }) => verdict === 'pass'),
     nowFailing: changed(({ verdict }) => verdict !== 'pass'),
   };
