@@ -20,11 +20,15 @@ export function compareGrades(before: PartResult, after: PartResult): GradeDiffe
     pairs.flatMap(({ earlier, test }) => (isNow(test) && !isNow(earlier) ? [test.id] : []));
   return {
     part: after.part,
-    // An upgrade can change what a test is worth, so the earlier grade counts with today's points.
-    points: pairs.reduce((sum, { earlier, test }) => sum + test.earned - (earlier.earned > 0 ? test.points : 0), 0),
+    points: pairs.reduce((sum, { earlier, test }) => sum + test.earned - earnedToday(earlier, test), 0),
     nowPassing: changed(({ verdict }) => verdict === 'pass'),
     nowFailing: changed(({ verdict }) => verdict !== 'pass'),
   };
+}
+
+/** An upgrade can change what a test is worth. An earlier pass counts with today's points. */
+function earnedToday(earlier: TestResult, test: TestResult): number {
+  return earlier.earned === earlier.points ? test.points : earlier.earned;
 }
 
 function isUndecided({ verdict }: TestResult): boolean {
