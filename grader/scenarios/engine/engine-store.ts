@@ -33,6 +33,8 @@ export class EngineStore {
   readsFail = false;
   /** Whether single calls take hundreds of times as long as usual, so that many others overtake them. */
   hasSlowCalls = false;
+  /** Whether every second read that begins now takes seconds, so that whole compactions overtake it. */
+  holdsReads = false;
   /** Whether crashes prefer the outcomes that show a missing sync. */
   hasHarshCrashes = false;
   /** Whether an `open` that has failed is called once more, on the same engine. */
@@ -54,6 +56,7 @@ export class EngineStore {
   /** The method in whose next call the power fails. */
   private fatalCall: string | undefined;
   private isInStage = false;
+  private isReading = false;
   private stage = 0;
   private callsBeforeStage = 0;
   private hasStruck = false;
@@ -65,8 +68,12 @@ export class EngineStore {
   ) {
     const { simulation } = context;
     const { directory } = this;
-    const isSlow = (): boolean => simulation.choices.choose(SLOW, 1, directory.counters.calls, 12) === 11;
-    const timing = new DiskTiming(simulation.choices, 1, () => (this.hasSlowCalls && isSlow() ? 500 : 1));
+    const oneIn = (count: number): boolean =>
+      simulation.choices.choose(SLOW, 1, directory.counters.calls, count) === count - 1;
+    const timing = new DiskTiming(simulation.choices, 1, () => {
+      if (this.holdsReads && this.isReading && oneIn(2)) return 100_000;
+      return this.hasSlowCalls && oneIn(12) ? 500 : 1;
+    });
     const fails: FilesHost['fails'] = (_, about) => this.fails(about);
     this.node = context.store(({ isAlive }, code) => {
       this.files = new SimulatedFiles({ simulation, actor: this.node.actor, directory, timing, isAlive, fails });
@@ -121,6 +128,7 @@ export class EngineStore {
 
   private fails(about: About): ReturnType<FilesHost['fails']> {
     this.onCall?.(about);
+    this.isReading = about.call === 'read';
     if (about.call === this.fatalCall && this.isInStage) {
       this.crash();
       return true;

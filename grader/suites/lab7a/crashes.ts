@@ -4,7 +4,9 @@ import { EngineStore } from '#grader/scenarios/engine/engine-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { AFTER_STAGE, type FileEffect } from '#harness/simulation/faults/kinds/files';
 
+import { retryLostBatches } from './retried-batches';
 import { ABOUT, begin, drawsOf, recover } from './rounds';
+import { reorderNames } from './unsynced-names';
 
 const KINDS = ['power failure', 'process exit'] as const;
 const CRASH_TEST_DEFAULTS = { ...ABOUT, docsAnchor: 'crashes', faults: KINDS, coveragePoints: KINDS };
@@ -37,26 +39,44 @@ export const powerFailures = gradedTest('lab7a', 'power-failures', {
   run: crashOften,
 });
 
+async function releaseFiles(context: ScenarioContext): Promise<void> {
+  const store = new EngineStore(context, 2048);
+  const workload = new BatchWorkload(context, store, 1, false);
+  for (let stage = 0; stage < 12; stage++) {
+    await recover(store, workload);
+    const snapshot = store.engine.snapshot();
+    await workload.write(25);
+    await store.during(stage, drawCrash(context, stage, 12), () => {
+      snapshot.close();
+      return workload.write(4);
+    });
+  }
+  await recover(store, workload);
+}
+
 export const releasedFiles = gradedTest('lab7a', 'released-files', {
   ...CRASH_TEST_DEFAULTS,
-  title: 'The engine survives a crash while it removes the files that a snapshot has kept',
+  title: 'The engine survives a crash while it removes files, also those that a snapshot has kept',
   points: 5,
   seeds: 3,
   async run(context) {
-    const store = new EngineStore(context, 2048);
-    const workload = new BatchWorkload(context, store, 1, false);
-    for (let stage = 0; stage < 12; stage++) {
-      await recover(store, workload);
-      const snapshot = store.engine.snapshot();
-      await workload.write(25);
-      await store.during(stage, drawCrash(context, stage, 12), () => {
-        snapshot.close();
-        return workload.write(4);
-      });
-    }
-    await recover(store, workload);
+    await context.part(releaseFiles);
+    await reorderNames(context);
   },
 });
+
+async function loseEqualBatches(context: ScenarioContext): Promise<void> {
+  const store = new EngineStore(context, 64 * 1024);
+  const workload = new BatchWorkload(context, store, 1, true);
+  for (let stage = 0; stage < 2 * 12; stage += 2) {
+    await recover(store, workload);
+    await store.during(stage, { kind: 'power failure', call: AFTER_STAGE }, () => workload.write(5));
+    await recover(store, workload);
+    // One new record takes the place of a torn one. An intact old record may follow it.
+    await store.during(stage + 1, { kind: 'process exit', call: AFTER_STAGE }, () => workload.write(1));
+  }
+  await recover(store, workload);
+}
 
 export const equalBatches = gradedTest('lab7a', 'equal-batches', {
   ...CRASH_TEST_DEFAULTS,
@@ -64,16 +84,8 @@ export const equalBatches = gradedTest('lab7a', 'equal-batches', {
   points: 5,
   seeds: 20,
   async run(context) {
-    const store = new EngineStore(context, 64 * 1024);
-    const workload = new BatchWorkload(context, store, 1, true);
-    for (let stage = 0; stage < 2 * 12; stage += 2) {
-      await recover(store, workload);
-      await store.during(stage, { kind: 'power failure', call: AFTER_STAGE }, () => workload.write(5));
-      await recover(store, workload);
-      // One new record takes the place of a torn one. An intact old record may follow it.
-      await store.during(stage + 1, { kind: 'process exit', call: AFTER_STAGE }, () => workload.write(1));
-    }
-    await recover(store, workload);
+    await context.part(loseEqualBatches);
+    await context.part(retryLostBatches);
   },
 });
 

@@ -21,6 +21,10 @@ export class DataSet {
     return [...this.latest.keys()];
   }
 
+  lengthOf(number: number): number {
+    return this.latest.get(number)?.[1] ?? 0;
+  }
+
   put(number: number, length = this.valueBytes): WriteOperation {
     this.latest.set(number, [++this.puts, length]);
     return { type: 'put', cf: 'default', key: this.keyOf(number), value: noise(this.puts, length) };

@@ -22,7 +22,7 @@ const KEYS = numberedKeys(12, ['default', 'write']);
  */
 const VALUE_BYTES_MAX = [200, 12_000, 1500, 200];
 
-function shortShape(valueBytesMax: number): Shape {
+export function shortShape(valueBytesMax: number): Shape {
   const drawChange = (draws: Draws, key: Key): Change => [
     key,
     draws.oneIn(5) ? undefined : drawValue(draws, draws.below(valueBytesMax)),

@@ -2,14 +2,14 @@
  * Long runs of many shapes, with concurrent writers, snapshots and cursors. Their faults prefer rare kinds of calls.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
-import type { Draws } from '#grader/scenarios/draws';
 import { CallKinds } from '#grader/scenarios/engine/model/call-kinds';
 import { EngineRun } from '#grader/scenarios/engine/model/engine-run';
 import { type Shape, drawShape } from '#grader/scenarios/engine/model/shape';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { FileEffect } from '#harness/simulation/faults/kinds/files';
 
 import { changesFiles } from './each-call';
+import { holdReads } from './held-reads';
+import { type DrawFault, repeatFaults } from './repeated-faults';
 import { ABOUT, drawsOf, runWithin } from './rounds';
 
 const LONG_RUN = { ...ABOUT, maxMilliseconds: 3_600_000 };
@@ -44,8 +44,8 @@ export const mixedCalls = gradedTest('lab7a', 'mixed-calls', {
   seeds: 4,
   references: 'Bornholt et al., Using Lightweight Formal Methods to Validate a Key-Value Storage Node (2021)',
   docsAnchor: 'the-engine',
-  run: (context) =>
-    runWithin(context, { runsMax: 8, callsMax: 6000 }, async (number) => {
+  async run(context) {
+    await runWithin(context, { runsMax: 8, callsMax: 6000 }, async (number) => {
       const shape = drawShape(drawsOf(context, number), [8, 20, 40, 120, 300]);
       const drawBatch: Shape['drawBatch'] = (draws, step) =>
         step === CLEARING_STEP ? shape.keys.map((key) => [key, undefined]) : shape.drawBatch(draws, step);
@@ -62,10 +62,10 @@ export const mixedCalls = gradedTest('lab7a', 'mixed-calls', {
         } while (run.draws.oneIn(4));
       }
       return run.store;
-    }),
+    });
+    await holdReads(context);
+  },
 });
-
-type DrawFault = (draws: Draws, call: number) => FileEffect;
 
 async function runWithFaults(run: EngineRun, steps: number, kinds: CallKinds, drawFault: DrawFault): Promise<void> {
   let isQuiet = false;
@@ -107,9 +107,9 @@ async function runWithFaults(run: EngineRun, steps: number, kinds: CallKinds, dr
 }
 
 /** The runs share their kinds of calls, so the later ones get further before their faults. */
-function explore(context: ScenarioContext, drawFault: DrawFault): Promise<void> {
+async function explore(context: ScenarioContext, drawFault: DrawFault): Promise<void> {
   const [firstKinds, kinds] = [new CallKinds(), new CallKinds()];
-  return runWithin(context, { runsMax: FIRST_OPENS + 12, callsMax: 4500 }, async (number) => {
+  await runWithin(context, { runsMax: FIRST_OPENS + 12, callsMax: 4500 }, async (number) => {
     const shaping = drawsOf(context, number);
     const shape = drawShape(shaping, [8, 20, 50]);
     const run = new EngineRun(context, shaping.oneIn(2) ? shape : { ...shape, readers: 0 }, number);
@@ -117,6 +117,7 @@ function explore(context: ScenarioContext, drawFault: DrawFault): Promise<void> 
     else await runWithFaults(run, STEPS, kinds, drawFault);
     return run.store;
   });
+  await repeatFaults(context, drawFault);
 }
 
 export const rareCrashes = gradedTest('lab7a', 'rare-crashes', {

@@ -44,6 +44,9 @@ export async function runWithin(
   run: (number: number) => Promise<EngineStore>,
 ): Promise<void> {
   let calls = 0;
-  for (let number = 1; number <= runsMax && calls < callsMax; number++)
-    await context.part(async () => void (calls += (await run(number)).directory.counters.calls));
+  // The parts are counted to the end, so that a later part has the same number when it runs alone.
+  for (let number = 1; number <= runsMax; number++)
+    await context.part(async () => {
+      if (calls < callsMax) calls += (await run(number)).directory.counters.calls;
+    });
 }

@@ -15,8 +15,6 @@ import type { SnapshotReader } from './snapshot-reader';
 const COURSE = purpose('engine test: course of a run');
 const TARGET = purpose('engine test: target of a fault');
 const STAGES_PER_STEP = 32;
-/** So many attempts to open may have a fault. */
-const FAULTY_OPENS_MAX = 3;
 
 export type Phase = 'open' | 'work' | 'close';
 
@@ -27,6 +25,10 @@ export class EngineRun {
   aimAt: (phase: Phase) => Aim | undefined = () => undefined;
   /** Whether a bit has flipped. From then on, each call of the engine may throw `DiskError`. */
   isDamaged = false;
+  /** So many attempts to open may have a fault. */
+  faultyOpensMax = 3;
+  /** Whether an engine whose `open` has failed sometimes gets a second call, which has no fault. */
+  mayRepeatOpen = true;
   /** The choices of the current step, apart from those of its clients. */
   draws!: Draws;
   private readonly moments = new CallKinds();
@@ -108,7 +110,7 @@ export class EngineRun {
   /** Opens an engine unless one is open, and checks its content. A fault can make this take several attempts. */
   async recover(): Promise<void> {
     for (let attempt = 1; !this.isOpen; attempt++) {
-      const isOpen = await this.open(attempt <= FAULTY_OPENS_MAX ? this.aimAt('open') : undefined);
+      const isOpen = await this.open(attempt <= this.faultyOpensMax ? this.aimAt('open') : undefined);
       if (isOpen && (await this.checkRecovered())) return;
       this.store.crash('cached');
     }
@@ -118,7 +120,7 @@ export class EngineRun {
   async open(aim?: Aim): Promise<boolean> {
     const { context, store, shape, history, script, moments } = this;
     this.leave();
-    store.repeatsOpen = this.draws.oneIn(2);
+    store.repeatsOpen = this.draws.oneIn(2) && this.mayRepeatOpen;
     let isOpen = false;
     await this.during(aim, async () => {
       isOpen = await (store.node.isUp ? store.reopen(this.isDamaged) : store.start(this.isDamaged));
@@ -156,6 +158,27 @@ export class EngineRun {
     await meanwhile?.();
     if (snapshot === undefined || !this.isOpen) return;
     this.history.checkSnapshot(await this.readAll(snapshot.reader, Infinity), snapshot.taken);
+  }
+
+  /**
+   * Takes a snapshot, and begins gets and a scan whose reads of files stay in flight during `meanwhile`.
+   * @param closesEarly whether the snapshot closes before `meanwhile`
+   */
+  async checkHeldReads(closesEarly: boolean, meanwhile: () => Promise<void>): Promise<void> {
+    const { store, draws } = this;
+    const { reader, taken } = this.clients!.takeSnapshot()!;
+    const overtake = async (): Promise<void> => {
+      await this.context.simulation.sleep(2);
+      store.holdsReads = false;
+      if (closesEarly) reader.close();
+      await meanwhile();
+    };
+    store.holdsReads = true;
+    store.note('some of the next reads take seconds');
+    const gets = draws.shuffled(this.shape.keys).map((key) => reader.get(key));
+    await Promise.all([...gets, reader.scanAll(draws), overtake()]);
+    if (!closesEarly) reader.close();
+    this.history.checkSnapshot(reader.seen, taken);
   }
 
   private async readAll(reader: SnapshotReader, gets: number): Promise<Content> {

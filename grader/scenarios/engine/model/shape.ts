@@ -98,7 +98,7 @@ function drawPlacement(shaping: Draws, count: number): (draws: Draws, step: numb
  * Like a queue: each key is put, deleted some steps later, and then left alone. So a deletion that gets lost stays
  * visible. The first key is overwritten all the time, which keeps the compactions busy.
  */
-function drawQueue(shaping: Draws): Pick<Shape, 'keys' | 'drawBatch'> {
+export function drawQueue(shaping: Draws): Pick<Shape, 'keys' | 'drawBatch'> {
   const keys = numberedKeys(150, shaping.some(COLUMN_FAMILIES, 2));
   const [lagMax, lengthMax] = [shaping.oneOf([2, 6]), shaping.oneOf([300, 300, 1000, 8000])];
   const drawBatch = (draws: Draws, step: number): Change[] => {
