@@ -108,8 +108,8 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   if (isTooLong(options)) return search.result();
   await search.leaveOutParts();
   await search.reduceSizes();
-  await search.isolateTactic();
   await search.findSmall();
+  await search.isolateTactic();
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const before = search.size();
     await search.round();

@@ -50,7 +50,7 @@ export async function powerLoss(context: ScenarioContext): Promise<void> {
   await workload.audit();
 }
 
-/** Two of five servers are cut off from the other servers, but not from the clients. */
+/** Two of five servers are cut off from the others, but not from the clients. Later, two can only listen. */
 export async function minority(context: ScenarioContext): Promise<void> {
   const group = startGroup(context, 5);
   const workload = new MixedWorkload(group, 3);
@@ -59,6 +59,15 @@ export async function minority(context: ScenarioContext): Promise<void> {
     const end = context.startFault({ kind: 'partition', side, from: ids.filter((id) => !side.includes(id)) });
     await workload.runEach(10, `while stores ${side.join(' and ')} are cut off`);
     end();
+  }
+  await workload.audit();
+  for (let round = 0; round < 2; round++) {
+    const serving = context.tactics.busiest(ids);
+    const mute = [serving, ids[(ids.indexOf(serving) + 1 + round) % ids.length]!];
+    const majority = ids.filter((id) => !mute.includes(id));
+    const cuts = mute.flatMap((from) => majority.map((to) => context.startFault({ kind: 'cut', from, to })));
+    await workload.runEach(10, `while the messages of stores ${mute.join(' and ')} to the others are lost`);
+    for (const end of cuts) end();
   }
   await workload.audit();
 }
@@ -86,24 +95,59 @@ export async function singleOperations(context: ScenarioContext): Promise<void> 
   group.checkHistory();
 }
 
-/** 1,200 puts of 1,000 characters to 10 keys. One server misses the second half, and is needed afterwards. */
+/** Pairs of a key and a value that a careless snapshot loses or changes. */
+const AWKWARD_DATA = [...TEXTS, '0', '007', 'false'].flatMap((text, i) => [
+  { key: text, value: text },
+  { key: `empty ${i}`, value: '' },
+]);
+
+/** How long a server gets to catch up before it falls behind again. */
+const CATCH_UP_MS = 500;
+
+/**
+ * 3,000 puts of 1,000 characters to 10 keys. One server misses 600 in a row, and is needed afterwards. Then it falls
+ * behind again and again. So awkward texts pass through compactions, transfers of the state and restarts.
+ */
 export async function boundedDisk(context: ScenarioContext): Promise<void> {
   const group = startGroup(context);
   const clients = Array.from({ length: 5 }, () => group.client());
-  const put = async (client: DesignClient, first: number): Promise<void> => {
-    for (let i = first; i < first + 120; i++) {
-      const value = `${client.id}.${i}`.padStart(1_000, '.');
-      await inTime(group, client, { kind: 'put', key: `k${2 * client.id - (i % 2)}`, value });
-      if (client.id === 1) checkDisks(group);
-    }
+  const [reader, laggard] = [clients[0]!, group.servers[2]!];
+  let done = 0;
+  const putEach = async (count: number): Promise<void> => {
+    const put = async (client: DesignClient): Promise<void> => {
+      for (let i = done; i < done + count; i++) {
+        const value = `${client.id}.${i}`.padStart(1_000, '.');
+        await inTime(group, client, { kind: 'put', key: `k${2 * client.id - (i % 2)}`, value });
+        if (client.id === 1) checkDisks(group);
+      }
+    };
+    await Promise.all(clients.map(put));
+    done += count;
   };
-  await Promise.all(clients.map((client) => put(client, 0)));
-  group.servers[2]!.crash();
-  await Promise.all(clients.map((client) => put(client, 120)));
+  await putEach(120);
+  laggard.crash();
+  await putEach(120);
   checkDisks(group);
   group.start();
   group.servers[0]!.crash();
-  for (let i = 1; i <= 10; i++) await inTime(group, clients[0]!, { kind: 'get', key: `k${i}` });
+  for (let i = 1; i <= 10; i++) await inTime(group, reader, { kind: 'get', key: `k${i}` });
+  group.checkHistory();
+
+  group.start();
+  for (let round = 0; round < 12; round++) {
+    laggard.crash();
+    if (round === 0) for (const pair of AWKWARD_DATA) await inTime(group, reader, { kind: 'put', ...pair });
+    await putEach(22);
+    if (round % 3 === 2) restartAll(group);
+    else group.start();
+    await context.simulation.sleep(CATCH_UP_MS);
+    await putEach(8);
+  }
+  for (const absent of group.servers) {
+    for (const server of group.servers) server.crash('lost');
+    for (const server of group.servers) if (server !== absent) server.restart();
+    for (const { key } of AWKWARD_DATA) await inTime(group, reader, { kind: 'get', key });
+  }
   group.checkHistory();
 }
 

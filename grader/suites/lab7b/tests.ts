@@ -1,7 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { deposed } from '#grader/scenarios/design/deposed';
 import { halfWritten } from '#grader/scenarios/design/half-written';
 import { lateAnswers, lateCopy, noChange } from '#grader/scenarios/design/late-messages';
+import { abandonedUpdate, catchUp, failedWrite } from '#grader/scenarios/design/recovery';
 import {
   anyMajority,
   boundedDisk,
@@ -131,7 +133,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'duel', {
     ...DEFAULTS,
     title: 'A server keeps its promises after a restart',
-    points: 5,
+    points: 4,
     seeds: 24,
     docsAnchor: 'durability',
     faults: ['duel', 'handover'],
@@ -140,7 +142,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'interruption', {
     ...DEFAULTS,
     title: 'The half-done work of two servers loses no acknowledged update',
-    points: 5,
+    points: 4,
     seeds: 16,
     docsAnchor: 'linearizability',
     faults: ['interruption'],
@@ -176,7 +178,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'shifting-majority', {
     ...DEFAULTS,
     title: 'Operations are linearizable while each majority shares only one server with the last',
-    points: 6,
+    points: 4,
     seeds: 120,
     maxMilliseconds: 3_600_000,
     docsAnchor: 'tactics',
@@ -215,9 +217,42 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'linearizability',
     run: halfWritten,
   }),
+  gradedTest('lab7b', 'deposed', {
+    ...DEFAULTS,
+    title: 'A server that has just been replaced returns no old value',
+    points: 1,
+    seeds: 3,
+    docsAnchor: 'linearizability',
+    run: deposed,
+  }),
+  gradedTest('lab7b', 'failed-write', {
+    ...DEFAULTS,
+    title: 'A failed write leaves no gap that later writes hide',
+    points: 1,
+    seeds: 3,
+    docsAnchor: 'durability',
+    run: failedWrite,
+  }),
+  gradedTest('lab7b', 'catch-up', {
+    ...DEFAULTS,
+    title: 'A server that has caught up only in part loses no update',
+    points: 1,
+    seeds: 3,
+    maxMilliseconds: 3_600_000,
+    docsAnchor: 'durability',
+    run: catchUp,
+  }),
+  gradedTest('lab7b', 'abandoned-update', {
+    ...DEFAULTS,
+    title: 'An update that the majority has dropped leaves nothing on a disk',
+    points: 1,
+    seeds: 3,
+    docsAnchor: 'exactly-once',
+    run: abandonedUpdate,
+  }),
   gradedTest('lab7b', 'bounded-disk', {
     ...DEFAULTS,
-    title: 'Disks stay small, also while a server is down',
+    title: 'Disks stay small and keep any text, also while a server falls behind',
     points: 5,
     seeds: 1,
     docsAnchor: 'bounded-disk',

@@ -1,0 +1,182 @@
+/** The scenarios of lab7b in which a server's disk differs from the others', and the next majority depends on it. */
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { DesignClient, DesignGroup } from '#harness/scenario/design/design-group';
+import type { Address } from '#harness/simulation/address';
+import type { Observation } from '#harness/simulation/faults/tactics/player';
+import { SETTLE_MS } from '#harness/simulation/faults/tactics/tactic';
+import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import type { Operation } from '#kit/design/replicated-store';
+
+import { RETRY_MS } from './late-messages';
+import { HEAD_START_MS, ScriptRound } from './round';
+import { inTime, startGroup } from './scripts';
+import { PROGRESS_MS } from './workload';
+
+/** After this many updates, most designs have compacted their logs. */
+const MANY_UPDATES = 100;
+/** A message takes at most 10 ms. */
+const IN_FLIGHT_MS = 11;
+const LOSS_MS = 1_000;
+const TYPES_MAX = 10;
+
+/**
+ * Two servers execute updates of different keys, and a write of one of them fails. After later writes have succeeded,
+ * this server restarts, and is the only one of the next majority that can know the updates.
+ */
+export async function failedWrite(context: ScenarioContext): Promise<void> {
+  const group = startGroup(context);
+  const [reader, ...writers] = [group.client(), group.client(), group.client(), group.client()];
+  for (let number = 0; number < 8; number++) {
+    const round = new ScriptRound(group);
+    const keys = writers.map(({ id }) => `k${number}.${id}`);
+    const [serving, helper, outsider] = await round.begin(reader, keys[0]!);
+    const [victim, partner] = number % 2 === 0 ? [helper, serving] : [serving, helper];
+    outsider.crash('lost');
+    await Promise.all(writers.map((writer) => inTime(group, writer, { kind: 'put', key: 'other', value: '' })));
+
+    const updates = writers.map(async (writer, i) => {
+      await context.simulation.sleep(1 + i * SETTLE_MS);
+      await round.call(writer, { kind: 'append', key: keys[i]!, value: 'new;' });
+    });
+    let writesLeft = number < 4 ? 1 : 2;
+    await context.tactics.next(({ kind, actor }) => kind === 'write' && actor === victim.id && --writesLeft === 0);
+    const atMs = context.simulation.now / MICROSECONDS_PER_MILLISECOND;
+    context.scriptFaults([victim], [{ kind: 'disk error', store: victim.id, atMs, downMs: 1 }]);
+    await round.atMost(PROGRESS_MS, Promise.all(updates));
+    await context.simulation.sleep(SETTLE_MS);
+
+    for (const server of [partner, victim]) server.crash('lost');
+    victim.heal();
+    outsider.restart();
+    for (const key of keys) await inTime(group, reader, { kind: 'get', key });
+    await round.finish(reader, keys);
+  }
+}
+
+interface CatchUpCase {
+  /** An unacknowledged update is on the disk of the source only. */
+  readonly missed: 'one update' | 'many updates' | 'an unacknowledged update';
+  /** Whether the third server replaces the source at the end. If not, the laggard must complete its recovery. */
+  readonly sourceFails: boolean;
+}
+
+const CATCH_UP_CASES: readonly CatchUpCase[] = [
+  { missed: 'one update', sourceFails: true },
+  { missed: 'many updates', sourceFails: true },
+  { missed: 'many updates', sourceFails: false },
+  { missed: 'an unacknowledged update', sourceFails: true },
+];
+
+/**
+ * A laggard has missed updates. It forms a majority with a source that has them, but all messages of one type between
+ * the two are lost. Each type gets a round, in each case and with each of two servers as the laggard.
+ */
+export async function catchUp(context: ScenarioContext): Promise<void> {
+  const group = startGroup(context);
+  const [writer, reader] = [group.client(), group.client()];
+  let number = 0;
+  for (const { missed, sourceFails } of CATCH_UP_CASES) {
+    const isAcknowledged = missed !== 'an unacknowledged update';
+    for (const isSwapped of [false, true]) {
+      const lostTypes = new Set<string>();
+      for (let tried = 0; tried === lostTypes.size && tried < TYPES_MAX; tried++) {
+        const [round, key] = [new ScriptRound(group), `k${number++}`];
+        const append = (value: string): Operation => ({ kind: 'append', key, value });
+        const [serving, next, last] = await round.begin(writer, key);
+        const [laggard, helper] = isSwapped ? [next, last] : [last, next];
+        const [source, third] = isAcknowledged ? [helper, serving] : [serving, helper];
+        laggard.crash('lost');
+        if (isAcknowledged) {
+          await inTime(group, writer, append('missed;'));
+          if (missed === 'many updates') await fill(group, writer);
+          third.crash('lost');
+        } else {
+          third.crash('lost');
+          await round.atMost(RETRY_MS, round.call(writer, append('missed;')));
+          round.separate(writer.node, group.servers);
+          source.crash('lost');
+          source.restart();
+        }
+        await context.simulation.sleep(missed === 'one update' ? SETTLE_MS : HEAD_START_MS);
+
+        laggard.restart();
+        const work = round.call(reader, isAcknowledged ? append('later;') : { kind: 'get', key });
+        await loseNewType(context, [source.id, laggard.id], lostTypes, work);
+        if (sourceFails) source.crash('lost');
+        if (isSwapped) laggard.crash('lost');
+        laggard.restart();
+        if (sourceFails) third.restart();
+        await context.within(PROGRESS_MS, 'an operation that needs the server that was behind', work);
+        await inTime(group, reader, { kind: 'get', key });
+        await round.finish(reader, [key]);
+      }
+    }
+  }
+}
+
+/**
+ * Loses the messages of the first type between two servers that is not in `lostTypes`, and adds that type. Returns when
+ * `work` is done, or the loss has lasted `LOSS_MS`.
+ */
+async function loseNewType(
+  context: ScenarioContext,
+  pair: readonly Address[],
+  lostTypes: Set<string>,
+  work: Promise<unknown>,
+): Promise<void> {
+  const nowMs = (): number => context.simulation.now / MICROSECONDS_PER_MILLISECOND;
+  const done = Promise.allSettled([work]).then(() => undefined);
+  let endMs = nowMs() + PROGRESS_MS;
+  let lostType: string | undefined;
+  const isLost = ({ kind, actor, other, type }: Observation): boolean =>
+    kind === 'send' &&
+    pair.includes(actor) &&
+    pair.includes(other!) &&
+    (lostType === undefined ? !lostTypes.has(type!) : type === lostType);
+  while (nowMs() < endMs) {
+    const sent = await Promise.race([done, context.tactics.next(isLost, Math.ceil(endMs - nowMs()))]);
+    if (sent === undefined) return;
+    if (lostType === undefined) endMs = nowMs() + LOSS_MS;
+    lostType = sent.type!;
+    lostTypes.add(lostType);
+    const end = context.startFault({ kind: 'cut', from: sent.actor, to: sent.other! });
+    await context.simulation.sleep(IN_FLIGHT_MS);
+    end();
+  }
+}
+
+/**
+ * A server that is cut off begins an update. The others go on without it, and it catches up. Then all restart, and it
+ * starts first. Only then does the client's retry arrive. The client or the key is new, so no other server has a record
+ * that would overwrite a remnant.
+ */
+export async function abandonedUpdate(context: ScenarioContext): Promise<void> {
+  const group = startGroup(context);
+  const reader = group.client();
+  for (let number = 0; number < 4; number++) {
+    const [round, writer, key] = [new ScriptRound(group), group.client(), `k${number}`];
+    const hasNewKey = number % 2 === 0;
+    const [serving, ...others] = await round.begin(hasNewKey ? writer : reader, hasNewKey ? 'other' : key);
+    const rejoin = context.startFault({ kind: 'partition', side: [serving.id], from: others.map(({ id }) => id) });
+    round.separate(writer.node, others);
+    await round.atMost(LOSS_MS, round.call(writer, { kind: 'append', key, value: 'new;' }));
+    round.separate(writer.node, [serving]);
+
+    await inTime(group, reader, { kind: 'get', key });
+    await fill(group, reader, number < 2 ? 1 : MANY_UPDATES);
+    rejoin();
+    await context.simulation.sleep(HEAD_START_MS);
+    await fill(group, reader, 1);
+    await context.simulation.sleep(RETRY_MS);
+    for (const server of group.servers) server.crash('lost');
+    serving.restart();
+    await context.simulation.sleep(HEAD_START_MS);
+    others[0].restart();
+    await inTime(group, reader, { kind: 'get', key });
+    await round.finish(reader, [key]);
+  }
+}
+
+async function fill(group: DesignGroup, client: DesignClient, count = MANY_UPDATES): Promise<void> {
+  for (let i = 0; i < count; i++) await inTime(group, client, { kind: 'put', key: 'other', value: `${i}` });
+}
