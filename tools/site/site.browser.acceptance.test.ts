@@ -28,7 +28,8 @@ describeInBrowser('the site', () => {
     output = mkdtempSync(join(tmpdir(), 'typekv-site-'));
     await buildSite({ output });
     browser = await chromium.launch(CHROMIUM);
-    page = await browser.newPage({ viewport: PHONE });
+    // Otherwise the first page's figure plays by itself, and axe can measure the contrast of a text that is fading in.
+    page = await browser.newPage({ viewport: PHONE, reducedMotion: 'reduce' });
     page.setDefaultTimeout(120_000);
     watchConsole(page, complaints);
   });
