@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { isForSolutions } from '#harness/workers/loader/import-rules';
 import { PARTS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
 
@@ -30,6 +31,10 @@ test('the page has each module that the stubs, the examples and the lessons name
   const names = new Set(texts.flatMap((text) => text.match(/(?<=#kit\/)[\w/-]*\w(?![\w/-])/g) ?? []));
   expect(names.size).toBeGreaterThan(15);
   expect([...names].filter((name) => !SECTIONS.has(name))).toEqual([]);
+});
+
+test('a solution can import each module of the page, except the engine for its own tests', () => {
+  expect([...SECTIONS.keys()].filter((name) => !isForSolutions(`#kit/${name}`))).toEqual(['engines/mem-engine']);
 });
 
 test('the page has each name that the reference imports', () => {
