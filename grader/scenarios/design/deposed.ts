@@ -4,8 +4,7 @@ import type { DesignGroup } from '#harness/scenario/design/design-group';
 import { WAIT_KINDS } from '#harness/simulation/held-waits';
 
 import { RETRY_MS } from './late-messages';
-import { HEAD_START_MS, ScriptRound, type Server } from './round';
-import { startGroup } from './scripts';
+import { HEAD_START_MS, ScriptRound, type Server, startScript } from './round';
 import { PROGRESS_MS } from './workload';
 
 /** What happens when the server that serves is cut off. Its helper is the last server that it has reached. */
@@ -20,10 +19,8 @@ const WRITER_GAP_MS = 70;
  */
 export async function deposed(context: ScenarioContext): Promise<void> {
   const { simulation } = context;
-  const group = startGroup(context);
+  const group = startScript(context);
   const [reader, ...writers] = [group.client(), group.client(), group.client(), group.client()];
-  // This only tells the faults which servers exist.
-  context.scriptFaults(group.servers, []);
   for (const event of EVENTS) {
     for (const hasRival of [false, true]) {
       const [round, key] = [new ScriptRound(group), hasRival ? `${event}, rival` : event];

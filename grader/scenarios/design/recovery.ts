@@ -7,8 +7,9 @@ import { SETTLE_MS } from '#harness/simulation/faults/tactics/tactic';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import type { Operation } from '#kit/design/replicated-store';
 
+import { readAt } from './each-server';
 import { RETRY_MS } from './late-messages';
-import { HEAD_START_MS, ScriptRound } from './round';
+import { HEAD_START_MS, ScriptRound, startScript } from './round';
 import { inTime, startGroup } from './scripts';
 import { PROGRESS_MS } from './workload';
 
@@ -20,13 +21,14 @@ const LOSS_MS = 1_000;
 const TYPES_MAX = 10;
 
 /**
- * Two servers execute updates of different keys, and a write of one of them fails. After later writes have succeeded,
- * this server restarts, and is the only one of the next majority that can know the updates.
+ * Two servers execute updates of different keys, and a write of one of them fails. At once, or after later writes have
+ * succeeded, this server restarts. It is the only one of the next majority that can know the updates.
  */
 export async function failedWrite(context: ScenarioContext): Promise<void> {
-  const group = startGroup(context);
-  const [reader, ...writers] = [group.client(), group.client(), group.client(), group.client()];
-  for (let number = 0; number < 8; number++) {
+  const group = startScript(context);
+  const [reader, ...clients] = [group.client(), group.client(), group.client(), group.client()];
+  for (let number = 0; number < 16; number++) {
+    const writers = number < 8 ? clients : clients.slice(0, 1);
     const round = new ScriptRound(group);
     const keys = writers.map(({ id }) => `k${number}.${id}`);
     const [serving, helper, outsider] = await round.begin(reader, keys[0]!);
@@ -38,10 +40,9 @@ export async function failedWrite(context: ScenarioContext): Promise<void> {
       await context.simulation.sleep(1 + i * SETTLE_MS);
       await round.call(writer, { kind: 'append', key: keys[i]!, value: 'new;' });
     });
-    let writesLeft = number < 4 ? 1 : 2;
+    let writesLeft = number % 8 < 4 ? 1 : 2;
     await context.tactics.next(({ kind, actor }) => kind === 'write' && actor === victim.id && --writesLeft === 0);
-    const atMs = context.simulation.now / MICROSECONDS_PER_MILLISECOND;
-    context.scriptFaults([victim], [{ kind: 'disk error', store: victim.id, atMs, downMs: 1 }]);
+    context.tactics.failWrite(victim.id, 1, 'the next majority depends on it');
     await round.atMost(PROGRESS_MS, Promise.all(updates));
     await context.simulation.sleep(SETTLE_MS);
 
@@ -146,9 +147,9 @@ async function loseNewType(
 }
 
 /**
- * A server that is cut off begins an update. The others go on without it, and it catches up. Then all restart, and it
- * starts first. Only then does the client's retry arrive. The client or the key is new, so no other server has a record
- * that would overwrite a remnant.
+ * A server that is cut off begins an update. The others continue without it, and it catches up. Then all restart, and
+ * it starts first. Only then does the client's retry arrive. The client or the key is new, so no other server has a
+ * record that would overwrite a remnant.
  */
 export async function abandonedUpdate(context: ScenarioContext): Promise<void> {
   const group = startGroup(context);
@@ -175,6 +176,39 @@ export async function abandonedUpdate(context: ScenarioContext): Promise<void> {
     await inTime(group, reader, { kind: 'get', key });
     await round.finish(reader, [key]);
   }
+  const writers = [group.client(), group.client(), group.client()];
+  for (const key of ['tail 1', 'tail 2']) await abandonTail(group, reader, writers, key);
+}
+
+/**
+ * A server that is cut off begins more updates than the others then execute, so nothing overwrites the last ones. It
+ * catches up, restarts, takes part in further updates, and serves.
+ */
+async function abandonTail(
+  group: DesignGroup,
+  reader: DesignClient,
+  writers: DesignClient[],
+  key: string,
+): Promise<void> {
+  const { context } = group;
+  const round = new ScriptRound(group);
+  const [serving, ...others] = await round.begin(reader, key);
+  const rejoin = context.startFault({ kind: 'partition', side: [serving.id], from: others.map(({ id }) => id) });
+  for (const { node } of writers) round.separate(node, others);
+  const updates = writers.map((writer) => round.call(writer, { kind: 'append', key, value: `${writer.id};` }));
+  await round.atMost(HEAD_START_MS, Promise.all(updates));
+  for (const { node } of writers) round.separate(node, [serving]);
+
+  await inTime(group, reader, { kind: 'get', key });
+  rejoin();
+  await context.simulation.sleep(HEAD_START_MS);
+  serving.crash('lost');
+  serving.restart();
+  await context.simulation.sleep(RETRY_MS);
+  await inTime(group, reader, { kind: 'append', key, value: 'later;' });
+  await context.simulation.sleep(RETRY_MS);
+  await readAt(group, serving, [others[0]], reader, [key]);
+  await round.finish(reader, [key]);
 }
 
 async function fill(group: DesignGroup, client: DesignClient, count = MANY_UPDATES): Promise<void> {

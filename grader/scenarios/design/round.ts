@@ -1,16 +1,25 @@
+import type { ScenarioContext } from '#harness/scenario/context';
 import type { DesignClient, DesignGroup } from '#harness/scenario/design/design-group';
 import type { Address } from '#harness/simulation/address';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { Operation } from '#kit/design/replicated-store';
 
 import { RETRY_MS } from './late-messages';
-import { inTime } from './scripts';
+import { inTime, startGroup } from './scripts';
 import { PROGRESS_MS } from './workload';
 
 export type Server = SimulatedNode<unknown>;
 
 /** A server that starts this much earlier than the others usually takes over, if the design has a leader. */
 export const HEAD_START_MS = 2_000;
+
+/** Starts three servers, for a script that also uses the moves of tactics. */
+export function startScript(context: ScenarioContext): DesignGroup {
+  const group = startGroup(context);
+  // This only tells the faults which servers exist.
+  context.scriptFaults(group.servers, []);
+  return group;
+}
 
 /** One round of a script for three servers: its faults, and its operations that may wait for the end of the faults. */
 export class ScriptRound {

@@ -72,6 +72,37 @@ export async function minority(context: ScenarioContext): Promise<void> {
   await workload.audit();
 }
 
+/**
+ * Three of five servers are connected. Each of the other two reaches at most one of them, in both directions. The
+ * server that has been serving is on either side.
+ */
+export async function partialLinks(context: ScenarioContext): Promise<void> {
+  const group = startGroup(context, 5);
+  const workload = new MixedWorkload(group, 2);
+  const ids = group.servers.map(({ id }) => id);
+  for (const servingIsOutside of [true, false]) {
+    for (const linkCount of [1, 2]) {
+      await workload.runEach(5, 'while all servers are connected');
+      await context.simulation.sleep(CATCH_UP_MS);
+      const serving = context.tactics.busiest(ids);
+      const others = ids.filter((id) => id !== serving);
+      const order = servingIsOutside ? [serving, ...others] : [...others, serving];
+      const [outside, majority] = [order.slice(0, 2), order.slice(2)];
+      const ends = outside.map((id, i) => {
+        const contact = i < linkCount ? majority[i] : undefined;
+        return context.startFault({
+          kind: 'partition',
+          side: [id],
+          from: ids.filter((to) => to !== id && to !== contact),
+        });
+      });
+      await workload.runEach(5, `while stores ${majority.join(', ')} are connected, and the others reach only one`);
+      for (const end of ends) end();
+    }
+  }
+  await workload.audit();
+}
+
 const TEXTS = ['', '__proto__', 'constructor', 'a "b",\n\0:/', 'ключ 🔑', 'null'];
 
 export async function singleOperations(context: ScenarioContext): Promise<void> {
@@ -105,7 +136,7 @@ const AWKWARD_DATA = [...TEXTS, '0', '007', 'false'].flatMap((text, i) => [
 const CATCH_UP_MS = 500;
 
 /**
- * 3,000 puts of 1,000 characters to 10 keys. One server misses 600 in a row, and is needed afterwards. Then it falls
+ * 3,550 puts of 1,000 characters to 10 keys. One server misses 600 in a row, and is needed afterwards. Then it falls
  * behind again and again. So awkward texts pass through compactions, transfers of the state and restarts.
  */
 export async function boundedDisk(context: ScenarioContext): Promise<void> {
@@ -148,6 +179,14 @@ export async function boundedDisk(context: ScenarioContext): Promise<void> {
     for (const server of group.servers) if (server !== absent) server.restart();
     for (const { key } of AWKWARD_DATA) await inTime(group, reader, { kind: 'get', key });
   }
+
+  // A follower that the serving server has heard from goes down, and no takeover follows.
+  group.start();
+  await context.simulation.sleep(CATCH_UP_MS);
+  await putEach(10);
+  const serving = context.tactics.busiest(group.servers.map(({ id }) => id));
+  group.servers.find(({ id }) => id !== serving)!.crash();
+  await putEach(100);
   group.checkHistory();
 }
 

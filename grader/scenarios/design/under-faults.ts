@@ -2,10 +2,12 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { DesignGroup } from '#harness/scenario/design/design-group';
 import { purpose } from '#harness/simulation/choices/choices';
 
-import { MixedWorkload, PROGRESS_MS } from './workload';
+import { readAtOthers } from './each-server';
+import { LOG, MixedWorkload, PROGRESS_MS } from './workload';
 
 const SERVERS = purpose('design: how many servers');
 const WORKLOAD = purpose('design: which workload');
+const AUDIT = purpose('design: whether other servers serve at the end');
 const CLIENTS = 5;
 
 /** One to three writers, and sometimes a reader. With few operations, later ones rarely repair or hide a mistake. */
@@ -41,5 +43,7 @@ export function underFaults(
     context.heal();
     await context.within(PROGRESS_MS, 'the last operations', working);
     await workload.audit();
+    if (simulation.choices.choose(AUDIT, 0, 0, 2) === 0) await readAtOthers(group, workload.clients[0]!, [LOG]);
+    group.checkHistory();
   };
 }

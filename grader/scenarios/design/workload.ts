@@ -12,7 +12,7 @@ const PAUSE = purpose('design: pause');
 export const PROGRESS_MS = 10_000;
 
 /** This key gets only appends, so nothing hides a lost or repeated one. */
-const LOG = 'log';
+export const LOG = 'log';
 const KEYS = [LOG, LOG, LOG, 'x', 'y'];
 const OPERATIONS_MAX = 2_000;
 

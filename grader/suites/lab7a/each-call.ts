@@ -6,6 +6,7 @@ import { type Change, type Key, type Shape, drawValue, numberedKeys } from '#gra
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { FileEffect } from '#harness/simulation/faults/kinds/files';
 import type { About } from '#harness/simulation/files/simulated-files';
+import { SECTOR_BYTES } from '#kit/design/files';
 
 import { ABOUT } from './rounds';
 
@@ -84,6 +85,16 @@ async function enumerate(context: ScenarioContext, callsMax: number, experiments
 export const changesFiles = ({ call }: About): boolean => call !== 'read' && call !== 'list';
 const harmfulFailure = (call: number): FileEffect => ({ kind: 'failing call', call, doesHarm: true });
 
+const isSmallWrite = ({ call, length = 0 }: About): boolean => call === 'write' && length <= SECTOR_BYTES;
+
+/** The process ends, and one of the first small writes of the next `open` fails. */
+async function failRepair(run: EngineRun): Promise<void> {
+  let skipped = run.draws.oneOf([0, 0, 1, 2]);
+  run.store.crash('cached');
+  run.mayRepeatOpen = false;
+  await run.open((about, call) => (isSmallWrite(about) && skipped-- === 0 ? harmfulFailure(call) : undefined));
+}
+
 export const everyExit = gradedTest('lab7a', 'every-exit', {
   ...ABOUT,
   title: 'The process ends in each call of a short run, the engine opens again, and then the power fails',
@@ -146,5 +157,7 @@ export const everyFailure = gradedTest('lab7a', 'every-failure', {
           if (run.draws.oneIn(2)) await run.recover();
         },
       },
+      // An engine with two copies of a header has one left, and must not put that one at risk when it repairs them.
+      { applies: isSmallWrite, targetsMax: 40, fault: harmfulFailure, goOn: failRepair },
     ]),
 });

@@ -75,32 +75,41 @@ function withRestarts(context: ScenarioContext, store: EngineStore): Write {
   };
 }
 
+/** What happens to a snapshot that is taken at the start of a round, with the words for a failure. */
+const SNAPSHOTS = { none: '', closes: ', each with a snapshot', crashes: ', with crashes while snapshots are open' };
+
 /**
  * In each round, new keys with values of another size replace all old ones. An engine may keep everything while a
  * snapshot is open, and need not shrink its files later. So with snapshots, the first rounds can raise the limit.
  */
-async function replaceAll(context: ScenarioContext, hasSnapshots: boolean): Promise<void> {
+async function replaceAll(context: ScenarioContext, snapshots: keyof typeof SNAPSHOTS): Promise<void> {
+  const hasSnapshots = snapshots !== 'none';
   const store = new EngineStore(context, 16 * 1024);
   const data = new DataSet(store, KEY_BYTES, VALUE_BYTES);
   const lengths = [VALUE_BYTES, 3000, 700, LARGE_VALUE_BYTES];
   let bytesMax = SPACE_MAX * LIVE_BYTES;
   await store.start();
   for (let round = 0; round < 2 * ROUNDS; round++) {
-    const snapshot = hasSnapshots ? store.engine.snapshot() : undefined;
+    // An engine may remove its garbage lazily, so it gets a round without a snapshot after each crash.
+    const crashes = snapshots === 'crashes' && round % 2 === 0;
+    const snapshot = snapshots === 'closes' || crashes ? store.engine.snapshot() : undefined;
     const length = lengths[round % lengths.length]!;
     const write = async (batch: WriteOperation[]): Promise<void> => {
       await store.engine.write(batch, { sync: true });
       const { bytesUsed } = store.directory;
       if (hasSnapshots && round <= lengths.length) bytesMax = Math.max(bytesMax, 2 * bytesUsed);
       const message = (): string =>
-        `In round ${round + 1} of replacing all keys${hasSnapshots ? ', each with a snapshot' : ''}, the files have ` +
+        `In round ${round + 1} of replacing all keys${SNAPSHOTS[snapshots]}, the files have ` +
         `grown to ${bytesUsed} bytes. Expected at most ${bytesMax}, because only ${LIVE_BYTES} bytes are live.`;
       check(bytesUsed <= bytesMax, 'space amplification', message);
     };
     await write(data.numbers.map((key) => data.delete(key)));
     const count = Math.floor(LIVE_BYTES / 4 / (KEY_BYTES + length));
     for (let i = 0; i < 4; i++) await write(Array.from({ length: count }, () => data.put(data.puts, length)));
-    snapshot?.close();
+    if (crashes) {
+      store.crash();
+      await store.start();
+    } else snapshot?.close();
   }
   await data.checkAllKeys();
 }
@@ -117,6 +126,7 @@ export const leaks = gradedTest('lab7a', 'leaks', {
   async run(context) {
     await context.part(() => overwrite(context, 'With snapshots that overlap', withSnapshots));
     await context.part(() => overwrite(context, 'With many restarts', (store) => withRestarts(context, store)));
-    for (const hasSnapshots of [false, true]) await context.part(() => replaceAll(context, hasSnapshots));
+    for (const snapshots of ['none', 'closes', 'crashes'] as const)
+      await context.part(() => replaceAll(context, snapshots));
   },
 });

@@ -3,15 +3,18 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { deposed } from '#grader/scenarios/design/deposed';
 import { halfWritten } from '#grader/scenarios/design/half-written';
 import { lateAnswers, lateCopy, noChange } from '#grader/scenarios/design/late-messages';
+import { rareWrites } from '#grader/scenarios/design/rare-writes';
 import { abandonedUpdate, catchUp, failedWrite } from '#grader/scenarios/design/recovery';
 import {
   anyMajority,
   boundedDisk,
   figures,
   minority,
+  partialLinks,
   powerLoss,
   singleOperations,
 } from '#grader/scenarios/design/scripts';
+import { takeovers } from '#grader/scenarios/design/takeovers';
 import { fewClients, underFaults } from '#grader/scenarios/design/under-faults';
 import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
@@ -160,7 +163,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'echo', {
     ...DEFAULTS,
     title: 'Copies of old messages do no harm',
-    points: 3,
+    points: 2,
     seeds: 8,
     docsAnchor: 'messages',
     faults: ['echo'],
@@ -178,7 +181,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'shifting-majority', {
     ...DEFAULTS,
     title: 'Operations are linearizable while each majority shares only one server with the last',
-    points: 4,
+    points: 2,
     seeds: 120,
     maxMilliseconds: 3_600_000,
     docsAnchor: 'tactics',
@@ -249,6 +252,31 @@ export const tests: readonly GradedTest[] = [
     seeds: 3,
     docsAnchor: 'exactly-once',
     run: abandonedUpdate,
+  }),
+  gradedTest('lab7b', 'takeovers', {
+    ...DEFAULTS,
+    title: 'A get returns no value that an unfinished takeover can still undo',
+    points: 1,
+    seeds: 3,
+    docsAnchor: 'linearizability',
+    run: takeovers,
+  }),
+  gradedTest('lab7b', 'rare-writes', {
+    ...DEFAULTS,
+    title: 'A server may fail in the middle of a compaction or a catch-up',
+    points: 1,
+    seeds: 1,
+    maxMilliseconds: 3_600_000,
+    docsAnchor: 'durability',
+    run: rareWrites,
+  }),
+  gradedTest('lab7b', 'partial-links', {
+    ...DEFAULTS,
+    title: 'Three of five servers serve while the others reach only one of them',
+    points: 1,
+    seeds: 2,
+    docsAnchor: 'progress',
+    run: partialLinks,
   }),
   gradedTest('lab7b', 'bounded-disk', {
     ...DEFAULTS,

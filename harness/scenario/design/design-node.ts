@@ -53,7 +53,8 @@ export class DesignNode {
         if (isAlive()) {
           if (options.sync) this.costs.syncs++;
           const cause = this.lastHeard?.at === this.context.simulation.now ? this.lastHeard.from : undefined;
-          this.context.tactics.observe({ kind: 'write', actor: address, other: cause });
+          const hasDeletes = Array.isArray(batch) && batch.some((operation) => operation?.type === 'delete');
+          this.context.tactics.observe({ kind: 'write', actor: address, other: cause, hasDeletes });
         }
         return engine.write(batch, options);
       },

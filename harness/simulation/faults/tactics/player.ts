@@ -31,6 +31,8 @@ export interface Observation {
   readonly other?: Address | undefined;
   /** For `call` and `answer`: whether the operation may change data. */
   readonly isUpdate?: boolean;
+  /** For `write`: whether it deletes records. */
+  readonly hasDeletes?: boolean;
   /** For `send`: the type of the message. Tactics only tell types apart, and do not know what they mean. */
   readonly type?: string;
   /** For `call`, if `other` names its store: whether an earlier request has been waiting there for long. */

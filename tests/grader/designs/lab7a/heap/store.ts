@@ -10,7 +10,7 @@ import { damaged } from './words';
 const SLACK_BYTES = 2048;
 const MAX_LOG_BYTES = 4 << 20;
 
-/** A put with the body of its record, or without one a deletion. */
+/** A put has the body of its record. A deletion has none. */
 export interface Change {
   readonly key: Uint8Array;
   readonly body: Uint8Array | undefined;
