@@ -4,31 +4,33 @@ import type { DesignClient, DesignGroup } from '#harness/scenario/design/design-
 import type { Address } from '#harness/simulation/address';
 import type { Observation } from '#harness/simulation/faults/tactics/player';
 import { SETTLE_MS } from '#harness/simulation/faults/tactics/tactic';
-import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import type { Operation } from '#kit/design/replicated-store';
 
 import { readAt } from './each-server';
 import { RETRY_MS } from './late-messages';
-import { HEAD_START_MS, ScriptRound, startScript } from './round';
+import { HEAD_START_MS, IN_FLIGHT_MS, ScriptRound, startScript } from './round';
 import { inTime, startGroup } from './scripts';
 import { PROGRESS_MS } from './workload';
 
 /** After this many updates, most designs have compacted their logs. */
 const MANY_UPDATES = 100;
-/** A message takes at most 10 ms. */
-const IN_FLIGHT_MS = 11;
 const LOSS_MS = 1_000;
+const OUTAGE_MS = 45_000;
 const TYPES_MAX = 10;
 
+/** When a server restarts after a failed write. A later write can hide the failure, but also repair it. */
+const RESTARTS = ['after later updates', 'after this update', 'after its next message'] as const;
+
 /**
- * Two servers execute updates of different keys, and a write of one of them fails. At once, or after later writes have
- * succeeded, this server restarts. It is the only one of the next majority that can know the updates.
+ * Two servers execute updates of different keys, and a write of one of them fails. This server restarts, and is the
+ * only one of the next majority that can know the updates.
  */
 export async function failedWrite(context: ScenarioContext): Promise<void> {
   const group = startScript(context);
   const [reader, ...clients] = [group.client(), group.client(), group.client(), group.client()];
-  for (let number = 0; number < 16; number++) {
-    const writers = number < 8 ? clients : clients.slice(0, 1);
+  for (let number = 0; number < 8 * RESTARTS.length; number++) {
+    const restart = RESTARTS[Math.floor(number / 8)];
+    const writers = restart === 'after later updates' ? clients : clients.slice(0, 1);
     const round = new ScriptRound(group);
     const keys = writers.map(({ id }) => `k${number}.${id}`);
     const [serving, helper, outsider] = await round.begin(reader, keys[0]!);
@@ -43,7 +45,11 @@ export async function failedWrite(context: ScenarioContext): Promise<void> {
     let writesLeft = number % 8 < 4 ? 1 : 2;
     await context.tactics.next(({ kind, actor }) => kind === 'write' && actor === victim.id && --writesLeft === 0);
     context.tactics.failWrite(victim.id, 1, 'the next majority depends on it');
-    await round.atMost(PROGRESS_MS, Promise.all(updates));
+    if (restart === 'after its next message') {
+      await context.tactics.next(({ kind, actor }) => kind === 'send' && actor === victim.id, RETRY_MS);
+      victim.crash('lost');
+    }
+    await round.atMost(victim.isUp ? PROGRESS_MS : RETRY_MS, Promise.all(updates));
     await context.simulation.sleep(SETTLE_MS);
 
     for (const server of [partner, victim]) server.crash('lost');
@@ -102,7 +108,7 @@ export async function catchUp(context: ScenarioContext): Promise<void> {
 
         laggard.restart();
         const work = round.call(reader, isAcknowledged ? append('later;') : { kind: 'get', key });
-        await loseNewType(context, [source.id, laggard.id], lostTypes, work);
+        await loseNewType(context, [source.id, laggard.id], lostTypes, work, LOSS_MS);
         if (sourceFails) source.crash('lost');
         if (isSwapped) laggard.crash('lost');
         laggard.restart();
@@ -116,34 +122,56 @@ export async function catchUp(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Loses the messages of the first type between two servers that is not in `lostTypes`, and adds that type. Returns when
- * `work` is done, or the loss has lasted `LOSS_MS`.
+ * An operation waits for a long time, so that a backoff without a limit grows beyond the time for progress. First its
+ * client is cut off, then all servers from each other, and then each type of message is lost. At the end of each
+ * outage, the busiest server crashes.
+ */
+export async function longOutage(context: ScenarioContext): Promise<void> {
+  const group = startGroup(context);
+  const client = group.client();
+  const ids = group.servers.map(({ id }) => id);
+  const lostTypes = new Set<string>();
+  for (let number = -2; number <= lostTypes.size && number < TYPES_MAX; number++) {
+    const [round, key] = [new ScriptRound(group), `k${number + 2}`];
+    await round.begin(client, key);
+    const side = number === -2 ? [client.node.id] : number === -1 ? ids : [];
+    const ends = side.map((from) => context.startFault({ kind: 'cut', from, to: 'any' }));
+    const work = round.call(client, { kind: 'append', key, value: 'new;' });
+    await (number < 0 ? round.atMost(OUTAGE_MS, work) : loseNewType(context, ids, lostTypes, work, OUTAGE_MS));
+    const busiest = context.tactics.busiest(ids);
+    group.servers.find(({ id }) => id === busiest)!.crash('lost');
+    for (const end of ends) end();
+    await context.within(PROGRESS_MS, `an append after an outage of ${OUTAGE_MS} ms`, work);
+    await round.finish(client, [key]);
+  }
+}
+
+/**
+ * Loses the messages of the first type between these servers that is not in `lostTypes`, and adds that type. Returns
+ * when `work` is done, or the loss has lasted `lossMs`.
  */
 async function loseNewType(
   context: ScenarioContext,
-  pair: readonly Address[],
+  servers: readonly Address[],
   lostTypes: Set<string>,
   work: Promise<unknown>,
+  lossMs: number,
 ): Promise<void> {
-  const nowMs = (): number => context.simulation.now / MICROSECONDS_PER_MILLISECOND;
+  const { simulation } = context;
   const done = Promise.allSettled([work]).then(() => undefined);
-  let endMs = nowMs() + PROGRESS_MS;
-  let lostType: string | undefined;
-  const isLost = ({ kind, actor, other, type }: Observation): boolean =>
-    kind === 'send' &&
-    pair.includes(actor) &&
-    pair.includes(other!) &&
-    (lostType === undefined ? !lostTypes.has(type!) : type === lostType);
-  while (nowMs() < endMs) {
-    const sent = await Promise.race([done, context.tactics.next(isLost, Math.ceil(endMs - nowMs()))]);
-    if (sent === undefined) return;
-    if (lostType === undefined) endMs = nowMs() + LOSS_MS;
-    lostType = sent.type!;
-    lostTypes.add(lostType);
-    const end = context.startFault({ kind: 'cut', from: sent.actor, to: sent.other! });
-    await context.simulation.sleep(IN_FLIGHT_MS);
-    end();
-  }
+  const isNew = ({ kind, actor, other, type }: Observation): boolean =>
+    kind === 'send' && servers.includes(actor) && servers.includes(other!) && !lostTypes.has(type!);
+  const sent = await Promise.race([done, context.tactics.next(isNew)]);
+  if (sent === undefined) return;
+  const { actor, type } = sent;
+  lostTypes.add(type!);
+  const links = servers.flatMap((from) => servers.filter((to) => to !== from).map((to) => ({ from, to })));
+  // The first messages of this type have already left, and only a cut stops them.
+  for (const link of links.filter(({ from }) => from === actor))
+    void simulation.sleep(IN_FLIGHT_MS).then(context.startFault({ kind: 'cut', ...link }));
+  const ends = links.map((link) => context.startFault({ kind: 'loss', ...link, perMille: 0, type }));
+  await Promise.race([done, simulation.sleep(lossMs)]);
+  for (const end of ends) end();
 }
 
 /**

@@ -90,6 +90,11 @@ export class EngineStore {
     return this.reopened ?? this.node.service!;
   }
 
+  /** See `SimulatedFiles.unfinishedChange`. */
+  get unfinishedChange(): About | undefined {
+    return this.files?.unfinishedChange;
+  }
+
   private async open(): Promise<Engine> {
     this.hasFailedCall = false;
     const engine = this.create();

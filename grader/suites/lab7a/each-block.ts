@@ -79,7 +79,7 @@ export const everyBlock = gradedTest('lab7a', 'every-block', {
   ...ABOUT,
   title: 'A bit flips in each kind of block, and in each byte of small headers: the engine gives no wrong answer',
   points: 5,
-  seeds: 5,
+  seeds: 4,
   references: 'Ganesan et al., Redundancy Does Not Imply Fault Tolerance (2017)',
   docsAnchor: 'damage',
   faults: ['flipped bit'],

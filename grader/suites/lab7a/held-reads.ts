@@ -43,8 +43,11 @@ async function runRounds(context: ScenarioContext, number: number): Promise<Engi
     if (!run.draws.oneIn(3)) await run.checkSnapshot(() => workUntil(first + 2));
     await run.checkHeldReads(run.draws.oneIn(4), () => workUntil(first + STEPS_PER_ROUND));
   }
-  await run.close();
-  await run.recover();
+  // The engine closes while a snapshot keeps old files, after batches of each kind.
+  for (let count = 1; count <= STEPS_PER_ROUND; count++) {
+    await run.checkSnapshot(() => workUntil(step + count).then(() => run.close()));
+    await run.recover();
+  }
   return run;
 }
 

@@ -26,7 +26,7 @@ function inBatches(changes: readonly Change[], size: number): Change[][] {
   return range(0, Math.ceil(changes.length / size) - 1).map((i) => changes.slice(i * size, (i + 1) * size));
 }
 
-/** Each key is a prefix of the longer ones. A store has no keys of much more than `MAX_KEY_BYTES`. */
+/** Each key is a prefix of the longer ones. The last one has the greatest length of the contract. */
 function keys(lengths: readonly number[]): Change[][] {
   const all = lengths.map((length): Key => ({ cf: 'default', bytes: noise(1, length) }));
   const deletions = all.filter((_, i) => i % 2 === 1).map((key): Change => [key, undefined]);
@@ -52,7 +52,7 @@ interface Case {
 const CASES: readonly Case[] = [
   { memoryBytes: 16 * KIB, restartAfter: 4, batches: () => values([...around(14, 15, 16), 70_000, 140_000, 1], 5, 1) },
   { memoryBytes: 1024 * KIB, restartAfter: 3, batches: () => values([...around(16), 9, 2 ** 21 + 1, 9], 6, 1) },
-  { memoryBytes: 16 * KIB, restartAfter: 7, batches: () => keys([...around(7, 8), 1000, ...around(11, 12)]) },
+  { memoryBytes: 16 * KIB, restartAfter: 7, batches: () => keys([...around(7, 8), 1000, ...around(11, 12), 8 * KIB]) },
   { memoryBytes: 64 * KIB, restartAfter: 35, batches: () => values(range(0, 1100), 128, 8) },
   { memoryBytes: 4096 * KIB, restartAfter: 300, batches: () => values(range(0, 599), 300, 1) },
   { memoryBytes: 64 * KIB, restartAfter: 25, batches: () => values([2048, 4096, 8192].flatMap(below), 10, 1) },

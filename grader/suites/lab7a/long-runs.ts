@@ -8,6 +8,7 @@ import { type Shape, drawShape } from '#grader/scenarios/engine/model/shape';
 import type { ScenarioContext } from '#harness/scenario/context';
 
 import { changesFiles } from './each-call';
+import { growData } from './growing-data';
 import { holdReads } from './held-reads';
 import { type DrawFault, repeatFaults } from './repeated-faults';
 import { ABOUT, drawsOf, runWithin } from './rounds';
@@ -41,7 +42,7 @@ export const mixedCalls = gradedTest('lab7a', 'mixed-calls', {
   ...LONG_RUN,
   title: 'Batches, gets and scans overlap, snapshots open and close during writes, and each answer is correct',
   points: 5,
-  seeds: 4,
+  seeds: 2,
   references: 'Bornholt et al., Using Lightweight Formal Methods to Validate a Key-Value Storage Node (2021)',
   docsAnchor: 'the-engine',
   async run(context) {
@@ -64,6 +65,7 @@ export const mixedCalls = gradedTest('lab7a', 'mixed-calls', {
       return run.store;
     });
     await holdReads(context);
+    await context.part(() => growData(context));
   },
 });
 
@@ -124,7 +126,7 @@ export const rareCrashes = gradedTest('lab7a', 'rare-crashes', {
   ...LONG_RUN,
   title: 'In long runs, the engine survives a crash in each kind of call, even in those that it seldom makes',
   points: 5,
-  seeds: 6,
+  seeds: 4,
   docsAnchor: 'crashes',
   faults: ['power failure', 'process exit'],
   coveragePoints: ['power failure', 'process exit'],
@@ -136,7 +138,7 @@ export const rareFailures = gradedTest('lab7a', 'rare-failures', {
   ...LONG_RUN,
   title: 'In long runs, each kind of call fails, even several times in a row, and the engine loses nothing',
   points: 5,
-  seeds: 3,
+  seeds: 2,
   references: 'Rebello et al., Can Applications Recover from fsync Failures? (2020)',
   docsAnchor: 'failing-calls',
   faults: ['failing call'],

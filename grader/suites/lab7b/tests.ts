@@ -4,7 +4,8 @@ import { deposed } from '#grader/scenarios/design/deposed';
 import { halfWritten } from '#grader/scenarios/design/half-written';
 import { lateAnswers, lateCopy, noChange } from '#grader/scenarios/design/late-messages';
 import { rareWrites } from '#grader/scenarios/design/rare-writes';
-import { abandonedUpdate, catchUp, failedWrite } from '#grader/scenarios/design/recovery';
+import { abandonedUpdate, catchUp, failedWrite, longOutage } from '#grader/scenarios/design/recovery';
+import { rivalAttempts } from '#grader/scenarios/design/rival-attempts';
 import {
   anyMajority,
   boundedDisk,
@@ -57,7 +58,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'concurrent', {
     ...DEFAULTS,
     title: 'The operations of concurrent clients are linearizable',
-    points: 3,
+    points: 2,
     seeds: 2,
     docsAnchor: 'linearizability',
     run: underFaults(1_500, true),
@@ -182,7 +183,7 @@ export const tests: readonly GradedTest[] = [
     ...DEFAULTS,
     title: 'Operations are linearizable while each majority shares only one server with the last',
     points: 2,
-    seeds: 120,
+    seeds: 90,
     maxMilliseconds: 3_600_000,
     docsAnchor: 'tactics',
     faults: ['shifting majority'],
@@ -240,7 +241,7 @@ export const tests: readonly GradedTest[] = [
     ...DEFAULTS,
     title: 'A server that has caught up only in part loses no update',
     points: 1,
-    seeds: 3,
+    seeds: 2,
     maxMilliseconds: 3_600_000,
     docsAnchor: 'durability',
     run: catchUp,
@@ -270,6 +271,22 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'durability',
     run: rareWrites,
   }),
+  gradedTest('lab7b', 'rival-attempts', {
+    ...DEFAULTS,
+    title: 'The lost messages of an attempt do no harm after a rival has succeeded',
+    points: 1,
+    seeds: 6,
+    docsAnchor: 'messages',
+    run: rivalAttempts,
+  }),
+  gradedTest('lab7b', 'long-outage', {
+    ...DEFAULTS,
+    title: 'Operations return soon after a fault that has lasted long',
+    points: 1,
+    seeds: 3,
+    docsAnchor: 'progress',
+    run: longOutage,
+  }),
   gradedTest('lab7b', 'partial-links', {
     ...DEFAULTS,
     title: 'Three of five servers serve while the others reach only one of them',
@@ -289,7 +306,7 @@ export const tests: readonly GradedTest[] = [
   gradedTest('lab7b', 'figures', {
     ...DEFAULTS,
     title: 'One client and 16 clients make progress, also on one key',
-    points: 3,
+    points: 2,
     seeds: 1,
     docsAnchor: 'figures',
     run: figures,

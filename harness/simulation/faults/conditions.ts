@@ -22,6 +22,8 @@ export interface LinkCondition {
   /** The active stall, if any. The link holds all messages until this window ends. */
   stall: Window | undefined;
   lossPerMille: number;
+  /** If set, the link drops every message of this type. */
+  lostType: string | undefined;
   duplicationPerMille: number;
   /** If set, the link holds the duplicates until this window ends. */
   lateDuplicates: Window | undefined;
@@ -52,6 +54,7 @@ export function normalLink(): LinkCondition {
     cut: false,
     stall: undefined,
     lossPerMille: 0,
+    lostType: undefined,
     duplicationPerMille: 0,
     lateDuplicates: undefined,
     ghostsPerMille: 0,

@@ -255,7 +255,8 @@ export class SimulatedNetwork {
 
   private depart(flight: Flight, condition: Readonly<LinkCondition>): void {
     if (condition.cut) return this.lose(flight, 'cut');
-    if (this.happens(LOSS, flight, condition.lossPerMille)) return this.lose(flight, 'loss');
+    const isOfLostType = flight.messages[0]!.type === condition.lostType;
+    if (isOfLostType || this.happens(LOSS, flight, condition.lossPerMille)) return this.lose(flight, 'loss');
     if (condition.stall !== undefined) return this.hold(flight, condition.stall);
     const arrival = this.arrivalOf(flight, condition);
     this.simulation.schedule(arrival - this.simulation.now, () => this.arrive(flight), flight);

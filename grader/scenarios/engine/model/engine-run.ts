@@ -4,6 +4,7 @@ import { type Aim, EngineStore, allowDiskError } from '#grader/scenarios/engine/
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { FileEffect } from '#harness/simulation/faults/kinds/files';
+import { describeFileCall } from '#harness/trace/print-file-call';
 import { violation } from '#harness/verdict/verdict';
 
 import { BatchHistory, type Content } from './batch-history';
@@ -96,6 +97,9 @@ export class EngineRun {
           `The engine does not close, although its disk works: ${(error as Error).message}`,
         );
       }
+      const change = store.unfinishedChange;
+      if (change !== undefined)
+        throw violation('durability', `close() has returned, but ${describeFileCall(change)} is still in flight.`);
     });
     if (isClosed) this.history.expectDurable('It was acknowledged before a close that succeeded');
     else store.crash('cached');

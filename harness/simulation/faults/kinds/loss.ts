@@ -6,14 +6,21 @@ import type { FaultDefinition } from '#harness/simulation/faults/fault-definitio
 export interface LossFault extends Window, Direction {
   readonly kind: 'loss';
   readonly perMille: number;
+  /** If set, every message of this type is lost, too. */
+  readonly type?: string;
 }
 
 export const loss: FaultDefinition<LossFault> = {
   kind: 'loss',
   ...ON_LINK,
   draw: (draw) => ({ kind: 'loss', ...draw.direction(), ...draw.window(), perMille: draw.amount(10, 400) }),
-  describe: (fault) => `loss of ${fault.perMille / 10} % ${describeDirection(fault)}`,
+  describe(fault) {
+    const what = fault.type === undefined ? `${fault.perMille / 10} %` : `each ${fault.type}`;
+    return `loss of ${what} ${describeDirection(fault)}`;
+  },
   worsenLink(fault, condition, from, to) {
-    if (isOnLink(fault, from, to)) condition.lossPerMille = Math.max(condition.lossPerMille, fault.perMille);
+    if (!isOnLink(fault, from, to)) return;
+    condition.lossPerMille = Math.max(condition.lossPerMille, fault.perMille);
+    condition.lostType ??= fault.type;
   },
 };
