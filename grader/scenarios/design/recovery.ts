@@ -1,22 +1,19 @@
 /** The scenarios of lab7b in which a server's disk differs from the others', and the next majority depends on it. */
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { DesignClient, DesignGroup } from '#harness/scenario/design/design-group';
-import type { Address } from '#harness/simulation/address';
-import type { Observation } from '#harness/simulation/faults/tactics/player';
 import { SETTLE_MS } from '#harness/simulation/faults/tactics/tactic';
 import type { Operation } from '#kit/design/replicated-store';
 
 import { readAt } from './each-server';
 import { RETRY_MS } from './late-messages';
-import { HEAD_START_MS, IN_FLIGHT_MS, ScriptRound, startScript } from './round';
+import { TYPES_MAX, loseNewType } from './outages';
+import { HEAD_START_MS, ScriptRound, startScript } from './round';
 import { inTime, startGroup } from './scripts';
 import { PROGRESS_MS } from './workload';
 
 /** After this many updates, most designs have compacted their logs. */
 const MANY_UPDATES = 100;
 const LOSS_MS = 1_000;
-const OUTAGE_MS = 45_000;
-const TYPES_MAX = 10;
 
 /** When a server restarts after a failed write. A later write can hide the failure, but also repair it. */
 const RESTARTS = ['after later updates', 'after this update', 'after its next message'] as const;
@@ -119,59 +116,6 @@ export async function catchUp(context: ScenarioContext): Promise<void> {
       }
     }
   }
-}
-
-/**
- * An operation waits for a long time, so that a backoff without a limit grows beyond the time for progress. First its
- * client is cut off, then all servers from each other, and then each type of message is lost. At the end of each
- * outage, the busiest server crashes.
- */
-export async function longOutage(context: ScenarioContext): Promise<void> {
-  const group = startGroup(context);
-  const client = group.client();
-  const ids = group.servers.map(({ id }) => id);
-  const lostTypes = new Set<string>();
-  for (let number = -2; number <= lostTypes.size && number < TYPES_MAX; number++) {
-    const [round, key] = [new ScriptRound(group), `k${number + 2}`];
-    await round.begin(client, key);
-    const side = number === -2 ? [client.node.id] : number === -1 ? ids : [];
-    const ends = side.map((from) => context.startFault({ kind: 'cut', from, to: 'any' }));
-    const work = round.call(client, { kind: 'append', key, value: 'new;' });
-    await (number < 0 ? round.atMost(OUTAGE_MS, work) : loseNewType(context, ids, lostTypes, work, OUTAGE_MS));
-    const busiest = context.tactics.busiest(ids);
-    group.servers.find(({ id }) => id === busiest)!.crash('lost');
-    for (const end of ends) end();
-    await context.within(PROGRESS_MS, `an append after an outage of ${OUTAGE_MS} ms`, work);
-    await round.finish(client, [key]);
-  }
-}
-
-/**
- * Loses the messages of the first type between these servers that is not in `lostTypes`, and adds that type. Returns
- * when `work` is done, or the loss has lasted `lossMs`.
- */
-async function loseNewType(
-  context: ScenarioContext,
-  servers: readonly Address[],
-  lostTypes: Set<string>,
-  work: Promise<unknown>,
-  lossMs: number,
-): Promise<void> {
-  const { simulation } = context;
-  const done = Promise.allSettled([work]).then(() => undefined);
-  const isNew = ({ kind, actor, other, type }: Observation): boolean =>
-    kind === 'send' && servers.includes(actor) && servers.includes(other!) && !lostTypes.has(type!);
-  const sent = await Promise.race([done, context.tactics.next(isNew)]);
-  if (sent === undefined) return;
-  const { actor, type } = sent;
-  lostTypes.add(type!);
-  const links = servers.flatMap((from) => servers.filter((to) => to !== from).map((to) => ({ from, to })));
-  // The first messages of this type have already left, and only a cut stops them.
-  for (const link of links.filter(({ from }) => from === actor))
-    void simulation.sleep(IN_FLIGHT_MS).then(context.startFault({ kind: 'cut', ...link }));
-  const ends = links.map((link) => context.startFault({ kind: 'loss', ...link, perMille: 0, type }));
-  await Promise.race([done, simulation.sleep(lossMs)]);
-  for (const end of ends) end();
 }
 
 /**

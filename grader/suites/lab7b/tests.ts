@@ -3,8 +3,9 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { deposed } from '#grader/scenarios/design/deposed';
 import { halfWritten } from '#grader/scenarios/design/half-written';
 import { lateAnswers, lateCopy, noChange } from '#grader/scenarios/design/late-messages';
+import { longOutage } from '#grader/scenarios/design/outages';
 import { rareWrites } from '#grader/scenarios/design/rare-writes';
-import { abandonedUpdate, catchUp, failedWrite, longOutage } from '#grader/scenarios/design/recovery';
+import { abandonedUpdate, catchUp, failedWrite } from '#grader/scenarios/design/recovery';
 import { rivalAttempts } from '#grader/scenarios/design/rival-attempts';
 import {
   anyMajority,
