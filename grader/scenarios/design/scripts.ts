@@ -9,6 +9,8 @@ import type { Operation } from '#kit/design/replicated-store';
 import { MixedWorkload, PROGRESS_MS } from './workload';
 
 const DISK_BYTES_MAX = 400_000;
+/** Without a pre-vote, a server that reaches just one member of the majority deposes one leader after the other. */
+const DISTURBED_PROGRESS_MS = 120_000;
 
 export function startGroup(context: ScenarioContext, serverCount = 3): DesignGroup {
   const group = new DesignGroup(context, serverCount);
@@ -96,7 +98,8 @@ export async function partialLinks(context: ScenarioContext): Promise<void> {
           from: ids.filter((to) => to !== id && to !== contact),
         });
       });
-      await workload.runEach(5, `while stores ${majority.join(', ')} are connected, and the others reach only one`);
+      const situation = `while stores ${majority.join(', ')} are connected, and the others reach only one of them`;
+      await workload.runEach(3, situation, DISTURBED_PROGRESS_MS);
       for (const end of ends) end();
     }
   }

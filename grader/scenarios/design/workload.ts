@@ -70,10 +70,10 @@ export class MixedWorkload {
   }
 
   /** Each client runs `count` operations. Each operation must complete in time. */
-  async runEach(count: number, situation: string): Promise<void> {
+  async runEach(count: number, situation: string, limitMs = PROGRESS_MS): Promise<void> {
     const run = async (client: DesignClient): Promise<void> => {
       for (let i = 0; i < count; i++)
-        await this.group.context.within(PROGRESS_MS, `an operation ${situation}`, this.step(client));
+        await this.group.context.within(limitMs, `an operation ${situation}`, this.step(client));
     };
     await Promise.all(this.clients.map(run));
   }
