@@ -27,6 +27,13 @@ export interface RegionAt {
   readonly ignored?: { readonly writes: readonly WriteOperation[]; readonly why: string };
 }
 
+/** Is told when committed entries change a region. */
+export interface RegionObserver {
+  changed(change: RegionChange, index: number): void;
+  /** A crash has lost entries: the region is `region` again, and the regions that they `created` never existed. */
+  reverted(region: Region, created: readonly Region[]): void;
+}
+
 /** The states of a region and of its data after each committed entry of its log. */
 export class RegionHistory {
   private readonly states: RegionAt[];
@@ -36,13 +43,12 @@ export class RegionHistory {
   /**
    * @param first the log index at which the region's history begins
    * @param start the region's state at that index
-   * @param changes called when an entry that changes the region is committed. If it is missing, entries change only
-   *   data
+   * @param observer if it is missing, entries change only data
    */
   constructor(
     private readonly first: number,
     start: Pick<RegionAt, 'region' | 'data'>,
-    private readonly changes?: (change: RegionChange, index: number) => void,
+    private readonly observer?: RegionObserver,
   ) {
     this.states = [{ ...start, writes: [] }];
   }
@@ -98,8 +104,10 @@ export class RegionHistory {
     const position = this.states.findIndex((_, i) => i > 0 && isOther(this.first + i));
     const { region } = this.states[position - 1]!;
     const voters = region.peers.filter((peer) => !isLearner(peer));
-    if (voters.length !== 1 || this.states.slice(position).some((state) => state.region !== region)) return;
+    if (voters.length !== 1) return;
+    const created = this.states.slice(position).flatMap((state) => state.created ?? []);
     this.states.length = this.terms.length = position;
+    this.observer?.reverted(region, created);
   }
 
   private after(bytes: Uint8Array, index: number): RegionAt {
@@ -107,7 +115,7 @@ export class RegionHistory {
     const command = bytes.length === 0 ? undefined : decodeCommand(bytes);
     const { region } = before;
     if (command === undefined) return { region, data: before.data, writes: [] };
-    const why = this.changes === undefined ? undefined : whyNotCurrent(region, command);
+    const why = this.observer === undefined ? undefined : whyNotCurrent(region, command);
     if (why !== undefined)
       return { region, data: before.data, writes: [], ignored: { writes: writesOf(command), why } };
     const writes = writesOf(command);
@@ -115,7 +123,7 @@ export class RegionHistory {
     const change = changeOf(region, command);
     const data = before.data.apply(writes);
     if (change === undefined) return { region, data, writes };
-    this.changes?.({ ...change, data }, index);
+    this.observer?.changed({ ...change, data }, index);
     return { ...change, data: change.created === undefined ? data : only(data, rangeOf(change.region)), writes };
   }
 

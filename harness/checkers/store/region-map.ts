@@ -8,7 +8,7 @@ import type { Peer, Region } from '#kit/wire/meta';
 import { check } from '#harness/checkers/check';
 
 import type { RegionChange } from './region-change';
-import { RegionHistory, only } from './region-history';
+import { RegionHistory, type RegionObserver, only } from './region-history';
 
 /** The index of the entry with which the log of a region starts, if regions can change. */
 const FIRST_INDEX = initialLog().applyState.appliedIndex;
@@ -33,10 +33,13 @@ export class CommittedRegionMap {
   }
 
   private add(region: Region, first: number, data: MemTree): void {
-    const changes = (change: RegionChange, index: number): void => this.change(region.id, change, index);
+    const observer: RegionObserver = {
+      changed: (change, index) => this.change(region.id, change, index),
+      reverted: (earlier, created) => this.revert(earlier, created),
+    };
     this.histories.set(
       region.id,
-      new RegionHistory(first, { region, data }, this.changesRegions ? changes : undefined),
+      new RegionHistory(first, { region, data }, this.changesRegions ? observer : undefined),
     );
     this.newest.set(region);
     this.know(region.peers);
@@ -81,6 +84,14 @@ export class CommittedRegionMap {
       this.newest.set(region);
       this.know(region.peers);
     }
+  }
+
+  private revert(region: Region, created: readonly Region[]): void {
+    for (const { id } of created) {
+      this.histories.delete(id);
+      this.newest.delete(id);
+    }
+    this.newest.set(region);
   }
 
   private checkSplit(left: Region, right: Region, what: string): void {
