@@ -45,6 +45,16 @@ test.each([
   expect(await failuresOf(pool, named('lab2b/one-write-a-round'), grade)).toEqual([]);
 });
 
+test('a follower may acknowledge the entry that removes it after it has written its tombstone', async () => {
+  const grade = { parts: ['lab3b'], seed: 1_000_004, isGraded: (id: string) => id === 'lab3b/moving-peers' };
+  expect(await failuresOf(pool, named('lab2a/eager-commit', 'lab2b/one-write-a-round'), grade)).toEqual([]);
+});
+
+test('a prewrite that changes its request keeps its points in the exploration of transactions', async () => {
+  const grade = { parts: ['lab4c'], isGraded: (id: string) => id === 'lab4c/explored' };
+  expect(await failuresOf(pool, named('lab4b/prewrite-consumes-mutations'), grade)).toEqual([]);
+});
+
 test('a Raft that applies only stable entries keeps its points in a scripted compaction of the log', async () => {
   const grade = { parts: ['lab2c'], isGraded: (id: string) => id === 'lab2c/snapshot-when-log-is-gone' };
   expect(await failuresOf(pool, named('lab2a/stable-entries-only'), grade)).toEqual([]);

@@ -65,13 +65,14 @@ export class StoreDisk {
 
   /**
    * Whether the region's durable log belongs to this peer, and not to an earlier peer on the same store. The region's
-   * durable record names the owner. If there is no record, or only a tombstone, the log counts as this peer's only if
-   * it is empty, because a new peer has no entries until it has a record.
+   * durable record names the owner, and so does a tombstone: a store may write one together with the entries that the
+   * peer then acknowledges. For a peer without a record, the log counts as its own only if it is empty, because a new
+   * peer has no entries until it has a record.
    */
   private isDurable(regionId: number, peerId: number): boolean {
     const record = this.durableRecord(regionId);
-    if (record !== undefined && !record.isTombstone) return record.region.peers.some(({ id }) => id === peerId);
-    return this.expected.log(regionId).lastIndex === 0;
+    if (record?.region.peers.some(({ id }) => id === peerId)) return true;
+    return (record === undefined || record.isTombstone) && this.expected.log(regionId).lastIndex === 0;
   }
 
   hasDurableTombstone(regionId: number): boolean {
