@@ -1,0 +1,123 @@
+/**
+ * An exam on one student's code: three questions, and their key. It is plain JSON.
+ *
+ * In every text, `backticks` enclose code and values. Texts may contain text of the solution. Only a question's `key`
+ * gives its answer away, so a student may see all other fields.
+ */
+import type { RunVariation } from '#harness/scenario/context';
+import type { Story } from '#harness/story/story';
+
+export type Exam = ExamWithQuestions | ExamWithoutQuestions;
+
+export interface ExamWithQuestions {
+  readonly kind: 'questions';
+  readonly seed: number;
+  readonly questions: readonly [NextStepQuestion, FindBugQuestion, WhyLineQuestion];
+}
+
+export interface ExamWithoutQuestions {
+  readonly kind: 'none';
+  readonly seed: number;
+  /** `too little code`: a part passes, but its lines do not give three different questions. */
+  readonly cause: 'no passing part' | 'too little code';
+  /** One or two sentences for the sheet. */
+  readonly reason: string;
+}
+
+export type ExamQuestion = ExamWithQuestions['questions'][number];
+
+interface BaseQuestion {
+  /** The name of the part: `lab2ab`. */
+  readonly part: string;
+  /** What the student is asked to do, in one or two sentences. */
+  readonly ask: string;
+  readonly key: Key;
+}
+
+/** "What happens next?" */
+export interface NextStepQuestion extends BaseQuestion {
+  readonly kind: 'next';
+  /** A run of the unchanged code. It stops before the decisive step. */
+  readonly story: Story;
+}
+
+/** "Find the bug." */
+export interface FindBugQuestion extends BaseQuestion {
+  readonly kind: 'bug';
+  /** The run of the changed code. Its last step states the violation. */
+  readonly story: Story;
+  /** The function with the changed line. No line is marked. */
+  readonly code: Listing;
+}
+
+/** "Why is this line there?" */
+export interface WhyLineQuestion extends BaseQuestion {
+  readonly kind: 'why';
+  /** The unchanged function. One line is marked. */
+  readonly code: Listing;
+}
+
+export const LISTING_LINES_MAX = 30;
+
+/** A function of the solution, or a window of it, without comments. */
+export interface Listing {
+  /** Relative to the solution's folder, with slashes: `lab2a/raft.ts`. */
+  readonly file: string;
+  readonly function: string;
+  /** At most `LISTING_LINES_MAX`, without their common indentation. */
+  readonly lines: readonly ListedLine[];
+}
+
+export interface ListedLine {
+  /** The number to print. The key refers to it. `null` for a line `…`, which stands for lines that are left out. */
+  readonly number: number | null;
+  readonly text: string;
+  readonly isMarked?: true;
+}
+
+/** What the examiner needs in order to judge an answer without reading the solution. */
+export interface Key {
+  /** The answer, in one to three sentences. */
+  readonly answer: string;
+  /** What a good answer mentions: two or three short sentences. */
+  readonly mentions: readonly string[];
+  /** The line that decides the next step, the changed line, or the marked line. */
+  readonly place: KeyPlace;
+  /** The property that `run` violates: `election safety`. */
+  readonly property: string;
+  /** The title of the test of `run`. It states the rule that the line serves. */
+  readonly rule: string;
+  /** `next`: the question's story with the real next step at its end. Otherwise the story of `run`. */
+  readonly story: Story;
+  readonly run: ConfirmingRun;
+}
+
+export interface KeyPlace {
+  /** See `Listing.file`. */
+  readonly file: string;
+  /** The number of the line in the student's file. */
+  readonly line: number;
+  readonly function: string;
+  /** The student's own line, without its indentation. */
+  readonly text: string;
+}
+
+/** A run that passes with the student's code, and violates `Key.property` with the change. */
+export interface ConfirmingRun {
+  readonly testId: string;
+  readonly seed: number;
+  /** Set if the run is shrunk. With `testId` and `seed`, it is the content of a replay file. */
+  readonly variation?: RunVariation;
+  readonly change: LineChange;
+}
+
+/** A change of one statement or condition. All other lines keep their numbers. */
+export interface LineChange {
+  /** See `Listing.file`. */
+  readonly file: string;
+  readonly line: number;
+  /** The whole line, with its indentation. If a statement has several lines, they are joined with `\n`. */
+  readonly before: string;
+  /** It has as many lines as `before`. They are empty if the statement is removed. */
+  readonly after: string;
+}
