@@ -73,11 +73,13 @@ export async function submissionOf(
   const attempt = work?.attempt ?? attempts.at(-1)!;
   const { files, notes, account, repository, problem } = await readHandIn(attempt.items, {
     parts: neededFolders(options.selection),
+    graded: options.selection.parts.filter((part) => !options.selection.assumed.has(part.name)),
     skipsRemote: options.skipsRemote,
     ...work?.options,
   });
   // Without files there is no grade. Then the time does not matter, and that of a commit is not known.
-  const timing = files.size === 0 ? undefined : assignment && latenessOf(assignment, { attempt, repository }, settings);
+  const timing =
+    files.size === 0 ? undefined : assignment && latenessOf(assignment, { attempt, repository }, work!.settings);
   const { source, time, isLate } = attempt;
   // The instructor's choice of files replaces an incomplete attempt.
   const damage = work?.options.use === undefined ? attempt.damage : undefined;

@@ -58,6 +58,16 @@ test('an attempt that Canvas marks as late is not the last one on time, unless t
   expect(countingWork(onTime, attempts, { extension: Date.parse('2027-04-01T10:00Z') }).attempt).toBe(attempts[1]);
 });
 
+test('the stated time of a resubmission after the last day leaves the timely attempt in place, and on time', () => {
+  const attempts = [attemptAt(undefined, false), attemptAt(undefined, true)];
+  const outcome = (time: string): unknown[] => {
+    const { attempt, settings } = countingWork(assignment, attempts, { submitted: Date.parse(time) });
+    return [attempts.indexOf(attempt), latenessOf(assignment, { attempt }, settings).daysLate];
+  };
+  expect(outcome('2027-04-20T10:00Z')).toEqual([0, 0]);
+  expect(outcome('2027-03-29T10:00Z')).toEqual([1, 2]);
+});
+
 test('a replacement for a student who has handed in nothing is reported', () => {
   const rows = [{ key: 'ada', identities: [], isMissing: true }];
   expect(matchSettings(assignmentWith(...DUE, 'students: { ada: { use: a } }'), rows).problems).toHaveLength(1);

@@ -2,7 +2,7 @@
 import { basename, isAbsolute } from 'node:path';
 
 import type { Attempt } from '#teach/class/downloads/student';
-import type { HandInOptions, RepositoryCommit } from '#teach/hand-in/hand-in';
+import type { HandInOptions, LastChange, RepositoryCommit } from '#teach/hand-in/hand-in';
 
 import type { Assignment, StudentSettings } from './course';
 import { type Timeliness, ON_TIME, latenessAt } from './score';
@@ -14,7 +14,9 @@ export type RowSettings = Omit<StudentSettings, 'id' | 'place'>;
 export interface CountingWork {
   readonly attempt: Attempt;
   /** For the reader of the hand-in. */
-  readonly options: Pick<HandInOptions, 'commit' | 'use'>;
+  readonly options: Pick<HandInOptions, 'commit' | 'use' | 'printTime'>;
+  /** The settings that apply to this attempt. */
+  readonly settings: RowSettings;
   /** Why this attempt counts, if there are several. */
   readonly notes: readonly string[];
 }
@@ -25,23 +27,38 @@ export function countingWork(assignment: Assignment, attempts: readonly Attempt[
   const commit = row.revision === undefined ? assignment.commit : { revision: row.revision };
   const deadline = row.extension ?? assignment.deadline;
   const closing = deadline === undefined ? undefined : plusDays(deadline, late.lastDay, zone);
+  const named = (first: Attempt): Attempt | undefined =>
+    [first, ...attempts.toReversed()].find((each) => isNamedBy(row.use, each));
+  // The course file states the time of one attempt: the one that would count if all were on time.
+  const ruled = attempts.at(assignment.attempt === 'first' ? 0 : -1)!;
+  const stated = row.submitted === undefined ? undefined : (named(ruled) ?? ruled);
+  const timeOf = (each: Attempt): number | undefined =>
+    each === stated ? row.submitted : instantsOfAttempt(each, zone)[0];
   // An attempt with an unknown time is never skipped: its row has no score until the instructor states the time.
   const lastUntil = (limit = Infinity, among = attempts): Attempt | undefined =>
-    among.filter((each) => (row.submitted ?? instantsOfAttempt(each, zone)[0] ?? -Infinity) <= limit).at(-1);
+    among.findLast((each) => (timeOf(each) ?? -Infinity) <= limit);
   // The platform's mark knows nothing of an extension or a time in the course file.
-  const unmarked = attempts.filter(({ isLate }) => isLate !== true || (row.extension ?? row.submitted) !== undefined);
+  const unmarked = attempts.filter((each) => each.isLate !== true || row.extension !== undefined || each === stated);
   const onTime = assignment.attempt === 'last-on-time' ? lastUntil(deadline, unmarked) : undefined;
   const usual = assignment.attempt === 'first' ? attempts[0]! : (onTime ?? lastUntil(closing) ?? attempts.at(-1)!);
-  const attempt = [usual, ...attempts.toReversed()].find((each) => isNamedBy(row.use, each)) ?? usual;
+  const attempt = named(usual) ?? usual;
   const rule = usual === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;
   const why = attempt === usual ? rule : `use: ${row.use}`;
   const before = commit === 'last-on-time' ? deadline : closing;
   const dated = before === undefined ? undefined : { before: new Date(before) };
+  const number = (each: Attempt): number => attempts.indexOf(each) + 1;
+  const notes = attempts.length > 1 ? [`Attempt ${number(attempt)} of ${attempts.length} counts (${why}).`] : [];
+  if (stated !== undefined && stated !== attempt)
+    notes.push(`'submitted' is the time of attempt ${number(stated)}, unless 'use' names a file of another one.`);
   return {
     attempt,
-    options: { commit: typeof commit === 'object' ? commit : dated, use: row.use },
-    notes:
-      attempts.length > 1 ? [`Attempt ${attempts.indexOf(attempt) + 1} of ${attempts.length} counts (${why}).`] : [],
+    options: {
+      commit: typeof commit === 'object' ? commit : dated,
+      use: row.use,
+      printTime: (time) => timeText(time.getTime(), zone),
+    },
+    settings: attempt === stated ? row : { ...row, submitted: undefined },
+    notes,
   };
 }
 
@@ -61,14 +78,20 @@ export interface DatedWork {
   readonly repository?: RepositoryCommit;
 }
 
-/** If both the attempt and the commit have a time, the later one decides. */
+/**
+ * The work in a repository is as late as the last change of the files that the graded parts use. If the attempt has a
+ * time, too, the later one decides.
+ */
 export function latenessOf(assignment: Assignment, { attempt, repository }: DatedWork, row: RowSettings): Timeliness {
   const { zone, deadline } = assignment;
   if (deadline === undefined) return ON_TIME;
   const at = (time: number, event: string): Timeliness =>
     latenessAt(assignment, { time, event, extension: row.extension });
   if (row.submitted !== undefined) return at(row.submitted, 'The course file says that it was handed in');
-  const committed = repository === undefined ? -Infinity : Date.parse(repository.time);
+  const changes = repository === undefined ? [] : lastChangesOf(repository);
+  const doubt = repository && doubtAbout(repository, row.extension ?? deadline, zone);
+  if (doubt !== undefined) return unknown(doubt);
+  const committed = Math.max(...changes.map(({ time }) => Date.parse(time)));
   const readings = instantsOfAttempt(attempt, zone).map((time) =>
     committed > time ? at(committed, 'Committed') : at(time, 'Handed in'),
   );
@@ -77,12 +100,36 @@ export function latenessOf(assignment: Assignment, { attempt, repository }: Date
   if (readings.length > 0) return readings[0]!;
   if (attempt.time !== undefined) return unknown(`The time ${attempt.time} is not a valid time in ${zone}.`);
   if (attempt.isLate === true) return unknown('The platform marks the hand-in as late, but gives no time.');
+  if (repository !== undefined && committed <= deadline && Date.parse(repository.time) > deadline)
+    return { ...ON_TIME, notes: [`On time: the graded files were last changed at ${timeText(committed, zone)}.`] };
   if (repository !== undefined) return at(committed, 'Committed');
   if (attempt.isLate === false || assignment.isUndatedOnTime) return ON_TIME;
   return unknown(
     `The deadline is ${timeText(row.extension ?? deadline, zone)}, but the hand-in has no time.`,
     ", or 'undated: on-time' for the assignment",
   );
+}
+
+function lastChangesOf(repository: RepositoryCommit): readonly LastChange[] {
+  const changes = Object.values(repository.lastChanges ?? {});
+  return changes.length > 0 ? changes : [repository];
+}
+
+/** Why the dates of the commits cannot decide how late the work is; `undefined` if they can. */
+function doubtAbout(repository: RepositoryCommit, due: number, zone: string): string | undefined {
+  const print = (time: string): string => timeText(Date.parse(time), zone);
+  const dated = ({ commit, time }: LastChange): string => `The commit ${commit.slice(0, 12)} is dated ${print(time)}`;
+  const isAfter = (time: string, limit: number): boolean => Date.parse(time) > limit;
+  for (const change of lastChangesOf(repository)) {
+    if (change.ancestorTime !== undefined && isAfter(change.ancestorTime, due))
+      return `${dated(change)}, but it follows a commit of ${print(change.ancestorTime)}.`;
+    if (!isAfter(change.time, due)) continue;
+    if (isAfter(change.time, Date.parse(repository.time)))
+      return `${dated(repository)}, but it follows a commit of ${print(change.time)}.`;
+    if (change.isShallow === true)
+      return `${dated(change)}, but the work may be older: this clone lacks the earlier commits (git fetch --unshallow).`;
+  }
+  return undefined;
 }
 
 function unknown(reason: string, alternative = ''): Timeliness {

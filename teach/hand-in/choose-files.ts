@@ -95,7 +95,7 @@ function merge(running: readonly Candidate[]): readonly Version[] {
 
 function whyIgnored(version: Version, taken: readonly Version[], isChosen: boolean): string {
   const { isWork, name, candidate } = version;
-  if (!isWork) return 'It is an untouched stub, or a test.';
+  if (!isWork) return 'It is an untouched stub.';
   if (isIn(taken, version)) return `It is a copy of ${taken.find((each) => each.name === name)!.file.path}.`;
   if (isChosen) return 'The instructor has chosen other files.';
   if (candidate.shadowedBy !== undefined) return `'npx typekv grade' in the project takes ${candidate.shadowedBy}.`;

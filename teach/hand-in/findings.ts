@@ -1,5 +1,6 @@
 /** What the search of a hand-in has found, and what became of each file. */
 import type { TreeFile, TreeFolder, TreeNode } from './file-tree';
+import type { GradedCommit } from './graded-commit';
 import type { FileAccount, RepositoryCommit } from './hand-in';
 
 /** A file that may be graded. */
@@ -10,7 +11,7 @@ export interface SourceFile {
   readonly bytes: Uint8Array;
   /** Equal for two files that differ only in their encoding and their line ends. */
   readonly text: string;
-  /** False for an untouched stub, and for a test: every new project has one, and no grade loads it. */
+  /** False for an untouched stub. */
   readonly isWork: boolean;
 }
 
@@ -38,9 +39,8 @@ export class HandInFindings {
   readonly candidates: Candidate[] = [];
   readonly obstacles: Obstacle[] = [];
   readonly notes: string[] = [];
-  readonly repositories: RepositoryCommit[] = [];
-  /** The branches with later commits than the graded one, if nobody has chosen a branch. */
-  readonly laterBranches: string[] = [];
+  /** The commits that were searched. */
+  readonly commits = new Map<RepositoryCommit, GradedCommit>();
   /** The contents of the archives and repositories that were opened. */
   readonly contents = new Map<TreeNode, TreeFolder>();
   /** The folders whose children were looked at. */

@@ -1,4 +1,5 @@
 /** The input and the output of the reader of hand-ins. `class` and the autograder for Gradescope both use it. */
+import type { Part } from '#kit/parts';
 
 /** A file, a folder or a git repository that a student has handed in. */
 export type HandedItem =
@@ -23,6 +24,10 @@ export type HandedItem =
 export interface HandInOptions {
   /** The folders of the parts whose files are needed. */
   readonly parts: readonly string[];
+  /** The parts that earn points. Default: all parts in those folders. */
+  readonly graded?: readonly Part[];
+  /** Writes a time for a message. Default: ISO 8601. */
+  readonly printTime?: (time: Date) => string;
   /** Of a repository, take the last commit that is not later than this time, or this commit, branch or tag. */
   readonly commit?: { readonly before: Date } | { readonly revision: string };
   /** The file or folder that the instructor has chosen, if the hand-in has several readings. */
@@ -50,6 +55,19 @@ export interface RepositoryCommit {
   readonly commit: string;
   /** The committer's date, in ISO 8601. */
   readonly time: string;
+  /** For each graded part, the last commit that changed a file that the part uses. Only if there is a deadline. */
+  readonly lastChanges?: Readonly<Record<string, LastChange>>;
+}
+
+export interface LastChange {
+  /** The hash of the commit. */
+  readonly commit: string;
+  /** The committer's date, in ISO 8601. */
+  readonly time: string;
+  /** The latest date among the commit's ancestors, if that is later than its own. One of the two is wrong. */
+  readonly ancestorTime?: string;
+  /** Whether the history before the commit is missing, so that the files may be older. */
+  readonly isShallow?: boolean;
 }
 
 export interface HandIn {

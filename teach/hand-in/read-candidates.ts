@@ -34,6 +34,8 @@ export async function readPartFolder(
   findings: HandInFindings,
 ): Promise<void> {
   const sources = new Map(sourcesBelow(folder, '', findings));
+  for (const [file, name] of sources)
+    if (/\.test\.ts$/i.test(name) && sources.delete(file)) findings.mark(file, 'ignored', 'No grade runs this test.');
   const rivals: [TreeFile, string, string | undefined][] = [];
   const notes =
     folded(folder.name) === origin.part ? [] : [`The folder '${folder.name}' was taken for ${origin.part}/.`];
@@ -182,9 +184,9 @@ async function importsOf(file: TreeFile, name: string): Promise<readonly string[
   return importedPaths(name, await textIn(file));
 }
 
-/** The paths of helpers that the imports of a file can mean. A test has none, because no grade loads it. */
+/** The paths of helpers that the imports of a file can mean. */
 async function helpersImported(file: TreeFile, name: string): Promise<readonly string[]> {
-  return /\.test\.ts$/i.test(name) ? [] : (await importsOf(file, name)).filter(isHelperPath);
+  return (await importsOf(file, name)).filter(isHelperPath);
 }
 
 /** The files that the loader would find at a path, each with its own spelling of it. An archive can have several. */
@@ -249,7 +251,7 @@ async function add(
         name,
         bytes,
         text: text ?? Buffer.from(bytes).toString('latin1'),
-        isWork: !isStub(text ?? '') && !/\.test\.ts$/i.test(name),
+        isWork: !isStub(text ?? ''),
       });
     } catch (error) {
       const reason = reasonOf(error);

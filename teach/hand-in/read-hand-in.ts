@@ -12,9 +12,11 @@ import { type TreeFolder, type TreeNode, diskNode, filesOf, foldersOf } from './
 import type { Candidate, HandInFindings, Obstacle } from './findings';
 import type { HandIn, HandInOptions, HandedItem } from './hand-in';
 import { standardFiles } from './part-files';
+import { readHistory } from './read-history';
 import { isRemoteAddress, isRepositoryAddress, repositoryOf, withoutCredentials } from './repository';
 import { HandInSearch } from './search-hand-in';
 import { reasonOf } from './unreadable';
+import { gradedParts, usedParts } from './used-files';
 
 /** What to do about a problem. */
 const ADVICE = {
@@ -36,7 +38,7 @@ export async function readHandIn(items: readonly HandedItem[], options: HandInOp
   const search = new HandInSearch(options);
   try {
     const nodes = await searchAll(items, search, options);
-    const decision = decide(search.findings, options, items);
+    const decision = await decide(search.findings, options, items);
     const account = nodes.flatMap((node) => search.findings.accountOf(node));
     const { skipped, candidates, obstacles, notes } = search.findings;
     const isUnknown = skipped.size > 0 && candidates.length + obstacles.length === 0;
@@ -104,11 +106,11 @@ async function searchAll(
   return [...onDisk, ...others];
 }
 
-function decide(
+async function decide(
   findings: HandInFindings,
   options: HandInOptions,
   items: readonly HandedItem[],
-): Omit<HandIn, 'account'> {
+): Promise<Omit<HandIn, 'account'>> {
   const { use, audience = 'instructor' } = options;
   const paths = use === undefined ? [] : pathsMeant(use, items);
   const chosen = chosenCandidates(findings.candidates, paths);
@@ -121,7 +123,7 @@ function decide(
   const repository = taken.find((file) => file.candidate.repository)?.candidate.repository;
   for (const { node, reason } of findings.obstacles) findings.mark(node, 'ignored', reason);
   const withProblem = (state: 'unreadable' | 'ambiguous', reason: string): Omit<HandIn, 'account'> => {
-    const known = repository ?? findings.repositories[0];
+    const known = repository ?? [...findings.commits.keys()][0];
     findings.withdraw(state === 'ambiguous' ? 'ambiguous' : 'ignored', 'The hand-in is not graded.');
     return { files: new Map(), notes: findings.notes, problem: { state, reason }, ...(known && { repository: known }) };
   };
@@ -149,27 +151,31 @@ function decide(
     const versions = new Set(taken.filter(({ key }) => key === helper.key).map(({ file }) => file.path));
     return refuse('ambiguous', `There are different versions of ${helper.key}: ${list([...versions])}.`);
   }
-  const lacksWork = parts.some(({ taken: files }) => !files.some(({ isWork }) => isWork));
-  const branches = findings.laterBranches.length === 0 ? undefined : list(findings.laterBranches);
+  const history = await readHistory(findings.commits, taken, options).catch(reasonOf);
+  if (typeof history === 'string') return refuse('unreadable', history);
   // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.
   if (audience === 'instructor' && use === undefined) {
-    if (lacksWork && branches !== undefined)
-      return withProblem(
-        'ambiguous',
-        `The default branch has no work on a part, but there are later commits on ${branches}. ` +
-          "Name the branch that counts with 'revision' for this student in the course file.",
-      );
+    if (history.workElsewhere !== undefined) return withProblem('ambiguous', history.workElsewhere);
     const missing = parts.flatMap(({ part, taken: files }) => missingFiles(part, files));
     if (missing.length > 0) return refuse('unreadable', `It is incomplete: there is no ${list(missing)}.`);
   }
   if (taken.length === 0) return refuse('unreadable', ...whyNothing(findings, options.parts));
-  const notes = [...findings.notes, ...parts.flatMap((part) => part.notes)];
-  if (branches !== undefined) notes.push(`Later commits on ${branches} do not count.`);
+  const used = new Set(gradedParts(options).flatMap((part) => usedParts(part).map(({ folder }) => folder)));
+  const notes = [
+    ...findings.notes,
+    ...history.notes,
+    ...parts.flatMap((each) => (used.has(each.part) ? each.notes : [])),
+  ];
   if (use !== undefined) notes.unshift(`The instructor has chosen ${use}.`);
+  const { lastChanges } = history;
   const files = taken
     .sort((left, right) => (left.key < right.key ? -1 : 1))
     .map(({ key, bytes }) => [key, bytes] as const);
-  return { files: new Map(files), notes: [...new Set(notes)], ...(repository && { repository }) };
+  return {
+    files: new Map(files),
+    notes: [...new Set(notes)],
+    ...(repository && { repository: { ...repository, ...(lastChanges && { lastChanges }) } }),
+  };
 }
 
 /** The instructor may begin a path with the name that the student gave an item. */

@@ -42,7 +42,7 @@ test('a repository gives its last commit, and records it with the whole address'
 test('a time or a revision selects the commit', async () => {
   expect(await read(address, { commit: before })).toMatchObject({
     repository: { commit: commits[0] },
-    notes: ['The last commit until 2030-01-02T00:00:00.000Z counts, without 1 later commit.'],
+    notes: ['The last commit until 2030-01-02T00:00:00.000Z counts. Later ones change graded files.'],
   });
   expect(outcome(await read(address, { commit: { revision: 'old' } }))).toBe('old,old');
   expect((await read(address, { commit: { revision: 'final' } })).problem?.reason).toContain("or tag 'final'");

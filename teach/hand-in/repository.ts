@@ -1,13 +1,11 @@
 /** Reads commits with git. No working tree is made, and no configuration or hook of a student is used. */
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-
-import { quantity } from '#kit/quantity';
 
 import type { ArchiveEntry } from './archives/entry';
 import { ARCHIVE_BYTES_MAX } from './archives/list-archive';
-import { type TreeFolder, type TreeNode, foldersOf } from './file-tree';
+import { type TreeFolder, type TreeNode, filesOf, foldersOf } from './file-tree';
 import type { HandInOptions } from './hand-in';
 import { Unreadable } from './unreadable';
 
@@ -62,17 +60,31 @@ export function isBareRepository(folder: string): boolean {
 export function isRepositoryFolder(folder: TreeFolder): boolean {
   const has = (wanted: string): boolean => folder.children().some(({ name }) => name === wanted);
   // Some archives leave out empty folders, and refs/ can be empty.
-  return has('HEAD') && has('objects') && (has('refs') || has('packed-refs'));
+  return has('HEAD') && has('objects') && ['refs', 'packed-refs', 'reftable'].some(has);
 }
 
 export interface Commit {
   readonly commit: string;
   readonly time: string;
-  readonly notes: readonly string[];
+}
+
+/** A branch with its last commit. */
+export interface Branch extends Commit {
+  readonly name: string;
+  readonly isDefault: boolean;
+}
+
+interface CommitEntry extends ArchiveEntry {
+  /** The hash of the content. */
+  readonly id: string;
+  /** The path as git has it, without the normalization of `names`. */
+  readonly path: string;
 }
 
 /** A bare repository in a temporary folder. Its methods throw `Unreadable`. */
 export class GitRepository {
+  private readonly listings = new Map<string, Promise<readonly CommitEntry[]>>();
+
   private constructor(private readonly folder: string) {}
 
   /** @param from an address, or the path of a bundle */
@@ -91,14 +103,17 @@ export class GitRepository {
     return new GitRepository(folder);
   }
 
-  /** Takes only the objects and the references: the configuration of a repository can name programs to run. */
+  /**
+   * Takes only the objects, the references and their formats: the rest of a repository's configuration can name
+   * programs to run.
+   */
   static async copy(from: TreeFolder, folder: string): Promise<GitRepository> {
     mkdirSync(join(folder, 'refs'), { recursive: true });
     const objects = foldersOf(from).find(({ name }) => name === 'objects')?.diskPath;
     // Alternates name the objects of other repositories on this machine.
     const isLinked = objects !== undefined && !existsSync(join(objects, 'info', 'alternates'));
     if (isLinked) symlinkSync(resolve(objects), join(folder, 'objects'), 'junction');
-    const names = ['HEAD', 'packed-refs', 'shallow', 'refs', ...(isLinked ? [] : ['objects'])];
+    const names = ['HEAD', 'packed-refs', 'shallow', 'refs', 'reftable', ...(isLinked ? [] : ['objects'])];
     let bytes = 0;
     const copy = async (node: TreeNode, to: string): Promise<void> => {
       if (node.kind === 'folder') {
@@ -111,49 +126,75 @@ export class GitRepository {
       }
     };
     for (const node of from.children()) if (names.includes(node.name)) await copy(node, join(folder, node.name));
+    writeFileSync(join(folder, 'config'), await formatsOf(from));
     return new GitRepository(folder);
   }
 
   /** The commit that counts. The default is the last commit of the default branch. */
-  async choose(wanted?: HandInOptions['commit']): Promise<Commit> {
+  async choose({ commit: wanted, printTime }: Pick<HandInOptions, 'commit' | 'printTime'> = {}): Promise<Commit> {
     if (wanted !== undefined && 'revision' in wanted) {
       const found = (await this.find(wanted.revision)) ?? (await this.find(`origin/${wanted.revision}`));
       if (found === undefined) throw new Unreadable(`It has no commit, branch or tag '${wanted.revision}'.`);
       return found;
     }
-    const last = (await this.find('HEAD')) ?? (await this.onlyBranch());
+    const last = await this.last();
     if (wanted === undefined || new Date(last.time) <= wanted.before) return last;
     // A commit of a side branch can be older than its merge, so follow only the first parents.
-    const commits = await this.log('--first-parent', last.commit);
-    const later = commits.findIndex(({ time }) => new Date(time) <= wanted.before);
-    const limit = wanted.before.toISOString();
-    if (later < 0) throw new Unreadable(`It has no commit until ${limit}. The first is of ${commits.at(-1)!.time}.`);
-    return {
-      ...commits[later]!,
-      notes: [`The last commit until ${limit} counts, without ${quantity(later, 'later commit')}.`],
-    };
+    const commits = await this.log(['--first-parent', last.commit]);
+    const found = commits.find(({ time }) => new Date(time) <= wanted.before);
+    if (found !== undefined) return found;
+    const [limit, first] = [wanted.before, new Date(commits.at(-1)!.time)].map(printTime ?? isoTime);
+    throw new Unreadable(`It has no commit until ${limit}. The first is of ${first}.`);
   }
 
-  /** The branches whose last commits are other than `chosen`, not earlier, and not after the time `before`. */
-  async laterBranches(chosen: Omit<Commit, 'notes'>, before?: Date): Promise<readonly string[]> {
-    const format = '--format=%(objectname) %(committerdate:iso-strict) %(refname:short)';
-    const lines = (await this.run(['for-each-ref', format, 'refs/heads'])).toString().split('\n').slice(0, -1);
-    const isLater = (time: Date): boolean => time >= new Date(chosen.time) && (before === undefined || time <= before);
-    return lines
-      .map((line) => line.split(' '))
-      .filter(([commit, time]) => commit !== chosen.commit && isLater(new Date(time!)))
-      .map(([, , name]) => name!);
+  /** The default branch, and then the others, also those that a clone has from its server. Each commit occurs once. */
+  async branches(): Promise<readonly Branch[]> {
+    const format = '--format=%(objectname) %(committerdate:iso-strict) %(refname:short) %(symref)';
+    const output = await this.run(['for-each-ref', '--sort=refname', format, 'refs/heads', 'refs/remotes']);
+    const branches = [{ ...(await this.last()), name: 'the default branch', isDefault: true }];
+    for (const [, commit, time, name] of output.toString().matchAll(/^(\w+) (\S+) (\S+) $/gm))
+      if (!branches.some((other) => other.commit === commit))
+        branches.push({ commit: commit!, time: time!, name: name!, isDefault: false });
+    return branches;
   }
 
-  async entries(commit: string): Promise<readonly ArchiveEntry[]> {
+  /**
+   * The commit that gave some files the content that they have in `commit`. A merge counts only if the files differ
+   * from those of each parent.
+   * @param since leaves out this commit and its ancestors. The paths are then those of this commit
+   */
+  async lastChange(commit: string, paths: readonly string[], since?: string): Promise<Commit | undefined> {
+    const entries = (await this.entries(since ?? commit)).filter(({ names }) => paths.includes(names.join('/')));
+    const inGit = entries.map(({ path }) => path);
+    return (await this.log(['-1', since === undefined ? commit : `${since}..${commit}`], inGit))[0];
+  }
+
+  /** Of a commit and its ancestors, the one with the latest date. */
+  async latestAncestor(commit: string): Promise<Commit> {
+    const commits = await this.log([commit]);
+    return commits.reduce((latest, each) => (Date.parse(each.time) > Date.parse(latest.time) ? each : latest));
+  }
+
+  /** Whether the repository is a shallow clone that lacks the parents of a commit. */
+  isShallowAt(commit: string): boolean {
+    const file = join(this.folder, 'shallow');
+    return existsSync(file) && readFileSync(file, 'latin1').includes(commit);
+  }
+
+  entries(commit: string): Promise<readonly CommitEntry[]> {
+    if (!this.listings.has(commit)) this.listings.set(commit, this.list(commit));
+    return this.listings.get(commit)!;
+  }
+
+  private async list(commit: string): Promise<readonly CommitEntry[]> {
     const lines = (await this.run(['ls-tree', '-r', '-l', '-z', commit])).toString().split('\0').slice(0, -1);
     const listed = lines.map((line) => {
       const [, mode, id, size, path] = /^(\d+) \w+ (\w+) +(\S+)\t(.*)$/s.exec(line)!;
-      return { mode: mode!, id: id!, size: Number(size) || 0, names: path!.normalize('NFC').split('/') };
+      return { mode: mode!, id: id!, size: Number(size) || 0, path: path! };
     });
     const blobs = new Map<string, Uint8Array>();
-    return listed.map(({ mode, id, size, names }, i) => ({
-      ...{ names, size },
+    return listed.map(({ mode, id, size, path }, i) => ({
+      ...{ id, size, path, names: path.normalize('NFC').split('/') },
       kind: mode === '160000' ? 'submodule' : mode === '120000' ? 'link' : 'file',
       read: async () => {
         if (!blobs.has(id)) {
@@ -177,26 +218,42 @@ export class GitRepository {
   }
 
   private async find(revision: string): Promise<Commit | undefined> {
-    return (await this.log('-1', '--ignore-missing', '--end-of-options', `${revision}^{commit}`))[0];
+    return (await this.log(['-1', '--ignore-missing', '--end-of-options', `${revision}^{commit}`]))[0];
+  }
+
+  private async last(): Promise<Commit> {
+    return (await this.find('HEAD')) ?? this.onlyBranch();
   }
 
   /** The default branch of a bundle or of a new bare repository often does not exist. */
   private async onlyBranch(): Promise<Commit> {
-    const [only, ...others] = await this.log('--no-walk', '--branches');
+    const [only, ...others] = await this.log(['--no-walk', '--branches']);
     if (only === undefined) throw new Unreadable('It has no commits.');
     if (others.length > 0) throw new Unreadable('It has several branches, and none is the default branch.');
     return only;
   }
 
-  private async log(...words: readonly string[]): Promise<readonly Commit[]> {
-    const output = await this.run(['rev-list', '--format=%H %cI', ...words, '--']);
+  private async log(words: readonly string[], paths: readonly string[] = []): Promise<readonly Commit[]> {
+    const output = await this.run(['rev-list', '--format=%H %cI', ...words, '--', ...paths]);
     const found = [...output.toString().matchAll(/^([\da-f]{40,}) (\S+)$/gm)];
-    return found.map(([, commit, time]) => ({ commit: commit!, time: time!, notes: [] }));
+    return found.map(([, commit, time]) => ({ commit: commit!, time: time! }));
   }
 
   private run(words: readonly string[], input?: string): Promise<Buffer> {
-    return git([`--git-dir=${this.folder}`, '--no-replace-objects', ...words], { input });
+    return git([`--git-dir=${this.folder}`, '--no-replace-objects', '--literal-pathspecs', ...words], { input });
   }
+}
+
+export function isoTime(time: Date): string {
+  return time.toISOString();
+}
+
+/** A configuration that has only the formats of a repository's objects and references. */
+async function formatsOf(repository: TreeFolder): Promise<string> {
+  const file = filesOf(repository).find(({ name, kind, size }) => name === 'config' && kind === 'file' && size < 1e6);
+  const config = file === undefined ? '' : Buffer.from(await file.read()).toString();
+  const formats = config.match(/^[ \t]*(?:objectformat *= *sha256|refstorage *= *reftable)\b/gim);
+  return formats === null ? '' : `[core]\nrepositoryformatversion = 1\n[extensions]\n${formats.join('\n')}\n`;
 }
 
 const NO_PROMPTS = { GIT_ASKPASS: '', SSH_ASKPASS_REQUIRE: 'never', GCM_INTERACTIVE: 'never' };
@@ -226,6 +283,8 @@ async function git(
     child.on('error', (error) => ((message = error.message), done(null))).on('close', done);
   });
   if (code === 0) return Buffer.concat(pieces);
+  if (/unknown repository extension[^]*refstorage/i.test(message))
+    throw new Unreadable('It keeps its branches in a reftable, which needs git 2.45 or later on this machine.');
   const said = withoutCredentials(message).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
   throw new Unreadable(`git cannot read it: ${said || `it took more than ${GIT_MINUTES_MAX} minutes`}.`);
 }

@@ -13,10 +13,11 @@ import { formatOf, hasArchiveEnding } from './archives/formats';
 import { ARCHIVE_BYTES_MAX, listArchive } from './archives/list-archive';
 import { type TreeFile, type TreeFolder, type TreeNode, entryFolder, filesOf, foldersOf } from './file-tree';
 import { HandInFindings } from './findings';
+import { GradedCommit } from './graded-commit';
 import type { HandInOptions, RepositoryCommit } from './hand-in';
 import { isSource, decodeSource } from './part-files';
 import { hasStandardFile, readLooseFiles, readLooseHelpers, readPartFolder } from './read-candidates';
-import { GitRepository, isRemoteAddress, isRepositoryFolder, withoutCredentials } from './repository';
+import { type Commit, GitRepository, isRemoteAddress, isRepositoryFolder, withoutCredentials } from './repository';
 import { Unreadable, reasonOf } from './unreadable';
 
 const NESTED_ARCHIVES_MAX = 5;
@@ -155,7 +156,7 @@ export class HandInSearch {
    */
   private async searchWorkingTree(folder: TreeFolder, history: TreeFolder, scope: Scope): Promise<void> {
     const { candidates, obstacles, notes } = this.findings;
-    const { commit, skipsRemote } = this.options;
+    const { commit } = this.options;
     const [before, obstaclesBefore] = [candidates.length, obstacles.length];
     await this.searchFiles(folder, scope);
     const found = candidates.slice(before);
@@ -169,14 +170,13 @@ export class HandInSearch {
         notes.push(`The files in ${folder.path} were graded, not '${commit.revision}' of ${history.path}.`);
       return;
     }
-    // A preview needs no commit if the files are graded in any case.
-    if (commit === undefined && skipsRemote === true) return;
     const last = await this.lastCommit(folder, history, before).catch((error: unknown) => void reasonOf(error));
     if (last === undefined) {
       notes.push(`${folder.path} has files that are not committed.`);
       if (commit !== undefined) await searchHistory();
     } else if (commit === undefined || ('before' in commit && new Date(last.time) <= commit.before)) {
-      const repository = { address, commit: last.commit, time: last.time };
+      const repository = await this.record(last.git, last, { address, root: folder.path }, scope);
+      this.findings.mark(history, 'ignored', 'Its last commit has the same files as the working tree.');
       candidates.splice(before, Infinity, ...found.map((candidate) => ({ ...candidate, repository })));
     } else {
       for (const { file } of candidates.splice(before).flatMap(({ files }) => files))
@@ -190,7 +190,7 @@ export class HandInSearch {
     folder: TreeFolder,
     history: TreeFolder,
     first: number,
-  ): Promise<Omit<RepositoryCommit, 'address'> | undefined> {
+  ): Promise<(Commit & { git: GitRepository }) | undefined> {
     const git = await GitRepository.copy(history, this.newPath());
     const last = await git.choose();
     const entries = new Map((await git.entries(last.commit)).map((entry) => [entry.names.join('/'), entry]));
@@ -200,7 +200,7 @@ export class HandInSearch {
       if (entry?.kind !== 'file' || entry.size > ARCHIVE_BYTES_MAX || decodeSource(await entry.read()) !== text)
         return undefined;
     }
-    return last;
+    return { ...last, git };
   }
 
   private async searchRepository(folder: TreeFolder, address: string, scope: Scope): Promise<void> {
@@ -209,16 +209,26 @@ export class HandInSearch {
   }
 
   private async searchCommit(node: TreeNode, git: GitRepository, address: string, scope: Scope): Promise<void> {
-    const wanted = this.options.commit;
-    const { commit, time, notes } = await git.choose(wanted);
-    if (scope.branch === undefined && (wanted === undefined || 'before' in wanted))
-      this.findings.laterBranches.push(...(await git.laterBranches({ commit, time }, wanted?.before)));
-    const repository = { address, commit, time };
-    const content = entryFolder(await git.entries(commit), node.name, node.path);
-    this.findings.notes.push(...notes);
-    this.findings.repositories.push(repository);
+    const chosen = await git.choose(this.options);
+    const repository = await this.record(git, chosen, { address, root: node.path }, scope);
+    const content = entryFolder(await git.entries(chosen.commit), node.name, node.path);
     this.findings.contents.set(node, content);
     await this.searchFiles(content, { ...scope, repository, depth: scope.depth + 1 });
+  }
+
+  /** Keeps the history of a commit, with the branches that could count instead. A named branch has no such rivals. */
+  private async record(
+    git: GitRepository,
+    { commit, time }: Commit,
+    { address, root }: Record<'address' | 'root', string>,
+    { branch }: Scope,
+  ): Promise<RepositoryCommit> {
+    const wanted = this.options.commit;
+    const branches = wanted !== undefined && 'revision' in wanted ? [] : await git.branches();
+    const others = branches.filter((each) => each.commit !== commit && (each.isDefault || branch === undefined));
+    const repository = { address, commit, time };
+    this.findings.commits.set(repository, new GradedCommit(git, repository, root, others));
+    return repository;
   }
 
   private reportLink(file: TreeFile, { shadowedBy }: Scope): void {

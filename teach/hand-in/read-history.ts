@@ -1,0 +1,78 @@
+/** What the repositories of a hand-in say about the graded parts: how old they are, and what work is left out. */
+import type { Part } from '#kit/parts';
+
+import type { Version } from './choose-files';
+import type { GradedCommit } from './graded-commit';
+import type { HandInOptions, LastChange, RepositoryCommit } from './hand-in';
+import { type Branch, isoTime } from './repository';
+import { gradedParts, ownFiles, usedFiles } from './used-files';
+
+export interface History {
+  /** See `RepositoryCommit.lastChanges`. */
+  readonly lastChanges?: Readonly<Record<string, LastChange>>;
+  /** If a graded part has work only in a commit that does not count: which one, and what the instructor can do. */
+  readonly workElsewhere?: string;
+  readonly notes: readonly string[];
+}
+
+type Commits = ReadonlyMap<RepositoryCommit, GradedCommit>;
+/** A file that is graded, with its path in the solution. */
+type Taken = Version & { readonly key: string };
+
+/** @throws Unreadable if git cannot read the history */
+export async function readHistory(commits: Commits, taken: readonly Taken[], options: HandInOptions): Promise<History> {
+  const parts = gradedParts(options);
+  const used = new Map(parts.map((part) => [part, usedFiles(part, taken)]));
+  const lastChanges: Record<string, LastChange> = {};
+  const notes: string[] = [];
+  for (const [repository, commit] of commits) {
+    const filesIn = (files: readonly Taken[]): Taken['file'][] =>
+      files.filter(({ candidate }) => candidate.repository === repository).map(({ file }) => file);
+    const branches = await commit.branchesThatChange(filesIn([...new Set([...used.values()].flat())]));
+    notes.push(...notesOn(branches, options));
+    for (const [{ name }, files] of options.commit === undefined ? [] : used) {
+      if (filesIn(files).length === 0) continue;
+      const change = await commit.lastChange(filesIn(files));
+      if (!(Date.parse(lastChanges[name]?.time ?? '') > Date.parse(change.time))) lastChanges[name] = change;
+    }
+  }
+  const untouched = parts.filter((part) => !taken.some(({ key, isWork }) => isWork && isOf(part, key)));
+  return {
+    ...(Object.keys(lastChanges).length > 0 && { lastChanges }),
+    workElsewhere: await findWork(commits, untouched, options),
+    notes,
+  };
+}
+
+/** Whether a file belongs to a part. Parts that share a folder have only their standard files. */
+function isOf(part: Part, key: string): boolean {
+  return part.files === undefined ? key.startsWith(`${part.folder}/`) : ownFiles(part).includes(key);
+}
+
+function notesOn(branches: readonly Branch[], { commit, printTime = isoTime }: HandInOptions): readonly string[] {
+  const others = branches.filter(({ isDefault }) => !isDefault).map(({ name }) => name);
+  const limit = commit !== undefined && 'before' in commit && branches[0]?.isDefault === true && commit.before;
+  return [
+    ...(limit === false ? [] : [`The last commit until ${printTime(limit)} counts. Later ones change graded files.`]),
+    ...(others.length === 0 ? [] : [`Later commits on ${others.slice(0, 4).join(' and ')} do not count.`]),
+  ];
+}
+
+async function findWork(
+  commits: Commits,
+  untouched: readonly Part[],
+  { printTime = isoTime }: HandInOptions,
+): Promise<string | undefined> {
+  for (const [graded, commit] of commits)
+    for (const part of untouched) {
+      const branch = await commit.branchWithWork(part);
+      if (branch === undefined) continue;
+      const [counting, other] = [graded.commit, branch.commit].map((hash) => hash.slice(0, 12));
+      return (
+        `The commit that counts (${counting}) has no work on ${part.name}, but there is some on ${branch.name}. ` +
+        `Its last commit (${other}) is of ${printTime(new Date(branch.time))}. ` +
+        "Name the commit or branch that counts with 'revision' for this student in the course file."
+      );
+    }
+  return undefined;
+}

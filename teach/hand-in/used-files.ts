@@ -1,0 +1,55 @@
+/** Which files of a hand-in a part uses. Only these decide how late the part is, and only these deserve a note. */
+import { posix } from 'node:path';
+
+import { folded } from '#harness/workers/loader/find-file';
+import { importedPaths } from '#harness/workers/loader/helper-files';
+import { PARTS, type Part } from '#kit/parts';
+
+import type { HandInOptions } from './hand-in';
+import { standardFiles } from './part-files';
+
+/** The earlier folders whose code the tests of a folder run. The tests of any other folder may run all earlier ones. */
+export const EARLIER_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  lab2a: [],
+  lab3a: ['lab2a', 'lab2c'],
+  lab4a: [],
+  lab4b: ['lab4a'],
+  lab7a: [],
+};
+
+export function gradedParts({ graded, parts }: HandInOptions): readonly Part[] {
+  return graded ?? PARTS.filter(({ folder }) => parts.includes(folder));
+}
+
+/** The standard files that belong to a part, by their paths: `lab2a/election.ts`. */
+export function ownFiles({ folder, files }: Part): readonly string[] {
+  return (files ?? standardFiles(folder)).map((name) => `${folder}/${name}`);
+}
+
+/** The part itself, and the earlier parts whose code its tests run. */
+export function usedParts(part: Part): readonly Part[] {
+  const earlier = EARLIER_FOLDERS[part.folder];
+  const position = PARTS.findIndex(({ name }) => name === part.name);
+  return PARTS.slice(0, position + 1).filter(
+    ({ folder }) => folder === part.folder || (earlier?.includes(folder) ?? true),
+  );
+}
+
+/**
+ * The standard files of the used parts, and all files that they import, directly or not.
+ * @param files the `key` of a file is its path in the solution
+ */
+export function usedFiles<File extends { readonly key: string; readonly text: string }>(
+  part: Part,
+  files: readonly File[],
+): readonly File[] {
+  const byKey = new Map(files.map((file) => [folded(file.key), file]));
+  const find = (keys: readonly string[]): File[] => keys.flatMap((key) => byKey.get(folded(key)) ?? []);
+  const used = new Set(find(usedParts(part).flatMap(ownFiles)));
+  // The loop also visits the files that it adds.
+  for (const { key, text } of used) {
+    const imports = importedPaths(`../${key}`, text).map((path) => posix.join(part.folder, path));
+    for (const file of find(imports)) used.add(file);
+  }
+  return [...used];
+}
