@@ -31,7 +31,20 @@ interface BaseQuestion {
   readonly part: string;
   /** What the student is asked to do, in one or two sentences. */
   readonly ask: string;
+  /**
+   * Lines of plain text that the student needs beside the story: the state before the decisive step, or the test's whole
+   * message. Backticks mean nothing here, and a line may be indented. At most `DETAILS_MAX`.
+   */
+  readonly details?: Details;
   readonly key: Key;
+}
+
+export const DETAILS_MAX = 9;
+
+export interface Details {
+  /** `Before the last step`, `The test says` */
+  readonly title: string;
+  readonly lines: readonly string[];
 }
 
 /** "What happens next?" */
