@@ -57,6 +57,8 @@ export interface RepositoryCommit {
   readonly time: string;
   /** For each graded part, the last commit that changed a file that the part uses. Only if there is a deadline. */
   readonly lastChanges?: Readonly<Record<string, LastChange>>;
+  /** Present if a deadline chose the commit, and no later commit of the default branch changes a graded file. */
+  readonly isLatest?: true;
 }
 
 export interface LastChange {

@@ -10,6 +10,8 @@ import { gradedParts, ownFiles, usedFiles } from './used-files';
 export interface History {
   /** See `RepositoryCommit.lastChanges`. */
   readonly lastChanges?: Readonly<Record<string, LastChange>>;
+  /** See `RepositoryCommit.isLatest`. */
+  readonly isLatest?: true;
   /** If a graded part has work only in a commit that does not count: which one, and what the instructor can do. */
   readonly workElsewhere?: string;
   readonly notes: readonly string[];
@@ -25,10 +27,12 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
   const used = new Map(parts.map((part) => [part, usedFiles(part, taken)]));
   const lastChanges: Record<string, LastChange> = {};
   const notes: string[] = [];
+  let isLatest = options.commit !== undefined && 'before' in options.commit;
   for (const [repository, commit] of commits) {
     const filesIn = (files: readonly Taken[]): Taken['file'][] =>
       files.filter(({ candidate }) => candidate.repository === repository).map(({ file }) => file);
     const branches = await commit.branchesThatChange(filesIn([...new Set([...used.values()].flat())]));
+    isLatest &&= !branches.some(({ isDefault }) => isDefault);
     notes.push(...notesOn(branches, options));
     for (const [{ name }, files] of options.commit === undefined ? [] : used) {
       if (filesIn(files).length === 0) continue;
@@ -39,6 +43,7 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
   const untouched = parts.filter((part) => !taken.some(({ key, isWork }) => isWork && isOf(part, key)));
   return {
     ...(Object.keys(lastChanges).length > 0 && { lastChanges }),
+    ...(isLatest && { isLatest }),
     workElsewhere: await findWork(commits, untouched, options),
     notes,
   };
