@@ -21,7 +21,11 @@ export function classCsv(results: ClassResults): string {
     ...Object.keys(LAST_COLUMNS),
   ];
   const rows = results.submissions.map((submission) => rowOf(submission, results, parts));
-  return `\ufeff${[header, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
+  return csvText([header, ...rows]);
+}
+
+export function csvText(rows: readonly (readonly Cell[])[]): string {
+  return `\ufeff${rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
 }
 
 type Cell = string | number | undefined;

@@ -7,8 +7,10 @@ import { readLastState } from '#grader/remembered/last-state';
 import { typekvState } from '#grader/remembered/files-state';
 import type { Selection } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
+import { passedTests } from '#teach/course/work-score';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 
+import { type AttemptOutcome, bestAttempt, needsInstructor } from './best-attempt';
 import type { ClassFolder, FinishedSubmission } from './class-folder';
 import { type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult } from './results';
@@ -48,7 +50,7 @@ export async function gradeClass(
 ): Promise<ClassResults> {
   const begun = process.hrtime.bigint();
   const grading = new ClassGrading(settings);
-  const checked = settings.checkTypes(filesByHash(submissions));
+  const checked = settings.checkTypes(filesByHash(submissions.flatMap((each) => each.rivals?.attempts ?? each)));
   const finished = await Promise.all(submissions.map((submission) => grading.grade(submission)));
   const typeErrors = await checked;
   finished.sort((left, right) => (left.result.key < right.result.key ? -1 : 1));
@@ -105,16 +107,46 @@ class ClassGrading {
   }
 
   async grade(submission: Submission): Promise<FinishedSubmission> {
-    const { files, problem, timing: _, ...origin } = submission;
-    const { key } = origin;
+    const { rivals, people, byHand, rosterProblem } = submission;
+    if (rivals === undefined || needsInstructor(submission)) return this.gradeOne(submission);
+    const results = await Promise.all(rivals.attempts.map((attempt) => this.tryAttempt(attempt)));
+    const best = bestAttempt(rivals, this.tests, results);
+    const { result, times } = await this.gradeOne({ ...best.submission, people, byHand, rosterProblem });
+    return { result: { ...result, gradedAttempts: best.gradedAttempts }, times };
+  }
+
+  /** Grades an attempt without writing its files. */
+  private async tryAttempt(attempt: Submission): Promise<AttemptOutcome> {
+    if (attempt.files.size === 0) return 'unreadable';
+    const { head, inputs } = this.describe(attempt);
+    const own = { ...head, key: `${head.key}.attempt-${attempt.attempt!.number}` };
+    const known = this.saved(own, inputs);
+    if (known !== undefined) return passedTests(known.result);
+    const end = await this.runOnce(head.filesHash!, attempt.files);
+    const result = { ...gradedResult(own, this.tests, end), sandboxed: end.sandboxed };
+    if (result.state !== 'graded') return 'no verdict';
+    this.settings.folder.finish(own, inputs, { result, times: { wallSeconds: 0, cpuSeconds: 0 } });
+    return passedTests(result);
+  }
+
+  private saved(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
+    const saved = this.typekv === undefined ? undefined : this.settings.folder.finished(head, inputs);
+    return this.settings.requiresSandbox === true && saved?.result.sandboxed !== true ? undefined : saved;
+  }
+
+  /** @returns the row before its grade, and a hash of everything that the grade depends on */
+  private describe(submission: Submission): { head: SubmissionHead; inputs: string } {
+    const { files, problem: _problem, timing: _timing, rivals: _rivals, ...origin } = submission;
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
-    const head: SubmissionHead = { ...origin, filesHash, folder: `submissions/${key}` };
     const inputs = createHash('sha256')
       .update(JSON.stringify([this.typekv, extraTestFiles(), this.options, filesHash]))
       .digest('hex');
-    const canReuse = this.typekv !== undefined && problem === undefined;
-    const saved = canReuse ? this.settings.folder.finished(head, inputs) : undefined;
-    const known = this.settings.requiresSandbox === true && saved?.result.sandboxed !== true ? undefined : saved;
+    return { head: { ...origin, filesHash, folder: `submissions/${origin.key}` }, inputs };
+  }
+
+  private async gradeOne(submission: Submission): Promise<FinishedSubmission> {
+    const { head, inputs } = this.describe(submission);
+    const known = submission.problem === undefined ? this.saved(head, inputs) : undefined;
     const finished = known ?? (await this.gradeNew(head, inputs, submission));
     this.settings.finished(finished, known !== undefined);
     return finished;

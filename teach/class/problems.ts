@@ -9,6 +9,7 @@ import type { SubmissionOrigin, SubmissionState } from './results';
 export interface ProblemRow extends SubmissionOrigin {
   readonly state?: SubmissionState;
   readonly reason?: string | null;
+  readonly leftToTerm?: string;
 }
 
 export interface Problem {
@@ -43,6 +44,11 @@ export function problemGroups(
   const unmatched = rows.flatMap((row) =>
     row.rosterProblem === undefined ? [] : [{ subject: nameWithId(row), reason: row.rosterProblem, row }],
   );
+  const open = rows.flatMap((row) =>
+    row.leftToTerm === undefined || row.state === 'missing'
+      ? []
+      : [{ subject: nameWithId(row), reason: row.leftToTerm, row }],
+  );
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -53,6 +59,7 @@ export function problemGroups(
     { title: 'Not on the roster: find out who they are', exitCode: EXIT.failed, problems: unmatched },
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
     { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
+    { title: 'No score here: npx typekv term gives it', exitCode: EXIT.pass, problems: open },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);
 }

@@ -1,15 +1,18 @@
 /** The steps of `class` before the grade: find the students, choose the attempt of each, and take its files. */
 import type { Selection } from '#grader/run/plan/plan';
 import { PARTS } from '#kit/parts';
-import { type RowSettings, countingWork, latenessOf } from '#teach/course/counting-work';
+import { type CountingWork, type RowSettings, commitRule, countingWorks, isNamedBy } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { matchSettings, undatedProblems } from '#teach/course/match-settings';
+import { checkedMaximum, timingOf } from '#teach/course/work-score';
 import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
 import { neededFolders } from '#teach/hand-in/part-files';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
+import { rosterEntry } from '#teach/term/roster-entry';
 
+import { standIn } from './best-attempt';
 import { readDownloads } from './downloads/read-downloads';
 import type { Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
@@ -33,6 +36,8 @@ export interface ReadClassOptions {
  * @throws UsageError for an argument that does not exist
  */
 export async function readClass(paths: readonly string[], options: ReadClassOptions): Promise<FoundClass> {
+  const tests = options.selection.tests.map(({ test }) => test);
+  if (options.assignment !== undefined) checkedMaximum(options.assignment, tests);
   const download = await readDownloads(paths);
   try {
     const { roster, column } = options;
@@ -53,8 +58,13 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     };
     await Promise.all(Array.from({ length: READERS }, readRemaining));
     submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
-    const courseProblems = course && [...course.problems, ...undatedProblems(submissions)];
-    return { submissions, account: download.account, courseProblems, gradebook };
+    const known = submissions.map((submission, i) => {
+      const people = gradebook.match?.students[i]?.people ?? (roster ? [missing[i - students.length]!] : []);
+      const entries = roster && people.length > 0 ? people.map((person) => rosterEntry(person, roster)) : undefined;
+      return { ...submission, people: entries, byHand: course?.settings[i]!.byHand };
+    });
+    const courseProblems = course && [...course.problems, ...undatedProblems(known)];
+    return { submissions: known, account: download.account, courseProblems, gradebook };
   } finally {
     download.discard();
   }
@@ -67,9 +77,23 @@ export async function submissionOf(
   options: ReadClassOptions,
   settings: RowSettings = {},
 ): Promise<Submission> {
+  const { assignment } = options;
+  if (assignment === undefined) return readAttempt(student, key, options);
+  const attempts: Submission[] = [];
+  for (const work of countingWorks(assignment, student.attempts, settings))
+    attempts.push(await readAttempt(student, key, options, work));
+  if (attempts.length === 1) return attempts[0]!;
+  return { ...standIn(attempts), rivals: { assignment, attempts } };
+}
+
+async function readAttempt(
+  student: Student,
+  key: string,
+  options: ReadClassOptions,
+  work?: CountingWork,
+): Promise<Submission> {
   const { name, id, email, login, platform, members, attempts, ambiguity } = student;
   const { assignment } = options;
-  const work = assignment && countingWork(assignment, attempts, settings);
   const attempt = work?.attempt ?? attempts.at(-1)!;
   const { files, notes, account, repository, problem } = await readHandIn(attempt.items, {
     parts: neededFolders(options.selection),
@@ -79,7 +103,7 @@ export async function submissionOf(
   });
   // Without files there is no grade. Then the time does not matter, and that of a commit is not known.
   const timing =
-    files.size === 0 ? undefined : assignment && latenessOf(assignment, { attempt, repository }, work!.settings);
+    files.size === 0 ? undefined : assignment && timingOf(assignment, { attempt, repository }, work!.settings);
   const { source, time, isLate } = attempt;
   // The instructor's choice of files replaces an incomplete attempt.
   const damage = work?.options.use === undefined ? attempt.damage : undefined;
@@ -91,6 +115,14 @@ export async function submissionOf(
   return {
     ...{ key, name, id, email, login, platform, members, source, repository, timing },
     attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },
+    choice: work && {
+      attempts: attempts.map((each) => ({
+        ...{ time: each.time, isLate: each.isLate },
+        ...(isNamedBy(work.options.use, each) && { isNamed: true as const }),
+      })),
+      commit: commitRule(work.options.commit),
+      use: work.options.use,
+    },
     account: [...account, ...others],
     notes: [...student.notes, ...(attempt.notes ?? []), ...(work?.notes ?? []), ...notes, ...(timing?.notes ?? [])],
     files: obstacle === undefined ? files : new Map(),

@@ -1,8 +1,9 @@
 import type { TestTexts } from '#grader/run/plan/plan';
 import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { Verdict } from '#harness/verdict/verdict';
-import type { CourseProblem } from '#teach/course/course';
+import type { CourseProblem, HandPoints } from '#teach/course/course';
 import type { FileAccount, RepositoryCommit } from '#teach/hand-in/hand-in';
+import type { RosterEntry } from '#teach/term/roster-entry';
 
 import type { Identity, Platform } from './downloads/student';
 
@@ -33,6 +34,8 @@ export interface ClassResults {
   readonly possibleScore?: number;
   /** What the instructor must correct or add in the course file. Only with a course file. */
   readonly courseProblems?: readonly CourseProblem[];
+  /** The assignment that was graded, and a hash of the instructor's own tests. Only with a course file. */
+  readonly assignment?: { readonly name: string; readonly ownTestsHash?: string };
 }
 
 export interface ClassOptions {
@@ -94,6 +97,12 @@ export interface SubmissionOrigin extends Identity {
   readonly members?: readonly Identity[];
   /** Why the student, or a member of the group, was not found on the roster. */
   readonly rosterProblem?: string;
+  /** The people of the roster who get the grade. */
+  readonly people?: readonly RosterEntry[];
+  /** What decided the attempt and the commit. Only with a course file. */
+  readonly choice?: WorkChoice;
+  /** The regrade that the course file has for this row. */
+  readonly byHand?: HandPoints;
   /** The attempt that counts. */
   readonly attempt?: CountedAttempt;
   /** The repository and the commit from which the files are taken. */
@@ -115,6 +124,26 @@ export interface CountedAttempt {
   readonly isLate?: boolean;
 }
 
+/** With these facts, `term` sees whether a changed course file would choose other work. */
+export interface WorkChoice {
+  /** All attempts, the oldest first. `isNamed` marks those that `use` names. */
+  readonly attempts: readonly (Pick<CountedAttempt, 'time' | 'isLate'> & { readonly isNamed?: true })[];
+  /** The rule for a repository: `last`, `until TIME` or `revision NAME`. */
+  readonly commit: string;
+  /** The student's setting `use`. */
+  readonly use?: string;
+}
+
+/** One of the attempts of which the best counts. */
+export interface GradedAttempt {
+  /** Its position among the student's attempts in the download. The oldest is 1. */
+  readonly number: number;
+  /** The repository and the commit from which its files are taken. */
+  readonly repository?: RepositoryCommit;
+  /** The ids of the tests that passed; `null` if it has no grade. */
+  readonly passed: readonly string[] | null;
+}
+
 /** How late a submission is by the deadline of the course file. */
 export interface Lateness {
   /** The days after the student's deadline. A day that has begun counts. */
@@ -132,11 +161,15 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly earned: number;
   /**
    * The grade by the weights and deadlines of the course file. Only with a course file, and only if it is graded
-   * and it is known how late it is.
+   * and it is known what its time costs. It includes the points by hand.
    */
   readonly score?: number;
   /** How late it is by the deadline of the course file. Only if it is late. */
   readonly lateness?: Lateness;
+  /** Why only `npx typekv term` can give the score. */
+  readonly leftToTerm?: string;
+  /** All attempts that were graded. Only with `attempt: best`, and only if there are several. */
+  readonly gradedAttempts?: readonly GradedAttempt[];
   /** SHA-256 of the student's files, in hexadecimal digits; `null` if there are none. Equal files have equal hashes. */
   readonly filesHash: string | null;
   /**

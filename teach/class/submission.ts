@@ -1,5 +1,5 @@
-import type { CourseProblem } from '#teach/course/course';
-import type { Timeliness } from '#teach/course/score';
+import type { Assignment, CourseProblem } from '#teach/course/course';
+import type { WorkTiming } from '#teach/course/work-score';
 import type { Gradebook } from '#teach/gradebook/gradebook';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
@@ -12,7 +12,9 @@ export interface Submission extends SubmissionOrigin {
   /** Why it cannot be graded. The reason says what to do. */
   readonly problem?: { readonly state: Exclude<SubmissionState, 'graded' | 'no verdict'>; readonly reason: string };
   /** How late it is by the course file. Only with a course file. */
-  readonly timing?: Timeliness;
+  readonly timing?: WorkTiming;
+  /** With `attempt: best`, all attempts that may count, the oldest first. The row itself is one of them. */
+  readonly rivals?: { readonly assignment: Assignment; readonly attempts: readonly Submission[] };
 }
 
 /** The rows of the students who have handed in something. */

@@ -83,7 +83,7 @@ function byFolder(paths: readonly string[]): string {
   return lists.join(', ');
 }
 
-function problemLines({ title, problems }: ProblemGroup): string[] {
+export function problemLines({ title, problems }: ProblemGroup): string[] {
   const entries = problems.flatMap(({ subject, reason, row }) => [
     ...indented(subject, 2),
     // The title says all about a student who has handed in nothing.

@@ -1,29 +1,52 @@
+import { createHash } from 'node:crypto';
+
+import { extraTestFiles } from '#grader/catalogue/extra-tests';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass } from '#teach/class/submission';
 
 import type { Assignment } from './course';
-import { rounded, scoreOf, weighted } from './score';
+import { rounded } from './score';
+import { checkedMaximum, droppedNotes, handNote, passedTests, withHandPoints, workScore } from './work-score';
 
 /** Adds the scores to the results of a class. The points stay as they are. */
 export function withScores(results: ClassResults, found: FoundClass, assignment: Assignment | undefined): ClassResults {
   if (assignment === undefined) return results;
-  const { tests } = results;
-  const partOf = new Map(tests.map(({ id, part }) => [id, part]));
-  const latenessOf = new Map(found.submissions.map(({ key, timing }) => [key, timing]));
+  const byKey = new Map(found.submissions.map((submission) => [submission.key, submission]));
   const scored = (result: SubmissionResult): SubmissionResult => {
-    const timing = latenessOf.get(result.key);
-    if (result.state !== 'graded' || timing === undefined || timing.daysLate === null) return result;
-    const earned = result.tests.map(({ id, earned: points }) => ({ part: partOf.get(id)!, points }));
-    const before = weighted(assignment, tests, earned);
-    const { score, notes } = scoreOf(before, timing);
-    const lateness =
-      timing.daysLate === 0 ? undefined : { days: timing.daysLate, penalty: rounded(rounded(before) - score) };
-    return { ...result, score, lateness, notes: [...result.notes, ...notes] };
+    const submission = byKey.get(result.key);
+    const { byHand } = result;
+    const handNotes = byHand === undefined ? [] : [handNote(byHand)];
+    const best = submission?.rivals?.attempts.find(({ attempt }) => attempt!.number === result.attempt!.number);
+    const timing = (best ?? submission)?.timing;
+    if (result.state !== 'graded' || timing === undefined) {
+      const leftToTerm = byHand?.score === undefined ? undefined : 'The course file gives the score by hand.';
+      return { ...result, leftToTerm, notes: [...result.notes, ...handNotes] };
+    }
+    const work = workScore(assignment, results.tests, passedTests(result), timing);
+    const score = withHandPoints(work.score, byHand);
+    const days = timing.daysLate ?? 0;
+    const isOpen = days > 0 && score === undefined;
+    return {
+      ...result,
+      score,
+      lateness:
+        days === 0 || work.score === undefined ? undefined : { days, penalty: rounded(work.before - work.score) },
+      leftToTerm: isOpen ? 'The work is late, and the late budget of the term decides its penalty.' : undefined,
+      notes: [...result.notes, ...droppedNotes(assignment), ...work.notes, ...handNotes],
+    };
   };
+  const submissions = results.submissions.map(scored);
   return {
     ...results,
-    submissions: results.submissions.map(scored),
+    submissions,
+    assignment: { name: assignment.name, ownTestsHash: ownTestsHash() },
     courseProblems: found.courseProblems,
-    possibleScore: rounded(weighted(assignment, tests, tests)),
+    possibleScore: checkedMaximum(assignment, results.tests),
   };
+}
+
+/** Identifies the instructor's tests that this process uses; `undefined` if there are none. */
+export function ownTestsHash(): string | undefined {
+  const files = extraTestFiles();
+  return files && createHash('sha256').update(JSON.stringify(files)).digest('hex');
 }

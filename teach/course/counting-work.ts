@@ -9,10 +9,15 @@ import { type Timeliness, ON_TIME, latenessAt } from './score';
 import { instantsOf, plusDays, timeText } from './times';
 
 /** The settings of one row. */
-export type RowSettings = Omit<StudentSettings, 'id' | 'place'>;
+export interface RowSettings extends Omit<StudentSettings, 'id' | 'place'> {
+  /** The days or hours that the student's late budget still has. Only `term` knows this. */
+  readonly budgetLeft?: number;
+}
 
 export interface CountingWork {
   readonly attempt: Attempt;
+  /** The position of the attempt. The oldest is 1. */
+  readonly number: number;
   /** For the reader of the hand-in. */
   readonly options: Pick<HandInOptions, 'commit' | 'use' | 'printTime'>;
   /** The settings that apply to this attempt. */
@@ -21,49 +26,72 @@ export interface CountingWork {
   readonly notes: readonly string[];
 }
 
-/** @param attempts at least one, the oldest first */
-export function countingWork(assignment: Assignment, attempts: readonly Attempt[], row: RowSettings): CountingWork {
+/**
+ * The work that is graded: one attempt, or with `attempt: best` all that are not too late, the oldest first.
+ *
+ * @param attempts at least one, the oldest first
+ * @param isNamed whether `use` names a file of an attempt
+ */
+export function countingWorks(
+  assignment: Assignment,
+  attempts: readonly Attempt[],
+  row: RowSettings,
+  isNamed = (attempt: Attempt): boolean => isNamedBy(row.use, attempt),
+): readonly CountingWork[] {
   const { zone, late } = assignment;
   const commit = row.revision === undefined ? assignment.commit : { revision: row.revision };
   const deadline = row.extension ?? assignment.deadline;
   const closing = deadline === undefined ? undefined : plusDays(deadline, late.lastDay, zone);
-  const named = (first: Attempt): Attempt | undefined =>
-    [first, ...attempts.toReversed()].find((each) => isNamedBy(row.use, each));
+  const named = (first: Attempt): Attempt | undefined => [first, ...attempts.toReversed()].find(isNamed);
   // The course file states the time of one attempt: the one that would count if all were on time.
   const ruled = attempts.at(assignment.attempt === 'first' ? 0 : -1)!;
   const stated = row.submitted === undefined ? undefined : (named(ruled) ?? ruled);
   const timeOf = (each: Attempt): number | undefined =>
     each === stated ? row.submitted : instantsOfAttempt(each, zone)[0];
   // An attempt with an unknown time is never skipped: its row has no score until the instructor states the time.
-  const lastUntil = (limit = Infinity, among = attempts): Attempt | undefined =>
-    among.findLast((each) => (timeOf(each) ?? -Infinity) <= limit);
+  const until = (limit = Infinity, among = attempts): Attempt[] =>
+    among.filter((each) => (timeOf(each) ?? -Infinity) <= limit);
   // The platform's mark knows nothing of an extension or a time in the course file.
   const unmarked = attempts.filter((each) => each.isLate !== true || row.extension !== undefined || each === stated);
-  const onTime = assignment.attempt === 'last-on-time' ? lastUntil(deadline, unmarked) : undefined;
-  const usual = assignment.attempt === 'first' ? attempts[0]! : (onTime ?? lastUntil(closing) ?? attempts.at(-1)!);
-  const attempt = named(usual) ?? usual;
+  const onTime = assignment.attempt === 'last-on-time' ? until(deadline, unmarked).at(-1) : undefined;
+  const usual = assignment.attempt === 'first' ? attempts[0]! : (onTime ?? until(closing).at(-1) ?? attempts.at(-1)!);
+  const rivals = assignment.attempt === 'best' && row.use === undefined ? until(closing) : [];
   const rule = usual === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;
-  const why = attempt === usual ? rule : `use: ${row.use}`;
   const before = commit === 'last-on-time' ? deadline : closing;
   const dated = before === undefined ? undefined : { before: new Date(before) };
   const number = (each: Attempt): number => attempts.indexOf(each) + 1;
-  const notes = attempts.length > 1 ? [`Attempt ${number(attempt)} of ${attempts.length} counts (${why}).`] : [];
-  if (stated !== undefined && stated !== attempt)
-    notes.push(`'submitted' is the time of attempt ${number(stated)}, unless 'use' names a file of another one.`);
-  return {
-    attempt,
-    options: {
-      commit: typeof commit === 'object' ? commit : dated,
-      use: row.use,
-      printTime: (time) => timeText(time.getTime(), zone),
-    },
-    settings: attempt === stated ? row : { ...row, submitted: undefined },
-    notes,
-  };
+  return (rivals.length > 1 ? rivals : [named(usual) ?? usual]).map((attempt) => {
+    const why = attempt === usual || rivals.length > 1 ? rule : `use: ${row.use}`;
+    const notes = attempts.length > 1 ? [`Attempt ${number(attempt)} of ${attempts.length} counts (${why}).`] : [];
+    if (stated !== undefined && stated !== attempt)
+      notes.push(`'submitted' is the time of attempt ${number(stated)}, unless 'use' names a file of another one.`);
+    return {
+      attempt,
+      number: number(attempt),
+      options: {
+        commit: typeof commit === 'object' ? commit : dated,
+        use: row.use,
+        printTime: (time) => timeText(time.getTime(), zone),
+      },
+      settings: attempt === stated ? row : { ...row, submitted: undefined },
+      notes,
+    };
+  });
+}
+
+/** The last of `countingWorks`. It is the only one, except with `attempt: best`. */
+export function countingWork(assignment: Assignment, attempts: readonly Attempt[], row: RowSettings): CountingWork {
+  return countingWorks(assignment, attempts, row).at(-1)!;
+}
+
+/** A text that is equal for equal rules. */
+export function commitRule(commit: HandInOptions['commit']): string {
+  if (commit === undefined) return 'last';
+  return 'before' in commit ? `until ${commit.before.toISOString()}` : `revision ${commit.revision}`;
 }
 
 /** Whether the path `use` contains the name of a file of an attempt, as the student or the download calls it. */
-function isNamedBy(use: string | undefined, { items }: Attempt): boolean {
+export function isNamedBy(use: string | undefined, { items }: Attempt): boolean {
   if (use === undefined || isAbsolute(use)) return false;
   const names = use.normalize('NFC').split(/[/\\]/);
   return items.some(
@@ -86,7 +114,7 @@ export function latenessOf(assignment: Assignment, { attempt, repository }: Date
   const { zone, deadline } = assignment;
   if (deadline === undefined) return ON_TIME;
   const at = (time: number, event: string): Timeliness =>
-    latenessAt(assignment, { time, event, extension: row.extension });
+    latenessAt(assignment, { time, event, extension: row.extension, budgetLeft: row.budgetLeft });
   if (row.submitted !== undefined) return at(row.submitted, 'The course file says that it was handed in');
   const changes = repository === undefined ? [] : lastChangesOf(repository);
   const doubt = repository && doubtAbout(repository, row.extension ?? deadline, zone);
@@ -95,7 +123,7 @@ export function latenessOf(assignment: Assignment, { attempt, repository }: Date
   const readings = instantsOfAttempt(attempt, zone).map((time) =>
     committed > time ? at(committed, 'Committed') : at(time, 'Handed in'),
   );
-  if (readings.some(({ daysLate }) => daysLate !== readings[0]!.daysLate))
+  if (readings.some(({ daysLate, spent }) => daysLate !== readings[0]!.daysLate || spent !== readings[0]!.spent))
     return unknown(`The time ${attempt.time} occurs twice in ${zone}.`);
   if (readings.length > 0) return readings[0]!;
   if (attempt.time !== undefined) return unknown(`The time ${attempt.time} is not a valid time in ${zone}.`);

@@ -38,9 +38,14 @@ export function readAssignments({ course, assignment: name }: CourseFlags): read
   throw new UsageError(`--assignment ${name}: ${course} has no such assignment. ${suggest(name, names)}`);
 }
 
-/** The one assignment that the options name; `undefined` without `--course`. */
+/** The one assignment with parts that the options name; `undefined` without `--course`. */
 export function readAssignment(flags: CourseFlags): Assignment | undefined {
-  const all = readAssignments(flags);
+  const named = readAssignments(flags);
+  const all = named.filter(({ parts }) => parts.length > 0);
+  if (named[0] !== undefined && all.length === 0)
+    throw new UsageError(
+      `${named[0].place}: ${named[0].name} has no parts to grade. npx typekv term reads its scores.`,
+    );
   if (all.length <= 1) return all[0];
   const names = all.map(({ name }) => name).join(', ');
   throw new UsageError(`${flags.course} has several assignments. Choose one with --assignment: ${names}.`);

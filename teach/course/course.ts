@@ -10,13 +10,23 @@ export interface Assignment {
   readonly zone: string;
   /** Whether a failing grade may guess the faulty line. It is the same for all assignments of a file. */
   readonly hasGuesses: boolean;
+  /** The late time that a student can spend in the term. It is the same for all assignments of a file. */
+  readonly lateBudget?: LateBudget;
+  /** Empty if all scores are given by hand, as for an exam. */
   readonly parts: readonly WeightedParts[];
-  /** The last instant that is on time, in milliseconds since 1970. Without it, nothing is late. */
+  /** The highest score of an assignment without parts. */
+  readonly outOf?: number;
+  /** The tests that do not count for the score. */
+  readonly dropped: readonly { readonly id: string; readonly place: Place }[];
+  /**
+   * The last instant that is on time, in milliseconds since 1970. It includes the grace period. Without it, nothing is
+   * late.
+   */
   readonly deadline?: number;
   readonly late: LatePolicy;
   /** Whether a hand-in is on time if the download says nothing about its time. */
   readonly isUndatedOnTime: boolean;
-  readonly attempt: 'last' | 'first' | 'last-on-time';
+  readonly attempt: 'last' | 'first' | 'last-on-time' | 'best';
   /** A revision is a tag or a branch. */
   readonly commit: 'last' | 'last-on-time' | { readonly revision: string };
   readonly students: readonly StudentSettings[];
@@ -39,13 +49,36 @@ export interface LatePolicy {
   readonly penaltyPercent: number;
   /** Work that is more days late has the score 0. */
   readonly lastDay: number;
+  /** The limit of the penalty. Default: 100. */
+  readonly penaltyPercentMax?: number;
+  /** The grace period, which the deadline and the extensions already include. */
+  readonly graceMinutes?: number;
+  /** Present if the budget of the term pays for the time after the free days, up to `max` units. */
+  readonly budget?: { readonly unit: LateBudget['unit']; readonly max?: number };
+}
+
+export interface LateBudget {
+  /** A unit that has begun is spent whole. */
+  readonly unit: 'day' | 'hour';
+  readonly amount: number;
+  /** The students who have another amount. */
+  readonly students: readonly { readonly id: string; readonly place: Place; readonly amount: number }[];
+}
+
+/** A score or a correction that the instructor has entered. */
+export interface HandPoints {
+  /** It replaces the score after the penalty. */
+  readonly score?: number;
+  /** It is added last, and can be negative. */
+  readonly add?: number;
+  readonly reason: string;
 }
 
 export interface StudentSettings {
   /** An id, an email address, a login, a name or the key of a row. */
   readonly id: string;
   readonly place: Place;
-  /** The student's own deadline, in milliseconds since 1970. */
+  /** The student's own deadline with the grace period, in milliseconds since 1970. */
   readonly extension?: number;
   /** The time of the hand-in, in milliseconds since 1970. It replaces the times of the download and of the commit. */
   readonly submitted?: number;
@@ -53,6 +86,7 @@ export interface StudentSettings {
   readonly use?: string;
   /** The branch, tag or commit that counts in the student's repository. */
   readonly revision?: string;
+  readonly byHand?: HandPoints;
 }
 
 /** A file with tests of the instructor's own. */

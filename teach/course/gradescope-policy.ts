@@ -18,6 +18,7 @@ export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
       `${place}: ${name}: the key ${choice} cannot take effect on Gradescope, which grades each upload and counts ` +
         "the student's active submission. Remove the key.",
     );
+  refuseTermKeys(assignment);
   const salt = randomUUID();
   const extensions = students.flatMap(({ id, place: at, extension }) => {
     if (extension === undefined) return [];
@@ -25,6 +26,19 @@ export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
     throw new UsageError(visibleText(`${at}: ${id}: on Gradescope, an extension needs the student's email address.`));
   });
   return { zone, parts, deadline, late, salt, extensions };
+}
+
+/** These keys need the other assignments, or decisions that are made after the upload. */
+function refuseTermKeys({ name, place, late, dropped, students }: Assignment): void {
+  const refuse = (at: string, key: string): never => {
+    const remedy =
+      'Make the archive from a course file without this key, and get the final scores with class and term.';
+    throw new UsageError(`${at}: ${name}: the key ${key} cannot take effect on Gradescope. ${remedy}`);
+  };
+  if (late.budget !== undefined) refuse(place, 'late-budget');
+  if (dropped[0] !== undefined) refuse(dropped[0].place, 'drop');
+  for (const { place: at, byHand } of students)
+    if (byHand !== undefined) refuse(at, byHand.score === undefined ? 'add' : 'score');
 }
 
 /** What the instructor must know about the settings of students in the archive. */

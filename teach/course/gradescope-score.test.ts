@@ -31,11 +31,22 @@ test('the output does not reveal the results of tests that are not visible', () 
   expect(scoredGrade({ tests: hidden }, policy, of('bob@example.edu')).output).not.toMatch(/score/i);
 });
 
+test('the grace period and the limit of the penalty apply on Gradescope', () => {
+  const scoreWith = (late: string): unknown =>
+    scoredGrade({ tests }, gradescopePolicy(assignmentWith(...DUE, `late: { ${late} }`)), of()).score;
+  expect(['grace: 72 hours', 'penalty: 50%, max-penalty: 60%, last-day: 5'].map(scoreWith)).toEqual([15, 6]);
+});
+
 test('without the time of the submission there is no grade', () => {
   expect(() => scoredGrade({ tests }, policy, {})).toThrow('created_at');
 });
 
 test('settings that cannot take effect on Gradescope are refused', () => {
   expect(() => gradescopePolicy(assignmentWith(...DUE, 'attempt: first'))).toThrow('the key attempt cannot');
+  for (const [key, line] of Object.entries({ drop: 'drop: lab1/a', add: 'students: { a: { add: 1, reason: x } }' }))
+    expect(() => gradescopePolicy(assignmentWith(...DUE, line))).toThrow(`the key ${key} cannot`);
+  const withBudget = assignmentWith(...DUE, LATE);
+  const late = { ...withBudget.late, budget: { unit: 'day' as const } };
+  expect(() => gradescopePolicy({ ...withBudget, late })).toThrow('the key late-budget cannot');
   expect(() => gradescopePolicy(assignmentWith(...DUE, 'students: { ada: { extension: 1 day } }'))).toThrow(':6: ada:');
 });

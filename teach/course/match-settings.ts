@@ -1,10 +1,13 @@
 /** Finds the rows that the entries of `students` name. */
+import { isDeepStrictEqual } from 'node:util';
+
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import type { Identity } from '#teach/class/downloads/student';
 
 import type { RowSettings } from './counting-work';
-import type { Assignment, CourseProblem, StudentSettings } from './course';
+import type { Assignment, CourseProblem, LateBudget, StudentSettings } from './course';
+import { withPlainLayout } from './pasted-text';
 import type { Timeliness } from './score';
 
 export interface KnownRow {
@@ -48,15 +51,40 @@ export function matchSettings({ students }: Assignment, rows: readonly KnownRow[
   return { settings, problems: [...problems, ...unused] };
 }
 
+/**
+ * The late budget of each row, and the entries that name nobody.
+ *
+ * @throws UsageError if an entry names several rows, or two entries name one row
+ */
+export function matchBudgets(
+  budget: LateBudget | undefined,
+  rows: readonly KnownRow[],
+): { amounts: readonly number[]; problems: readonly CourseProblem[] } {
+  const entries = (budget?.students ?? []).map((entry) => ({ ...entry, row: rowNamedBy(entry, rows) }));
+  const amounts = rows.map((row) => {
+    const [entry, other] = entries.filter((each) => each.row === row);
+    if (other !== undefined) throw new UsageError(`${other.place}: ${entry!.place} also names ${row.key}. Keep one.`);
+    return entry?.amount ?? budget?.amount ?? 0;
+  });
+  const unknown = entries.filter(({ row }) => row === undefined);
+  return { amounts, problems: unknown.map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOBODY })) };
+}
+
 /** The rows that can get no score, because their time is unknown. */
-export function undatedProblems(rows: readonly { key: string; timing?: Timeliness }[]): readonly CourseProblem[] {
-  return rows.flatMap(({ key, timing }) =>
-    timing?.daysLate === null ? { subject: key, reason: timing.notes.join(' ') } : [],
+export function undatedProblems(
+  rows: readonly ({ key: string; timing?: Timeliness } & Pick<RowSettings, 'byHand'>)[],
+): readonly CourseProblem[] {
+  return rows.flatMap(({ key, timing, byHand }) =>
+    timing?.daysLate === null && byHand?.score === undefined ? { subject: key, reason: timing.notes.join(' ') } : [],
   );
 }
 
-function rowNamedBy({ id, place }: StudentSettings, rows: readonly KnownRow[]): KnownRow | undefined {
-  const isNamed = (text?: string): boolean => text !== undefined && folded(text) === folded(id);
+function rowNamedBy(
+  { id, place }: Pick<StudentSettings, 'id' | 'place'>,
+  rows: readonly KnownRow[],
+): KnownRow | undefined {
+  const wanted = folded(id);
+  const isNamed = (text?: string): boolean => text !== undefined && folded(text) === wanted;
   const named = rows.filter(
     ({ key, identities }) =>
       isNamed(key) || identities.some((each) => [each.id, each.email, each.login, each.name].some(isNamed)),
@@ -67,11 +95,14 @@ function rowNamedBy({ id, place }: StudentSettings, rows: readonly KnownRow[]): 
 }
 
 function merged({ key }: KnownRow, entries: readonly StudentSettings[]): RowSettings {
-  const only = <Field extends 'use' | 'submitted' | 'revision'>(field: Field): StudentSettings[Field] | undefined => {
+  const only = <Field extends 'use' | 'submitted' | 'revision' | 'byHand'>(
+    field: Field,
+  ): StudentSettings[Field] | undefined => {
     const [first, ...others] = entries.filter((entry) => entry[field] !== undefined);
-    const other = others.find((entry) => entry[field] !== first![field]);
+    const other = others.find((entry) => !isDeepStrictEqual(entry[field], first![field]));
     if (other === undefined) return first?.[field];
-    throw new UsageError(`${other.place}: ${field}: ${first!.place} has another value for the row ${key}. Keep one.`);
+    const name = field === 'byHand' ? 'score, add or reason' : field;
+    throw new UsageError(`${other.place}: ${name}: ${first!.place} has another value for the row ${key}. Keep one.`);
   };
   const extensions = entries.flatMap(({ extension }) => extension ?? []);
   return {
@@ -79,9 +110,16 @@ function merged({ key }: KnownRow, entries: readonly StudentSettings[]): RowSett
     submitted: only('submitted'),
     use: only('use'),
     revision: only('revision'),
+    byHand: only('byHand'),
   };
 }
 
+/** A name that was pasted can have other spaces, hyphens and apostrophes than the roster. */
 function folded(id: string): string {
-  return id.normalize('NFC').toLowerCase();
+  if (/^[ -~]*$/.test(id)) return id.toLowerCase();
+  const plain = withPlainLayout(id)
+    .replace(/\p{Zs}/gu, ' ')
+    .replace(/\p{Pd}/gu, '-')
+    .replace(/[‘’]/g, "'");
+  return plain.normalize('NFC').toLowerCase();
 }

@@ -17,12 +17,16 @@ test.each([
   [['late: { last-day: 1 }'], ':5: late: this has no effect without a deadline'],
   [['commit: last-on-time'], ':5: commit: this has no effect without a deadline'],
   [['commit: last', 'revision: v1'], ':6: revision: commit also chooses'],
-  [['attempt: best'], "unknown value 'best'. Available: last, first, last-on-time."],
+  [['attempt: any'], "unknown value 'any'. Available: last, first, last-on-time, best."],
   [[DUE[1]!, 'late: { last-day: 2, penalty: 0.1 }'], ":6: penalty: expected a percentage from 0% to 100%, found '0.1'"],
   [[DUE[1]!, 'late: { last-day: 2 }'], 'penalty is missing'],
   [[DUE[1]!, 'late: { last-day: 2, free-days: 2, penalty: 5% }'], 'no day has this penalty'],
   [[DUE[1]!, 'students: { ada: { extension: 2027-03-01 10:00 } }'], ':6: extension: this is not after the deadline'],
   [['students:', '  ada: { use: a }', '  ada: { use: b }'], ':7: ada: this key is also at course.yml:6'],
+  [['students: { ada: { score: 3 } }'], ':5: score: reason is missing'],
+  [['students: { ada: { reason: x } }'], ':5: reason: this has no effect without score or add'],
+  [['out-of: 30'], ':5: out-of: this key is only for an assignment without parts'],
+  [[DUE[1]!, 'late: { last-day: 2, penalty: 5%, max-budget: 1 day }'], 'no effect without late-budget'],
   [['students: { ada: { use: ./nowhere.zip } }'], 'nowhere.zip does not exist'],
   [['tests: [{ file: nowhere.ts }]'], ':5: file: there is no file'],
 ])('%j is refused with its line', (lines, message) => {
@@ -40,6 +44,11 @@ test('guesses are on unless the course file switches them off', () => {
     parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.hasGuesses;
   expect(['', 'guesses: true', 'guesses: false'].map(hasGuesses)).toEqual([true, true, false]);
   expect(() => hasGuesses('guesses: never')).toThrow("course.yml:2: guesses: unknown value 'never'");
+});
+
+test('a late budget that no assignment can use is refused', () => {
+  const text = 'timezone: UTC\nlate-budget: 72 hours\nassignments: { a: { parts: lab1, deadline: 2027-03-01 23:59 } }';
+  expect(() => parseCourse(text, 'course.yml')).toThrow('course.yml:2: late-budget: no assignment can use it');
 });
 
 test('ids and tags that look like numbers stay as they are written', () => {

@@ -5,16 +5,20 @@ import { dirname, resolve } from 'node:path';
 import { IANAZone } from 'luxon';
 
 import { UsageError } from '#grader/usage-error';
-import { decodeText } from '#kit/decode-text';
+import { NotText, decodeText } from '#kit/decode-text';
 import { LABS, PARTS, PART_FOLDERS, partsNamed } from '#kit/parts';
 
-import type { Assignment, LatePolicy, OwnTestFile, StudentSettings, WeightedParts } from './course';
+import type { Assignment, LateBudget, OwnTestFile, StudentSettings, WeightedParts } from './course';
+import { withPlainLayout, withPlainPunctuation } from './pasted-text';
+import { examOf, handPointsOf } from './read-hand-points';
+import { NO_LATE_WORK, budgetOf, lateOf } from './read-late';
 import { Setting, suggest } from './setting';
 import { endOf, instantsOf, plusDays, timeText } from './times';
 
 interface Course {
   readonly zone: string;
   readonly hasGuesses: boolean;
+  readonly lateBudget?: LateBudget;
   /** The folder of the course file, where its paths start. */
   readonly folder: string;
 }
@@ -22,12 +26,26 @@ interface Course {
 /** @throws UsageError */
 export function readCourse(file: string): readonly Assignment[] {
   if (!isFile(file)) throw new UsageError(`--course ${file}: there is no such file.`);
-  return parseCourse(decodeText(readFileSync(file)), file);
+  try {
+    return parseCourse(decodeText(readFileSync(file)), file);
+  } catch (error) {
+    throw error instanceof NotText ? new UsageError(`--course ${file}: ${error.message}.`) : error;
+  }
 }
 
 export function parseCourse(text: string, file: string): readonly Assignment[] {
-  const root = Setting.parse(text, file);
-  const { timezone, guesses, assignments } = root.fields(['timezone', 'guesses', 'assignments']);
+  const plain = withPlainLayout(text);
+  try {
+    return assignmentsOf(Setting.parse(plain, file), file);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return assignmentsOf(Setting.parse(withPlainPunctuation(plain), file), file);
+  }
+}
+
+function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
+  const fields = root.fields(['timezone', 'guesses', 'late-budget', 'students', 'assignments']);
+  const { timezone, guesses, assignments } = fields;
   const zone = timezone?.text() ?? root.refuse("timezone is missing. Add a line such as 'timezone: Europe/Berlin'.");
   // Abbreviations are refused, because they have several meanings or ignore daylight saving time.
   if (!IANAZone.isValidZone(zone) || !(zone.includes('/') || zone === 'UTC'))
@@ -35,37 +53,62 @@ export function parseCourse(text: string, file: string): readonly Assignment[] {
   const entries = assignments?.entries() ?? [];
   if (entries.length === 0) root.refuse('it has no assignments. Add one below the key assignments.');
   const hasGuesses = guesses?.oneOf(['true', 'false']) !== 'false';
-  return entries.map((entry) => assignmentOf(entry, { zone, hasGuesses, folder: dirname(resolve(file)) }));
+  const lateBudget = budgetOf(fields['late-budget'], fields.students);
+  const course = { zone, hasGuesses, lateBudget, folder: dirname(resolve(file)) };
+  const all = entries.map((entry) => assignmentOf(entry, course));
+  if (all.every(({ late }) => late.budget === undefined))
+    fields['late-budget']?.refuse("no assignment can use it. Add 'late: { penalty: 10%, last-day: 3 }' to one.");
+  return all;
 }
 
-const KEYS = ['parts', 'deadline', 'late', 'undated', 'attempt', 'commit', 'revision', 'students', 'tests'] as const;
+const KEYS = [
+  'parts',
+  'deadline',
+  'late',
+  'undated',
+  'attempt',
+  'commit',
+  'revision',
+  'students',
+  'tests',
+  'drop',
+  'out-of',
+  'reason',
+] as const;
 
 function assignmentOf(setting: Setting, course: Course): Assignment {
   const fields = setting.fields(KEYS);
+  const { zone, hasGuesses, lateBudget } = course;
+  const common = { name: setting.key, place: setting.place, zone, hasGuesses, lateBudget };
+  if (fields.parts === undefined && fields['out-of'] !== undefined) return { ...common, ...examOf(setting) };
+  const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS));
+  (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');
   const deadline = fields.deadline && deadlineOf(fields.deadline, course);
-  const attempt = fields.attempt?.oneOf(['last', 'first', 'last-on-time']) ?? 'last';
+  const attempt = fields.attempt?.oneOf(['last', 'first', 'last-on-time', 'best']) ?? 'last';
   const commit = fields.commit?.oneOf(['last', 'last-on-time']) ?? 'last';
   if (fields.commit !== undefined) fields.revision?.refuse('commit also chooses the commit. Keep one of the two keys.');
   if (deadline === undefined) {
     const onTime = [fields.attempt, fields.commit].find((field) => field?.text() === 'last-on-time');
     (fields.late ?? fields.undated ?? onTime)?.refuse(NEEDS_DEADLINE);
   }
+  const late = fields.late === undefined ? NO_LATE_WORK : lateOf(fields.late, lateBudget);
+  const withGrace = (time?: number): number | undefined => time && time + (late.graceMinutes ?? 0) * 60_000;
+  const students = fields.students?.entries().map((entry) => studentOf(entry, deadline, course)) ?? [];
   return {
-    name: setting.key,
-    place: setting.place,
-    zone: course.zone,
-    hasGuesses: course.hasGuesses,
-    parts: partsOf(fields.parts ?? setting.refuse("parts is missing. Add a line such as 'parts: [lab1]'.")),
-    deadline,
-    late: fields.late === undefined ? { freeDays: 0, penaltyPercent: 0, lastDay: 0 } : lateOf(fields.late),
+    ...common,
+    parts,
+    dropped: fields.drop?.items().map((item) => ({ id: item.text(), place: item.place })) ?? [],
+    deadline: withGrace(deadline),
+    late,
     isUndatedOnTime: fields.undated?.oneOf(['on-time']) !== undefined,
     attempt,
     commit: fields.revision === undefined ? commit : { revision: fields.revision.text() },
-    students: fields.students?.entries().map((entry) => studentOf(entry, deadline, course)) ?? [],
+    students: students.map((student) => ({ ...student, extension: withGrace(student.extension) })),
     tests: fields.tests === undefined ? [] : testsOf(fields.tests, course),
   };
 }
 
+const NEEDS_PARTS = "parts is missing. Add a line such as 'parts: [lab1]', or 'out-of: 30' for an exam.";
 const NEEDS_DEADLINE = 'this has no effect without a deadline. Add the key deadline to the assignment.';
 
 function partsOf(setting: Setting): readonly WeightedParts[] {
@@ -86,20 +129,9 @@ function partsOf(setting: Setting): readonly WeightedParts[] {
   });
 }
 
-function lateOf(setting: Setting): LatePolicy {
-  const fields = setting.fields(['free-days', 'penalty', 'last-day']);
-  const days = (field?: Setting): number | undefined => field?.number(/^(\d{1,3})$/, 'a whole number of days');
-  const freeDays = days(fields['free-days']) ?? 0;
-  const lastDay = days(fields['last-day']) ?? setting.refuse("last-day is missing. Add a line such as 'last-day: 3'.");
-  const penaltyPercent = fields.penalty?.number(/^(100|\d\d?(?:\.\d+)?) ?%$/, 'a percentage from 0% to 100%');
-  if (freeDays > lastDay) fields['free-days']!.refuse(`this is more than last-day, which is ${lastDay}.`);
-  if (freeDays === lastDay) fields.penalty?.refuse('no day has this penalty. Make last-day larger than free-days.');
-  else if (penaltyPercent === undefined) setting.refuse("penalty is missing. Add a line such as 'penalty: 10%'.");
-  return { freeDays, penaltyPercent: penaltyPercent ?? 0, lastDay };
-}
-
 function studentOf(setting: Setting, deadline: number | undefined, course: Course): StudentSettings {
-  const { extension, submitted, use, revision } = setting.fields(['extension', 'submitted', 'use', 'revision']);
+  const fields = setting.fields(['extension', 'submitted', 'use', 'revision', 'score', 'add', 'reason']);
+  const { extension, submitted, use, revision } = fields;
   if (deadline === undefined) (extension ?? submitted)?.refuse(NEEDS_DEADLINE);
   return {
     id: setting.key,
@@ -108,6 +140,7 @@ function studentOf(setting: Setting, deadline: number | undefined, course: Cours
     submitted: submitted && instantOf(submitted, course),
     use: use && useOf(use, course),
     revision: revision?.text(),
+    byHand: handPointsOf(fields),
   };
 }
 

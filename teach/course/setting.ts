@@ -5,9 +5,12 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 
 import type { Place } from './course';
+import { oddCharacterHint, withoutTypographicQuotes } from './pasted-text';
 
 interface Source {
   readonly placeAt: (offset: number) => Place;
+  /** Names a character in the line at this offset that may be the cause of a mistake. */
+  readonly hintAt: (offset: number) => string;
   /** Replaces an alias with the node that it refers to. */
   readonly resolve: (node: ParsedNode | null) => ParsedNode | null | undefined;
 }
@@ -16,7 +19,7 @@ interface Source {
 export class Setting {
   private constructor(
     readonly key: string,
-    readonly place: Place,
+    private readonly offset: number,
     private readonly node: ParsedNode | null | undefined,
     private readonly source: Source,
   ) {}
@@ -27,12 +30,18 @@ export class Setting {
     const document = parseDocument(text, { schema: 'failsafe', lineCounter, prettyErrors: false, uniqueKeys: false });
     const source: Source = {
       placeAt: (offset) => `${file}:${lineCounter.linePos(offset).line}`,
+      hintAt: (offset) => oddCharacterHint(text.split('\n')[lineCounter.linePos(offset).line - 1] ?? ''),
       resolve: (node) => (isAlias(node) ? (node.resolve(document) as ParsedNode | undefined) : node),
     };
     const [problem] = [...document.errors, ...document.warnings];
-    if (problem !== undefined)
-      throw new UsageError(visibleText(`${source.placeAt(problem.pos[0])}: invalid YAML: ${problem.message}.`));
-    return new Setting('the course file', source.placeAt(0), document.contents, source);
+    if (problem === undefined) return new Setting('the course file', 0, document.contents, source);
+    const [start, end] = problem.pos;
+    const hint = source.hintAt(start) || source.hintAt(end);
+    throw new UsageError(visibleText(`${source.placeAt(start)}: invalid YAML: ${problem.message}.${hint}`));
+  }
+
+  get place(): Place {
+    return this.source.placeAt(this.offset);
   }
 
   get isMap(): boolean {
@@ -40,13 +49,13 @@ export class Setting {
   }
 
   refuse(message: string): never {
-    throw new UsageError(visibleText(`${this.place}: ${this.key}: ${message}`));
+    throw new UsageError(visibleText(`${this.place}: ${this.key}: ${message}${this.source.hintAt(this.offset)}`));
   }
 
   text(): string {
     const { node } = this;
     if (isMap(node) || isSeq(node)) this.refuse('expected a single value.');
-    const text = isScalar(node) ? String(node.value).trim() : '';
+    const text = isScalar(node) ? withoutTypographicQuotes(String(node.value).trim()) : '';
     return text === '' ? this.refuse('the value is missing.') : text;
   }
 
@@ -89,7 +98,7 @@ export class Setting {
   }
 
   private child(key: string, at: ParsedNode, node: ParsedNode | null): Setting {
-    return new Setting(key, this.source.placeAt(at.range[0]), this.source.resolve(node), this.source);
+    return new Setting(key, at.range[0], this.source.resolve(node), this.source);
   }
 }
 

@@ -1,0 +1,45 @@
+/** `attempt: best`: which of a student's graded attempts becomes the row of the results. */
+import { bestOf, workScore } from '#teach/course/work-score';
+
+import type { ClassTest, GradedAttempt } from './results';
+import type { Submission } from './submission';
+
+/** The ids of the tests that passed, or why the attempt has no grade. */
+export type AttemptOutcome = readonly string[] | 'unreadable' | 'no verdict';
+
+/** If it is not certain what an attempt contains or when it was made, it is not known whether it is the best. */
+export function needsInstructor({ problem, timing }: Submission): boolean {
+  return problem?.state === 'ambiguous' || timing?.daysLate === null;
+}
+
+/** The attempt that stands for all before they are graded. */
+export function standIn(attempts: readonly Submission[]): Submission {
+  return attempts.findLast(needsInstructor) ?? attempts.findLast(({ files }) => files.size > 0) ?? attempts.at(-1)!;
+}
+
+/** @param outcomes in the order of the attempts */
+export function bestAttempt(
+  { assignment, attempts }: NonNullable<Submission['rivals']>,
+  tests: readonly ClassTest[],
+  outcomes: readonly AttemptOutcome[],
+): { submission: Submission; gradedAttempts: readonly GradedAttempt[] } {
+  const gradedAttempts = attempts.map(({ attempt, repository }, i) => {
+    const outcome = outcomes[i]!;
+    return { number: attempt!.number, repository, passed: typeof outcome === 'string' ? null : outcome };
+  });
+  const scores = gradedAttempts.map(
+    ({ passed }, i) =>
+      passed && { ...workScore(assignment, tests, passed, attempts[i]!.timing!), attempt: attempts[i]! },
+  );
+  const graded = scores.filter((each) => each !== null);
+  // An attempt without a verdict may be the best, so the row gets its state.
+  const undecided = attempts[outcomes.indexOf('no verdict')];
+  if (undecided !== undefined || graded.length === 0)
+    return { submission: undecided ?? attempts.at(-1)!, gradedAttempts };
+  const words = scores.map((each, i) => {
+    const score = each === null ? 'cannot be read' : (each.score ?? `${each.before} before the penalty`);
+    return `attempt ${gradedAttempts[i]!.number}: ${score}`;
+  });
+  const { attempt } = bestOf(graded);
+  return { submission: { ...attempt, notes: [...attempt.notes, `Scores of ${words.join('; ')}.`] }, gradedAttempts };
+}

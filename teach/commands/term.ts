@@ -1,0 +1,93 @@
+import { join, resolve } from 'node:path';
+
+import type { Command } from 'commander';
+
+import type { Action } from '#cli/commands';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
+import { print } from '#cli/print';
+import { UsageError } from '#grader/usage-error';
+import { problemLines, withRemarks } from '#teach/class/summary';
+import type { Assignment } from '#teach/course/course';
+import { courseOption } from '#teach/course/course-options';
+import { readCourse } from '#teach/course/read-course';
+import { suggest } from '#teach/course/setting';
+import { type Roster, readRoster } from '#teach/gradebook/roster';
+import { matchPeople } from '#teach/term/match-people';
+import { readFolders } from '#teach/term/read-folders';
+import { writeTerm } from '#teach/term/term-folder';
+import { termGradebooks } from '#teach/term/term-gradebook';
+import { outdatedPages, termProblems } from '#teach/term/term-problems';
+import { termTable } from '#teach/term/term-table';
+import { completeness } from '#teach/term/term-views';
+
+interface TermFlags {
+  readonly course: string;
+  readonly out: string;
+  readonly roster?: string;
+  readonly column?: readonly string[];
+  readonly until?: string;
+}
+
+export function define(command: Command): Action {
+  command
+    .argument('<folders...>', 'the folders with the results of class, or a folder that contains them')
+    .addOption(courseOption().makeOptionMandatory())
+    .requiredOption('--out <dir>', "folder for the table, the students' pages and the files to import")
+    .option('--roster <file>', 'the export of your gradebook, or a table of the students (CSV)')
+    .option(
+      '--column <assignment=name>',
+      "the gradebook's column for an assignment; repeat it for others (default: a new one, such as TypeKV store)",
+      (value: string, earlier: readonly string[] = []) => [...earlier, value],
+    )
+    .option('--until <assignment>', 'leave out the assignments that follow this one in the course file');
+  return term;
+}
+
+export const optionRules: OptionRules<TermFlags> = always('course', 'out', 'roster', 'column', 'until');
+
+/** Applies the course file to the results of all assignments. It runs no test. */
+function term(paths: readonly string[], flags: TermFlags): ExitCode {
+  const { course, out } = flags;
+  const assignments = readCourse(course);
+  const shown = until(assignments, flags);
+  const roster = flags.roster === undefined ? undefined : termRoster(flags.roster);
+  // The shell's grades/* also names the folder of an earlier run of this command.
+  const given = paths.filter((path) => paths.length === 1 || resolve(path) !== resolve(out));
+  const folders = readFolders(given, course, assignments).sort(
+    (one, other) => assignments.indexOf(one.assignment) - assignments.indexOf(other.assignment),
+  );
+  const matched = matchPeople(folders, roster);
+  const table = termTable(assignments, folders, matched, shown);
+  const groups = termProblems(table, folders);
+  const imports = writeTerm(out, { table, groups, gradebooks: termGradebooks(table, roster, flags.column ?? []) });
+  const isComplete = groups.length === 0 && imports.every((each) => each.isComplete);
+  const { lines, exitCode } = withRemarks(
+    {
+      lines: groups.flatMap((group) => [...problemLines(group).slice(1), '']),
+      exitCode: isComplete ? EXIT.pass : EXIT.failed,
+    },
+    [
+      ...(roster?.notes ?? []),
+      ...matched.remarks,
+      ...outdatedPages(table),
+      ...imports.flatMap((each) => each.lines),
+      `${completeness(table)} Open ${join(out, 'index.html')}, or ${join(out, 'term.csv')} in a spreadsheet.`,
+    ],
+  );
+  print(lines.join('\n'));
+  return exitCode;
+}
+
+function until(assignments: readonly Assignment[], { course, until: last }: TermFlags): readonly Assignment[] {
+  const names = assignments.map(({ name }) => name);
+  if (last === undefined) return assignments;
+  if (names.includes(last)) return assignments.slice(0, names.indexOf(last) + 1);
+  throw new UsageError(`--until ${last}: ${course} has no such assignment. ${suggest(last, names)}`);
+}
+
+function termRoster(file: string): Roster {
+  const roster = readRoster(file);
+  if (roster.format !== 'moodle-worksheet') return roster;
+  throw new UsageError(`--roster ${file}: a grading worksheet belongs to one assignment. Use Moodle's grade export.`);
+}

@@ -1,0 +1,172 @@
+/** Finds the same person in the results of several assignments. It never chooses between two candidates. */
+import { nameWithId } from '#teach/class/describe';
+import type { Student } from '#teach/class/downloads/student';
+import type { SubmissionResult } from '#teach/class/results';
+import { wordsOf } from '#teach/gradebook/headers';
+import { matchRoster } from '#teach/gradebook/match-roster';
+import type { Person, Roster } from '#teach/gradebook/roster';
+
+import type { GradedFolder } from './read-folders';
+import { type RosterEntry, rosterEntry } from './roster-entry';
+
+/** A row of the term's table. */
+export interface TermPerson {
+  /** What the roster and the hand-ins say about the person. The first has the name for the table. */
+  readonly identities: RosterEntry[];
+  /** The row of the term's roster. */
+  readonly listed?: Person;
+  /** Why it is not known who this is. */
+  readonly problem?: string;
+}
+
+/** A row of a folder, and who gets its score. */
+export interface OwnedRow {
+  readonly folder: GradedFolder;
+  readonly row: SubmissionResult;
+  readonly owners: readonly TermPerson[];
+}
+
+export interface MatchedPeople {
+  readonly people: readonly TermPerson[];
+  readonly rows: readonly OwnedRow[];
+  readonly remarks: readonly string[];
+}
+
+interface Author {
+  readonly row: SubmissionResult;
+  readonly identities: readonly RosterEntry[];
+  readonly listed?: Person;
+}
+
+/** What identifies a person, the most reliable first. Moodle's numbers differ from assignment to assignment. */
+const MARKS: readonly ((entry: RosterEntry) => readonly (string | undefined)[])[] = [
+  ({ platform, id }) => (platform === 'canvas' ? [id] : []),
+  ({ email }) => [email],
+  ({ platform, id, ids = [] }) =>
+    platform === 'moodle' ? [] : platform === 'canvas' ? ids.filter((each) => each !== id) : [id, ...ids],
+  ({ login }) => [login],
+];
+
+/** The members of a team are those that `class` has recorded, so each assignment can have other teams. */
+export function matchPeople(folders: readonly GradedFolder[], roster: Roster | undefined): MatchedPeople {
+  const people: TermPerson[] = (roster?.people ?? []).map((listed) => ({
+    identities: [rosterEntry(listed, roster!)],
+    listed,
+  }));
+  const remarks: string[] = [];
+  const rows = folders.flatMap((folder) => {
+    const authors = withoutSharedLogins(authorsIn(folder, roster, remarks));
+    const known = people.map((person) => ({ person, ...marksOf(person.identities) }));
+    const marked = authors.map((author) => ({ author, ...marksOf(author.identities) }));
+    const owners = marked.map((own): TermPerson => {
+      const { author } = own;
+      const listed = people.filter(
+        (person) => person.listed !== undefined && person.listed.line === author.listed?.line,
+      );
+      const byMark = MARKS.map((_, kind) => known.filter((other) => share(own.marks[kind]!, other.marks[kind]!)));
+      const certain = listed.length > 0 ? listed : byMark.find((some) => some.length > 0)?.map(({ person }) => person);
+      const found = certain ?? known.filter((other) => mayBeOne(own, other)).map(({ person }) => person);
+      const hasNamesake =
+        certain === undefined && marked.some((other) => other !== own && share(own.names, other.names));
+      if (found.length === 1 && !hasNamesake) {
+        if (certain === undefined && own.marks.some((some) => some.length > 0))
+          remarks.push(`${folder.path}: ${nameWithId(author.identities[0]!)} is matched by name only.`);
+        found[0]!.identities.push(...author.identities);
+        return found[0]!;
+      }
+      const candidates = found.map(({ identities }) => nameWithId(identities[0]!)).join(' or ');
+      const doubt =
+        found.length > 0 ? `In ${folder.path}, it is not certain whether this is ${candidates}.` : undefined;
+      const absent = roster && `This student of ${folder.path} is not on the roster.`;
+      people.push({ identities: [...author.identities], problem: doubt ?? absent });
+      return people.at(-1)!;
+    });
+    return folder.results.submissions.map((row) => ({
+      folder,
+      row,
+      owners: [...new Set(owners.filter((_, i) => authors[i]!.row === row))],
+    }));
+  });
+  const handedIn = rows.filter(({ row }) => row.state !== 'missing');
+  // Someone who has left the course without a hand-in needs no row, and neither does the staff.
+  const isInClass = (person: TermPerson): boolean =>
+    roster === undefined || person.listed?.isStudent === true || handedIn.some(({ owners }) => owners.includes(person));
+  return { people: people.filter(isInClass), rows: handedIn, remarks };
+}
+
+function authorsIn({ path, results }: GradedFolder, roster: Roster | undefined, remarks: string[]): Author[] {
+  const unlisted = results.submissions.filter(({ people, state }) => people === undefined && state !== 'missing');
+  const match = roster && matchRoster(forRows(roster, unlisted), unlisted.map(studentOf));
+  if (match?.students.some(({ people }, i) => people.length > (unlisted[i]!.members?.length ?? 1)) === true)
+    remarks.push(`${path} has the teams of --roster. If they were others then, grade it with the roster of that time.`);
+  return results.submissions.flatMap((row) => {
+    const found = match?.students[unlisted.indexOf(row)];
+    if (found !== undefined && found.problem === undefined)
+      return found.people.map((listed) => ({
+        row,
+        listed,
+        identities: found.people.length === 1 ? [ownEntry(row)] : [],
+      }));
+    const members = row.members?.map((member) => ({ ...member, platform: row.platform }));
+    // A member who was not on the roster of `class` is known only from the download.
+    const team = row.rosterProblem === undefined ? (row.people ?? members) : (members ?? row.people);
+    if (team !== undefined && (team.length > 1 || members !== undefined))
+      return team.map((member) => ({ row, identities: [member] }));
+    return [{ row, identities: [...(team ?? []), ownEntry(row)] }];
+  });
+}
+
+/** An id that `class` has copied from its roster is not an id of the download's platform. */
+function ownEntry({ key, name, id, email, login, platform, people }: SubmissionResult): RosterEntry {
+  const isCopied = people?.[0]?.id === id && people?.[0]?.platform !== undefined;
+  return { key, name, id, email, login, platform: isCopied ? people[0]!.platform : platform };
+}
+
+/** The repositories of an organization all have its login. */
+function withoutSharedLogins(authors: readonly Author[]): Author[] {
+  const isShared = (login?: string): boolean =>
+    authors.filter(({ identities }) => identities.some((entry) => entry.login === login)).length > 1;
+  return authors.map((author) => ({
+    ...author,
+    identities: author.identities.map((entry) => (isShared(entry.login) ? { ...entry, login: undefined } : entry)),
+  }));
+}
+
+/** The column "hand-in" can name hand-ins of other assignments. */
+function forRows(roster: Roster, rows: readonly SubmissionResult[]): Roster {
+  const isHere = (text: string): boolean =>
+    rows.some(({ id, source }) => id === text || `/${source}`.endsWith(`/${text.replace(/\/$/, '')}`));
+  const people = roster.people.map((each) => (isHere(each.handIn ?? '') ? each : { ...each, handIn: undefined }));
+  return { ...roster, people };
+}
+
+function studentOf({ name, id, email, login, platform, members, source, repository }: SubmissionResult): Student {
+  const address = repository?.address;
+  const items = address === undefined ? [] : [{ kind: 'repository' as const, address, source, isFromStudent: false }];
+  return { name, id, email, login, platform, members, notes: [], attempts: [{ items, source }] };
+}
+
+interface Marks {
+  /** In the order of `MARKS`. */
+  readonly marks: readonly (readonly string[])[];
+  readonly names: readonly string[];
+}
+
+function marksOf(identities: readonly RosterEntry[]): Marks {
+  // A spreadsheet removes the leading zeros of a number.
+  const folded = (text?: string): string[] => (text ? [text.toLowerCase().replace(/^0+(?=\d+$)/, '')] : []);
+  return {
+    marks: MARKS.map((read) => identities.flatMap(read).flatMap(folded)),
+    names: identities.map(({ name }) => wordsOf(name).toSorted().join(' ') || name),
+  };
+}
+
+function share(some: readonly string[], others: readonly string[]): boolean {
+  return some.some((each) => others.includes(each));
+}
+
+/** Two people with one name are different if, for example, each has another email address. */
+function mayBeOne(one: Marks, other: Marks): boolean {
+  const differ = one.marks.some((some, kind) => some.length > 0 && other.marks[kind]!.length > 0);
+  return !differ && share(one.names, other.names);
+}

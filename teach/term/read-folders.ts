@@ -1,0 +1,67 @@
+/** Reads the folders that `class` has written, and finds the assignment of each. */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+import { UsageError } from '#grader/usage-error';
+import { visibleText } from '#kit/visible-text';
+import { readClassResults } from '#teach/class/read-results';
+import type { ClassResults } from '#teach/class/results';
+import { ownTestsHash } from '#teach/course/class-scores';
+import type { Assignment } from '#teach/course/course';
+import { useOwnTests } from '#teach/own-tests/own-tests';
+
+export interface GradedFolder {
+  readonly path: string;
+  readonly assignment: Assignment;
+  readonly results: ClassResults;
+  /** Why its tests are not those of the assignment as it is now. */
+  readonly outdated?: string;
+}
+
+/**
+ * @param paths folders of `class`, or folders that contain such folders
+ * @param course the path of the course file
+ * @throws UsageError
+ */
+export function readFolders(paths: readonly string[], course: string, all: readonly Assignment[]): GradedFolder[] {
+  const byPlace = new Map(paths.flatMap(classFoldersIn).map((path) => [resolve(path), path]));
+  return [...byPlace.values()].map((path) => {
+    const results = readClassResults('The file', join(path, 'class.json'));
+    const assignment = assignmentOf(path, results, all);
+    useOwnTests({ course, assignment: assignment.name });
+    return { path, assignment, results, outdated: whyOutdated(assignment, results) };
+  });
+}
+
+function classFoldersIn(path: string): string[] {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new UsageError(`${path}: there is no such folder. Name the folders that you gave to --out of class.`);
+  const isClass = (folder: string): boolean => existsSync(join(folder, 'class.json'));
+  if (isClass(path)) return [path];
+  const inside = readdirSync(path).map((name) => join(path, name));
+  if (inside.some(isClass)) return inside.filter(isClass).sort();
+  throw new UsageError(`${path}: it has no class.json. Name the folders that you gave to --out of class.`);
+}
+
+function partsOf({ parts }: Assignment): string[] {
+  return parts.flatMap((each) => each.parts).sort();
+}
+
+/** A folder that was graded without the course file, or under another name, is recognized by its parts. */
+function assignmentOf(path: string, results: ClassResults, all: readonly Assignment[]): Assignment {
+  const named = all.find(({ name, parts }) => name === results.assignment?.name && parts.length > 0);
+  const graded = [...results.options.parts].sort().join(', ');
+  const [only, other] = named === undefined ? all.filter((each) => partsOf(each).join(', ') === graded) : [named];
+  if (only !== undefined && other === undefined) return only;
+  const count = only === undefined ? 'no assignment of the course file has' : 'several assignments have';
+  throw new UsageError(
+    visibleText(`${path}: ${count} its parts, ${graded}. Leave it out, or grade it with --course and --assignment.`),
+  );
+}
+
+function whyOutdated(assignment: Assignment, results: ClassResults): string | undefined {
+  const lacking = partsOf(assignment).filter((part) => !results.options.parts.includes(part));
+  if (lacking.length > 0) return `It has no results for ${lacking.join(', ')}.`;
+  if (results.options.test !== undefined) return 'It has only the tests that --test selected.';
+  return results.assignment?.ownTestsHash === ownTestsHash() ? undefined : 'Your own tests have changed.';
+}

@@ -1,0 +1,56 @@
+/** The output folder of `npx typekv term`. */
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import { UsageError } from '#grader/usage-error';
+import { decodeText } from '#kit/decode-text';
+import { makeFolder } from '#kit/engines/make-folder';
+import { studentKeys } from '#teach/class/downloads/student-keys';
+import type { ProblemGroup } from '#teach/class/problems';
+import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';
+
+import type { TermTable } from './term-table';
+import { pathOfPage, studentTermPage, termCsv, termPage } from './term-views';
+
+/** Lists the pages and the files to import of the last run, so that the next one removes these and no others. */
+const WRITTEN = '.written';
+const WRITTEN_PATH = /^(?:students\/[\w-]+\.html|import\/[\w-]+\/import-\w+\.csv)$/gm;
+
+export interface Term {
+  readonly table: TermTable;
+  readonly groups: readonly ProblemGroup[];
+  /** In the order of the columns. */
+  readonly gradebooks: readonly Gradebook[];
+}
+
+/** @throws UsageError if the folder has other files, which ours could overwrite */
+export function writeTerm(out: string, { table, groups, gradebooks }: Term): WrittenGradebook[] {
+  makeFolder(out);
+  const list = join(out, WRITTEN);
+  if (!existsSync(list) && readdirSync(out).length > 0)
+    throw new UsageError(`--out ${out}: this folder has other files. Name a new folder.`);
+  const earlier = existsSync(list) ? decodeText(readFileSync(list)).match(WRITTEN_PATH) : [];
+  for (const path of earlier ?? []) rmSync(join(out, path), { force: true });
+  const write = (path: string, content: string): void => {
+    makeFolder(dirname(join(out, path)));
+    writeFileSync(join(out, path), content);
+  };
+  const paths = table.rows.map(pathOfPage);
+  write(WRITTEN, paths.join('\n'));
+  write('term.csv', termCsv(table));
+  write('index.html', termPage(table, groups));
+  for (const row of table.rows) write(pathOfPage(row), studentTermPage(row, table));
+  const keys = studentKeys(table.columns.map(({ assignment }) => ({ name: assignment.name })));
+  const written = table.columns.flatMap(({ possible }, i) => {
+    if (possible === undefined || gradebooks[i]!.describe(possible).length === 0) return [];
+    const folder = join(out, 'import', keys[i]!);
+    makeFolder(folder);
+    // Who is not certain gets no grade on the platform.
+    const scores = table.rows.map(({ cells, person }) => (person.problem === undefined ? cells[i]!.score : undefined));
+    const result = gradebooks[i]!.write(folder, scores, possible);
+    paths.push(...readdirSync(folder).map((name) => `import/${keys[i]}/${name}`));
+    return [result];
+  });
+  write(WRITTEN, paths.join('\n'));
+  return written;
+}

@@ -1,0 +1,100 @@
+/** Runs the steps of `class` with a queue that runs no code, and then the command `term`. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { Command } from 'commander';
+import { parse } from 'csv-parse/sync';
+import { stringify } from 'yaml';
+
+import { select } from '#grader/run/plan/plan';
+import { ClassFolder } from '#teach/class/class-folder';
+import { gradeClass } from '#teach/class/grade-class';
+import type { GradeJob, JobEnd } from '#teach/class/jobs/job';
+import { readClass } from '#teach/class/read-class';
+import type { ClassResults } from '#teach/class/results';
+import { define } from '#teach/commands/term';
+import { withScores } from '#teach/course/class-scores';
+import { partsToGrade, readAssignment } from '#teach/course/course-options';
+import { readRoster } from '#teach/gradebook/roster';
+import { standardFiles } from '#teach/hand-in/part-files';
+import { type Files, SampleFolder, work } from '#teach/hand-in/testing/sample-hand-ins';
+
+/** A solution of lab1 and lab2a. It fails the tests whose ids begin with `fails`. */
+export function solution(home: string, fails = 'nothing'): Files {
+  const paths = ['lab1', 'lab2a'].flatMap((part) => standardFiles(part).map((name) => `${home}/labs/${part}/${name}`));
+  return Object.fromEntries(paths.map((path) => [path, work(`fails ${fails}`)]));
+}
+
+export interface Upload {
+  /** The student, or the members of a team: `ada+bob`. */
+  readonly by: string;
+  readonly at?: string;
+  readonly fails?: string;
+}
+
+export class SampleTerm extends SampleFolder {
+  /** The number of grades that the queue has been asked for. */
+  jobs = 0;
+
+  /** Writes a download from Gradescope, and grades it. */
+  gradeUploads(assignment: string, uploads: readonly Upload[]): Promise<ClassResults> {
+    const metadata = uploads.map(({ by, at, fails }, i) => {
+      this.write(solution(`${assignment}/submission_${i + 1}`, fails));
+      const submitters = by.split('+').map((name) => ({ ':name': name, ':email': `${name}@example.edu` }));
+      return [`submission_${i + 1}`, { ':submitters': submitters, ':created_at': at }];
+    });
+    this.write({ [`${assignment}/submission_metadata.yml`]: stringify(Object.fromEntries(metadata)) });
+    return this.grade(assignment);
+  }
+
+  async grade(name: string, download = name, rosterFile?: string): Promise<ClassResults> {
+    const assignment = readAssignment({ course: join(this.path, 'course.yml'), assignment: name });
+    const selection = select({ parts: partsToGrade(assignment, { parts: [] }), seedBase: 1 });
+    const roster = rosterFile === undefined ? undefined : readRoster(join(this.path, rosterFile));
+    const found = await readClass([join(this.path, download)], { selection, assignment, roster });
+    const folder = new ClassFolder(join(this.path, 'grades', name));
+    folder.writeGrade = () => {};
+    const run = async ({ files }: GradeJob): Promise<JobEnd> => {
+      this.jobs += 1;
+      const fails = /fails (\S+)/.exec(atob(Object.values(files)[0]!))![1]!;
+      const tests = selection.tests.map(({ test: { id } }) => ({
+        id,
+        verdict: id.startsWith(fails) ? 'crash' : 'pass',
+      }));
+      return { kind: 'graded', results: { parts: [{ tests }] }, reports: [] } as unknown as JobEnd;
+    };
+    const graded = await gradeClass(found, {
+      ...{ selection, folder, queue: { run, close: async () => {} }, seeds: { seeds: null, seedBase: 1 } },
+      ...{ checkTypes: async () => new Map(), finished() {} },
+    });
+    const results = withScores(graded, found, assignment);
+    folder.writeClass(results);
+    return results;
+  }
+
+  /** @param line the arguments of the command, in which `..` is this folder */
+  term(line = '../grades --course ../course.yml --out ../term') {
+    const command = new Command();
+    const action = define(command) as (paths: string[], flags: object) => number;
+    command.parse(
+      line.split(' ').map((word) => word.replace('..', this.path)),
+      { from: 'user' },
+    );
+    const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+    try {
+      const exitCode = action(command.args, command.opts());
+      const output = write.mock.calls.map(([text]) => String(text).replace(/\s+/g, ' ')).join('');
+      const rows = parse<Record<string, string>>(this.text('term/term.csv'), { bom: true, columns: true });
+      /** Some columns of the table: `ada,20,,`. */
+      const cells = (...names: string[]): string[] =>
+        rows.map((row) => ['name', ...names].map((name) => row[name]).join());
+      return { exitCode, output, cells };
+    } finally {
+      write.mockRestore();
+    }
+  }
+
+  text(name: string): string {
+    return readFileSync(join(this.path, name), 'utf8');
+  }
+}
