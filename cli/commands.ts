@@ -27,6 +27,7 @@ const GROUPS = {
   instructors: {
     pack: 'Write TypeKV as a package for a class, with or without solutions.',
     class: 'Grade the submissions of a whole class.',
+    term: "Write a term's table of scores, with late days and points by hand.",
     worker: 'Grade submissions for a class that runs on several machines.',
     gradescope: 'Write the archive with which Gradescope grades submissions.',
   },
