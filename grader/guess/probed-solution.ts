@@ -2,7 +2,7 @@ import { sep } from 'node:path';
 
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { newLoader, onStart } from '#grader/worker/run-task';
-import type { PartFolders } from '#grader/worker/task';
+import type { PartFolders, SourceEdit } from '#grader/worker/task';
 import type { CodeSource } from '#harness/simulation/code-source';
 import type { RunVariation } from '#harness/scenario/context';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
@@ -52,8 +52,9 @@ export class ProbedSolution {
     private readonly folders: PartFolders,
     private readonly probed: string,
     private readonly beats: Record<number, number>,
+    edit?: SourceEdit,
   ) {
-    const loader = newLoader(folders, (options) => this.compile(options));
+    const loader = newLoader(folders, (options) => this.compile(options), edit);
     this.code = {
       hasPart: (folder) => loader.hasPart(folder),
       instance: (watcher) => {

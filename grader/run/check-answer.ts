@@ -9,6 +9,7 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
   if (!isRecord(value) || value.kind !== task.kind) return false;
   if (task.kind === 'guess')
     return (value.guess === undefined || isGuess(value.guess)) && (value.lead === undefined || isPlace(value.lead));
+  if (task.kind === 'trial') return isTrial(value);
   if (task.kind === 'explain')
     return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
   const { runs, failure, covered, output, overlaid = [] } = value;
@@ -85,6 +86,11 @@ function isExplained(explained: unknown): boolean {
     isText(description) &&
     isAnomaly(anomaly)
   );
+}
+
+function isTrial({ outcome, cost, lines }: Record<string, unknown>): boolean {
+  const isOutcome = ['pass', 'cut', ...VERDICTS].includes(outcome);
+  return isOutcome && typeof cost === 'number' && cost > 0 && Array.isArray(lines) && lines.every(isShortText);
 }
 
 function isGuess(guess: unknown): boolean {

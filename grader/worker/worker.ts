@@ -1,4 +1,5 @@
 /** The entry point of the grader's worker processes. */
+import type * as TrialFile from '#grader/exam/run-trial';
 import type * as GuessFile from '#grader/guess/guess';
 import { lockDown } from '#harness/workers/lockdown';
 import { serveTasks } from '#harness/workers/pool/child';
@@ -9,12 +10,18 @@ import type { GradeTask, TaskResult } from './task';
 lockDown();
 process.on('unhandledRejection', unhandledRejection);
 process.on('uncaughtException', uncaughtException);
-serveTasks<GradeTask, number, TaskResult>((task, control) =>
-  task.kind === 'guess' ? loadGuess().guess(task, control.beats) : runTask(task, control),
-);
+serveTasks<GradeTask, number, TaskResult>((task, control) => {
+  if (task.kind === 'trial') return loadTrial().runTrial(task, control.beats);
+  return task.kind === 'guess' ? loadGuess().guess(task, control.beats) : runTask(task, control);
+});
 
 /** Loads the guess lazily, because a passing grade does not need it. */
 function loadGuess(): typeof GuessFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return require('#grader/guess/guess') as typeof GuessFile;
+}
+
+function loadTrial(): typeof TrialFile {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return require('#grader/exam/run-trial') as typeof TrialFile;
 }
