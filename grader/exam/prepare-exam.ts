@@ -1,24 +1,97 @@
+import { createHash } from 'node:crypto';
+
 import type { GradePool } from '#grader/run/make-pool';
+import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { Selection } from '#grader/run/plan/plan';
 import type { PartFolders } from '#grader/worker/task';
 
+import { type Draw, chooseQuestions } from './choose';
 import type { Exam } from './exam';
+import { casesOf, passedRuns, runsThatReach } from './find-cases';
+import { type Mutation, isRemoval, mutationsOf } from './mutations';
+import { nextStep } from './next-step';
+import type { ToldCase } from './questions';
+import { sourcesOf } from './source';
+import { failureStory } from './tell-failure';
+import { type PassedRun, Trials } from './trials';
+import { findTurningPoint } from './turning-point';
 
 export interface ExamOptions {
   /** The same code and seed give the same exam. A non-negative integer. */
   readonly seed: number;
 }
 
+/** The limits of the search in one part: normally, and while there are no three questions. See `costSince`. */
+const [COST_USUAL, COST_MAX] = [10_000_000, 25_000_000];
+
+/** An exam has three questions, so it needs no more parts. */
+const PARTS_MAX = 3;
+
 /**
- * Prepares the questions about the parts of `selection` that pass and are not assumed. It writes no file.
+ * Prepares the questions about the parts of `selection` that pass and are not assumed. A part passes if the first seed of
+ * each of its tests does, as far as `passedRuns` runs it.
  *
  * @param folders see `foldersFor`
  */
 export async function prepareExam(
-  _pool: GradePool,
-  _folders: PartFolders,
-  _selection: Selection,
+  pool: GradePool,
+  folders: PartFolders,
+  selection: Selection,
   { seed }: ExamOptions,
 ): Promise<Exam> {
-  return Promise.resolve({ kind: 'none', seed, cause: 'no passing part', reason: 'No part passes its tests.' });
+  const draw: Draw = (name) => createHash('sha256').update(`${seed} ${name}`).digest().readUInt32BE() / 2 ** 32;
+  const parts = selection.parts.filter(({ name }) => !selection.assumed.has(name));
+  const cases: ToldCase[] = [];
+  const passing: string[] = [];
+  for (const part of sortedBy(parts, ({ name }) => draw(name))) {
+    if (passing.length >= PARTS_MAX && chooseQuestions(cases, draw) !== undefined) break;
+    const trials = new Trials(pool, foldersUpTo(part.name, folders), part);
+    const planned = selection.tests.filter(({ test }) => test.part === part.name);
+    const runs = await passedRuns(trials, planned);
+    if (runs === undefined || runs.length === 0) continue;
+    passing.push(part.name);
+    const start = trials.cost;
+    for (const mutation of mutationsToTry(trials, runs, draw)) {
+      const cost = trials.cost - start;
+      if (cost > COST_MAX || (cost > COST_USUAL && chooseQuestions(cases, draw) !== undefined)) break;
+      for (const found of await casesOf(trials, mutation, runs)) {
+        const point = findTurningPoint(found);
+        const traces = { passed: [], failed: [] };
+        cases.push({ ...found, traces, story: failureStory(found), point, next: point && nextStep(point) });
+      }
+    }
+  }
+  const questions = chooseQuestions(cases, draw);
+  if (questions !== undefined) return { kind: 'questions', seed, questions };
+  if (passing.length === 0)
+    return { kind: 'none', seed, cause: 'no passing part', reason: 'No part of this code passes its tests.' };
+  const reason = `The code of ${passing.sort().join(', ')} passes, but its lines do not give three different questions.`;
+  return { kind: 'none', seed, cause: 'too little code', reason };
+}
+
+/**
+ * The mutations that a run reaches, in an order that depends on the seed. Each function gets one removal and one other
+ * change before any function gets a second one.
+ */
+function mutationsToTry({ part, folders }: Trials, runs: readonly PassedRun[], draw: Draw): Mutation[] {
+  const reached = sourcesOf(part, folders)
+    .flatMap(mutationsOf)
+    .filter((mutation) => runsThatReach(mutation, runs).length > 0);
+  // An opposite operator, or the removal of a plain statement, mostly fails every test and teaches least.
+  const chance = ({ change, kind }: Mutation): number =>
+    draw(`${change.file} ${change.line} ${change.after}`) + (kind === 'operator' || kind === 'removal' ? 0.4 : 0);
+  const taken = new Map<string, number>();
+  return sortedBy(sortedBy(reached, chance), (mutation) => {
+    const group = `${mutation.source.file} ${mutation.function.first} ${isRemoval(mutation)}`;
+    taken.set(group, (taken.get(group) ?? 0) + 1);
+    return taken.get(group)!;
+  });
+}
+
+/** Sorts by a rank, which is computed once per item, in the order of the items. */
+function sortedBy<Item>(items: readonly Item[], rank: (item: Item) => number): Item[] {
+  return items
+    .map((item) => ({ item, rank: rank(item) }))
+    .sort((left, right) => left.rank - right.rank)
+    .map(({ item }) => item);
 }

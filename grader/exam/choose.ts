@@ -1,0 +1,106 @@
+/** Rates the questions that the cases allow, and chooses three that have different ideas. */
+import type { Story } from '#harness/story/story';
+
+import { DETAILS_MAX, type ExamWithQuestions } from './exam';
+import { isRandom } from './find-cases';
+import { changedExcerpt, markedExcerpt } from './listing';
+import { type MutationKind, isRemoval } from './mutations';
+import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, whyLineQuestion } from './questions';
+import { describeDeeds } from './turning-point';
+
+/** A number from 0 to 1 that depends only on the exam's seed and a name. */
+export type Draw = (name: string) => number;
+
+interface Rated {
+  readonly found: ToldCase;
+  readonly score: number;
+}
+
+/** The seed adds up to this much to a score, so that it chooses among the good questions. */
+const CHANCE = 3;
+
+/** @returns `undefined` if no three cases differ enough */
+export function chooseQuestions(cases: readonly ToldCase[], draw: Draw): ExamWithQuestions['questions'] | undefined {
+  const [nexts, bugs, whys] = [rateNext, rateBug, rateWhy].map((rate) =>
+    cases.flatMap((found): Rated[] => {
+      const { file, line, after } = found.mutation.change;
+      const score = rate(found);
+      const chance = CHANCE * draw(`${rate.name} ${file} ${line} ${after}`);
+      return score === undefined ? [] : [{ found, score: score + rateRun(found) + chance }];
+    }),
+  );
+  let best: { readonly three: readonly ToldCase[]; readonly score: number } | undefined;
+  for (const next of nexts!)
+    for (const bug of bugs!)
+      for (const why of whys!) {
+        const three = [next.found, bug.found, why.found];
+        const variety = three.reduce((sum, each, i) => sum + rateDifference(each, three.at(i - 1)!), 0);
+        const score = next.score + bug.score + why.score + variety;
+        if (score > (best?.score ?? -Infinity)) best = { three, score };
+      }
+  if (best === undefined) return undefined;
+  const [next, bug, why] = best.three as [ToldCase, ToldCase, ToldCase];
+  const hidden = [next.mutation.function, why.mutation.function];
+  return [
+    nextStepQuestion(next, next.point!, next.next!),
+    findBugQuestion(bug, changedExcerpt(bug.mutation, hidden, draw('window'))),
+    whyLineQuestion(why, markedExcerpt(why.mutation)),
+  ];
+}
+
+function rateDifference(left: ToldCase, right: ToldCase): number {
+  const isSameProperty = left.failure.property === right.failure.property;
+  const isSameTest = left.run.test === right.run.test;
+  const [one, other] = [left.mutation, right.mutation];
+  const isSameFunction = one.source.path === other.source.path && one.function.first === other.function.first;
+  if (isSameFunction || (isSameProperty && isSameTest)) return -Infinity;
+  return (left.part === right.part ? 0 : 10) - (isSameProperty ? 2 : 0) - (isSameTest ? 3 : 0);
+}
+
+/** A line is worth a question if it serves one rule, and if the failure follows soon. */
+function rateRun({ run, failures, failure, point }: ToldCase): number {
+  const delay = point === undefined ? 1.5 : Math.min(3, point.distance / 2);
+  return -(failures - 1) - delay - (isRandom(run) ? 2 : 0) - (failure.verdict === 'stuck' ? 3 : 0);
+}
+
+const DECISIVE: Partial<Record<MutationKind, number>> = { boundary: 2, condition: 2, guard: 2 };
+
+function rateNext({ mutation, point, next }: ToldCase): number | undefined {
+  if (point === undefined || next === undefined || next.state.length > DETAILS_MAX) return undefined;
+  const answer = describeDeeds(point, point.real, point.changed);
+  const reading = textLength(next.story) + next.state.join().length;
+  const hasContext = next.state.length > 0 || next.story.steps.length > 1;
+  // A student cannot count ticks that the story leaves out.
+  const isTick = next.input.includes('`tick`');
+  const bonus = (DECISIVE[mutation.kind] ?? 0) - (hasContext ? 0 : 3) - (isTick ? 4 : 0) - (point.distance > 0 ? 2 : 0);
+  return bonus - excess(answer.length, 100) / 40 - excess(reading, 500) / 150 - excess(point.real.length, 2);
+}
+
+function rateBug(found: ToldCase): number | undefined {
+  const { mutation, story } = found;
+  if (mutation.from.includes('\n')) return undefined;
+  const lines = messageLines(found);
+  const reading = textLength(story) + lines.join().length;
+  const size = mutation.function.last - mutation.function.first + 1;
+  const bonus = (DECISIVE[mutation.kind] ?? 0) - (isRemoval(mutation) ? 5 : 0) - (size < 5 ? 1 : 0);
+  return bonus - excess(reading, 600) / 150 - excess(lines.length, DETAILS_MAX);
+}
+
+function rateWhy({ mutation, failure }: ToldCase): number | undefined {
+  if (!isRemoval(mutation)) return undefined;
+  const lines = mutation.from.split('\n').length;
+  const rest = mutation.function.last - mutation.function.first + 1 - lines;
+  // The name of a function already says why its only statement is there, and so does the text of an error.
+  const isObvious = rest <= 2 || /['"`](?:\S+ ){3}/.test(mutation.from);
+  return (
+    (mutation.kind === 'guard' ? 1 : 0) - (isObvious ? 3 : 0) - (lines - 1) - excess(failure.message.length, 350) / 150
+  );
+}
+
+function textLength({ steps }: Story): number {
+  return steps.reduce((sum, { say }) => sum + say.length, 0);
+}
+
+function excess(value: number, limit: number): number {
+  return Math.max(0, value - limit);
+}

@@ -1,0 +1,157 @@
+/**
+ * The mechanical changes of a file. A **mutation** replaces a few characters of one line, or removes a statement. The
+ * changes keep the types of all expressions, so that the compiler would not reveal them.
+ */
+import ts from 'typescript';
+
+import type { LineChange } from './exam';
+import { type Source, type SourceFunction, firstLine, functionsIn, lastLine, parse } from './source';
+
+export interface Mutation {
+  readonly source: Source;
+  readonly function: SourceFunction;
+  readonly kind: MutationKind;
+  /** The code that is replaced, and the code that replaces it. */
+  readonly from: string;
+  readonly to: string;
+  readonly change: LineChange;
+  /** The lines of the innermost statement. If a probe in them is hit, the changed code may run. */
+  readonly statement: { readonly first: number; readonly last: number };
+}
+
+/** `guard` removes an `if` statement, and `removal` any other statement. */
+export type MutationKind = 'boundary' | 'operator' | 'condition' | 'value' | 'await' | 'guard' | 'removal';
+
+type Replacement = readonly [MutationKind, string];
+
+const REMOVED_LINES_MAX = 5;
+
+export function mutationsOf(source: Source): Mutation[] {
+  return functionsIn(parse(source.text)).flatMap((inside) => {
+    const found: Mutation[] = [];
+    const visit = (node: ts.Node): void => {
+      // A change of a type has no effect, and one of an error's text teaches nothing.
+      if (ts.isTypeNode(node) || ts.isTemplateExpression(node)) return;
+      for (const replacement of replacementsOf(node)) found.push(mutation(source, inside, node, replacement));
+      ts.forEachChild(node, visit);
+    };
+    visit(inside.node);
+    return found;
+  });
+}
+
+export function isRemoval({ kind }: Mutation): boolean {
+  return kind === 'guard' || kind === 'removal';
+}
+
+/** The text of a file after a change. */
+export function applyChange(text: string, { line, after }: LineChange): string {
+  const lines = after.split('\n');
+  return text
+    .split(/\r\n?|\n/)
+    .toSpliced(line - 1, lines.length, ...lines)
+    .join('\n');
+}
+
+function mutation(source: Source, inside: SourceFunction, node: ts.Node, [kind, to]: Replacement): Mutation {
+  const { text, file } = source;
+  const [start, from] = [node.getStart(), node.getText()];
+  const head = text.slice(text.lastIndexOf('\n', start) + 1, start);
+  const tail = /.*/.exec(text.slice(node.end))![0];
+  const after = to === '' ? from.replace(/[^\n]/g, '') : head + to + tail;
+  const statement = ts.findAncestor(node, ts.isStatement) ?? inside.node;
+  return {
+    source,
+    function: inside,
+    kind,
+    from,
+    to,
+    change: { file, line: firstLine(node), before: head + from + tail, after },
+    statement: { first: firstLine(statement), last: lastLine(node) },
+  };
+}
+
+function replacementsOf(node: ts.Node): readonly Replacement[] {
+  const removals: Replacement[] = isRemovable(node) ? [[ts.isIfStatement(node) ? 'guard' : 'removal', '']] : [];
+  if (firstLine(node) !== lastLine(node)) return removals;
+  if (ts.isBinaryExpression(node)) return ofBinary(node);
+  if (node.kind === ts.SyntaxKind.TrueKeyword) return [['value', 'false']];
+  if (node.kind === ts.SyntaxKind.FalseKeyword) return [['value', 'true']];
+  if (ts.isPrefixUnaryExpression(node) && node.operator === ts.SyntaxKind.ExclamationToken)
+    return ts.isCallExpression(node.operand) ? [['operator', node.operand.getText()]] : [];
+  if (ts.isAwaitExpression(node) && ts.isExpressionStatement(node.parent))
+    return [['await', node.expression.getText()]];
+  if (ts.isPropertyAccessExpression(node) && ts.isCallExpression(node.parent) && node.parent.expression === node) {
+    const opposite = OPPOSITE_METHODS.get(node.name.text);
+    return opposite === undefined ? [] : [['operator', node.getText().slice(0, -node.name.text.length) + opposite]];
+  }
+  if (ts.isCallExpression(node) && /^Math\.(?:min|max)$/.test(node.expression.getText()) && node.arguments.length === 2)
+    return node.arguments.filter(isOperand).map((argument) => ['condition', argument.getText()]);
+  if (ts.isBreakStatement(node) && ts.isIfStatement(node.parent) && isInLoop(node)) return [['operator', 'continue;']];
+  if (ts.isContinueStatement(node) && node.label === undefined) return [...removals, ['operator', 'break;']];
+  return removals;
+}
+
+const OPPOSITE_METHODS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ min: 'max', max: 'min', some: 'every', every: 'some', floor: 'ceil', ceil: 'floor' }),
+);
+
+const BOUNDARIES: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>' };
+const OPPOSITES: Readonly<Record<string, string>> = {
+  ...{ '<': '>', '<=': '>=', '>': '<', '>=': '<=', '===': '!==', '!==': '===', '==': '!=', '!=': '==' },
+  ...{ '&&': '||', '||': '&&', '-': '+', '+=': '-=', '-=': '+=' },
+};
+
+/** Whether an expression can stand anywhere without parentheses, and is not a constant. */
+function isOperand(node: ts.Node): boolean {
+  return ts.isIdentifier(node) || ts.isPropertyAccessExpression(node) || ts.isCallExpression(node);
+}
+
+function ofBinary(node: ts.BinaryExpression): Replacement[] {
+  const { left, operatorToken, right } = node;
+  const [first, operator, second] = [left.getText(), operatorToken.getText(), right.getText()];
+  const found: Replacement[] = [];
+  if (operator === '&&' || operator === '||') {
+    if (!isCondition(node) && !/^!|[<>]|[=!]=/.test(first)) return [];
+    if (!narrowsType(right)) found.push(['condition', first]);
+    if (!narrowsType(left)) found.push(['condition', second]);
+    // With three operands, another operator would also change how they are grouped.
+    if (found.length < 2 || /&&|\|\|/.test(first + second)) return found;
+  } else if (narrowsType(node)) return [];
+  if (['+', '-'].includes(operator) && /^1n?$/.test(second)) found.push(['boundary', first]);
+  if (operator in BOUNDARIES) found.push(['boundary', `${first} ${BOUNDARIES[operator]} ${second}`]);
+  if (operator in OPPOSITES) found.push(['operator', `${first} ${OPPOSITES[operator]} ${second}`]);
+  return found;
+}
+
+/** Whether only the truth of an expression matters. In `found && found.value`, the value does. */
+function isCondition(node: ts.Node): boolean {
+  const { parent } = node;
+  if (ts.isConditionalExpression(parent)) return parent.condition === node;
+  if (ts.isParenthesizedExpression(parent) || ts.isBinaryExpression(parent)) return isCondition(parent);
+  return ts.isIfStatement(parent) || ts.isIterationStatement(parent, false) || ts.isPrefixUnaryExpression(parent);
+}
+
+/** Whether the code after a condition probably needs it in order to compile: `lock !== undefined`. */
+function narrowsType(condition: ts.Node): boolean {
+  return /[=!]= (?:undefined|null)\b|\binstanceof\b|\btypeof\b/.test(condition.getText());
+}
+
+/** Whether a statement has its lines to itself, and declares nothing. */
+function isRemovable(node: ts.Node): boolean {
+  const isPlain =
+    ts.isExpressionStatement(node) ||
+    ts.isIterationStatement(node, false) ||
+    (ts.isReturnStatement(node) && node.expression === undefined) ||
+    (ts.isIfStatement(node) && node.elseStatement === undefined);
+  if (!isPlain || !(ts.isBlock(node.parent) || ts.isCaseClause(node.parent))) return false;
+  const { text } = node.getSourceFile();
+  const head = text.slice(text.lastIndexOf('\n', node.getStart()) + 1, node.getStart());
+  const isAlone = head.trim() === '' && /^ *(?:\/\/.*)?(?:\n|$)/.test(text.slice(node.end));
+  return isAlone && lastLine(node) - firstLine(node) < REMOVED_LINES_MAX;
+}
+
+function isInLoop(node: ts.Node): boolean {
+  const left = ts.findAncestor(node, (each) => ts.isIterationStatement(each, false) || ts.isSwitchStatement(each));
+  return left !== undefined && !ts.isSwitchStatement(left);
+}

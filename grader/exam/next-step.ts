@@ -1,0 +1,102 @@
+/** The story of "What happens next?": the unchanged code up to the input of a turning point, and the state before it. */
+import { type Episode, STATE_KINDS, eventsOfKind, inputText } from '#harness/report/story/episodes';
+import { clipped, fakeMessageIn } from '#harness/report/story/sentences';
+import { capitalized, subjectIn } from '#harness/report/story/subject';
+import { tellStory } from '#harness/report/story/tell-story';
+import { findWitness } from '#harness/report/story/witness';
+import { SENTENCE_MAX, type Story } from '#harness/story/story';
+
+import { READY_NOTE, type TurningPoint, code } from './turning-point';
+
+export interface NextStep {
+  /** Its last step is the input, without its effects. */
+  readonly story: Story;
+  /** The same story, whose last step has its effects. */
+  readonly whole: Story;
+  /** The input, as a clause: ``node 1 receives `vote …` from node 2``. */
+  readonly input: string;
+  /** See `Details.lines`. */
+  readonly state: readonly string[];
+}
+
+const EARLIER_STEPS_MAX = 3;
+
+export function nextStep(point: TurningPoint): NextStep {
+  const { episodes } = point;
+  const culprit = episodes.at(-1)!;
+  const start = culprit.events[0]!.index;
+  const run = { ...point.run, verdict: 'violation' as const, illegalOperations: [], anomaly: undefined };
+  const subject = subjectIn({ ...run, events: run.events.slice(0, start + 1) });
+  const ended = episodes.filter((each) => each.events.at(-1)!.index < start);
+  const related = findWitness(run, subject, [...ended, culprit]).episodes.filter((each) => each !== culprit);
+  const earlier = related.slice(-EARLIER_STEPS_MAX);
+  const tell = (last: Episode): Story => {
+    const events = run.events.slice(0, last.events.at(-1)!.index + 1);
+    // Without a culprit, no step is told as a wrong answer.
+    const witness = { episodes: [...earlier, last], culprit: undefined };
+    const { actors, steps } = tellStory({ ...run, events }, subject, witness, [...ended, last]).story;
+    return { actors, steps: steps.slice(0, -1) };
+  };
+  const cut = tell({ ...culprit, events: culprit.events.slice(0, 1), changes: new Map() });
+  const input = describeInput(culprit);
+  const last = { ...cut.steps.at(-1)!, say: clipped(`${capitalized(input)}.`, SENTENCE_MAX) };
+  const state = stateBefore(point);
+  return {
+    story: { ...cut, steps: cut.steps.with(-1, last) },
+    whole: tell(culprit),
+    input,
+    state: input.length < SENTENCE_MAX ? state : [...state, ...`The input: ${inputText(culprit)}`.split('\n')],
+  };
+}
+
+export function describeInput(episode: Episode): string {
+  const { cause, actor, origin } = episode;
+  const [fake, text] = [fakeMessageIn(episode), inputText(episode)];
+  if (fake !== undefined) return `${actor} receives ${code(`${fake.type}, ${fake.content}`)} from ${fake.from}`;
+  if (cause === 'delivery')
+    return `${actor} receives ${code(text.replace(/ \d+→\d+/, ','))} from ${origin?.send.actor}`;
+  if (cause === 'request') return `${actor} calls ${code(text)}`;
+  return `the test calls ${code(text)}${actor.startsWith('node') ? ` of ${actor}` : ''}`;
+}
+
+function stateBefore({ run, episodes, distance }: TurningPoint): string[] {
+  const culprit = episodes.at(-1)!;
+  const fields = new Map<string, string>();
+  for (const { actor, kind, data } of run.events.slice(0, culprit.events[0]!.index))
+    if (actor === culprit.actor && STATE_KINDS.has(kind))
+      for (const [name, value] of Object.entries(data)) fields.set(name, String(value));
+  const ready = eventsOfKind(culprit, 'result')
+    .map(({ data }) => String(data['what']))
+    .filter((note) => READY_NOTE.test(note));
+  // The message describes the moment of the failure.
+  const described = distance === 0 ? situationIn(run.message) : [];
+  return [...described, ...describeFields(culprit.actor, fields), ...ready.slice(0, 1)];
+}
+
+const SHORT_VALUE_MAX = 12;
+
+/** One line for the short fields together, and one for each long field. */
+function describeFields(actor: string, fields: ReadonlyMap<string, string>): string[] {
+  const set = [...fields].filter(([name, value]) => value !== '' && name !== 'lastIndex');
+  const isShort = ([, value]: readonly string[]): boolean => value!.length <= SHORT_VALUE_MAX;
+  const short = set.filter(isShort).map(([name, value]) => `${name} ${value}`);
+  const long = set.filter((field) => !isShort(field)).map(([name, value]) => `  ${name}: ${value}`);
+  return set.length === 0 ? [] : [`${capitalized(actor)} has: ${short.join('; ')}`.trimEnd(), ...long];
+}
+
+/** The line of a message that introduces a list of records. */
+const RECORDS = /^(?:.*\. )?((?:Before, the|The) region (?:had|has)\b[^.]*:.*)$/;
+
+/** What a failure's message says before it judges, and its list of the records on the disk. */
+function situationIn(message: string): string[] {
+  const lines = message.split('\n');
+  const [before = ''] = message.split(/\b(?:[Ee]xpected|The response is|[Ff]ound)\b/, 1);
+  const isNeutral = before !== message && !/\b(?:because|which|must|should|[Ss]o)\b/.test(before);
+  const situation = isNeutral ? before.replace(/[:,]\s*$/, '.').split('\n') : [];
+  const first = lines.findIndex((line) => RECORDS.test(line));
+  const end = lines.findIndex((line, i) => i > first && !line.startsWith(' '));
+  const records = first < 0 ? [] : lines.slice(first + 1, end < 0 ? undefined : end);
+  const title =
+    first < 0 ? [] : [RECORDS.exec(lines[first]!)![1]!.replace(/^Before, the region had/, 'The region has')];
+  return [...situation.map((line) => line.trimEnd()).filter((line) => line !== ''), ...title, ...records];
+}

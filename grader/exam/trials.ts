@@ -1,0 +1,72 @@
+/** Runs the tests of one part, with and without a mutation. All limits count steps, so no result depends on time. */
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import type { GradePool } from '#grader/run/make-pool';
+import type { ExplainResult, ExplainTask, PartFolders, SourceEdit, TrialResult } from '#grader/worker/task';
+import { STEP_COST } from '#harness/simulation/milestones';
+import type { Part } from '#kit/parts';
+
+import { type Mutation, applyChange } from './mutations';
+
+export interface Run {
+  readonly test: SimulatedTest;
+  readonly seed: number;
+}
+
+/** A run that the unchanged code passes. */
+export interface PassedRun extends Run {
+  readonly cost: number;
+  /** See `TrialResult.lines`. */
+  readonly lines: ReadonlySet<string>;
+}
+
+/** The cost of a run that ends its worker. See `costSince` for the unit. */
+const DEATH_COST = 3_000_000;
+/** The cost of compiling a changed file. */
+const COMPILE_COST = 60_000;
+
+/** The probes end the loops of the part itself. This limit only ends a loop in other code. */
+const SPIN_CPU_SECONDS = 3;
+
+export class Trials {
+  /** The cost of all runs so far. */
+  cost = 0;
+  private compiled: Mutation | undefined;
+
+  constructor(
+    private readonly pool: GradePool,
+    readonly folders: PartFolders,
+    readonly part: Part,
+  ) {}
+
+  async run({ test, seed }: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {
+    const { folders, part } = this;
+    const task = { testId: test.id, folders, seed, probed: part.folder, costMax, edit: this.editFor(mutation) };
+    const end = await this.pool.submit({ kind: 'trial', ...task }, { spinCpuSeconds: () => SPIN_CPU_SECONDS }).end;
+    const result: TrialResult =
+      end?.kind === 'done' && end.result.kind === 'trial'
+        ? end.result
+        : { kind: 'trial', outcome: 'crash', cost: DEATH_COST, lines: [] };
+    this.cost += result.cost;
+    return result;
+  }
+
+  /** Runs without probes, as a grade does. Returns `undefined` if the worker has ended. */
+  async explain(
+    { test, seed, cost }: PassedRun,
+    options: Pick<ExplainTask, 'variation' | 'compares' | 'maxEvents'>,
+    mutation?: Mutation,
+  ): Promise<ExplainResult | undefined> {
+    const task = { testId: test.id, folders: this.folders, seed, edit: this.editFor(mutation), ...options };
+    const end = await this.pool.submit({ kind: 'explain', ...task }, { spinCpuSeconds: () => SPIN_CPU_SECONDS }).end;
+    const result = end?.kind === 'done' && end.result.kind === 'explain' ? end.result : undefined;
+    this.cost += result === undefined ? DEATH_COST : cost + Math.min(10 * cost, options.maxEvents * STEP_COST);
+    return result;
+  }
+
+  private editFor(mutation: Mutation | undefined): SourceEdit | undefined {
+    if (mutation === undefined) return undefined;
+    if (mutation !== this.compiled) this.cost += COMPILE_COST;
+    this.compiled = mutation;
+    return { file: mutation.source.path, source: applyChange(mutation.source.text, mutation.change) };
+  }
+}
