@@ -16,6 +16,7 @@ import { standIn } from './best-attempt';
 import { readDownloads } from './downloads/read-downloads';
 import type { Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
+import type { Regrade } from './regrade/regrade';
 import type { FoundClass, Submission } from './submission';
 
 /** The number of hand-ins that are read at the same time. Reading a repository mostly waits for git. */
@@ -29,6 +30,8 @@ export interface ReadClassOptions {
   readonly column?: string;
   /** List remote repositories without cloning them. */
   readonly skipsRemote?: boolean;
+  /** Adds the students whose rows the folder of the results keeps. */
+  readonly regrade?: Regrade;
 }
 
 /**
@@ -40,19 +43,22 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
   if (options.assignment !== undefined) checkedMaximum(options.assignment, tests);
   const download = await readDownloads(paths);
   try {
-    const { roster, column } = options;
-    const gradebook = new Gradebook(download.students, { roster, column, title: columnTitle(options) });
-    const { known: students, missing } = withRoster(download.students, roster, gradebook.match);
-    const keys = studentKeys([...download.students, ...missing]);
+    const { roster, column, regrade } = options;
+    const all = regrade?.withKept(download) ?? download.students;
+    const gradebook = new Gradebook(all, { roster, column, title: columnTitle(options) });
+    const { known: students, missing } = withRoster(all, roster, gradebook.match);
+    const proposed = studentKeys([...all, ...missing]);
+    const keys = regrade?.keys(proposed) ?? proposed;
     const identities = [...students.map((student) => student.identities), ...missing.map(identitiesOf)];
     const rows = keys.map((key, i) => ({ key, identities: identities[i]!, isMissing: i >= students.length }));
     const course = options.assignment && matchSettings(options.assignment, rows);
+    const kept = regrade?.standIns(students, keys, course?.settings);
     const submissions: Submission[] = [];
     // The readers share one iterator, so each student is read once.
     const unread = students.entries();
     const readRemaining = async (): Promise<void> => {
       for (const [i, student] of unread) {
-        const submission = await submissionOf(student, keys[i]!, options, course?.settings[i]);
+        const submission = kept?.[i] ?? (await submissionOf(student, keys[i]!, options, course?.settings[i]));
         submissions[i] = { ...submission, rosterProblem: student.rosterProblem };
       }
     };
