@@ -1,6 +1,8 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+
+import { treeFiles } from '#server/system/tree-files';
 
 import { ClassFolder } from './class-folder';
 import type { SubmissionHead } from './submission-result';
@@ -34,10 +36,44 @@ test('a grade is not reused after other files have replaced its folder', () => {
   expect(folder.finished(headOf('ada'), 'inputs')).toBeUndefined();
 });
 
-test("a later run removes the folders of students who are gone, and keeps the instructor's files", () => {
-  for (const key of ['ada', 'gone']) finish(headOf(key));
+const filesOf = (key: string): string[] => treeFiles(join(folder.path, 'submissions', key), '.');
+
+function add(key: string, ...names: readonly string[]): void {
+  for (const name of names) {
+    const file = join(folder.path, 'submissions', key, name);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, 'by the staff');
+  }
+}
+
+test("a row that is gone loses TypeKV's files, and no others", () => {
+  for (const key of ['ada', 'ben', 'eva']) finish(headOf(key));
+  add('ben', 'notes.txt');
+  add('by-hand', 'index.html');
   writeFileSync(join(folder.path, 'remarks.csv'), '');
-  new ClassFolder(folder.path).writeClass(sampleClass);
+  folder.writeClass(sampleClass);
+  folder.writeClass({ ...sampleClass, submissions: sampleClass.submissions.slice(0, 1) });
   expect(readdirSync(folder.path).sort()).toEqual(['.finished', 'class.json', 'remarks.csv', 'submissions']);
-  expect(readdirSync(join(folder.path, 'submissions'))).toEqual(['ada']);
+  expect(treeFiles(folder.path, 'submissions')).toEqual(
+    ['ada/labs/lab1/raw-api.ts', 'ben/notes.txt', 'by-hand/index.html'].map((name) => `submissions/${name}`),
+  );
+  expect(readdirSync(join(folder.path, 'submissions'))).not.toContain('eva');
+});
+
+test("a new hand-in replaces the old one's files, and neither deletes nor overwrites those of the staff", () => {
+  finish(headOf('ada'));
+  add('ada', 'labs/lab1/fix.ts', 'labs/lab1/helper.ts', 'reports/lab1-notes-1.txt');
+  folder.writeFiles(headOf('ada'), new Map([['lab1/helper.ts', new Uint8Array()]]));
+  expect(filesOf('ada')).toEqual([
+    'labs/lab1/fix.ts',
+    'labs/lab1/helper.ts',
+    'labs/lab1/helper.ts.yours',
+    'reports/lab1-notes-1.txt',
+  ]);
+});
+
+test('in the folder of a released version, only files with the names that it wrote are replaced', () => {
+  add('ada', 'labs/lab1/old.ts', 'reports/lab1-put-then-get-2.html', 'results.json', 'reports/oral.txt', 'labs/a.md');
+  folder.writeFiles(headOf('ada'), new Map());
+  expect(filesOf('ada')).toEqual(['labs/a.md', 'reports/oral.txt']);
 });

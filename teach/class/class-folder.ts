@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { replaceFile } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { ReportSource } from '#grader/output/report-source';
-import { writeReport } from '#grader/output/write-report';
+import { REPORT_ENDINGS, writeReport } from '#grader/output/write-report';
 import type { GradeResults } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
 import { isRecord } from '#harness/workers/pool/protocol';
@@ -12,6 +12,7 @@ import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
 
+import { filesOfRelease, moveAside, removeFiles } from './own-files';
 import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
 
@@ -21,9 +22,17 @@ export interface FinishedSubmission {
   readonly times: SubmissionTimes;
 }
 
-const CLASS_FILE = 'class.json';
+/** The files that TypeKV has written into the folder of a submission. It never deletes other files. */
+export interface WrittenFiles {
+  /** The hash of the student's files among them. */
+  readonly filesHash: string | null;
+  readonly names: readonly string[];
+}
+
+export const CLASS_FILE = 'class.json';
 /** The name under which finished submissions are recorded, so that an interrupted run can resume. */
 const FINISHED = '.finished';
+const TIMES_FILE = 'times.json';
 
 /** The output folder of `npx typekv class`. */
 export class ClassFolder {
@@ -49,12 +58,17 @@ export class ClassFolder {
   }
 
   /**
-   * Replaces the output folder of a submission with one that contains these files.
+   * Replaces TypeKV's files in the output folder of a submission with these files.
    * @param files the contents of the files, keyed by paths such as `lab1/raw-api.ts`
    */
-  writeFiles({ key, folder }: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
+  writeFiles({ key, folder, filesHash }: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
     this.remove(key);
     makeFolder(join(this.path, folder));
+    this.claim(
+      key,
+      filesHash,
+      [...files.keys()].map((name) => `labs/${name}`),
+    );
     for (const [name, bytes] of files) {
       const file = join(this.path, folder, 'labs', name);
       makeFolder(dirname(file));
@@ -62,12 +76,22 @@ export class ClassFolder {
     }
   }
 
-  writeGrade({ folder, state }: SubmissionResult, results: GradeResults, reports: readonly ReportSource[]): void {
+  writeGrade(result: SubmissionResult, results: GradeResults, reports: readonly ReportSource[]): void {
+    const { key, folder, state, filesHash } = result;
     const home = join(this.path, folder);
+    const names = reports.flatMap(({ base }) => REPORT_ENDINGS.map((ending) => base + ending));
+    this.claim(key, filesHash, state === 'graded' ? [...names, 'results.json'] : names);
     for (const report of reports) writeReport({ ...report, base: join(home, report.base) });
     // Write the file only for a graded submission: Gradescope treats every valid file as a complete grade.
     if (state === 'graded')
       writeFileSync(join(home, 'results.json'), asJson(withoutTime(gradescope(visibleTexts(results)))));
+  }
+
+  /** Lists files as TypeKV's. Call it before they are written, so that the list is complete after an interruption. */
+  private claim(key: string, filesHash: string | null, names: readonly string[]): void {
+    for (const name of names) moveAside(join(this.path, 'submissions', key, name));
+    const written: WrittenFiles = { filesHash, names: [...(writtenFiles(this.path, key)?.names ?? []), ...names] };
+    this.writeRecord(`${key}.files`, written);
   }
 
   /** Records a submission as finished. Call it after its other files are written. */
@@ -76,28 +100,56 @@ export class ClassFolder {
     writeWhole(this.recordOf(head.key), asJson({ inputs, grade, times }));
   }
 
+  /** The times of submissions that are not in this run stay, until `writeClass` finds that they have no row. */
   writeTimes(times: ClassTimes): void {
-    writeWhole(join(this.path, 'times.json'), asJson(times));
+    const submissions = { ...this.readTimes()?.submissions, ...times.submissions };
+    writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
   }
 
-  /** Writes `class.json`, and removes the folders of submissions that only earlier runs had. */
+  private readTimes(): ClassTimes | undefined {
+    return readJson(join(this.path, TIMES_FILE)) as ClassTimes | undefined;
+  }
+
+  /** Writes `class.json`, and removes TypeKV's files of the rows that it no longer has. */
   writeClass(results: ClassResults): void {
     const keys = new Set(results.submissions.map(({ key }) => key));
+    const before = (readJson(join(this.path, CLASS_FILE)) as Partial<ClassResults> | undefined)?.submissions ?? [];
     makeFolder(join(this.path, 'submissions'));
-    for (const entry of readdirSync(join(this.path, 'submissions'), { withFileTypes: true }))
-      if (entry.isDirectory() && !keys.has(entry.name)) this.remove(entry.name);
+    for (const name of readdirSync(join(this.path, 'submissions')))
+      if (!keys.has(name) && before.some(({ key }) => key === name)) this.remove(name);
     writeWhole(join(this.path, CLASS_FILE), asJson(results));
+    const times = this.readTimes();
+    if (times === undefined) return;
+    const submissions = Object.fromEntries(Object.entries(times.submissions).filter(([key]) => keys.has(key)));
+    writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
+  }
+
+  /** Saves something for later runs. See `readRecord`. */
+  writeRecord(name: string, content: object): void {
+    writeWhole(this.recordOf(name), asJson(content));
   }
 
   /** Removes the record first, so that it never describes a folder with other files. */
   private remove(key: string): void {
+    const home = join(this.path, 'submissions', key);
     rmSync(this.recordOf(key), { force: true });
-    rmSync(join(this.path, 'submissions', key), { recursive: true, force: true });
+    removeFiles(home, [...(writtenFiles(this.path, key)?.names ?? filesOfRelease(home)), 'index.html']);
+    this.writeRecord(`${key}.files`, { filesHash: null, names: [] } satisfies WrittenFiles);
   }
 
   private recordOf(key: string): string {
     return join(this.path, FINISHED, `${key}.json`);
   }
+}
+
+/** What `writeRecord` has saved in a folder of results. Reading does not create the folder. */
+export function readRecord<Content>(folder: string, name: string): Content | undefined {
+  return readJson(join(folder, FINISHED, `${name}.json`)) as Content | undefined;
+}
+
+/** @returns `undefined` if a released version has written the files */
+export function writtenFiles(folder: string, key: string): WrittenFiles | undefined {
+  return readRecord(folder, `${key}.files`);
 }
 
 /** Removes the execution time, which differs from run to run and which Gradescope does not need. */

@@ -35,7 +35,7 @@ export function matchRows(earlier: readonly Row[], now: readonly Row[]): Readonl
 }
 
 /** Results of earlier versions have no account and no id, but their source often contains the id. */
-function platformId({ id, account, source }: Row): string | undefined {
+export function platformId({ id, account, source }: Row): string | undefined {
   return id ?? (account === undefined ? ID_IN_SOURCE.exec(source)?.[1] : undefined);
 }
 

@@ -9,6 +9,9 @@ import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { assumeOption, integer, listOption, positiveInteger, testOption, workersOption } from '#cli/options';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
+import { typekvState } from '#grader/remembered/files-state';
+import { readLastState } from '#grader/remembered/last-state';
+import { PROJECT_ROOT } from '#grader/root';
 import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
@@ -19,9 +22,11 @@ import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { type QueueFlags, openQueue } from '#teach/class/open-queue';
 import { readClass } from '#teach/class/read-class';
 import { readClassResults } from '#teach/class/read-results';
+import { Regrade } from '#teach/class/regrade/regrade';
+import { CLASS_RECORD } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import { type FoundClass, handedIn } from '#teach/class/submission';
-import { type Summary, dryRunSummary, gradeSummary } from '#teach/class/summary';
+import { type Summary, dryRunSummary, gradeSummary, withRemarks } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
 import { withScores } from '#teach/course/class-scores';
@@ -40,6 +45,7 @@ import { readRoster } from '#teach/gradebook/roster';
 
 interface ClassFlags extends QueueFlags, CourseFlags {
   readonly out?: string;
+  readonly remove?: string;
   readonly dryRun?: boolean;
   readonly parts?: string;
   readonly roster?: string;
@@ -54,14 +60,15 @@ interface ClassFlags extends QueueFlags, CourseFlags {
 export function define(command: Command): Action {
   command
     .argument(
-      '<submissions...>',
+      '[submissions...]',
       'any folders, .zip and .tar.gz files, or git repositories; each may contain many submissions',
     )
     .option(
       '--out <dir>',
       'folder for the results; required, except with --dry-run. Run the command again to continue an ' +
-        'interrupted run. The results of students who are not in this run are removed',
+        'interrupted run. The results of students who are not in this run are kept',
     )
+    .addOption(listOption('--remove <keys>', 'remove these students from the results in --out (comma-separated keys)'))
     .option(
       '--dry-run',
       'list the students, the use of each file and the problems; grade nothing, write nothing, and clone no ' +
@@ -106,6 +113,7 @@ export const optionRules: OptionRules<ClassFlags> = {
   // With --dry-run, these options describe the run that it previews.
   ...always('out', 'dryRun', 'parts', 'roster', 'column', 'since', 'assume', 'test', 'seeds', 'seedBase'),
   ...always('requireSandbox', 'queue'),
+  remove: ({ out }) => out === undefined && 'without --out',
   ...sameRule(
     ['minutes', 'workers'],
     ({ queue }: ClassFlags) => queue !== undefined && 'with --queue. Give it to npx typekv worker',
@@ -115,6 +123,9 @@ export const optionRules: OptionRules<ClassFlags> = {
 /** The steps of `class`. Options and their files are checked first, so that a mistake in them costs no time. */
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
   const { parts = '', assume, test, seeds, seedBase } = flags;
+  const remove = flags.remove?.split(',').filter((key) => key !== '') ?? [];
+  if (paths.length + remove.length === 0)
+    throw new UsageError('Name the submissions: folders, archives or repositories.');
   const assignment = readAssignment(flags);
   useOwnTests(flags);
   useGuessSetting(flags);
@@ -130,6 +141,12 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
   roster?.notes.forEach((note) => print(note));
   const folder = flags.dryRun === true ? undefined : outputFolder(flags);
+  const regrade = new Regrade({
+    ...{ out: flags.out, remove, selection, assignment, seeds: seeds ?? null, seedBase },
+    options: roster === undefined ? [] : ['--roster'],
+    requiresSandbox: flags.requireSandbox,
+    typekv: typekvState(PROJECT_ROOT, readLastState())?.hash,
+  });
 
   const found = await readClass(paths, {
     selection,
@@ -137,15 +154,20 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     roster,
     column: flags.column,
     skipsRemote: flags.dryRun,
+    regrade,
   });
-  print(`Found ${quantity(handedIn(found).length, 'submission')}.`);
-  if (folder === undefined) return conclude(withGradebookPlan(dryRunSummary(found), found, selection, assignment));
+  const toGrade = regrade.withoutKept(found);
+  const remarks = regrade.remarks(found);
+  print(`Found ${quantity(handedIn(toGrade).length, 'submission')}.`);
+  if (folder === undefined)
+    return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks), found, selection, assignment));
 
-  const results = withScores(await grade(found, { selection, folder }, flags), found, assignment);
+  const results = regrade.merged(withScores(await grade(toGrade, { selection, folder }, flags), toGrade, assignment));
 
   folder.writeClass(results);
+  folder.writeRecord(CLASS_RECORD, regrade.record());
   writeViews(folder.path, results, { stubs: await stubTexts(), earlier });
-  const summary = gradeSummary(results, join(folder.path, 'index.html'));
+  const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks);
   return conclude(writeGradebook(summary, found, results, folder.path));
 }
 

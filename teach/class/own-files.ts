@@ -1,0 +1,33 @@
+import { existsSync, readdirSync, renameSync, rmSync, rmdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import { treeFiles } from '#server/system/tree-files';
+
+/** Matches the files that released versions, which kept no list, have written into the folder of a submission. */
+const WRITTEN_BY_RELEASES = /^(?:results\.json|labs\/.*\.ts|reports\/lab\w+-[\w-]+-\d+\.(?:html|txt|replay\.json))$/;
+
+export function filesOfRelease(home: string): readonly string[] {
+  return treeFiles(home, '.').filter((name) => WRITTEN_BY_RELEASES.test(name));
+}
+
+/** Removes files of a folder, and then the folders that this leaves empty. */
+export function removeFiles(home: string, names: readonly string[]): void {
+  for (const name of names) {
+    rmSync(join(home, name), { force: true });
+    for (let folder = dirname(name); removeIfEmpty(join(home, folder)) && folder !== '.';) folder = dirname(folder);
+  }
+}
+
+function removeIfEmpty(folder: string): boolean {
+  if (!existsSync(folder) || readdirSync(folder).length > 0) return false;
+  rmdirSync(folder);
+  return true;
+}
+
+/** Frees a name that a file of the staff has: `results.json` becomes `results.json.yours`. */
+export function moveAside(file: string): void {
+  if (!existsSync(file)) return;
+  let aside = `${file}.yours`;
+  for (let n = 2; existsSync(aside); n++) aside = `${file}.yours-${n}`;
+  renameSync(file, aside);
+}

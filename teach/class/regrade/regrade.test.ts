@@ -1,0 +1,221 @@
+/**
+ * Goal: a run into a folder with results loses no row, doubles none, and never mixes rules. Method: the steps of
+ * `class` on small folders, with a grade that gives each hand-in as many points as its file has bytes.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+
+import { select } from '#grader/run/plan/plan';
+import { ClassFolder } from '#teach/class/class-folder';
+import { zip } from '#teach/class/downloads/testing/downloads';
+import { readClass } from '#teach/class/read-class';
+import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import { readAssignment } from '#teach/course/course-options';
+import { writeGradebook } from '#teach/gradebook/class-gradebook';
+import { readRoster } from '#teach/gradebook/roster';
+import { hashOfFiles } from '#teach/hand-in/part-files';
+
+import type { RunSettings } from './check-kept';
+import { Regrade } from './regrade';
+import { CLASS_RECORD } from './saved-class';
+
+let home: string;
+beforeEach(() => (home = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
+afterEach(() => rmSync(home, { recursive: true }));
+
+function write(path: string, text: string): string {
+  mkdirSync(dirname(join(home, path)), { recursive: true });
+  writeFileSync(join(home, path), text);
+  return join(home, path);
+}
+
+/** @param start what the paths of both files begin with */
+function handInFiles(start: string, points: number): void {
+  write(`${start}raw-api.ts`, ';'.repeat(points));
+  write(`${start}standalone-storage.ts`, ';');
+}
+
+const handIn = (path: string, points: number): void => handInFiles(`${path}/labs/lab1/`, points);
+const lab1 = select({ parts: ['lab1'], seedBase: 1 });
+
+interface Options extends Partial<RunSettings> {
+  readonly roster?: string;
+}
+
+interface Outcome {
+  readonly results: ClassResults;
+  /** The key of each row, with its points or its state. */
+  readonly rows: readonly string[];
+  readonly remarks: string;
+}
+
+async function run(paths: string[], { roster: file, ...settings }: Options = {}): Promise<Outcome> {
+  const folder = new ClassFolder(join(home, 'out'));
+  const { assignment } = settings;
+  const roster = file === undefined ? undefined : readRoster(file);
+  const options = { parts: ['lab1'], assumed: [], seeds: null, seedBase: 1 };
+  const regrade = new Regrade({
+    ...{
+      ...options,
+      out: folder.path,
+      remove: [],
+      typekv: 'this',
+      selection: lab1,
+      options: roster ? ['--roster'] : [],
+    },
+    ...settings,
+  });
+  const given = paths.map((path) => join(home, path));
+  const found = await readClass(given, { selection: lab1, assignment, roster, regrade });
+  const submissions = regrade.withoutKept(found).submissions.map(({ files, problem, ...origin }): SubmissionResult => {
+    const head = { ...origin, filesHash: hashOfFiles(files), folder: `submissions/${origin.key}` };
+    const earned = files.get('lab1/raw-api.ts')?.length ?? 0;
+    return { ...head, state: problem?.state ?? 'graded', reason: null, earned, tests: [] };
+  });
+  const results: ClassResults = regrade.merged({
+    ...{ schema: 1, options, possible: 100, submissions, account: found.account },
+    ...{ courseProblems: found.courseProblems, possibleScore: assignment && 100 },
+    tests: lab1.tests.map(({ test }) => ({ ...test, name: test.title, gate: undefined })),
+  });
+  folder.writeClass(results);
+  folder.writeRecord(CLASS_RECORD, regrade.record());
+  writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
+  const rows = results.submissions.map(({ key, state, earned }) => `${key} ${state === 'graded' ? earned : state}`);
+  return { results, rows: rows.sort(), remarks: regrade.remarks(found).join('\n') };
+}
+
+describe('a class of two', () => {
+  beforeEach(() => [handIn('class/ada', 1), handIn('class/ben', 2)]);
+
+  test('one student replaces their row, and the other rows and the unclaimed files stay', async () => {
+    write('class/whose.pdf', '');
+    await run(['class']);
+    handIn('class/ada', 5);
+    const { rows, remarks, results } = await run(['class/ada']);
+    expect(rows).toEqual(['ada 5', 'ben 2']);
+    expect(remarks).toMatch(/^The folder keeps 1 submission from earlier runs: ben\.[^\n]*$/);
+    expect(results.account).toMatchObject([{ path: 'class/whose.pdf' }]);
+  });
+
+  test('a hand-in at another path replaces the row with its name, with a note', async () => {
+    await run(['class']);
+    handIn('mail/Ada', 5);
+    const { rows, remarks, results } = await run(['mail/Ada']);
+    expect(rows).toEqual(['ada 5', 'ben 2']);
+    expect(remarks).toContain('Matched by name only: Ada replaces class/ada.');
+    expect(results.submissions[0]!.notes.join()).toContain('replaces class/ada');
+  });
+
+  test('--remove removes a row, and refuses an unknown key and a student of the run', async () => {
+    await run(['class']);
+    await expect(run([], { remove: ['eva'] })).rejects.toThrow('no hand-in with this key');
+    await expect(run(['class'], { remove: ['ben'] })).rejects.toThrow("has the student's hand-in");
+    expect((await run([], { remove: ['ben'] })).rows).toEqual(['ada 1']);
+  });
+
+  test('an unreadable file that has left the download leaves the results', async () => {
+    write('class/copy.zip', 'PK damaged');
+    expect((await run(['class'])).rows).toContain('copy unreadable');
+    expect((await run(['class/ada'])).rows).toContain('copy unreadable');
+    rmSync(join(home, 'class/copy.zip'));
+    expect(await run(['class'])).toMatchObject({ rows: ['ada 1', 'ben 2'], remarks: expect.stringContaining('copy') });
+  });
+
+  test.each<[string, Options]>([
+    ['with the parts lab1', { selection: select({ parts: ['lab2a'], seedBase: 1 }) }],
+    ['with other tests', { selection: select({ parts: ['lab1'], test: 'delete', seedBase: 1 }) }],
+    ['without --seeds', { seeds: 3 }],
+    ['with --seed-base 1', { seedBase: 500 }],
+    ['without the sandbox', { requiresSandbox: true }],
+  ])('rows that were graded %s are not mixed with others', async (words, options) => {
+    await run(['class']);
+    await expect(run(['class/ada'], options)).rejects.toThrow(`not in this run: ben. They were graded ${words}.`);
+    await run(['class'], options);
+  });
+
+  test('the course file can name kept students, and can change only for the students of the run', async () => {
+    const course = (name: string, ...entries: string[]): Options => {
+      const text = `timezone: UTC\nassignments:\n  ${name}:\n    parts: lab1\n    deadline: 2027-03-12 23:59
+    undated: on-time\n    students:\n${entries.map((entry) => `      ${entry}\n`).join('')}`;
+      return { assignment: readAssignment({ course: write('course.yml', text) }) };
+    };
+    const extension = (key: string, day: number): string => `${key}: { extension: 2027-03-${day} 23:59 }`;
+    await run(['class'], course('store', extension('ben', 14)));
+    const { results } = await run(['class/ada'], course('store', extension('ada', 15), extension('ben', 14)));
+    expect(results.courseProblems).toEqual([]);
+    await expect(run(['class/ada'], course('store', extension('ben', 16)))).rejects.toThrow('course file has changed');
+    await expect(run(['class/ada'], course('other', extension('ben', 14)))).rejects.toThrow('another assignment');
+    await expect(run(['class/ada'])).rejects.toThrow('with --course');
+  });
+
+  test('the rows of a released version are kept, with a note', async () => {
+    await run(['class']);
+    rmSync(join(home, 'out/.finished', `${CLASS_RECORD}.json`));
+    const { rows, results } = await run(['class/ada']);
+    expect(rows).toEqual(['ada 1', 'ben 2']);
+    expect(results.submissions[1]!.notes.join()).toContain('Another version of TypeKV');
+  });
+
+  test('a row whose files an interrupted run has replaced is not kept', async () => {
+    const { results } = await run(['class']);
+    new ClassFolder(join(home, 'out')).writeFiles({ ...results.submissions[1]!, filesHash: 'other' }, new Map());
+    await expect(run(['class/ada'])).rejects.toThrow('An interrupted run');
+  });
+});
+
+test('of two namesakes, the one at the same path is replaced, and a name alone is refused', async () => {
+  for (const path of ['monday/ada', 'monday/ben', 'friday/ada', 'friday/eva', 'mail/ada']) handIn(path, 1);
+  const before = (await run(['monday', 'friday'])).results.submissions;
+  handIn('friday/ada', 5);
+  const { submissions } = (await run(['friday/ada'])).results;
+  expect(submissions.map(({ key, earned }) => [key, earned]).sort()).toEqual(
+    before.map(({ key, source }) => [key, source === 'friday/ada' ? 5 : 1]).sort(),
+  );
+  await expect(run(['mail/ada'])).rejects.toThrow('The name does not tell');
+});
+
+describe('a download from Canvas with a roster', () => {
+  const people = ['"Lovelace, Ada",101', '"Lovelace, Ada",102', '"Bitdiddle, Ben",103', '"Ator, Eva",104'];
+  const rosterOf = (lines: string[]): Options => ({
+    roster: write(
+      'roster.csv',
+      ['Student,ID,SIS User ID,SIS Login ID,Section', ...lines.map((line) => `${line},,,A`)].join('\n'),
+    ),
+  });
+  const imported = (): string[] =>
+    [...readFileSync(join(home, 'out/import-canvas.csv'), 'utf8').matchAll(/,(10\d),.*,(\d+)\r/g)]
+      .map(([, id, grade]) => `${id} ${grade}`)
+      .sort();
+  beforeEach(async () => {
+    handInFiles('canvas/lovelaceada_101_1_', 1);
+    handInFiles('canvas/bitdiddleben_103_2_', 2);
+    await run(['canvas'], rosterOf(people));
+  });
+
+  test('kept students are not missing and stay in the import file, and a namesake gets a new row', async () => {
+    const files = { 'labs/lab1/raw-api.ts': ';;;', 'labs/lab1/standalone-storage.ts': ';' };
+    writeFileSync(join(home, 'lovelaceada_102_3003_kv.zip'), zip(files));
+    const { rows, remarks } = await run(['lovelaceada_102_3003_kv.zip'], rosterOf(people));
+    expect(rows.map((row) => row.slice(row.lastIndexOf('-') + 1)).sort()).toEqual([
+      '101 1',
+      '102 3',
+      '103 2',
+      '104 missing',
+    ]);
+    expect(remarks).toContain('New in the folder: lovelaceada-102.');
+    expect(imported()).toEqual(['101 1', '102 3', '103 2']);
+  });
+
+  test("a folder with a student's name replaces their row, and keeps their id", async () => {
+    handIn('Ben Bitdiddle', 7);
+    expect((await run(['Ben Bitdiddle'], rosterOf(people))).rows).toContain('bitdiddleben-103 7');
+    expect(imported()).toEqual(['101 1', '103 7']);
+  });
+
+  test('a run without the roster, or with one that lacks a kept student, is refused', async () => {
+    handIn('101', 1);
+    await expect(run(['101'])).rejects.toThrow('with --roster');
+    await expect(run(['101'], rosterOf(people.slice(0, 2)))).rejects.toThrow('The roster now matches them');
+  });
+});

@@ -1,0 +1,201 @@
+/**
+ * A run into a folder that already has results. A student of the run replaces their row, and all other rows are
+ * **kept**. The students of kept rows take part in the run without their files, so that the roster, the course file and
+ * the gradebook see the whole class.
+ */
+import { createHash } from 'node:crypto';
+
+import { extraTestFiles } from '#grader/catalogue/extra-tests';
+import { UsageError } from '#grader/usage-error';
+import { quantity } from '#kit/quantity';
+import { visibleText } from '#kit/visible-text';
+import type { Download, Student } from '#teach/class/downloads/student';
+import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import type { FoundClass, Submission } from '#teach/class/submission';
+import type { RowSettings } from '#teach/course/counting-work';
+import type { KnownStudent } from '#teach/gradebook/class-gradebook';
+import { hashOfFiles } from '#teach/hand-in/part-files';
+import { isRepositoryAddress } from '#teach/hand-in/repository';
+
+import { type RunSettings, checkKept, listed } from './check-kept';
+import { type RowMatch, findRows } from './same-student';
+import {
+  type ClassRecord,
+  type RowRecord,
+  type SavedClass,
+  type SavedRow,
+  forRecord,
+  readSavedClass,
+} from './saved-class';
+
+const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
+
+export class Regrade {
+  private readonly saved: SavedClass | undefined;
+  private readonly removed: Set<SavedRow>;
+  private readonly records = new Map<string, RowRecord>();
+  /** The students of the run, and then those of the kept rows. */
+  private students: readonly Student[] = [];
+  private matches: readonly (RowMatch | undefined)[] = [];
+  private kept: readonly SavedRow[] = [];
+  /** The names of the arguments, with which the paths in messages begin. */
+  private roots: ReadonlySet<string | undefined> = new Set();
+
+  /** @throws UsageError */
+  constructor(private readonly run: RunSettings) {
+    this.saved = run.out === undefined ? undefined : readSavedClass(run.out);
+    this.removed = new Set(
+      run.remove.map((key) => {
+        const row = this.saved?.rows.find(({ result }) => result.key === key);
+        if (row !== undefined) return row;
+        throw new UsageError(`--remove ${key}: ${run.out} has no hand-in with this key. The keys are in class.csv.`);
+      }),
+    );
+  }
+
+  /** The students of a download, followed by those whose rows are kept. */
+  withKept({ students, account }: Download): readonly Student[] {
+    const rows = this.saved?.rows ?? [];
+    this.matches = findRows(students.map(forRecord), rows, this.removed);
+    const replaced = new Set(this.matches.map((match) => match?.row));
+    const present = [...this.removed].find((row) => replaced.has(row))?.result.key;
+    if (present !== undefined)
+      throw new UsageError(`--remove ${present}: this run has the student's hand-in. Leave out the hand-ins.`);
+    const sources = students.flatMap(({ attempts }) => attempts.map(({ source }) => source));
+    this.roots = new Set([...sources, ...account.map(({ path }) => path)].flatMap((path) => rootOf(path) ?? []));
+    const absent = rows.filter((row) => !replaced.has(row) && !this.removed.has(row));
+    for (const row of absent) if (this.isSettled(row, absent)) this.removed.add(row);
+    this.kept = absent.filter((row) => !this.removed.has(row));
+    const handedIn = students.map((student, i) => withAccount(student, this.matches[i]?.row.student));
+    this.students = [...handedIn, ...this.kept.map(({ student }) => student)];
+    return this.students;
+  }
+
+  /** A row without a grade is obsolete if its download is given again, and lacks only such rows. */
+  private isSettled({ result }: SavedRow, absent: readonly SavedRow[]): boolean {
+    const root = rootOf(result.source);
+    const lacking = absent.filter((row) => rootOf(row.result.source) === root);
+    return this.roots.has(root) && lacking.every((row) => ['ambiguous', 'unreadable'].includes(row.result.state));
+  }
+
+  /** A row keeps its key, and so its folder. @param proposed for the students of `withKept`, and then for others */
+  keys(proposed: readonly string[]): readonly string[] {
+    const earlier = [...this.matches.map((match) => match?.row), ...this.kept].map((row) => row?.result.key);
+    const used = new Set(earlier);
+    return proposed.map((base, i) => {
+      let key = base;
+      for (let n = 2; used.has(key); n++) key = `${base}-${n}`;
+      used.add(earlier[i] ?? key);
+      return earlier[i] ?? key;
+    });
+  }
+
+  /**
+   * Records what the roster and the course file say about each student.
+   *
+   * @returns for each student whose row is kept, a submission without files
+   * @throws UsageError if a kept row does not fit this run
+   */
+  standIns(
+    students: readonly KnownStudent[],
+    keys: readonly string[],
+    settings: readonly RowSettings[] = [],
+  ): readonly (Submission | undefined)[] {
+    const assignment = hashOf([{ ...this.run.assignment, students: undefined }, extraTestFiles()]);
+    students.forEach(({ name, id, email, login, members, notes, ambiguity, rosterProblem, attempts }, i) => {
+      const kept = this.kept[i - this.matches.length];
+      this.records.set(keys[i]!, {
+        student: forRecord(this.students[i]!),
+        course: hashOf([assignment, settings[i]]),
+        roster: hashOf([name, id, email, login, members, notes, ambiguity, rosterProblem, attempts.at(-1)!.time]),
+        typekv: kept === undefined ? this.run.typekv : kept.typekv,
+      });
+    });
+    const now = students.map((student, i) => [keys[i]!, { ...this.records.get(keys[i]!)!, student }] as const);
+    if (this.kept.length > 0) checkKept(this.saved!, this.kept, new Map(now), this.run);
+    const standIns = this.kept.map(({ result }) => ({ ...result, files: new Map() }));
+    return [...this.matches.map(() => undefined), ...standIns];
+  }
+
+  /** What this run has to grade. */
+  withoutKept(found: FoundClass): FoundClass {
+    const kept = new Set(this.kept.map(({ result }) => result.key));
+    const submissions = found.submissions.map((submission, i) => {
+      const source = this.doubtfulSource(submission, i);
+      const note = `This hand-in replaces ${source}, which has the same name.`;
+      return source === undefined ? submission : { ...submission, notes: [...submission.notes, note] };
+    });
+    return { ...found, submissions: submissions.filter(({ key }) => !kept.has(key)) };
+  }
+
+  /** The source of the row that a submission replaces, if it has other files and may be a namesake's. */
+  private doubtfulSource({ files }: Submission, i: number): string | undefined {
+    const { row, isByName = false } = this.matches[i] ?? {};
+    return isByName && row!.result.filesHash !== hashOfFiles(files) ? row!.result.source : undefined;
+  }
+
+  /** Adds the kept rows, and their problems, to the results of this run. */
+  merged(results: ClassResults): ClassResults {
+    if (this.kept.length === 0) return results;
+    const rows = this.kept.map(({ result, typekv }): SubmissionResult => {
+      const notes = result.notes.filter((note) => note !== OTHER_TYPEKV);
+      return { ...result, notes: typekv === this.run.typekv ? notes : [...notes, OTHER_TYPEKV] };
+    });
+    const { account = [], courseProblems = [] } = this.saved!.results;
+    const problems = courseProblems.filter(({ subject }) => rows.some(({ key }) => key === subject));
+    return {
+      ...results,
+      submissions: [...results.submissions, ...rows].sort((left, right) => (left.key < right.key ? -1 : 1)),
+      account: [...account.filter(({ path }) => !this.roots.has(rootOf(path))), ...(results.account ?? [])],
+      courseProblems: results.courseProblems && [...results.courseProblems, ...problems],
+    };
+  }
+
+  record(): ClassRecord {
+    return { options: this.run.options, rows: Object.fromEntries(this.records) };
+  }
+
+  /** Says what becomes of the rows of the folder. */
+  remarks({ submissions }: FoundClass): readonly string[] {
+    const keysOf = (rows: Iterable<SavedRow>): string[] => Array.from(rows, ({ result }) => result.key);
+    const added =
+      this.kept.length === 0 ? [] : submissions.slice(0, this.matches.length).filter((_, i) => !this.matches[i]);
+    const byName = submissions.flatMap((submission, i) => {
+      const source = this.doubtfulSource(submission, i);
+      return source === undefined ? [] : `${submission.source} replaces ${source}`;
+    });
+    const kept = `The folder keeps ${quantity(this.kept.length, 'submission')} from earlier runs`;
+    const older = this.kept.filter(({ typekv }) => typekv !== this.run.typekv);
+    const remark = (text: string, items: readonly string[], advice = ''): string[] =>
+      items.length === 0 ? [] : [visibleText(`${text}: ${listed(items)}. ${advice}`)];
+    return [
+      ...remark(kept, keysOf(this.kept), 'To remove one, use --remove KEY.'),
+      ...remark('Graded by another version of TypeKV', keysOf(older), 'To grade them again, name their hand-ins.'),
+      ...remark(
+        'New in the folder',
+        added.map(({ key }) => key),
+      ),
+      ...remark('Matched by name only', byName, 'If they are namesakes, give both to the command.'),
+      ...remark('No longer in the folder', keysOf(this.removed)),
+    ];
+  }
+}
+
+/** A hand-in that came by email keeps the account that the platform has given to its student. */
+function withAccount(student: Student, earlier: Student | undefined): Student {
+  if (student.platform !== undefined || earlier?.platform === undefined) return student;
+  const { name, id, email, platform, members } = earlier;
+  return { ...student, name, id, email, platform, members };
+}
+
+function rootOf(source: string): string | undefined {
+  return isRepositoryAddress(source) ? undefined : source.split('/')[0];
+}
+
+/** Ignores where settings are written, so that the lines of a course file can move. */
+function hashOf(settings: unknown): string {
+  const text = JSON.stringify(settings, (name, value: unknown) =>
+    ['place', 'file'].includes(name) ? undefined : value,
+  );
+  return createHash('sha256').update(text).digest('hex');
+}

@@ -1,0 +1,87 @@
+/** Finds the row that a folder of results already has for each student of a run. */
+import { UsageError } from '#grader/usage-error';
+import { visibleText } from '#kit/visible-text';
+import type { Student } from '#teach/class/downloads/student';
+import { wordsOf } from '#teach/gradebook/headers';
+
+import type { SavedRow } from './saved-class';
+
+export interface RowMatch {
+  readonly row: SavedRow;
+  /** Whether only the name connects them. They could then be namesakes. */
+  readonly isByName: boolean;
+}
+
+/**
+ * @param removed rows that no name matches
+ * @returns in the order of the students
+ * @throws UsageError if a name does not tell which row is a student's
+ */
+export function findRows(
+  students: readonly Student[],
+  rows: readonly SavedRow[],
+  removed: ReadonlySet<SavedRow>,
+): readonly (RowMatch | undefined)[] {
+  const matches = new Map<Student, RowMatch>();
+  const free = new Set(rows);
+  const marks = new Map([...students, ...rows.map(({ student }) => student)].map((each) => [each, marksOf(each)]));
+  const names = new Map(rows.map((row) => [row, namesOf(row)]));
+  /** Matches the pairs in which neither has another candidate, and returns the other students with candidates. */
+  const match = (isByName: boolean, fits: (student: Student, row: SavedRow) => boolean): [Student, SavedRow[]][] => {
+    const found = students
+      .filter((student) => !matches.has(student))
+      .map((student): [Student, SavedRow[]] => [
+        student,
+        [...free].filter((row) => fits(student, row) && !areDifferent(student, row.student)),
+      ]);
+    for (const [student, [row, other]] of found) {
+      if (row === undefined || other !== undefined) continue;
+      if (found.some(([rival, wanted]) => rival !== student && wanted.includes(row))) continue;
+      matches.set(student, { row, isByName });
+      free.delete(row);
+    }
+    return found.filter(([student, candidates]) => candidates.length > 0 && !matches.has(student));
+  };
+  for (const kind of ['account', 'place', 'source'] as const)
+    match(false, (student, row) =>
+      marks.get(student)![kind].some((mark) => marks.get(row.student)![kind].includes(mark)),
+    );
+  const nameOf = new Map(students.map((student) => [student, nameKey(student.name)]));
+  const [unclear] = match(true, (student, row) => !removed.has(row) && names.get(row)!.includes(nameOf.get(student)!));
+  if (unclear !== undefined) throw new UsageError(visibleText(unclearMessage(...unclear)));
+  return students.map((student) => matches.get(student));
+}
+
+/** What identifies a student better than a name. A login does not: an organization owns many students' repositories. */
+function marksOf({ id, email, platform, attempts }: Student): Record<'account' | 'place' | 'source', string[]> {
+  return {
+    account: [id && `${platform} ${id}`, email?.toLowerCase()].filter((mark) => mark !== undefined),
+    place: attempts.flatMap(({ items }) => items.map((item) => (item.kind === 'path' ? item.path : item.address))),
+    // A source without a folder is only a name.
+    source: attempts.map(({ source }) => source).filter((source) => source.includes('/')),
+  };
+}
+
+function areDifferent(one: Student, other: Student): boolean {
+  const isOnePlatform = one.platform === other.platform || other.platform === undefined;
+  if (one.id !== undefined && other.id !== undefined && isOnePlatform) return one.id !== other.id;
+  return one.email !== undefined && other.email !== undefined && one.email.toLowerCase() !== other.email.toLowerCase();
+}
+
+/** What an instructor may call a file or a folder with the work of this row. */
+function namesOf({ student, result: { name, key, id, email, login } }: SavedRow): string[] {
+  return [student.name, name, key, id, email, login].flatMap((text) => (text === undefined ? [] : nameKey(text)));
+}
+
+/** Ignores case, accents, and the order of the words. */
+function nameKey(name: string): string {
+  return wordsOf(name).sort().join(' ') || name;
+}
+
+function unclearMessage({ attempts }: Student, candidates: readonly SavedRow[]): string {
+  const rows = candidates.map(({ result }) => `${result.key} (from ${result.source})`).join(' or ');
+  return (
+    `The name does not tell whether ${attempts.at(-1)!.source} replaces the row ${rows}. Nothing was changed. ` +
+    'Give the hand-in at its earlier path, or name the row that it replaces with --remove.'
+  );
+}
