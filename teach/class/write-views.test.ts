@@ -28,6 +28,7 @@ test('each link of the pages of a class leads to a file', () => {
   expect(links.filter((link) => !existsSync(link))).toEqual([]);
   const overview = readFileSync(join(folder, 'index.html'), 'utf8');
   expect(overview).toContain('new submission');
-  expect(overview.match(/similar\.html#pair-/g)).toHaveLength(10);
+  expect(overview.match(/similar\.html#pair-/g)).toHaveLength(1);
+  expect(overview).toContain('5 submissions: ');
   rmSync(folder, { recursive: true });
 });

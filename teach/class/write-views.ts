@@ -21,6 +21,8 @@ export interface ViewOptions {
   readonly stubs: CodeFiles;
   /** The results of an earlier run, with which these are compared. */
   readonly earlier?: ClassResults;
+  /** The code of earlier terms, in which similar submissions are searched, too. */
+  readonly earlierTerms?: ReadonlyMap<string, CodeFiles>;
 }
 
 /**
@@ -29,9 +31,9 @@ export interface ViewOptions {
  *
  * @param folder has `class.json` and the folders of the submissions
  */
-export function writeViews(folder: string, results: ClassResults, { stubs, earlier }: ViewOptions): void {
-  const similar = similarPairs(folder, results, stubs);
-  const changes = earlier && changesSince(earlier, results);
+export function writeViews(folder: string, results: ClassResults, options: ViewOptions): void {
+  const similar = similarPairs(folder, results, options);
+  const changes = options.earlier && changesSince(options.earlier, results);
   for (const submission of results.submissions) {
     const own = join(folder, submission.folder);
     if (existsSync(own)) writeFileSync(join(own, 'index.html'), studentPage(submission, results));
@@ -48,7 +50,7 @@ export function writeViews(folder: string, results: ClassResults, { stubs, earli
 function similarPairs(
   folder: string,
   { options, submissions }: ClassResults,
-  stubs: CodeFiles,
+  { stubs, earlierTerms }: ViewOptions,
 ): readonly SimilarPair[] {
   const codeOf = (home: string): CodeFiles => readCode(home, options.parts);
   const reference = join(PROJECT_ROOT, 'reference');
@@ -56,6 +58,7 @@ function similarPairs(
     submissions: new Map(
       submissions.map((submission) => [submission.key, codeOf(join(folder, submission.folder, 'labs'))]),
     ),
+    earlier: earlierTerms,
     given: new Map([...stubs, ...readGivenCode()]),
     reference: existsSync(reference) ? codeOf(reference) : undefined,
   });

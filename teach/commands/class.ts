@@ -6,7 +6,15 @@ import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
-import { assumeOption, integer, listOption, positiveInteger, testOption, workersOption } from '#cli/options';
+import {
+  assumeOption,
+  integer,
+  listOption,
+  positiveInteger,
+  repeatable,
+  testOption,
+  workersOption,
+} from '#cli/options';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { typekvState } from '#grader/remembered/files-state';
@@ -25,6 +33,7 @@ import { readClassResults } from '#teach/class/read-results';
 import { Regrade } from '#teach/class/regrade/regrade';
 import { CLASS_RECORD } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
+import { readEarlierTerms } from '#teach/class/similarity/earlier-terms';
 import { type FoundClass, handedIn } from '#teach/class/submission';
 import { type Summary, dryRunSummary, gradeSummary, withRemarks } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
@@ -51,6 +60,7 @@ interface ClassFlags extends QueueFlags, CourseFlags {
   readonly roster?: string;
   readonly column?: string;
   readonly since?: string;
+  readonly compareWith?: readonly string[];
   readonly assume?: string;
   readonly test?: TestTexts;
   readonly seeds?: number;
@@ -88,6 +98,13 @@ export function define(command: Command): Action {
       'the class.json of an earlier run: the overview shows who has handed in other files, and which points ' +
         'changed',
     )
+    .addOption(
+      repeatable<readonly string[]>(
+        '--compare-with <path>',
+        'results or hand-ins of an earlier term: they are searched for similar code, and are not graded',
+        (path, before = []) => [...before, path],
+      ),
+    )
     .addOption(assumeOption())
     .addOption(testOption())
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
@@ -112,7 +129,7 @@ export const optionRules: OptionRules<ClassFlags> = {
   ...COURSE_RULES,
   // With --dry-run, these options describe the run that it previews.
   ...always('out', 'dryRun', 'parts', 'roster', 'column', 'since', 'assume', 'test', 'seeds', 'seedBase'),
-  ...always('requireSandbox', 'queue'),
+  ...always('compareWith', 'requireSandbox', 'queue'),
   remove: ({ out }) => out === undefined && 'without --out',
   ...sameRule(
     ['minutes', 'workers'],
@@ -143,9 +160,15 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const folder = flags.dryRun === true ? undefined : outputFolder(flags);
   const regrade = new Regrade({
     ...{ out: flags.out, remove, selection, assignment, seeds: seeds ?? null, seedBase },
-    options: roster === undefined ? [] : ['--roster'],
+    options: [...(roster ? ['--roster'] : []), ...(flags.compareWith ? ['--compare-with'] : [])],
     requiresSandbox: flags.requireSandbox,
     typekv: typekvState(PROJECT_ROOT, readLastState())?.hash,
+  });
+
+  const terms = await readEarlierTerms(flags.compareWith ?? [], {
+    selection,
+    out: flags.out,
+    skipsRemote: flags.dryRun,
   });
 
   const found = await readClass(paths, {
@@ -157,7 +180,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     regrade,
   });
   const toGrade = regrade.withoutKept(found);
-  const remarks = regrade.remarks(found);
+  const remarks = [...regrade.remarks(found), ...terms.remarks];
   print(`Found ${quantity(handedIn(toGrade).length, 'submission')}.`);
   if (folder === undefined)
     return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks), found, selection, assignment));
@@ -166,7 +189,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
 
   folder.writeClass(results);
   folder.writeRecord(CLASS_RECORD, regrade.record());
-  writeViews(folder.path, results, { stubs: await stubTexts(), earlier });
+  writeViews(folder.path, results, { stubs: await stubTexts(), earlier, earlierTerms: terms.code });
   const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks);
   return conclude(writeGradebook(summary, found, results, folder.path));
 }

@@ -2,23 +2,28 @@ import { escapeMarkup as text } from '#harness/story/html/escape';
 import type { ClassResults } from '#teach/class/results';
 import type { CodePlace, EqualPlace } from '#teach/class/similarity/equal-places';
 import type { SimilarPair } from '#teach/class/similarity/find-similar';
+import { groupsOf } from '#teach/class/similarity/groups';
 
 import { frame, nameMarkup } from './frame';
 
 const HINT = `<p class="hint">A hint to look, not a proof. \
 Names, values, comments and the order of functions are ignored. So is the code that
 students were given, and code that many of them have counts little. \
-Two students can find the same solution, and a group may hand in the same files twice.</p>`;
+Two students can find the same solution, and a group may hand in the same files twice. \
+In a list of more than two, each submission resembles at least one other.</p>`;
 
-/** The pairs of submissions that are so similar that somebody should look at them. */
+/** The groups of submissions that are so similar that somebody should look at them. */
 export function similarSection(pairs: readonly SimilarPair[], results: ClassResults): string {
   if (pairs.length === 0)
     return '<p>No two submissions are suspiciously similar, and none is similar to the reference.</p>';
-  const rows = pairs.map(
-    (pair, i) =>
-      `<tr><td class="points">${percent(pair)}</td><th scope="row">${namesOf(pair, results)}</th><td><a ` +
-      `href="similar.html#pair-${i + 1}">Compare</a></td></tr>`,
-  );
+  const rows = groupsOf(pairs).map((group) => {
+    const count = group.members.filter((member) => member !== null).length;
+    const names = `${group.members.length > 2 ? `${count} submissions: ` : ''}${namesOf(group.members, results)}`;
+    return (
+      `<tr><td class="points">${percent(group.pairs)}</td><th scope="row">${names}</th><td><a ` +
+      `href="similar.html#pair-${pairs.indexOf(group.pairs[0]!) + 1}">Compare</a></td></tr>`
+    );
+  });
   return `${HINT}
 <div class="wide"><table>
 <thead><tr><th scope="col">Equal</th><th scope="col">Submissions</th><th scope="col">Code</th></tr></thead>
@@ -30,11 +35,16 @@ ${rows.join('\n')}
 
 /** The page that shows the matching code of each pair side by side: `similar.html`. */
 export function similarPage(pairs: readonly SimilarPair[], results: ClassResults): string {
-  const items = pairs.map((pair, i) => {
-    return (
-      `<section id="pair-${i + 1}" class="pair"><h2>${namesOf(pair, results)}: ${percent(pair)}</h2>\n` +
-      `${pair.places.map(placeMarkup).join('\n')}\n</section>`
-    );
+  const items = groupsOf(pairs).map((group) => {
+    const title = `<h2>${namesOf(group.members, results)}: ${percent(group.pairs)}</h2>`;
+    const content = group.pairs.map((pair, i) => {
+      const places = pair.places.map(placeMarkup).join('\n');
+      if (group.pairs.length === 1) return places;
+      const summary = `${namesOf([pair.left, pair.right], results)}: ${percent([pair])}`;
+      return `<details${i === 0 ? ' open' : ''}><summary>${summary}</summary>\n${places}\n</details>`;
+    });
+    const id = `pair-${pairs.indexOf(group.pairs[0]!) + 1}`;
+    return `<section id="${id}" class="pair">${title}\n${content.join('\n')}\n</section>`;
   });
   return frame({
     title: 'Similar submissions',
@@ -44,14 +54,18 @@ export function similarPage(pairs: readonly SimilarPair[], results: ClassResults
   });
 }
 
-function namesOf({ left, right }: SimilarPair, { submissions }: ClassResults): string {
-  const nameOf = (key: string): string =>
-    nameMarkup(submissions.find((submission) => submission.key === key)?.name ?? key);
-  return `${nameOf(left)} and ${right === null ? 'the reference solution' : nameOf(right)}`;
+function namesOf(members: readonly (string | null)[], { submissions }: ClassResults): string {
+  const names = members
+    .filter((key) => key !== null)
+    .map((key) => nameMarkup(submissions.find((submission) => submission.key === key)?.name ?? key));
+  if (members.includes(null)) names.push('the reference solution');
+  return `${names.slice(0, -1).join(', ')} and ${names.at(-1)!}`;
 }
 
-function percent({ share }: SimilarPair): string {
-  return `${Math.round(share * 100)} %`;
+/** @param pairs the most similar first */
+function percent(pairs: readonly SimilarPair[]): string {
+  const [min, max] = [pairs.at(-1)!, pairs[0]!].map(({ share }) => Math.round(share * 100));
+  return min === max ? `${max} %` : `${min} to ${max} %`;
 }
 
 function placeMarkup({ left, right }: EqualPlace): string {

@@ -6,6 +6,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type SimilarPair, findSimilar } from './find-similar';
+import { groupsOf } from './groups';
 import type { CodeFiles } from './normalize';
 import { readCode } from './read-code';
 
@@ -31,6 +32,16 @@ function disguised(files: CodeFiles): CodeFiles {
     return [imports, ...changed.reverse()].join('\n\n');
   });
 }
+
+/** A function with some dozen fingerprints, which differs for each number. */
+function invented(number: number): string {
+  let state = number + 1;
+  const operator = (): string => '+-*/%&|^<>'[(state = (state * 48_271) % 2_147_483_647) % 10]!;
+  return `export function f${number}() { return ${Array.from({ length: 18 }, () => `g(a ${operator()} b)`).join(' + ')}; }`;
+}
+
+const ownFile = (student: number, length: number): string =>
+  Array.from({ length }, (_, i) => invented(1_000 * student + i)).join('\n');
 
 const namesOf = (pairs: readonly SimilarPair[]): (string | null)[][] => pairs.map(({ left, right }) => [left, right]);
 
@@ -83,21 +94,51 @@ test('what most of the class has counts little', () => {
   const own = [...independent.values()].map((files) => files.get('lab1/raw-api.ts')!);
   const submissions = new Map(
     Array.from({ length: 40 }, (_, i) => {
-      const unusual = Array.from(
-        { length: 4 },
-        (_item, at) => `export const own${at} = [${'!'.repeat(i + 1)}f(${'a, '.repeat(20 + at)}b${' + c'.repeat(i)})];`,
-      );
       return [
         `student-${i}`,
         new Map([
           ['a.ts', own[0]!],
           ['b.ts', storages[0]!],
-          ['c.ts', unusual.join('\n')],
+          ['c.ts', ownFile(i, 1)],
         ]),
       ];
     }),
   );
   expect(findSimilar({ submissions, given })).toEqual([]);
+});
+
+/** The sizes of the groups in a class whose first students have copies, and whose others have written their own. */
+function groupSizes(size: number, copies: number, copy: (student: number) => CodeFiles): number[] {
+  const codeOf = (i: number): CodeFiles => (i < copies ? copy(i) : new Map([['lab1/raw-api.ts', ownFile(i, 1)]]));
+  const submissions = new Map(Array.from({ length: size }, (_, i) => [`student-${i}`, codeOf(i)]));
+  return groupsOf(findSimilar({ submissions, given })).map(({ members }) => members.length);
+}
+
+const small: CodeFiles = new Map([['lab1/raw-api.ts', independent.get('flat')!.get('lab1/raw-api.ts')!]]);
+
+test.each([
+  [10, 2],
+  [10, 6],
+  [10, 10],
+  [100, 30],
+])('in a class of %i, %i copies are one group, also if some are disguised', (size, copies) => {
+  expect(groupSizes(size, copies, (i) => (i % 2 === 0 ? small : disguised(small)))).toEqual([copies]);
+});
+
+test('many copies of one file are found beside files that the students have written themselves', () => {
+  const copy = (i: number): CodeFiles => new Map([...some, ['lab1/own.ts', ownFile(i, 1)]]);
+  expect([groupSizes(40, 2, copy), groupSizes(40, 20, copy)]).toEqual([[2], [20]]);
+});
+
+test('a submission is compared with those of earlier terms, but these not with each other', () => {
+  const earlier = new Map(
+    [...independent].flatMap(([name, code]) => [2025, 2026].map((year) => [`${name} in ${year}`, code])),
+  );
+  const pairs = findSimilar({ submissions: new Map([['zoe', disguised(some)]]), earlier, given });
+  expect(namesOf(pairs)).toEqual([
+    ['zoe', 'error-helper in 2025'],
+    ['zoe', 'error-helper in 2026'],
+  ]);
 });
 
 test('files that no compiler can read are like empty ones', () => {
