@@ -38,10 +38,15 @@ function renderExcerpt({ firstLine, lines }: Excerpt, markedLine: number, claim:
     const isFolded = !isMarked && isDocComment(line);
     if (isFolded && isDocComment(lines[i - 1] ?? '')) return '';
     const shown = isFolded ? line.replace(/\S.*/, '/** … */') : line;
-    return `<div ${classes('line', isMarked && 'marked')}><span>${firstLine + i}</span> \
-<code>${highlight(shown.slice(indentation))}</code></div>${isMarked ? claim : ''}`;
+    return renderCodeLine(firstLine + i, shown.slice(indentation), isMarked) + (isMarked ? claim : '');
   });
   return rows.join('');
+}
+
+/** @param label the number of the line, or a word in its place */
+export function renderCodeLine(label: number | string, text: string, isMarked = false): string {
+  return `<div ${classes('line', isMarked && 'marked')}><span>${escapeMarkup(String(label))}</span> \
+<code>${highlight(text)}</code></div>`;
 }
 
 function highlight(line: string): string {

@@ -1,0 +1,51 @@
+/**
+ * Goal: whatever the content, a sheet prints on two pages and a key on one, and nothing is cut off.
+ * Method: print the largest exam to PDF in a headless Chromium, and count the pages.
+ */
+import { type Browser, type Page, chromium } from 'playwright-core';
+
+import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { largestStory } from '#harness/report/testing/sample-story';
+
+import { renderKey } from './key';
+import { DUPLEX_NOTE, paperDocument } from './paper';
+import { renderSheet } from './sheet';
+import { sampleExam } from './testing/sample-exam';
+
+const addressee = { name: 'W'.repeat(500), team: 'team '.repeat(100) };
+const largest = sampleExam({ text: 'x'.repeat(5_000), story: largestStory() });
+const contents = [largest, { kind: 'none' as const, reason: 'No part passes.' }];
+const sheets = contents.map((content) => renderSheet(addressee, content));
+const keys = contents.map((content) => renderKey(addressee, content, ['a', 'b', 'c']));
+
+describeInBrowser('on paper', () => {
+  let browser: Browser;
+  let page: Page;
+
+  beforeAll(async () => {
+    browser = await chromium.launch(CHROMIUM);
+    // The pages must fit even if they were opened on a narrow screen.
+    page = await browser.newPage({ viewport: { width: 390, height: 800 } });
+  });
+  afterAll(() => browser.close());
+
+  async function countPages(format: string): Promise<number | undefined> {
+    return (await page.pdf({ format })).toString('latin1').match(/\/Type \/Page\b/g)?.length;
+  }
+
+  test('each sheet has two pages and each key has one, on A4 and on Letter, and all content is on them', async () => {
+    await page.setContent(paperDocument('Exam', [...sheets, ...keys]));
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    expect([await countPages('A4'), await countPages('Letter')]).toEqual([6, 6]);
+    await page.emulateMedia({ media: 'print' });
+    const overflows = `[...document.querySelectorAll('.page')].filter((page) =>
+      page.scrollHeight > page.clientHeight + 1 || page.scrollWidth > page.clientWidth + 1).length`;
+    expect(await page.evaluate(overflows)).toBe(0);
+  });
+
+  test('for two-sided printing, an empty page follows each key', async () => {
+    await page.goto('about:blank');
+    await page.setContent(paperDocument('Keys', [keys[1]!, keys[1]!], DUPLEX_NOTE));
+    expect(await countPages('Letter')).toBe(4);
+  });
+});

@@ -1,0 +1,65 @@
+import { FRAME_STYLE } from '#harness/look/frame';
+import { PAPER_STYLE } from '#harness/story/html/render-paper';
+import { STORY_STYLE } from '#harness/story/html/style';
+
+/** The style sheet of sheets and keys. A page is as wide as A4 and as high as Letter, without their margins. */
+export const EXAM_STYLE = `${FRAME_STYLE}${STORY_STYLE}${PAPER_STYLE}
+@page { margin: 11mm; }
+h1, h2, p, ul, dl, dd, figure { margin: 0; }
+.note { max-width: 208mm; margin: 0 auto 16px; padding: 7px 12px; border-left: 3px solid var(--blue);
+  background: var(--blue-soft); font-size: 15px; }
+.leaf { width: fit-content; margin: 0 auto 20px; padding: 11mm; border: 1px solid var(--line);
+  border-radius: var(--radius-card); background: var(--card); }
+.page { width: 186mm; height: 254mm; contain: strict; }
+.content { display: flex; flex-direction: column; gap: 10px; min-height: 100%; padding: 0 1px 6px; font-size: 13px;
+  line-height: 1.35; overflow-wrap: anywhere; zoom: var(--zoom, 1); }
+.content code { font-size: 0.9em; }
+header { display: flex; align-items: baseline; justify-content: space-between; gap: 16px; padding-bottom: 5px;
+  border-bottom: 2px solid var(--ink); }
+header p { flex: none; color: var(--soft); }
+h1 { font-size: 19px; }
+h2 { font-size: 15px; }
+:is(h1, h2) small { color: var(--soft); font-size: 12px; font-weight: 400; letter-spacing: 0; }
+
+section { display: flex; flex-direction: column; gap: 6px; }
+.sheet section { flex: 1 0 auto; }
+.listing { border: 1px solid var(--edge); border-radius: var(--radius-box); }
+.listing figcaption { padding: 3px 10px; border-bottom: 1px solid var(--line); color: var(--soft); font-size: 12px; }
+.listing .story { display: block; padding: 4px 0; }
+.story-line { font-size: 11px; line-height: 13.5px; }
+.story-line code { min-width: 0; }
+.listing .story-line > span { width: 52px; }
+.listing .story-marked { outline: 1.5px solid var(--ink); box-shadow: none; font-weight: 700; }
+.listing .story-marked > span { color: var(--ink); }
+.listing .story-marked > span::before { content: '▶ '; }
+.answer { flex: 1 0 20mm; padding: 4px 10px; border: 1px dashed var(--edge); border-radius: var(--radius-box);
+  color: var(--soft); font-size: 12px; }
+.notice { font-size: 16px; }
+
+.key .content { font-size: 12px; }
+.key section + section { padding-top: 8px; border-top: 1px solid var(--edge); }
+.key dl { display: grid; grid-template-columns: 72px minmax(0, 1fr); gap: 4px 10px; }
+.key dt { color: var(--soft); }
+.key ul { padding: 0; list-style: none; }
+.key ul li { padding-left: 16px; text-indent: -16px; }
+.key ul li::before { content: ''; display: inline-block; width: 10px; height: 10px; margin-right: 6px;
+  border: 1px solid var(--ink); }
+.key .story-paper ol { gap: 1px; }
+.key .change { display: block; }
+.key .change .story-line > span { width: 56px; padding: 0; font-family: var(--sans); text-align: left; }
+
+@media screen and (max-width: 820px) {
+  html:not(.measured) .leaf { width: auto; margin-inline: 6px; padding: 12px; }
+  html:not(.measured) .page { width: auto; height: auto; contain: none; }
+  html:not(.measured) .content { font-size: 15px; zoom: 1; }
+  html:not(.measured) header { flex-wrap: wrap; gap: 2px 16px; }
+  html:not(.measured) .key dl { grid-template-columns: minmax(0, 1fr); }
+}
+@media print {
+  body { background: none; }
+  .top, .note { display: none; }
+  .leaf { margin-bottom: 0; padding: 0; border: 0; background: none; }
+  .leaf + .leaf { break-before: page; }
+  main:has(#duplex:checked) .leaf::after { content: ''; display: block; height: 1px; break-before: page; }
+}
+`;
