@@ -11,6 +11,8 @@ import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 
+import type { ExamFlags } from './exam/exam-flags';
+import type { ExitCode } from './exit-codes';
 import type { Rounds } from './soak/rounds';
 
 /** The functions that only a checkout has. Each is documented in its file. */
@@ -18,6 +20,7 @@ export interface Checkout {
   buildDist(dist: string, edition: Edition): Promise<void>;
   checkParts(parts: readonly Part[]): Promise<readonly Finding[]>;
   debuggerPrograms(): Promise<DebuggerPrograms>;
+  examineClass(folder: string, flags: ExamFlags): Promise<ExitCode>;
   generateStubs(options: { check: true; root: string }): Promise<{ readonly guided: ReadonlyMap<string, string> }>;
   queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
   renderSite(options: RenderOptions): Promise<number | undefined>;
@@ -29,6 +32,7 @@ const FILES: Readonly<Record<keyof Checkout, string>> = {
   buildDist: '#tools/package/build-dist',
   checkParts: '#tools/check-parts',
   debuggerPrograms: '#browser/build/debugger-programs',
+  examineClass: '#teach/exam/examine-class',
   generateStubs: '#tools/stubs/generate-stubs',
   queuedRounds: '#teach/queued-rounds',
   renderSite: '#tools/site/render-site',

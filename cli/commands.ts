@@ -21,6 +21,7 @@ const GROUPS = {
     next: 'Show the one test to work on now, with its hint.',
     debug: 'Decide yourself what happens next in a run, and go back in time.',
     soak: 'Run new seeds of a part until a test fails or the time is over.',
+    exam: "Write questions about a solution's code, and their answers.",
     update: 'Bring a newer TypeKV into your project, and keep your code.',
     parts: 'List the parts of the course.',
   },

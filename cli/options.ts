@@ -86,7 +86,12 @@ export function assumeOption(): Option {
 
 /** An option that only a checkout accepts: see `requireCheckout`. The help of the package does not offer it. */
 export function checkoutOption(flags: string, description: string): Option {
-  return onPages(new Option(flags, description).hideHelp(IS_INSTALLED), { condition: 'checkout' });
+  return forCheckouts(new Option(flags, description));
+}
+
+/** Like `checkoutOption`, for an option that exists already. */
+export function forCheckouts(option: Option): Option {
+  return onPages(option.hideHelp(IS_INSTALLED), { condition: 'checkout' });
 }
 
 /** If a non-repeatable option is given several times, the last value wins. Calls `warn` for each ignored value. */

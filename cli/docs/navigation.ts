@@ -46,6 +46,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/submissions.md',
       'docs/course-file.md',
       'docs/gradebook.md',
+      'docs/exam.md',
       'docs/systems.md',
       'docs/upgrading.md',
     ],
@@ -76,7 +77,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const CHECKOUT_PAGES = 'architecture|course-file|gradebook|instructors|performance|submissions|decisions/.*';
+const CHECKOUT_PAGES = 'architecture|course-file|exam|gradebook|instructors|performance|submissions|decisions/.*';
 const FOR_CHECKOUTS = new RegExp(`^(?:docs/(?:${CHECKOUT_PAGES})|CONTRIBUTING|SECURITY)\\.md$`);
 
 /** The pages of the npm package: those for students. */

@@ -14,13 +14,18 @@ export class ClassProgress {
 
   finished({ result }: FinishedSubmission, isKnown: boolean): void {
     if (result.state === 'missing') return;
-    this.done++;
     const { state, earned, reason } = result;
     // The summary lists the submissions for which no test runs.
-    if (isKnown || (state !== 'graded' && state !== 'no verdict')) return;
+    const hasRun = !isKnown && (state === 'graded' || state === 'no verdict');
+    this.step(nameWithId(result), hasRun ? (reason ?? quantity(earned, 'point')) : undefined);
+  }
+
+  /** @param outcome `undefined` if no job has run. Then no line is printed */
+  step(name: string, outcome: string | undefined): void {
+    this.done++;
+    if (outcome === undefined) return;
     this.graded++;
-    const name = nameWithId(result).replace(/\s+/g, ' ');
-    print(`${this.count()}  ${name}: ${reason ?? quantity(earned, 'point')}${this.timeLeft()}`);
+    print(`${this.count()}  ${name.replace(/\s+/g, ' ')}: ${outcome}${this.timeLeft()}`);
   }
 
   private count(): string {

@@ -1,5 +1,6 @@
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { type Checkout, fromCheckout } from '#cli/checkout';
+import { examineClass } from '#teach/exam/examine-class';
 import { tryOwnTests } from '#teach/own-tests/own-tests';
 import { queuedRounds } from '#teach/queued-rounds';
 import { checkParts } from '#tools/check-parts';
@@ -13,6 +14,7 @@ const FUNCTIONS: Checkout = {
   buildDist,
   checkParts,
   debuggerPrograms,
+  examineClass,
   generateStubs,
   queuedRounds,
   renderSite,

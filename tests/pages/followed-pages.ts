@@ -113,6 +113,7 @@ export const WALKS: readonly Walk[] = [
     },
   },
   { page: 'docs/gradebook.md', before: { 'npx typekv class': downloadFromCanvas } },
+  { page: 'docs/exam.md', before: { 'npx typekv class': downloadFromCanvas } },
   {
     page: 'docs/course-file.md',
     skipped: {

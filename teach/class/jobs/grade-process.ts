@@ -39,11 +39,13 @@ const KEPT_CHARACTERS = 2_000;
 /** The exit code after SIGKILL: a shell, and bubblewrap, add the signal's number to 128. */
 const KILLED_CODE = 128 + 9;
 
-/** The process that grades one submission, with its limits. */
+/** The process that runs one job, with its limits. */
 export class GradeProcess {
   readonly end: Promise<ProcessEnd>;
   private readonly child: ChildProcess;
   private readonly startedMs = performance.now();
+  /** The name of the work in messages. */
+  private readonly work: string;
   private limit: string | undefined;
   private stderr = '';
 
@@ -59,6 +61,7 @@ export class GradeProcess {
     sandbox: Sandbox | undefined,
     private readonly system: System = THIS_SYSTEM,
   ) {
+    this.work = settings.exam === undefined ? 'grade' : 'job';
     const [endWithParent, program] = [
       'harness/workers/pool/end-with-parent.js',
       'teach/class/jobs/grade-program.ts',
@@ -113,12 +116,12 @@ export class GradeProcess {
     const signal = this.system.signalOf(exit, this.stderr.trim() !== '');
     // Kill the program's child processes, which must not outlive it.
     this.kill();
-    if (this.limit !== undefined) return { kind: 'failed', reason: `The grade ${this.limit}.` };
+    if (this.limit !== undefined) return { kind: 'failed', reason: `The ${this.work} ${this.limit}.` };
     if (code === 0) return { kind: 'done' };
     if (signal === 'SIGKILL' || signal === 'SIGTERM' || code === KILLED_CODE) return { kind: 'killed' };
     return {
       kind: 'failed',
-      reason: `The grade ended with ${signal ?? `exit code ${code}`}. ${this.stderr.trim()}`.trim(),
+      reason: `The ${this.work} ended with ${signal ?? `exit code ${code}`}. ${this.stderr.trim()}`.trim(),
     };
   }
 }

@@ -1,12 +1,14 @@
 /**
- * The program that grades one submission. Its working directory has the students' files in `labs/`, so the results name
- * no path of the machine, and the commands in them work in the student's project. The results go into the file
- * RESULTS_FILE.
+ * The program that grades one submission, or prepares an exam on it. Its working directory has the students' files in
+ * `labs/`, so the results name no path of the machine, and the commands in them work in the student's project. The
+ * results go into the file RESULTS_FILE.
  */
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { EXTRA_TESTS_FILE, readExtraTests, useExtraTests } from '#grader/catalogue/extra-tests';
+import type { Exam } from '#grader/exam/exam';
+import type * as PrepareExamFile from '#grader/exam/prepare-exam';
 import { knownPasses } from '#grader/guess/earlier-parts';
 import { guesser } from '#grader/guess/guesser';
 import type { ClassOptions } from '#teach/class/results';
@@ -57,6 +59,18 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
   return { results, reports: [...reports.values()].filter((report) => report !== undefined) };
 }
 
+async function examine(options: ClassOptions, seed: number): Promise<Exam> {
+  // Loaded only here, so that a grade starts fast.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const { prepareExam } = require('#grader/exam/prepare-exam') as typeof PrepareExamFile;
+  const pool = makePool(1);
+  const selection = selectTests(options, undefined);
+  const folders = foldersFor({ name: 'labs', folder: resolve('labs') }, selection.parts, selection.assumed);
+  const exam = await prepareExam(pool, folders, selection, { seed });
+  pool.close();
+  return exam;
+}
+
 function selectTests({ parts, assumed, seeds, seedBase, test }: ClassOptions, only: JobSettings['only']): Selection {
   const selection = select({
     parts,
@@ -70,7 +84,8 @@ function selectTests({ parts, assumed, seeds, seedBase, test }: ClassOptions, on
     : { ...selection, tests: selection.tests.map((plan) => ({ ...plan, ...only, test: plan.test })) };
 }
 
-void grade(JSON.parse(settings!) as JobSettings).then((results) => {
+const job = JSON.parse(settings!) as JobSettings;
+void (job.exam === undefined ? grade(job) : examine(job.options, job.exam.seed)).then((results) => {
   writeFileSync(resultsFile!, JSON.stringify(results));
   process.exit(0);
 });

@@ -3,7 +3,7 @@ import type { ClassOptions } from '#teach/class/results';
 import type { ReportSource } from '#grader/output/report-source';
 import type { GradeResults } from '#grader/run/results';
 
-/** What is graded, and how. */
+/** Which tests a job runs, and how. */
 export interface JobSettings {
   readonly options: ClassOptions;
   /** Runs only this test with these seeds. A soak (a long run with many seeds) is divided into such jobs. */
@@ -12,28 +12,42 @@ export interface JobSettings {
   readonly solution?: string;
   /** Whether tests may also load the parts of the course that come after their own. See `RunTestsOptions`. */
   readonly loadsLaterParts?: boolean;
+  /** Prepares an exam on the parts with this seed, instead of a grade. */
+  readonly exam?: { readonly seed: number };
 }
 
 /**
- * Everything that the grade of one submission depends on, besides TypeKV. It is plain data, so that another machine can
- * run it.
+ * Everything that the grade or the exam of one submission depends on, besides TypeKV. It is plain data, so that another
+ * machine can run it.
  */
-export interface GradeJob extends JobSettings {
+interface JobData extends JobSettings {
   /** The files of the solution in base64, by path: `lab1/raw-api.ts`. */
   readonly files: Readonly<Record<string, string>>;
   /** The instructor's own tests. */
   readonly extraTests?: ExtraTestFiles | undefined;
 }
 
-export function encodeFiles(files: Iterable<readonly [string, Uint8Array]>): GradeJob['files'] {
+export type GradeJob = JobData & { readonly exam?: undefined };
+export type ExamJob = JobData & Required<Pick<JobSettings, 'exam'>>;
+export type Job = GradeJob | ExamJob;
+
+export function encodeFiles(files: Iterable<readonly [string, Uint8Array]>): Job['files'] {
   return Object.fromEntries(Array.from(files, ([path, bytes]) => [path, Buffer.from(bytes).toString('base64')]));
 }
 
 /** How a job ended. */
-export type JobEnd = (({ readonly kind: 'graded' } & JobResults) | FailedEnd) & {
+export type JobEnd<Asked extends Job = GradeJob> = (FinishedEnd<Asked> | FailedEnd) & {
   /** Whether the job ran in the sandbox. Missing if that is not known, or if the job never ran. */
   readonly sandboxed?: boolean;
 };
+
+type FinishedEnd<Asked extends Job> = Asked extends ExamJob ? ExamEnd : { readonly kind: 'graded' } & JobResults;
+
+/** The submission ran in the process that wrote the exam, so `exam` must be validated before use. */
+export interface ExamEnd {
+  readonly kind: 'examined';
+  readonly exam: unknown;
+}
 
 /**
  * The results that the grading program writes. The submission ran in the same process, so they are validated before
@@ -52,10 +66,10 @@ export interface FailedEnd {
   readonly reason: string;
 }
 
-/** A queue that runs grading jobs, either in processes on this machine or on other machines. */
+/** A queue that runs jobs, either in processes on this machine or on other machines. */
 export interface JobQueue {
   /** Never rejects because of a submission. Jobs start in the order of the calls. */
-  run(job: GradeJob): Promise<JobEnd>;
+  run<Asked extends Job>(job: Asked): Promise<JobEnd<Asked>>;
   /** Stops all jobs. The promises of unfinished jobs never resolve. */
   close(): Promise<void>;
 }

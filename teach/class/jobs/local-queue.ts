@@ -1,19 +1,19 @@
 import type { GradeLimits } from './grade-process';
-import type { GradeJob, JobEnd, JobQueue } from './job';
+import type { FailedEnd, Job, JobEnd, JobQueue } from './job';
 import { KILLED, RunningJob } from './run-job';
 import type { Sandbox } from './sandbox';
 
 /** A job whose process was killed from outside is retried. After this many kills, the cause is probably permanent. */
 export const KILLS_MAX = 3;
 
-export const KILLED_TOO_OFTEN: JobEnd = {
+export const KILLED_TOO_OFTEN: FailedEnd = {
   kind: 'failed',
-  reason: `The process of the grade was killed ${KILLS_MAX} times. Perhaps the machine has too little memory.`,
+  reason: `The process of the job was killed ${KILLS_MAX} times. Perhaps the machine has too little memory.`,
 };
 
 interface WaitingJob {
-  readonly job: GradeJob;
-  readonly resolve: (end: JobEnd) => void;
+  readonly job: Job;
+  readonly resolve: (end: JobEnd<Job>) => void;
 }
 
 /** Runs jobs in processes of this machine. */
@@ -29,9 +29,9 @@ export class LocalQueue implements JobQueue {
     private readonly sandbox: Sandbox | undefined,
   ) {}
 
-  run(job: GradeJob): Promise<JobEnd> {
+  run<Asked extends Job>(job: Asked): Promise<JobEnd<Asked>> {
     return new Promise((resolve) => {
-      this.waiting.push({ job, resolve });
+      this.waiting.push({ job, resolve: (end) => resolve(end as JobEnd<Asked>) });
       this.dispatch();
     });
   }
@@ -53,7 +53,7 @@ export class LocalQueue implements JobQueue {
     }
   }
 
-  private async runOne(job: GradeJob): Promise<JobEnd> {
+  private async runOne(job: Job): Promise<JobEnd<Job>> {
     for (let kills = 0; kills < KILLS_MAX && !this.isClosed; kills++) {
       const running = new RunningJob(job, this.limits, this.sandbox);
       this.running.add(running);

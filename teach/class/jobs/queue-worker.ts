@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { type Job, Worker } from 'bullmq';
+import { type Job as QueuedJob, Worker } from 'bullmq';
 import type { Redis } from 'ioredis';
 
-import type { GradeJob, JobQueue } from './job';
+import type { Job, JobQueue } from './job';
 import { KILLS_MAX } from './local-queue';
 import { QueueServer } from './queue-server';
 import { DATA_LOST, pack, queueName, resultsKey, unpackValue } from './redis';
@@ -38,7 +38,7 @@ const STORE_WAIT_MS = 60_000;
 export class QueueWorker {
   /** Resolves with the reason if the server has failed for too long. */
   readonly failure: Promise<string>;
-  private readonly running = new Map<Job, string | undefined>();
+  private readonly running = new Map<QueuedJob, string | undefined>();
   private readonly connection: Redis;
   private readonly workers: readonly Worker<string>[];
   /** The last error with which the server answered BullMQ, since the last check. */
@@ -112,11 +112,11 @@ export class QueueWorker {
     }
   }
 
-  private async run(job: Job<string>, token: string | undefined): Promise<void> {
+  private async run(job: QueuedJob<string>, token: string | undefined): Promise<void> {
     if (typeof job.data !== 'string') throw new Error(DATA_LOST);
     this.running.set(job, token);
     try {
-      const end = await this.options.local.run(unpackValue(Buffer.from(job.data, 'base64')) as GradeJob);
+      const end = await this.options.local.run(unpackValue(Buffer.from(job.data, 'base64')) as Job);
       await this.store(resultsKey(job.queueName, job.id!), pack(end));
       this.options.finished?.();
     } finally {

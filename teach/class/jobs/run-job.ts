@@ -10,7 +10,7 @@ import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 
 import { type GradeLimits, GradeProcess } from './grade-process';
-import type { GradeJob, JobEnd, JobResults } from './job';
+import type { Job, JobEnd, JobResults } from './job';
 import { withoutMachinePaths } from './machine-paths';
 import type { Sandbox } from './sandbox';
 
@@ -25,11 +25,11 @@ const RESULTS_BYTES_MAX = 500_000_000;
 
 /** A job that runs on this machine. */
 export class RunningJob {
-  readonly end: Promise<JobEnd | typeof KILLED>;
+  readonly end: Promise<JobEnd<Job> | typeof KILLED>;
   private readonly folder = makeTemporaryFolder('typekv-grade-');
   private readonly process: GradeProcess;
 
-  constructor({ files, extraTests, ...settings }: GradeJob, limits: GradeLimits, sandbox: Sandbox | undefined) {
+  constructor({ files, extraTests, ...settings }: Job, limits: GradeLimits, sandbox: Sandbox | undefined) {
     mkdirSync(join(this.folder, 'labs'));
     for (const [path, bytes] of Object.entries(files)) {
       assert(!normalize(path).startsWith('..'), 'a file of a job is outside of its folder');
@@ -40,7 +40,7 @@ export class RunningJob {
     // The tests are passed in a file, because the length of an argument is limited, and other users can see it.
     if (extraTests !== undefined) writeFileSync(join(this.folder, EXTRA_TESTS_FILE), JSON.stringify(extraTests));
     this.process = new GradeProcess(this.folder, RESULTS_FILE, settings, limits, sandbox);
-    this.end = this.finish().finally(() => this.tidy());
+    this.end = this.finish(settings.exam !== undefined).finally(() => this.tidy());
   }
 
   kill(): void {
@@ -55,25 +55,29 @@ export class RunningJob {
     }
   }
 
-  private async finish(): Promise<JobEnd | typeof KILLED> {
+  private async finish(isExam: boolean): Promise<JobEnd<Job> | typeof KILLED> {
     const end = await this.process.end;
     if (end.kind === 'killed') return KILLED;
     if (end.kind === 'failed') return end;
-    const results = this.readResults();
-    return results === undefined
-      ? { kind: 'failed', reason: 'The grade wrote no results.' }
-      : { kind: 'graded', results: results.results, reports: results.reports };
+    const written = this.readResults();
+    if (isExam && isRecord(written)) return { kind: 'examined', exam: written };
+    if (isGrade(written)) return { kind: 'graded', results: written.results, reports: written.reports };
+    return { kind: 'failed', reason: `The ${isExam ? 'job' : 'grade'} wrote no results.` };
   }
 
   /** Reads the results, but only from a regular file: a link could lead to a file of the instructor. */
-  private readResults(): JobResults | undefined {
+  private readResults(): unknown {
     const file = join(this.folder, RESULTS_FILE);
     const status = lstatSync(file, { throwIfNoEntry: false });
     if (status?.isFile() !== true || status.size > RESULTS_BYTES_MAX) return undefined;
-    const text = withoutMachinePaths(decodeText(readFileSync(file)), this.folder, PROJECT_ROOT);
-    const results = JSON.parse(text) as unknown;
-    return isRecord(results) && isRecord(results['results']) && Array.isArray(results['reports'])
-      ? (results as unknown as JobResults)
-      : undefined;
+    try {
+      return JSON.parse(withoutMachinePaths(decodeText(readFileSync(file)), this.folder, PROJECT_ROOT));
+    } catch {
+      return undefined;
+    }
   }
+}
+
+function isGrade(written: unknown): written is JobResults {
+  return isRecord(written) && isRecord(written['results']) && Array.isArray(written['reports']);
 }

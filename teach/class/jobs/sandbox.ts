@@ -47,7 +47,7 @@ const OWN = [
   ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
     (name) => `grader/${name}.ts`,
   ),
-  ...['catalogue', 'guess', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map(
+  ...['catalogue', 'exam', 'guess', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map(
     (name) => `grader/${name}`,
   ),
 ];

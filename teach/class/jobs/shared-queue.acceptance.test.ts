@@ -22,7 +22,11 @@ const LOCK_MS = 500;
 const job = (name: string): GradeJob => ({ options: { parts: [name], assumed: [], seeds: 1, seedBase: 1 }, files: {} });
 const endOf = ({ options: { parts } }: GradeJob): JobEnd =>
   ({ kind: 'graded', results: parts, reports: [] }) as unknown as JobEnd;
-const local: JobQueue = { run: (asked) => Promise.resolve(endOf(asked)), close: () => Promise.resolve() };
+const running = (run: (asked: GradeJob) => Promise<JobEnd>): JobQueue => ({
+  run: run as JobQueue['run'],
+  close: () => Promise.resolve(),
+});
+const local = running((asked) => Promise.resolve(endOf(asked)));
 
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(50);
@@ -81,7 +85,7 @@ withRedis().describe('a shared queue', () => {
     void queue.run(job('a'));
     let isDone = false;
     const run = (asked: GradeJob): Promise<JobEnd> => queue.close().then(() => endOf(asked));
-    const worker = await startWorker({ local: { ...local, run }, finished: () => (isDone = true) });
+    const worker = await startWorker({ local: running(run), finished: () => (isDone = true) });
     await until(() => isDone);
     await worker.close();
     queue = await SharedQueue.connect(server.url, { report });
@@ -99,7 +103,7 @@ withRedis().describe('a shared queue', () => {
       server = await server.restart();
       return new Promise(() => undefined);
     }
-    const worker = await startWorker({ local: { ...local, run }, size: 2 });
+    const worker = await startWorker({ local: running(run), size: 2 });
     expect(await end).toEqual(endOf(job('a')));
     expect(lines.filter((line) => line.includes('has lost 1 job'))).toHaveLength(2);
     await worker.close();

@@ -4,7 +4,7 @@ import { Queue } from 'bullmq';
 
 import { quantity } from '#kit/quantity';
 
-import type { GradeJob, JobEnd, JobQueue } from './job';
+import type { FailedEnd, Job, JobEnd, JobQueue } from './job';
 import { KILLED_TOO_OFTEN } from './local-queue';
 import { QueueServer, isFull } from './queue-server';
 import { DATA_LOST, pack, queueName, resultsKey, unpackValue } from './redis';
@@ -35,7 +35,7 @@ const STALLED = /stalled more than/;
 interface OpenJob {
   readonly id: string;
   readonly data: string;
-  readonly resolvers: ((end: JobEnd) => void)[];
+  readonly resolvers: ((end: JobEnd<Job>) => void)[];
   isSent: boolean;
   losses: number;
 }
@@ -81,11 +81,11 @@ export class SharedQueue implements JobQueue {
   }
 
   /** Runs a job. Equal jobs have equal ids, so a resumed run finds the jobs that the workers have finished since. */
-  run(job: GradeJob): Promise<JobEnd> {
+  run<Asked extends Job>(job: Asked): Promise<JobEnd<Asked>> {
     const id = createHash('sha256').update(JSON.stringify(job)).digest('hex');
     if (!this.open.has(id))
       this.open.set(id, { id, data: pack(job).toString('base64'), resolvers: [], isSent: false, losses: 0 });
-    return new Promise((resolve) => this.open.get(id)!.resolvers.push(resolve));
+    return new Promise((resolve) => this.open.get(id)!.resolvers.push((end) => resolve(end as JobEnd<Asked>)));
   }
 
   /** Why the jobs cannot run now, if they cannot. */
@@ -140,7 +140,7 @@ export class SharedQueue implements JobQueue {
     let lost = 0;
     for (const [i, job] of jobs.entries()) {
       const failure = failures.get(job.id) ?? DATA_LOST;
-      if (results[i] !== null) await this.take(job, unpackValue(results[i]!) as JobEnd);
+      if (results[i] !== null) await this.take(job, unpackValue(results[i]!) as JobEnd<Job>);
       else if (!job.isSent || queued.has(job.id)) continue;
       else if (failure !== DATA_LOST) await this.take(job, STALLED.test(failure) ? KILLED_TOO_OFTEN : failed(failure));
       else if (await this.withdraw(job)) {
@@ -152,7 +152,7 @@ export class SharedQueue implements JobQueue {
   }
 
   /** Finishes a job and deletes it from the server, so that it needs no memory there and a later run repeats it. */
-  private async take(job: OpenJob, end: JobEnd): Promise<void> {
+  private async take(job: OpenJob, end: JobEnd<Job>): Promise<void> {
     this.finish(job, end);
     this.window++;
     this.serverWait.clear();
@@ -201,12 +201,12 @@ export class SharedQueue implements JobQueue {
     await removed;
   }
 
-  private finish({ id, resolvers }: OpenJob, end: JobEnd): void {
+  private finish({ id, resolvers }: OpenJob, end: JobEnd<Job>): void {
     this.open.delete(id);
     for (const resolve of resolvers) resolve(end);
   }
 }
 
-function failed(reason: string): JobEnd {
+function failed(reason: string): FailedEnd {
   return { kind: 'failed', reason };
 }

@@ -1,0 +1,20 @@
+/** The options of `npx typekv exam`, for a class and for practice. */
+export interface ExamFlags {
+  readonly practice?: boolean;
+  readonly out?: string;
+  readonly parts?: string;
+  readonly seed?: number;
+  readonly student?: string;
+  readonly solution: string;
+  readonly assume?: string;
+  readonly open: boolean;
+  readonly workers?: number;
+  readonly minutes?: number;
+  readonly requireSandbox?: boolean;
+  readonly queue?: string;
+}
+
+/** The names in the value of an option with a comma-separated list. */
+export function namesIn(list = ''): string[] {
+  return list.split(',').filter((name) => name !== '');
+}

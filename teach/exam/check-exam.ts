@@ -1,0 +1,74 @@
+/** Validates an exam that comes from a job. The student's code ran there, so it can contain anything. */
+import { type Exam, LISTING_LINES_MAX } from '#grader/exam/exam';
+import { STEPS_MAX } from '#harness/story/story';
+import { isRecord } from '#harness/workers/pool/protocol';
+
+type Check = (value: unknown) => boolean;
+
+/** No list of an honest exam is nearly as long. */
+const ITEMS_MAX = 200;
+const CHARACTERS_MAX = 2_000_000;
+
+const text: Check = (value) => typeof value === 'string';
+const flag: Check = (value) => typeof value === 'boolean';
+const count: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+
+function oneOf(...values: readonly unknown[]): Check {
+  return (value) => values.includes(value);
+}
+
+function list(item: Check, max = ITEMS_MAX, min = 0): Check {
+  return (value) => Array.isArray(value) && value.length >= min && value.length <= max && value.every(item);
+}
+
+function table(entry: Check): Check {
+  return (value) => isRecord(value) && list(entry)(Object.values(value));
+}
+
+function fields(required: Record<string, Check>, optional: Record<string, Check> = {}): Check {
+  return (value) =>
+    isRecord(value) &&
+    Object.entries(required).every(([name, check]) => check(value[name])) &&
+    Object.entries(optional).every(([name, check]) => value[name] === undefined || check(value[name]));
+}
+
+const cells = list(fields({ text }, { note: text, is: oneOf('pending', 'safe', 'lost', 'bad'), tint: count }));
+const region = fields({ name: text, start: text, end: text, tint: count, facts: cells }, { log: cells, data: cells });
+const state = fields(
+  {},
+  { title: text, standing: text, detail: text, isOff: flag, rows: table(cells), regions: list(region) },
+);
+const message = fields({ from: text, to: text, label: text }, { is: text });
+const step = fields({ say: text }, { state: table(state), messages: list(message), fault: text, after: oneOf() });
+const story = fields({
+  actors: list(fields({ name: text, kind: oneOf('client', 'machine'), state })),
+  steps: list(step, STEPS_MAX, 1),
+});
+
+const line = fields({ number: (value) => value === null || count(value), text }, { isMarked: flag });
+const code = fields({ file: text, function: text, lines: list(line, LISTING_LINES_MAX, 1) });
+
+/**
+ * @param parts the parts that the job was asked about
+ * @param files the paths of the submission's files
+ */
+export function isExam(value: unknown, parts: readonly string[], files: readonly string[]): value is Exam {
+  if (fields({ kind: oneOf('none'), reason: text })(value)) return true;
+  const testId: Check = (id) => parts.some((part) => new RegExp(`^${part}/[\\w-]+$`).test(String(id)) && text(id));
+  const change = fields({ file: oneOf(...files), line: count, before: text, after: text });
+  const key = fields({
+    ...{ answer: text, mentions: list(text, 5), property: text, rule: text, story },
+    place: fields({ file: text, line: count, function: text, text }),
+    run: fields({ testId, seed: count, change }, { variation: isRecord }),
+  });
+  const common = { part: oneOf(...parts), ask: text, key };
+  const questions = [
+    fields({ ...common, kind: oneOf('next'), story }),
+    fields({ ...common, kind: oneOf('bug'), story, code }),
+    fields({ ...common, kind: oneOf('why'), code }),
+  ];
+  const inOrder: Check = (all) => list(isRecord, 3, 3)(all) && questions.every((check, i) => check((all as [])[i]));
+  return (
+    fields({ kind: oneOf('questions'), questions: inOrder })(value) && JSON.stringify(value).length <= CHARACTERS_MAX
+  );
+}

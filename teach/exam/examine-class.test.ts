@@ -1,0 +1,123 @@
+/**
+ * Goal: everybody in a class gets the right sheet, and a failure of the machine never looks like missing work.
+ * Method: run the command on the folder of a class, with a queue that answers with sample exams.
+ */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { ExamFlags } from '#cli/exam/exam-flags';
+import { EXIT } from '#cli/exit-codes';
+import { SAMPLE_FILE, sampleExam } from '#grader/exam/sheets/testing/sample-exam';
+import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import type { ExamJob, JobEnd, JobQueue } from '#teach/class/jobs/job';
+import { openQueue } from '#teach/class/open-queue';
+
+import { examineClass } from './examine-class';
+
+jest.mock('#teach/class/open-queue');
+jest.mock('#cli/print');
+
+const run = jest.fn<Promise<JobEnd<ExamJob>>, [ExamJob]>();
+const examined = (exam: unknown): Promise<JobEnd<ExamJob>> => Promise.resolve({ kind: 'examined', exam });
+let folder: string;
+
+beforeEach(() => {
+  folder = makeTemporaryFolder('typekv-exam-');
+  run.mockReset().mockImplementation(({ exam }) => examined(sampleExam({ line: exam.seed })));
+  const queue = { run, close: () => Promise.resolve() } as JobQueue;
+  jest.mocked(openQueue).mockResolvedValue({ queue, sandbox: undefined });
+  jest.spyOn(process, 'once').mockReturnValue(process);
+});
+afterEach(() => removeFolder(folder));
+
+function writeClass(rows: Record<string, object>, code = 'one\ntwo\nthree'): void {
+  const submissions = Object.entries(rows).map(([key, row]) => {
+    mkdirSync(join(folder, 'submissions', key, 'labs', 'lab1'), { recursive: true });
+    writeFileSync(join(folder, 'submissions', key, 'labs', SAMPLE_FILE), code);
+    return { key, name: key, source: key, state: 'graded', tests: [{ id: 'lab1/delete', verdict: 'pass' }], ...row };
+  });
+  const options = { parts: ['lab1'], assumed: [], seeds: null, seedBase: 1 };
+  writeFileSync(join(folder, 'class.json'), JSON.stringify({ schema: 1, options, tests: [], submissions }));
+}
+
+function examine(flags: Partial<ExamFlags> = {}): Promise<number> {
+  return examineClass(folder, { out: join(folder, 'out'), solution: 'labs', open: false, ...flags });
+}
+
+const read = (name: string): string => readFileSync(join(folder, 'out', name), 'utf8');
+const seeds = (): number[] => run.mock.calls.map(([job]) => job.exam.seed);
+
+test('equal code gets different seeds, which the stored seed repeats and a new folder does not', async () => {
+  writeClass({ a: {}, b: {} });
+  expect(await examine()).toBe(EXIT.pass);
+  await examine({ out: join(folder, 'same'), seed: (JSON.parse(read('exam.json')) as { seed: number }).seed });
+  await examine({ out: join(folder, 'new') });
+  expect(seeds().slice(2, 4)).toEqual(seeds().slice(0, 2));
+  expect(new Set(seeds()).size).toBe(4);
+});
+
+test('a member of a team gets other questions than a partner, even if the first seed gives the same', async () => {
+  writeClass({ team: { members: [{ name: 'a' }, { name: 'b' }] } });
+  run.mockImplementation(() => examined(sampleExam({ line: run.mock.calls.length <= 2 ? 1 : 2 })));
+  expect(await examine()).toBe(EXIT.pass);
+  expect([read('keys/team_a.html'), read('keys/team_b.html')].map((key) => /\.ts:(\d)/.exec(key)![1])).toEqual([
+    '1',
+    '2',
+  ]);
+});
+
+test('a student without a passing part, a hand-in or a grade gets a sheet that says so, without a job', async () => {
+  const tests = [{ id: 'lab1/delete', verdict: 'violation' }];
+  writeClass({ a: { tests }, b: { state: 'missing' }, c: { state: 'ambiguous' } });
+  expect(await examine()).toBe(EXIT.failed);
+  expect(read('sheets.html')).toMatch(/No part of your hand-in passes[^]*No hand-in[^]*not been graded/);
+  expect(run).not.toHaveBeenCalled();
+});
+
+const forged = (from: string, to: string): unknown => JSON.parse(JSON.stringify(sampleExam()).replace(from, to));
+
+test.each([
+  ['fails', () => Promise.resolve({ kind: 'failed' as const, reason: 'No memory.' })],
+  ['returns no exam', () => examined({ kind: 'questions', questions: [] })],
+  ['returns a damaged story', () => examined(forged('"actors":[', '"actors":[null,'))],
+  ['changes a foreign file', () => examined(forged('"change":{"file":"', '"change":{"file":"../'))],
+])('if a job %s, its student has no sheet, and the next run repeats only this job', async (_, answer) => {
+  writeClass({ a: {}, b: {} });
+  run.mockImplementationOnce(answer);
+  expect(await examine()).toBe(EXIT.internalError);
+  expect(existsSync(join(folder, 'out', 'sheets', 'a.html'))).toBe(false);
+  expect(await examine()).toBe(EXIT.pass);
+  expect(seeds().slice(2)).toEqual([seeds()[0]]);
+});
+
+test('a grade without a verdict gives no sheet', async () => {
+  writeClass({ a: { state: 'no verdict', tests: [] } });
+  expect(await examine()).toBe(EXIT.internalError);
+  expect(read('sheets.html')).not.toContain('<h1>');
+});
+
+test('--student replaces the sheet of changed code, and keeps the other sheets', async () => {
+  writeClass({ a: {}, b: {} });
+  await examine();
+  writeClass({ a: {}, b: {} }, 'regraded');
+  await examine({ student: 'b' });
+  expect(seeds().slice(2)).toEqual([seeds()[1]]);
+  expect(read('keys.html').match(/<h1>/g)).toHaveLength(2);
+});
+
+test('the command of a key names a copy of the code with the change', async () => {
+  writeClass({ a: {} });
+  run.mockImplementation(() => examined(sampleExam({ line: 2 })));
+  await examine();
+  expect(read('keys/a.html')).toMatch(/grade --solution \S+\/runs\/a\/3 --replay \S+\/runs\/a\/3\/run.json/);
+  expect(read(`runs/a/3/${SAMPLE_FILE}`)).toBe('one\nSECRET \nthree');
+});
+
+test('another seed, an unknown student, an ungraded part and a foreign folder are refused by name', async () => {
+  writeClass({ a: {} });
+  await examine({ seed: 5 });
+  await expect(examine({ seed: 6 })).rejects.toThrow('has an exam with the seed 5');
+  await expect(examine({ student: 'z' })).rejects.toThrow('--student z: nobody');
+  await expect(examine({ parts: 'lab2' })).rejects.toThrow('--parts lab2: the class was graded only in lab1');
+  await expect(examine({ out: folder })).rejects.toThrow('has other files');
+});

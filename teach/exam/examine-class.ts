@@ -1,0 +1,110 @@
+/** `npx typekv exam` for a class. It reads the results and the files that `class` has stored. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { endCommand } from '#cli/end-command';
+import { type ExamFlags, namesIn } from '#cli/exam/exam-flags';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { print } from '#cli/print';
+import { type Selection, select } from '#grader/run/plan/plan';
+import { UsageError } from '#grader/usage-error';
+import { quantity } from '#kit/quantity';
+import { ClassProgress } from '#teach/class/class-progress';
+import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
+import { openQueue } from '#teach/class/open-queue';
+import { readClassResults } from '#teach/class/read-results';
+import type { ClassResults, SubmissionResult } from '#teach/class/results';
+
+import { ExamFolder, type SheetOutcome } from './exam-folder';
+import { chosenRows, examineesOf } from './examinees';
+import { indexPage } from './index-page';
+import { type SheetSettings, prepareSheets } from './prepare-sheets';
+
+/** A student could try all smaller seeds with `--practice`. */
+const SECRET_SEED_MIN = 1_000_000;
+
+/** Writes a sheet and a key for each student of the class in `classFolder`. */
+export async function examineClass(classFolder: string, flags: ExamFlags): Promise<ExitCode> {
+  const results = readResults(classFolder);
+  const selection = selectParts(results, namesIn(flags.parts));
+  const rows = chosenRows(results.submissions, namesIn(flags.student));
+  if (flags.out === undefined) throw new UsageError('Name a folder for the sheets with --out <dir>.');
+  const parts = selection.parts.map(({ name }) => name);
+  const folder = new ExamFolder(flags.out, parts, flags.seed);
+  print(`The seed of this exam is ${folder.seed}. Keep it secret.`);
+  if (folder.seed < SECRET_SEED_MIN) print('Students can guess such a seed. For a real exam, leave out --seed.');
+
+  const prepared = await prepareRows(rows, { classFolder, options: results.options, selection, folder }, flags);
+
+  const outcomes = results.submissions.flatMap(
+    (row) => prepared.get(row) ?? examineesOf(row).map((examinee) => ({ examinee, sheet: folder.saved(examinee) })),
+  );
+  folder.writePages(outcomes);
+  folder.write('index.html', indexPage(outcomes, parts, folder.seed));
+  return conclude([...prepared.values()].flat(), folder);
+}
+
+function readResults(folder: string): ClassResults {
+  const file = join(folder, 'class.json');
+  if (!existsSync(file))
+    throw new UsageError(
+      `${folder}: there is no class.json. Name the folder that class wrote with --out. ` +
+        'To get a sheet about your own code, run: npx typekv exam --practice',
+    );
+  const results = readClassResults('exam', file);
+  // Keys become the names of files.
+  if (!Array.isArray(results.options?.parts) || results.submissions.some(({ key }) => !/^[a-z0-9-]+$/.test(key)))
+    throw new UsageError(`${file} is damaged. Run class again.`);
+  return results;
+}
+
+/** @throws UsageError if a named part was not graded */
+function selectParts({ options: { parts: graded } }: ClassResults, names: readonly string[]): Selection {
+  const isGraded = ({ name }: { name: string }): boolean => graded.includes(name);
+  const unknown = names.find((name) => !select({ parts: [name] }).parts.some(isGraded));
+  if (unknown !== undefined)
+    throw new UsageError(`--parts ${unknown}: the class was graded only in ${graded.join(', ')}.`);
+  const parts =
+    names.length === 0
+      ? graded
+      : select({ parts: names })
+          .parts.filter(isGraded)
+          .map(({ name }) => name);
+  return select({ parts });
+}
+
+async function prepareRows(
+  rows: readonly SubmissionResult[],
+  settings: Pick<SheetSettings, 'classFolder' | 'options' | 'selection' | 'folder'>,
+  flags: ExamFlags,
+): Promise<ReadonlyMap<SubmissionResult, readonly SheetOutcome[]>> {
+  const { queue } = await openQueue({ ...flags, minutes: flags.minutes ?? DEFAULT_LIMITS.minutes });
+  const total = rows.flatMap(examineesOf).length;
+  print(`Preparing ${quantity(total, 'sheet')}.`);
+  const progress = new ClassProgress(total);
+  const interrupt = (): void => {
+    print(`Interrupted: ${progress.done} of ${total} are done. Run the same command again to continue.`);
+    void queue.close().then(() => endCommand(EXIT.interrupted));
+  };
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  const finished = ({ examinee, sheet }: SheetOutcome, hasRun: boolean): void => {
+    const words = sheet === undefined ? 'failed' : sheet.content.kind === 'none' ? 'no questions' : 'done';
+    progress.step(examinee.name, hasRun ? words : undefined);
+  };
+  const all = { ...settings, queue, finished, requiresSandbox: flags.requireSandbox === true };
+  const entries = Promise.all(rows.map(async (row) => [row, await prepareSheets(row, all)] as const));
+  return new Map(await entries.finally(() => queue.close()));
+}
+
+function conclude(outcomes: readonly SheetOutcome[], { path }: ExamFolder): ExitCode {
+  const count = (kind: string | undefined): number =>
+    outcomes.filter(({ sheet }) => sheet?.content.kind === kind).length;
+  const problems = outcomes.filter(({ problem }) => problem !== undefined);
+  print(`Sheets with questions: ${count('questions')}. Without questions: ${count('none')}.`);
+  for (const { examinee, sheet, problem } of problems)
+    print(`${examinee.name}${sheet === undefined ? ' has no sheet' : ''}: ${problem}`);
+  print(`Open ${join(path, 'index.html')}.`);
+  if (count(undefined) === 0) return problems.length > 0 ? EXIT.failed : EXIT.pass;
+  print(`Not prepared: ${quantity(count(undefined), 'sheet')}. Run the same command again to retry.`);
+  return EXIT.internalError;
+}

@@ -1,0 +1,43 @@
+/** Who gets a sheet, and with which seed. */
+import { createHash } from 'node:crypto';
+
+import type { Addressee } from '#grader/exam/sheets/paper';
+import { UsageError } from '#grader/usage-error';
+import { nameWithId } from '#teach/class/describe';
+import { studentKeys } from '#teach/class/downloads/student-keys';
+import type { SubmissionResult } from '#teach/class/results';
+
+/** One person. The members of a team share a row of the results, but each has a sheet. */
+export interface Examinee extends Addressee {
+  /** The name of the person's files. It is the key of the row, and for a member of a team also the member's. */
+  readonly key: string;
+}
+
+export function examineesOf(row: SubmissionResult): readonly Examinee[] {
+  const { key, members = [] } = row;
+  if (members.length === 0) return [{ key, name: nameWithId(row) }];
+  const keys = studentKeys(members);
+  // No key of a row has `_`.
+  return members.map((member, i) => ({ key: `${key}_${keys[i]}`, name: nameWithId(member), team: row.name }));
+}
+
+/**
+ * The seed of one person. It reveals neither the seed of the class nor that of another person.
+ * @param attempt from 0. A member of a team needs another seed if a partner has the same questions
+ */
+export function seedOf(classSeed: number, key: string, attempt: number): number {
+  return createHash('sha256').update(`${classSeed} ${key} ${attempt}`).digest().readUInt32BE() >>> 1;
+}
+
+/**
+ * The rows that `--student` names; all rows without it.
+ * @throws UsageError for an unknown key
+ */
+export function chosenRows(rows: readonly SubmissionResult[], keys: readonly string[]): readonly SubmissionResult[] {
+  const hasKey = (row: SubmissionResult, key: string): boolean =>
+    row.key === key || examineesOf(row).some((examinee) => examinee.key === key);
+  const unknown = keys.find((key) => !rows.some((row) => hasKey(row, key)));
+  if (unknown !== undefined)
+    throw new UsageError(`--student ${unknown}: nobody has this key. The keys are in the column "key" of class.csv.`);
+  return keys.length === 0 ? rows : rows.filter((row) => keys.some((key) => hasKey(row, key)));
+}

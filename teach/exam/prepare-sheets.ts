@@ -1,0 +1,144 @@
+/** Decides what the sheets of one row of the results say, and runs the jobs that find their questions. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { ExaminedCode } from '#grader/exam/sheets/key-runs';
+import type { SheetContent } from '#grader/exam/sheets/sheet';
+import type { Selection } from '#grader/run/plan/plan';
+import { treeFiles } from '#server/system/tree-files';
+import { type JobQueue, encodeFiles } from '#teach/class/jobs/job';
+import type { ClassOptions, SubmissionResult } from '#teach/class/results';
+import { hashOfFiles } from '#teach/hand-in/part-files';
+
+import { isExam } from './check-exam';
+import type { ExamFolder, PreparedSheet, SheetOutcome } from './exam-folder';
+import { type Examinee, examineesOf, seedOf } from './examinees';
+
+export interface SheetSettings {
+  /** The folder that `class` wrote. */
+  readonly classFolder: string;
+  /** The options with which the class was graded. */
+  readonly options: ClassOptions;
+  /** The parts of the exam, with TypeKV's own tests. */
+  readonly selection: Selection;
+  readonly folder: ExamFolder;
+  readonly queue: JobQueue;
+  /** Whether a sheet of an earlier run is reused only if its job ran in the sandbox. */
+  readonly requiresSandbox: boolean;
+  /**
+   * Called when a person is done.
+   * @param hasRun whether a job has run for it
+   */
+  readonly finished: (outcome: SheetOutcome, hasRun: boolean) => void;
+}
+
+/** How many seeds are tried for a member of a team, until the questions differ from those of the partners. */
+const ATTEMPTS_MAX = 4;
+
+/** Prepares the sheets of a student, or of all members of a team. */
+export async function prepareSheets(row: SubmissionResult, settings: SheetSettings): Promise<readonly SheetOutcome[]> {
+  const preparation = new RowPreparation(row, settings);
+  const outcomes: SheetOutcome[] = [];
+  for (const examinee of examineesOf(row)) outcomes.push(await preparation.prepare(examinee, outcomes));
+  return outcomes;
+}
+
+type Made = Pick<PreparedSheet, 'content' | 'sandboxed'>;
+
+class RowPreparation {
+  private readonly code: ExaminedCode;
+  /** The parts whose tests have all passed. */
+  private readonly parts: readonly string[];
+  private hasRun = false;
+
+  constructor(
+    private readonly row: SubmissionResult,
+    private readonly settings: SheetSettings,
+  ) {
+    const { classFolder, options, selection } = settings;
+    const home = join(classFolder, 'submissions', row.key, 'labs');
+    const files = new Map(treeFiles(home, '.').map((name) => [name, readFileSync(join(home, name))]));
+    this.code = { files, assumed: options.assumed };
+    // The instructor's own tests do not count here: no question is about them, because they may be hidden.
+    const ids = new Set(selection.tests.map(({ test }) => test.id));
+    const results = row.tests.filter(({ id }) => ids.has(id));
+    const passes = (part: string): boolean => {
+      const own = results.filter(({ id }) => id.startsWith(`${part}/`));
+      return own.length > 0 && own.every(({ verdict }) => verdict === 'pass');
+    };
+    this.parts = selection.parts.map(({ name }) => name).filter(passes);
+  }
+
+  /** @param partners the outcomes of the earlier members of the team */
+  async prepare(examinee: Examinee, partners: readonly SheetOutcome[]): Promise<SheetOutcome> {
+    const { folder, finished } = this.settings;
+    this.hasRun = false;
+    const sheet = await this.findSheet(examinee, partners);
+    if (typeof sheet === 'string') folder.remove(examinee);
+    const outcome =
+      typeof sheet === 'string'
+        ? { examinee, problem: sheet }
+        : { examinee, sheet, problem: this.problemOf(sheet.content, partners) };
+    finished(outcome, this.hasRun);
+    return outcome;
+  }
+
+  /** @returns the sheet, or why the machine has failed */
+  private async findSheet(examinee: Examinee, partners: readonly SheetOutcome[]): Promise<PreparedSheet | string> {
+    const { folder, options, requiresSandbox } = this.settings;
+    const { state, reason } = this.row;
+    if (state === 'no verdict') return `The grade has no verdict, so run class again. ${reason}`;
+    if (state === 'graded' && this.code.files.size === 0) return 'The graded files are missing, so run class again.';
+    // A new version of TypeKV does not replace a sheet, because it may have been printed.
+    const inputs = createHash('sha256')
+      .update(JSON.stringify([state, this.parts, options.assumed, hashOfFiles(this.code.files)]))
+      .digest('hex');
+    const saved = folder.saved(examinee);
+    if (saved?.inputs === inputs && !(requiresSandbox && saved.sandboxed === false)) return saved;
+    const notice = this.notice();
+    const made: Made | string =
+      notice === undefined ? await this.ask(examinee.key, partners) : { content: { kind: 'none', reason: notice } };
+    return typeof made === 'string' ? made : folder.save(examinee, { inputs, ...made }, this.code);
+  }
+
+  /** Why there are no questions, if the results of the class say so already. */
+  private notice(): string | undefined {
+    if (this.row.state === 'missing') return 'No hand-in was found for you, so there is no code to ask about.';
+    if (this.row.state !== 'graded') return 'Your hand-in has not been graded yet. Please talk to your instructor.';
+    if (this.parts.length > 0) return undefined;
+    const names = [...new Set(this.settings.selection.tests.map(({ test }) => test.part))].join(', ');
+    return `No part of your hand-in passes all of its tests, and the questions need one that does. Examined: ${names}.`;
+  }
+
+  private async ask(key: string, partners: readonly SheetOutcome[], attempt = 0): Promise<Made | string> {
+    const { queue, folder, options } = this.settings;
+    const { assumed, seeds, seedBase } = options;
+    this.hasRun = true;
+    const end = await queue.run({
+      options: { parts: this.parts, assumed, seeds, seedBase },
+      files: encodeFiles(this.code.files),
+      exam: { seed: seedOf(folder.seed, key, attempt) },
+    });
+    if (end.kind === 'failed') return end.reason;
+    const { exam, sandboxed = false } = end;
+    if (!isExam(exam, this.parts, [...this.code.files.keys()])) return 'The job wrote something that is not an exam.';
+    if (!isRepeated(exam, partners) || attempt + 1 === ATTEMPTS_MAX) return { content: exam, sandboxed };
+    return this.ask(key, partners, attempt + 1);
+  }
+
+  private problemOf(content: SheetContent, partners: readonly SheetOutcome[]): string | undefined {
+    const { state, reason } = this.row;
+    if (state === 'unreadable' || state === 'ambiguous') return `The hand-in is ${state}. ${reason}`;
+    if (content.kind === 'none' && this.parts.length > 0)
+      return `The grade has a passing part, but the sheet has no questions. ${content.reason}`;
+    return isRepeated(content, partners) ? 'A partner has questions about the same lines.' : undefined;
+  }
+}
+
+/** Whether a partner has the same three questions. */
+function isRepeated(content: SheetContent, partners: readonly SheetOutcome[]): boolean {
+  const linesOf = (other: SheetContent | undefined): string | undefined =>
+    other?.kind === 'questions' ? other.questions.map(({ key }) => [key.place.file, key.place.line]).join() : undefined;
+  return content.kind === 'questions' && partners.some(({ sheet }) => linesOf(sheet?.content) === linesOf(content));
+}
