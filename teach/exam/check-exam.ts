@@ -1,5 +1,5 @@
 /** Validates an exam that comes from a job. The student's code ran there, so it can contain anything. */
-import { type Exam, LISTING_LINES_MAX } from '#grader/exam/exam';
+import { DETAILS_MAX, type Exam, LISTING_LINES_MAX } from '#grader/exam/exam';
 import { STEPS_MAX } from '#harness/story/story';
 import { isRecord } from '#harness/workers/pool/protocol';
 
@@ -45,6 +45,7 @@ const story = fields({
   steps: list(step, STEPS_MAX, 1),
 });
 
+const details = fields({ title: text, lines: list(text, DETAILS_MAX) });
 const line = fields({ number: (value) => value === null || count(value), text }, { isMarked: flag });
 const code = fields({ file: text, function: text, lines: list(line, LISTING_LINES_MAX, 1) });
 
@@ -61,12 +62,9 @@ export function isExam(value: unknown, parts: readonly string[], files: readonly
     place: fields({ file: text, line: count, function: text, text }),
     run: fields({ testId, seed: count, change }, { variation: isRecord }),
   });
-  const common = { part: oneOf(...parts), ask: text, key };
-  const questions = [
-    fields({ ...common, kind: oneOf('next'), story }),
-    fields({ ...common, kind: oneOf('bug'), story, code }),
-    fields({ ...common, kind: oneOf('why'), code }),
-  ];
+  const question = (kind: string, own: Record<string, Check>): Check =>
+    fields({ kind: oneOf(kind), part: oneOf(...parts), ask: text, key, ...own }, { details });
+  const questions = [question('next', { story }), question('bug', { story, code }), question('why', { code })];
   const inOrder: Check = (all) => list(isRecord, 3, 3)(all) && questions.every((check, i) => check((all as [])[i]));
   return (
     fields({ kind: oneOf('questions'), questions: inOrder })(value) && JSON.stringify(value).length <= CHARACTERS_MAX

@@ -1,5 +1,5 @@
 /** The two pages that a student gets. They use no `key` of a question, and not the seed, which would give the keys. */
-import type { ExamQuestion, ExamWithQuestions, Listing } from '#grader/exam/exam';
+import type { Details, ExamQuestion, ExamWithQuestions, Listing } from '#grader/exam/exam';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { sentence } from '#harness/story/html/markup';
 import { renderCodeLine } from '#harness/story/html/render-clue';
@@ -49,8 +49,14 @@ function questionPages(exam: ExamWithQuestions): readonly string[] {
 function renderQuestion(question: ExamQuestion, index: number): string {
   const story = question.kind === 'why' ? '' : renderPaperStory(question.story, question.kind === 'next');
   const code = question.kind === 'next' ? '' : renderListing(question.code);
-  return `<section>${renderHeading(question, index)}<p>${sentence(question.ask)}</p>${story}${code}\
+  const details = question.details === undefined ? '' : renderDetails(question.details);
+  return `<section>${renderHeading(question, index)}<p>${sentence(question.ask)}</p>${story}${details}${code}\
 <p class="answer">Your answer</p></section>`;
+}
+
+function renderDetails({ title, lines }: Details): string {
+  return `<figure class="details"><figcaption>${escapeMarkup(title)}</figcaption>\
+${lines.map((line) => `<p>${escapeMarkup(line)}</p>`).join('')}</figure>`;
 }
 
 function renderListing({ file, function: name, lines }: Listing): string {

@@ -32,6 +32,9 @@ section { display: flex; flex-direction: column; gap: 6px; }
 .listing .story-marked { outline: 1.5px solid var(--ink); box-shadow: none; font-weight: 700; }
 .listing .story-marked > span { color: var(--ink); }
 .listing .story-marked > span::before { content: '▶ '; }
+.details { padding-left: 10px; border-left: 2px solid var(--edge); }
+.details figcaption { color: var(--soft); font-size: 12px; }
+.details p { padding-left: 4ch; font: 11px/13.5px var(--mono); text-indent: -4ch; white-space: pre-wrap; }
 .answer { flex: 1 0 20mm; padding: 4px 10px; border: 1px dashed var(--edge); border-radius: var(--radius-box);
   color: var(--soft); font-size: 12px; }
 .notice { font-size: 16px; }

@@ -31,7 +31,8 @@ export function sampleExam({ text = '', story = LOST_WRITE, line = 2 }: SampleOp
       ...(i + 1 === marked && { isMarked: true }),
     })),
   });
-  const common = { part: 'lab1', ask: `Explain it. ${text}`, key };
+  const details = { title: `State ${text}`, lines: [`term 1 ${text}`] };
+  const common = { part: 'lab1', ask: `Explain it. ${text}`, details, key };
   return {
     kind: 'questions',
     seed: SAMPLE_SEED,
