@@ -15,7 +15,8 @@ export function attemptAt(link: string): FoundAttempt {
   const { host, path } = locate(address);
   const login = path.at(-2)?.replace(/^~/, '');
   return {
-    owner: `repository ${[host, ...path].join('/')}`,
+    // Two branches of one repository can be the work of two students.
+    owner: `repository ${[host, ...path].join('/')} ${branch ?? ''}`,
     name: path.slice(-2).join('/') || source,
     login,
     attempt: { source, items: [{ kind: 'repository', address, branch, isFromStudent: false, source }] },
@@ -66,6 +67,11 @@ export function withTexts(
   if (items.length === 0) return { items: texts.map((entry) => itemOf(entry, entry.name)), account: [] };
   const unused = texts.filter((entry) => !items.some(({ source }) => source === entry.source));
   return { items, account: unused.map(({ source }) => ({ path: source, ...otherwise })) };
+}
+
+/** The repositories that a text names. */
+export function gitAddressesIn(entry: Entry): readonly string[] {
+  return [...new Set(linksIn(readTextOrEmpty(entry)).filter(isGitAddress).map(withoutCredentials))];
 }
 
 const LINK = /\b(?:(?:https?|ssh):\/\/|git@[\w.-]+:)[^\s<>"'`&()[\]\u3000-\u303f\uff00-\uffef]+/gi;

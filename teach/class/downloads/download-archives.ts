@@ -36,6 +36,9 @@ export function withDamage({ attempts, account }: Findings, skipped: readonly Fi
   return { attempts: marked, account: [...account, ...skipped] };
 }
 
+const PLATFORM_NAME =
+  /_assignsubmission_|submission_\d|_\d{4}(?:-\d\d){5}|_\d+_\d+_|anon_\w{5}_|_(?:link|text)\.html|\d-\d+ - /;
+
 /** A zip file ends with the list of its entries. This much of it has the last few hundred names. */
 const LIST_BYTES = 65_536;
 
@@ -54,5 +57,5 @@ export function mayBeDownload({ path }: Entry): boolean {
   } catch {
     return false;
   }
-  return /_assignsubmission_|submission_\d|_\d{4}(?:-\d\d){5}|_\d+_\d+_|anon_\w{5}_|_(?:link|text)\.html/.test(tail);
+  return PLATFORM_NAME.test(tail);
 }

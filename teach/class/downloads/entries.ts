@@ -80,7 +80,7 @@ function isPartsEntry(entry: Entry): boolean {
   return PART_FOLDERS.some((part) => isSimilar(entry.name, part) && hasFilesOf(entry.path, part));
 }
 
-function mayHoldProject(entry: Entry, depth = 3): boolean {
+export function mayHoldProject(entry: Entry, depth = 3): boolean {
   if (!isContainer(entry)) return false;
   if (entry.kind === 'file' || isBareRepository(entry.path) || hasParts(entry)) return true;
   return depth > 0 && entriesIn(entry).some((inner) => mayHoldProject(inner, depth - 1));

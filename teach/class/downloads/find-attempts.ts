@@ -11,10 +11,20 @@ import type { FileAccount } from '#teach/hand-in/hand-in';
 import { Unreadable } from '#teach/hand-in/unreadable';
 
 import { addPlaceholder, mayBeDownload, withDamage } from './download-archives';
-import { type Entry, entriesIn, isContainer, isPackage, isProject, itemOf, withoutEnding } from './entries';
-import { isClass } from './folder-names';
+import {
+  type Entry,
+  entriesIn,
+  isContainer,
+  isPackage,
+  isProject,
+  itemOf,
+  mayHoldProject,
+  withoutEnding,
+} from './entries';
+import { isClass, mayNameStudent } from './folder-names';
 import { type Findings, type PlatformFindings, joinFindings } from './findings';
 import { readBlackboard } from './platforms/blackboard';
+import { readBrightspace } from './platforms/brightspace';
 import { readCanvas } from './platforms/canvas';
 import { readGradescope } from './platforms/gradescope';
 import { readMoodle } from './platforms/moodle';
@@ -59,11 +69,12 @@ async function readPlatforms(entries: readonly Entry[], studentsMin: number): Pr
   // macOS adds `._NAME` beside each file on some disks.
   const isCandidate = ({ name, kind }: Entry): boolean => kind !== 'other' && !name.startsWith('._');
   const gradescope = await readGradescope(entries.filter(isCandidate));
-  const moodle = readMoodle(gradescope.rest);
+  const brightspace = readBrightspace(gradescope.rest);
+  const moodle = readMoodle(brightspace.rest);
   const blackboard = readBlackboard(moodle.rest);
   const canvas = readCanvas(blackboard.rest, studentsMin);
   const rest = [...canvas.rest, ...entries.filter((entry) => !isCandidate(entry))];
-  return { ...joinFindings([gradescope, moodle, blackboard, canvas]), rest };
+  return { ...joinFindings([gradescope, brightspace, moodle, blackboard, canvas]), rest };
 }
 
 async function contentOf(entry: Entry, place: Place): Promise<Content> {
@@ -94,7 +105,7 @@ async function contentOfFolder(folder: Entry, place: Place): Promise<Content> {
   const isOne = isProject(folder);
   const studentsMin = isOne ? STUDENTS_BESIDE_PROJECT_MIN : place.isAmongOthers ? 2 : 1;
   const named = await readPlatforms(entriesIn(folder), studentsMin);
-  if (isOne && named.attempts.length < 2) return { student };
+  if (isOne && named.attempts.length < 2) return oneStudent(student, entriesIn(folder));
   const containers = named.rest.filter(isContainer);
   const account = named.rest.filter((entry) => !isContainer(entry)).map(accountOf);
   const isWrapper = named.attempts.length === 0 && containers.length === 1;
@@ -104,10 +115,21 @@ async function contentOfFolder(folder: Entry, place: Place): Promise<Content> {
   const students = contents.filter((content) => 'student' in content);
   if (named.attempts.length === 0 && students.length === contents.length) {
     const names = students.map((inside) => inside.student);
-    if (place.isAmongOthers || !isClass(student, names)) return { student };
+    if (place.isAmongOthers || !isClass(student, names))
+      return isWrapper ? { student, notes: students[0]!.notes } : oneStudent(student, containers);
   }
   const found = containers.map((entry, i) => findingsOf(entry, contents[i]!));
   return joinFindings([named, ...found, { attempts: [], account }]);
+}
+
+/** A folder with several projects can also be a section of the class, if their names may be those of students. */
+function oneStudent(student: string, entries: readonly Entry[]): Content {
+  const projects = entries.filter((entry) => mayNameStudent(withoutEnding(entry.name)) && mayHoldProject(entry));
+  if (projects.length < 2) return { student };
+  const note =
+    `These were taken as the work of one student: ${projects.map(({ source }) => source).join(', ')}. ` +
+    'If they are by several students, give each as an argument.';
+  return { student, notes: [note] };
 }
 
 function findingsOf(entry: Entry, content: Content): Findings {

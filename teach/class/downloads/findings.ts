@@ -11,6 +11,10 @@ export interface FoundAttempt extends Omit<Student, 'attempts' | 'notes'> {
   readonly attempt: Attempt;
   /** A number that grows with time, from a platform that gives no times. */
   readonly sequence?: number;
+  /** What else the download says about the owner. If two attempts differ in it, they may be by two students. */
+  readonly label?: string;
+  /** Why its place among several attempts is unknown, and what to do. */
+  readonly doubtOfOrder?: string;
 }
 
 export interface Findings {

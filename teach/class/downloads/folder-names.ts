@@ -23,8 +23,12 @@ export function isClass(name: string, inner: readonly string[]): boolean {
   const isNobodys =
     words.some((word) => CLASS_WORD.test(word)) ||
     (words.some((word) => WORK_WORD.test(word)) && words.every((word) => WORK_WORD.test(word) || /^\d\d?$/.test(word)));
-  const hasOwner = inner.some((each) => !wordsOf(each).every((word) => WORK_WORD.test(word)));
+  const hasOwner = inner.some(mayNameStudent);
   return inner.length > 1 ? isNobodys || hasOwner : isNobodys && hasOwner;
+}
+
+export function mayNameStudent(name: string): boolean {
+  return !wordsOf(name).every((word) => WORK_WORD.test(word));
 }
 
 function wordsOf(name: string): readonly string[] {

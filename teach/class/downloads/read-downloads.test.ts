@@ -151,11 +151,40 @@ test('a student whose file in the download is damaged has a row, and the attempt
   ]);
 });
 
+test.each([
+  [['lab1_2024_10_a.zip', 'lab2_2024_11_b.zip']],
+  [['lab1_late_2024_10_a.zip', 'lab2_late_2024_11_b.zip']],
+  [['cs_101_500_ada.zip', 'cs_101_501_ben.zip']],
+  [['cs_101_500_ada.zip', 'cs_101_501_ben.pdf']],
+  [['a/cs_101_500_ada.zip', 'b/cs_101_501_ben.zip']],
+  [['ada_kv_attempt_2026-10-01-12-00-00_x.zip', 'ben_kv_attempt_2026-10-01-13-00-00_x.zip']],
+  [['a/Ada_assignsubmission_file_x.zip', 'b/Ada_assignsubmission_file_x.zip']],
+  [['ada_101_9001_x.zip', 'ada_101_assignsubmission_file_x.zip', '101-5 - ada - Oct 1, 2026 924 PM - x.zip']],
+  [['2024-2025 - Ada - x.zip', '2024-2025 - Ben - x.zip']],
+  [['section 1/ada.zip', 'section 1/ben.zip']],
+])('%j are several rows, or a note names each of them', async (paths) => {
+  const others = paths[0]!.startsWith('section') ? ['eva.zip'] : [];
+  const { students } = await read(named(...paths, ...others));
+  const notes = students.flatMap((student) => [...student.notes, ...(student.attempts.at(-1)!.notes ?? [])]).join();
+  const isOwnRow = students.length === paths.length + others.length;
+  expect(isOwnRow || paths.every((path) => notes.includes(path))).toBe(true);
+});
+
+test('two branches of one repository are two rows', async () => {
+  const download = await readDownloads(['ada', 'ben'].map((branch) => `https://git.example/cs/kv/tree/${branch}`));
+  download.discard();
+  expect(download.students.map(({ attempts }) => attempts[0]!.items)).toMatchObject([
+    [{ branch: 'ada' }],
+    [{ branch: 'ben' }],
+  ]);
+});
+
 const LAYOUTS: readonly ((name: string, id: number, fileId: number, file: string) => string)[] = [
   (name, id, fileId, file) => `${name}_${id}_${fileId}_${file}`,
   (name, id, fileId, file) => `${name}_LATE_${id}_${fileId}_${file}`,
   (name, id, _, file) => `${name}_${id}_assignsubmission_file_${file}`,
   (_, id, __, file) => `Lab 1_${id}_attempt_2026-10-01-12-00-00_${file}`,
+  (name, id, _, file) => `${id}-77 - ${name} - Oct 1, 2026 924 PM - ${file}`,
 ];
 
 test('in a random download, each student has one row with all their files and no others', async () => {

@@ -1,7 +1,7 @@
 /** The first step of `class`: who has handed in what. No hand-in is opened for this, and no repository is cloned. */
 import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve, sep } from 'node:path';
+import { basename, join, posix, resolve, sep } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
 import { isRepositoryAddress } from '#teach/hand-in/repository';
@@ -61,7 +61,11 @@ function studentOf(found: readonly FoundAttempt[]): Student {
   // An attempt without Blackboard's receipt has only the id as its name.
   const { name } = sorted.findLast((each) => each.name !== id) ?? sorted.at(-1)!;
   const earlier = [...new Set(found.map((each) => each.name))].filter((other) => other !== name && other !== id);
-  const notes = earlier.map((other) => `Another attempt with this id has the name ${other}.`);
+  const notes = [
+    ...joinNotes(sorted),
+    ...earlier.map((other) => `Another attempt with this id has the name ${other}.`),
+  ];
+  const doubt = found.length > 1 ? found.find((each) => each.doubtOfOrder)?.doubtOfOrder : undefined;
   return {
     name,
     id,
@@ -70,9 +74,19 @@ function studentOf(found: readonly FoundAttempt[]): Student {
     platform,
     members,
     notes,
-    ambiguity,
+    ambiguity: ambiguity ?? (doubt && `The order of the attempts is unknown. ${doubt}`),
     attempts: sorted.map(({ attempt }) => attempt),
   };
+}
+
+/** Attempts are certainly by one student only if one download lists them with their times, and under one label. */
+function joinNotes(found: readonly FoundAttempt[]): readonly string[] {
+  const origins = new Set(found.map(({ attempt, label }) => `${posix.dirname(attempt.source)} ${label}`));
+  if (found.length === 1 || (origins.size === 1 && found.every(({ attempt }) => attempt.time))) return [];
+  return [
+    `These were taken as attempts of one student: ${found.map(({ attempt }) => attempt.source).join(', ')}. ` +
+      "If they are by several students, move each into a folder with the student's name, and rename it.",
+  ];
 }
 
 /** A name alone does not say whether two folders are by one student. Each keeps its row, with a note. */

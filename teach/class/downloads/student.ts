@@ -1,13 +1,13 @@
 /** What a download says about who has handed in what. No hand-in is opened for this. */
 import type { FileAccount, HandedItem } from '#teach/hand-in/hand-in';
 
-export type Platform = 'canvas' | 'moodle' | 'blackboard' | 'gradescope';
+export type Platform = 'canvas' | 'moodle' | 'blackboard' | 'brightspace' | 'gradescope';
 
 /** A person or a group, with everything by which a roster can know them. */
 export interface Identity {
   /** The name of the person or group. */
   readonly name: string;
-  /** Canvas's user id, Moodle's participant number, Blackboard's username, or Gradescope's student id. */
+  /** The user id of Canvas or Brightspace, Moodle's participant number, Blackboard's username, or Gradescope's id. */
   readonly id?: string;
   /** The email address, if it is known. */
   readonly email?: string;
@@ -27,6 +27,8 @@ export interface Attempt {
   readonly notes?: readonly string[];
   /** Why the download does not have the whole attempt, and what to do. It must then get no grade. */
   readonly damage?: string;
+  /** The path in an uploaded archive that makes the platform give a zip file to this student. */
+  readonly feedbackPath?: string;
 }
 
 /** A student or a group in a download. Each becomes one row of the results. */

@@ -100,6 +100,6 @@ function attemptOf(names: readonly BlackboardName[], receipt: Receipt | undefine
       ? `The download lacks files that ${receipt!.entry.source} lists. Download the submissions again.`
       : undefined;
   const attempt = { items, source: items[0]!.source, time: names[0]!.time, damage };
-  const owner = `blackboard ${id.toLowerCase()}`;
-  return { attempts: [{ owner, platform: 'blackboard', name: receipt?.name || id, id, attempt }], account };
+  const [owner, label] = [`blackboard ${id.toLowerCase()}`, names[0]!.head];
+  return { attempts: [{ owner, platform: 'blackboard', name: receipt?.name || id, id, attempt, label }], account };
 }

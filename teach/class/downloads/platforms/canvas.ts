@@ -46,7 +46,8 @@ export function readCanvas(entries: readonly Entry[], studentsMin: number): Plat
   if (!isConvincing(names, { others: rest.filter(isContainer).length, studentsMin }))
     return { attempts: [], account: [], rest: entries };
   // A folder into which two downloads were unpacked can have a student's files both with and without LATE.
-  return { ...joinFindings(groupsOf(names, ({ id, isLate }) => `${id} ${isLate}`).map(attemptOf)), rest };
+  const attempts = groupsOf(names, ({ id, isLate, name }) => `${id} ${isLate} ${name}`);
+  return { ...joinFindings(attempts.map((attempt) => attemptOf(attempt, attempts.length === 1))), rest };
 }
 
 /** People number their files from 1, and Canvas's ids are rarely so small. */
@@ -116,16 +117,41 @@ function consistent(names: readonly CanvasName[]): readonly CanvasName[] {
   return names.filter((name) => name.isMarked || (!wrong.has(name) && wrong.size * 2 <= names.length));
 }
 
-function attemptOf(names: readonly [CanvasName, ...CanvasName[]]): Findings {
+/** @param isAlone whether no other attempt in the folder confirms that the names are from Canvas */
+function attemptOf(names: readonly [CanvasName, ...CanvasName[]], isAlone: boolean): Findings {
   const [{ name, id, isLate, entry }] = names;
   const texts = names.filter(({ fileId }) => fileId === 0).map((text) => text.entry);
   const { items, account } = withTexts(filesOf(names.filter(({ fileId }) => fileId > 0)), texts);
   const sequence = Math.max(...names.map(({ fileId }) => fileId)) || undefined;
-  const attempt = { items, source: entry.source, isLate, notes: isLate ? ['The platform says that it is late.'] : [] };
+  const notes = [...(isLate ? ['The platform says that it is late.'] : []), ...joinNotes(names, isAlone)];
+  const attempt = { items, source: entry.source, isLate, notes, feedbackPath: feedbackPathOf(names) };
   return {
     attempts: [{ owner: `canvas ${id}`, platform: 'canvas', name: name || id, id, attempt, sequence }],
     account,
   };
+}
+
+/** `cs_101_500_ada.zip` and `cs_101_501_ben.zip` can be two files of the student "cs", or the files of two students. */
+function joinNotes(names: readonly CanvasName[], isAlone: boolean): readonly string[] {
+  const joined = names.filter(({ entry }) => isAlone || isContainer(entry)).map(({ entry }) => entry.name);
+  if (joined.length < 2) return [];
+  return [
+    `These were taken as the files of one student on Canvas: ${joined.join(', ')}. ` +
+      'If they are by several students, rename each after its student.',
+  ];
+}
+
+/**
+ * See `infer_comment_context_from_filename` of Canvas. It takes the first two numbers in a name for the user and one of
+ * their files, so a link, a text and a quiz get no feedback. The feedback gets that file's name, so a zip file is best.
+ */
+function feedbackPathOf(names: readonly CanvasName[]): string | undefined {
+  const files = names.filter(({ id, fileId, entry }) => fileId > 0 && entry.name.includes(`_${id}_${fileId}_`));
+  const chosen = files.find(({ file }) => /\.zip$/i.test(file)) ?? files[0];
+  if (chosen === undefined) return undefined;
+  const { name, id, fileId } = chosen;
+  const start = name === `anon_${id}` ? 'anon' : name.replace(/[^\p{L}]/gu, '') || 'student';
+  return `${start}_${id}_${fileId}_feedback.zip`;
 }
 
 /** Canvas adds `-1` to a file name that the student has used before: `raw-api-1.ts`, `my-kv.tar-1.gz`. */

@@ -89,7 +89,7 @@ function attemptOf(
   // Gradescope knows a student by the e-mail address. The student id is optional, and two students can have the same.
   const owners = members.map(({ email, id, name }) => email?.toLowerCase() ?? `${id ?? source} ${name}`);
   const owner = `gradescope ${owners.sort().join(' ')}`;
-  if (members.length === 1) return { ...found, ...members[0]!, owner };
+  if (members.length === 1) return { ...found, ...members[0]!, owner, label: members[0]!.id };
   return { ...found, owner, name: members.map(({ name }) => name).join(', '), members };
 }
 

@@ -53,7 +53,9 @@ function attemptOf(names: readonly [MoodleName, ...MoodleName[]]): Findings {
     entries.filter((each) => !texts.includes(each)).map(({ inner, as }) => itemOf(inner, as)),
     texts.map(({ inner }) => inner),
   );
-  const attempt = { items: items.length > 0 ? items : [itemOf(entry, entry.name)], source: entry.source };
+  // See `assignfeedback_file_zip_importer`. It takes the text after the first `_` for the id.
+  const feedbackPath = id && `${name.replaceAll('_', ' ')}_${id}_assignsubmission_file_feedback.zip`;
+  const attempt = { items: items.length > 0 ? items : [itemOf(entry, entry.name)], source: entry.source, feedbackPath };
   return {
     attempts: [{ owner: ownerOf(names[0]), platform: 'moodle', name: name || entry.name, id, attempt }],
     account,
