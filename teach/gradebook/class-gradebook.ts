@@ -9,6 +9,7 @@ import type { Assignment } from '#teach/course/course';
 import { rounded, weighted } from '#teach/course/score';
 import { worksheetTime } from '#teach/course/worksheet-time';
 
+import { writeFeedback } from './feedback';
 import type { RosterMatch } from './match-roster';
 import type { Person, Roster } from './roster';
 
@@ -65,7 +66,7 @@ function isDraft(roster: Roster | undefined, people: readonly Person[]): boolean
 
 function completed(student: Student, people: readonly Person[]): Partial<Student> {
   const [person, other] = people;
-  if (person === undefined || student.members !== undefined) return {};
+  if (person === undefined || people.length <= (student.members?.length ?? 0)) return {};
   if (other !== undefined) return { members: people.map(({ name, id, email, login }) => ({ name, id, email, login })) };
   const { id = person.id, email = person.email, login = person.login } = student;
   return { name: person.name, id, email, login };
@@ -99,7 +100,7 @@ export function withGradebookPlan(
   return withRemarks(summary, gradebook?.describe(possible) ?? []);
 }
 
-/** Writes the file for the platform into the folder `out`, and adds to the summary how to import it. */
+/** Writes the grades and the feedback for the platform into the folder `out`, and adds how to upload them. */
 export function writeGradebook(summary: Summary, found: FoundClass, results: ClassResults, out: string): Summary {
   if (found.gradebook === undefined) return summary;
   const { submissions, possible, possibleScore } = results;
@@ -108,5 +109,12 @@ export function writeGradebook(summary: Summary, found: FoundClass, results: Cla
   const grades = found.submissions.map(({ key }) => byKey.get(key));
   const { lines, isComplete } = found.gradebook.write(out, grades, possibleScore ?? possible);
   const exitCode = !isComplete && summary.exitCode === EXIT.pass ? EXIT.failed : summary.exitCode;
-  return withRemarks({ ...summary, exitCode }, lines);
+  const rows = found.gradebook.students.flatMap((student, i) => {
+    const result = submissions.find(({ key }) => key === found.submissions[i]!.key);
+    const match = found.gradebook!.match?.students[i];
+    // The roster has assigned another hand-in to this student, so these results are not their grade.
+    const isReplaced = match?.people.length === 0 && match.problem === undefined;
+    return result === undefined || isReplaced ? [] : [{ student, result }];
+  });
+  return withRemarks({ ...summary, exitCode }, [...lines, ...writeFeedback(out, rows)]);
 }

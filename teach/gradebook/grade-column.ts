@@ -29,7 +29,8 @@ export function chooseColumn(format: RosterFormat, roster: Roster | undefined, n
   const usable = fitting.filter(({ obstacle }) => obstacle === undefined);
   if (usable.length > 1)
     throw new UsageError(`The roster has several columns "${name}". Give one to --column: ${headersOf(usable)}.`);
-  const column = usable[0] ?? fitting[0] ?? { header: name, title: name, obstacle: obstacleOfTitle(format, name) };
+  const header = format === 'brightspace' ? `${name} Points Grade` : name;
+  const column = usable[0] ?? fitting[0] ?? { header, title: name, obstacle: obstacleOfTitle(format, name) };
   if (column.obstacle !== undefined)
     throw new UsageError(`The column "${column.header}" cannot take the grades: ${column.obstacle}.`);
   return column;
@@ -47,7 +48,9 @@ export function gradeColumns({ format, headers, pointsPossible }: Roster): Grade
         ? canvasColumn(header, pointsPossible?.[index] ?? '')
         : format === 'blackboard'
           ? blackboardColumn(header)
-          : moodleColumn(header);
+          : format === 'brightspace'
+            ? brightspaceColumn(header)
+            : moodleColumn(header);
     return column === undefined ? [] : [{ ...column, index }];
   });
 }
@@ -68,6 +71,18 @@ function blackboardColumn(header: string): GradeColumn | undefined {
     ? 'Blackboard calculates it. Choose another with --column'
     : display && `it shows "${display}". Let it show the score, and download the roster again`;
   return { header, title, possible: numberIn(/\d(?:[\d.,]*\d)?/.exec(details)?.[0] ?? ''), obstacle };
+}
+
+/** Such as `Lab 1 Points Grade <Numeric MaxPoints:20 Weight:5>`. */
+function brightspaceColumn(header: string): GradeColumn | undefined {
+  const [, title, display, details] =
+    /^(.*?) (Points Grade|Weighted Grade|Text Grade|Scheme Symbol)(?: <(.*)>)?$/.exec(header) ?? [];
+  if (title === undefined) return undefined;
+  const obstacle =
+    display === 'Points Grade' && (details ?? 'Numeric').startsWith('Numeric')
+      ? undefined
+      : 'it has no points. Choose a numeric grade item, and export it with "Points grade"';
+  return { header, title, possible: numberIn(/MaxPoints:([\d.,]+)/.exec(header)?.[1] ?? ''), obstacle };
 }
 
 /** Such as `Assignment: Lab 1 (Real)`. */

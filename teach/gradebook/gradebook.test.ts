@@ -4,7 +4,16 @@ import { join } from 'node:path';
 import type { Platform } from '#teach/class/downloads/student';
 
 import { Gradebook } from './gradebook';
-import { BLACKBOARD, CANVAS, MOODLE_EXPORT, WORKSHEET, handedIn, inFolder, rosterFrom } from './testing/samples';
+import {
+  BLACKBOARD,
+  BRIGHTSPACE,
+  CANVAS,
+  MOODLE_EXPORT,
+  WORKSHEET,
+  handedIn,
+  inFolder,
+  rosterFrom,
+} from './testing/samples';
 
 type Grade = [name: string, id: string, points: number | undefined];
 
@@ -108,4 +117,29 @@ test('hand-ins from several platforms give no file without a roster, and a remar
     notes: [],
   }));
   expect(new Gradebook(students as never, { title: 'lab1' }).describe(100).join()).toContain('several platforms');
+});
+
+test('the file for Brightspace has the ids and the column as its export writes them', () => {
+  const grades: Grade[] = [
+    ['Ada Ames', '8', 87.5],
+    ['bo Bo Müller', '7', 50],
+  ];
+  expect(written('brightspace', grades, BRIGHTSPACE, 'Lab 1').rows).toEqual([
+    'OrgDefinedId,Lab 1 Points Grade <Numeric MaxPoints:20 Weight:5>,End-of-Line Indicator',
+    '#007,17.5,#',
+    '#008,10,#',
+  ]);
+  expect(written('brightspace', grades, BRIGHTSPACE).rows[0]).toContain(',TypeKV lab1 Points Grade,');
+  expect(() => written('brightspace', grades, BRIGHTSPACE, 'Quiz')).toThrow('it has no points');
+});
+
+test("a partner is in the file if the roster has the platform's ids, and is otherwise named", () => {
+  const grades: Grade[] = [['amesada', '101', 50]];
+  expect(written('canvas', grades, 'name,id,group\nAda Ames,101,A\nBo Li,102,A').rows.slice(1)).toEqual([
+    'amesada,101,,,,50',
+    'Bo Li,102,,,,50',
+  ]);
+  const { rows, text, isComplete } = written('canvas', grades, 'name,id,group\nAda Ames,1,A\nBo Li,2,A');
+  expect([rows.slice(1), isComplete]).toEqual([['amesada,101,,,,50'], false]);
+  expect(text).toMatch(/by hand.*: Bo Li\./);
 });

@@ -37,6 +37,8 @@ const SEVERAL_PLATFORMS =
   'There is no file to import, because the hand-ins come from several platforms. ' +
   'Give the export of your gradebook to --roster.';
 
+const NEEDS_EXPORT = 'For a file that Brightspace imports, give the export of its grades to --roster.';
+
 /** Create it before grading: it refuses a wrong `--column`, and says which hand-ins are ambiguous. */
 export class Gradebook {
   /** Who the hand-ins belong to, and who is missing. Undefined without a roster. */
@@ -47,14 +49,16 @@ export class Gradebook {
 
   /** @throws UsageError */
   constructor(
-    private readonly students: readonly Student[],
+    readonly students: readonly Student[],
     { roster, column, title }: GradebookOptions,
   ) {
     this.match = roster && matchRoster(roster, students);
     this.exported = roster?.format === 'plain' ? undefined : roster;
     const format = roster === undefined || roster.format === 'plain' ? formatOfDownload(students) : roster.format;
     if (column !== undefined && format === undefined)
-      throw new UsageError('--column needs a download or a --roster from Canvas, Moodle or Blackboard.');
+      throw new UsageError(
+        '--column needs a download from Canvas, Moodle or Blackboard, or the export of a gradebook as --roster.',
+      );
     if (column !== undefined && format === 'moodle-worksheet')
       throw new UsageError("Remove --column: Moodle's grading worksheet belongs to one assignment.");
     this.target = format && {
@@ -68,7 +72,10 @@ export class Gradebook {
 
   /** Says which column will get the grades, if they have this maximum. */
   describe(possible: number): string[] {
-    if (this.target === undefined) return formatsOfDownload(this.students).length > 1 ? [SEVERAL_PLATFORMS] : [];
+    if (this.target === undefined) {
+      if (formatsOfDownload(this.students).length > 1) return [SEVERAL_PLATFORMS];
+      return this.students.some(({ platform }) => platform === 'brightspace') ? [NEEDS_EXPORT] : [];
+    }
     const { format, column } = this.target;
     const max = column.possible || possible;
     const points = `out of ${max} points${max === possible ? '' : `, scaled from ${possible}`}`;
@@ -92,7 +99,7 @@ export class Gradebook {
    * @param possible the maximum of the grades
    */
   write(out: string, grades: readonly (number | undefined)[], possible: number): WrittenGradebook {
-    for (const platform of ['canvas', 'moodle', 'blackboard'])
+    for (const platform of ['canvas', 'moodle', 'blackboard', 'brightspace'])
       rmSync(join(out, `import-${platform}.csv`), { force: true });
     if (this.target === undefined) return { lines: this.describe(possible), isComplete: true };
     const { column } = this.target;
@@ -136,17 +143,20 @@ export class Gradebook {
     const student = this.students[index]!;
     const match = this.match?.students[index];
     const isFromPlatform = student.platform !== undefined && student.platform === PLATFORM_OF_IDS[this.target!.format];
+    const { people = [], partners = [] } = match ?? {};
+    const own = people.filter((person) => !partners.includes(person));
     if (this.exported === undefined) {
       if (match?.people.length === 0) return [];
       const authors = student.members ?? [student];
       const known = authors.map(({ name, id }) => ({ name, id: isFromPlatform ? id : undefined }));
       // A plain roster can name more members of a group than the download does.
-      const isGroup = match !== undefined && match.people.length > authors.length;
-      return isGroup ? match.people.map(({ name }) => ({ name })) : known;
+      if (own.length > authors.length) return people.map(({ name }) => ({ name }));
+      const hasPlatformIds = isFromPlatform && own[0]?.id === student.id;
+      return [...known, ...partners.map(({ name, id }) => ({ name, id: hasPlatformIds ? id : undefined }))];
     }
-    return match!.people.map((person) => {
+    return people.map((person) => {
       // A spreadsheet may have rounded the id in the roster, or removed its zeros. The download has the original.
-      const isAuthor = isFromPlatform && match!.people.length === 1 && person.handIn === undefined;
+      const isAuthor = isFromPlatform && own.length === 1 && own[0] === person && person.handIn === undefined;
       const isDamaged = person.id === undefined || student.id?.replace(/^0+/, '') === person.id;
       return { name: person.name, id: isAuthor && isDamaged ? student.id : person.id, person };
     });

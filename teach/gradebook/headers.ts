@@ -12,7 +12,8 @@ const HEADERS = {
     'achternaam',
   id:
     'id, student id, sid, user id, id number, student number, student no, sis user id, identifier, matrikelnummer, ' +
-    "id-nummer, numéro d'identification, numéro étudiant, número de id, identificador, identifiant, identificativo",
+    "id-nummer, numéro d'identification, numéro étudiant, número de id, identificador, identifiant, identificativo, " +
+    'org defined id',
   email:
     'email, email address, mail, student email, e-mail-adresse, adresse de courriel, courriel, dirección de correo, ' +
     'correo, correo electrónico, endereço de email, indirizzo email, e-mailadres',
@@ -29,6 +30,10 @@ const HEADERS = {
   handIn: 'hand-in',
   role: 'role',
   section: 'section',
+  // Classroom 50
+  githubId: 'github id',
+  // Brightspace
+  lineEnd: 'end-of-line indicator',
   // Blackboard
   access: 'last access, availability, letzter zugriff, verfügbarkeit, último acceso, disponibilidad, dernier accès',
   // Moodle's grade export

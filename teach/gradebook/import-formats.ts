@@ -37,6 +37,7 @@ export const IMPORT_FORMATS: Record<Exclude<RosterFormat, 'plain'>, (target: Tar
   'moodle-worksheet': moodleWorksheet,
   'moodle-export': moodleGrades,
   blackboard,
+  brightspace,
 };
 
 /** Follows lib/gradebook_importer.rb of Canvas. It needs these headers in this order, and finds a person by `ID`. */
@@ -144,6 +145,27 @@ function blackboard({ roster, column }: Target): ImportFormat {
     howToImport:
       'In Blackboard, choose Work Offline and Upload in the Grade Center (Ultra: Upload Gradebook).' +
       (isNew ? ' Then edit the new column, and set its points possible.' : ''),
+  };
+}
+
+/** Brightspace finds a person by `OrgDefinedId` or `Username`, and wants `#` in the last column of each row. */
+function brightspace({ roster, column, possible }: Target): ImportFormat {
+  const { headers, kinds, people } = roster!;
+  const valueOf = (person: Person | undefined, index: number): string => person?.cells[index] ?? '';
+  const count = (index: number): number => people.filter((person) => /[^#]/.test(valueOf(person, index))).length;
+  const [id, username] = [kinds.indexOf('id'), kinds.indexOf('username')];
+  const index = count(username) > count(id) ? username : id;
+  const lineEnd = headers[kinds.indexOf('lineEnd')] ?? headers.at(-1)!;
+  return {
+    platform: 'Brightspace',
+    file: 'import-brightspace.csv',
+    csv: {},
+    headerRows: [[headers[index] ?? 'Username', column.header, lineEnd].map(asText)],
+    keyOf: ({ person }) => (/[^#]/.test(valueOf(person, index)) ? idIn(valueOf(person, index)) : undefined),
+    row: (_, key, grade) => [key, String(grade), '#'],
+    howToImport:
+      'In Brightspace, open Grades, choose Import, and upload the file.' +
+      (column.index === undefined ? ` Let it create the new grade item: numeric, with ${possible} points.` : ''),
   };
 }
 

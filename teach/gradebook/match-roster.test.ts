@@ -27,7 +27,7 @@ test("the platform's id decides, and a namesake with another id is not on the ro
 });
 
 test("Moodle's participant number is an id of the worksheet, but not of the grade export", () => {
-  expect(outcome(WORKSHEET, moodle('A. Ames', '11'), moodle('Gelb', '12'))).toEqual(['3', 'ambiguous', 'missing 5']);
+  expect(outcome(WORKSHEET, moodle('A. Ames', '11'), moodle('Gelb', '13'))).toEqual(['3 4', 'ambiguous', 'missing']);
   const [match] = matchRoster(rosterFrom(MOODLE_EXPORT), [moodle('Ada Ames', '11')]).students;
   expect(match).toMatchObject({ people: [{ name: 'Ada Ames' }], notes: [expect.stringContaining('by name only')] });
 });
@@ -86,4 +86,51 @@ test('the column "hand-in" settles a doubt, and must name a hand-in', () => {
   const students = ['Ada Ames', 'red', 'Bo Li'].map((name) => handedIn(name));
   expect(outcome(roster, ...students)).toEqual(['2', '3', '4', 'missing']);
   expect(() => outcome(roster, ...students.slice(1))).toThrow('line 2: no hand-in is called "Ada Ames.zip"');
+});
+
+describe('partners', () => {
+  const roster = (handIn = ''): string =>
+    `name,id,group,hand-in\nAda Ames,1,Team 1,${handIn}\nBo Li,2,team-1,${handIn}\nCy,3,,\nDi,4,,\nEd,5,-,\nFi,6,-,`;
+  const PLATFORMS = [undefined, 'canvas', 'moodle', 'blackboard', 'brightspace', 'gradescope'] as const;
+
+  test.each(PLATFORMS)('get the grade on %s, and people without a group get only their own', (platform) => {
+    const students = ['Ada Ames', 'Cy', 'Ed'].map((name) => handedIn(name, { platform }));
+    expect(outcome(roster(), ...students)).toEqual(['2 3', '4', '6', 'missing 5 7']);
+  });
+
+  test.each(PLATFORMS)('who both hand in on %s are ambiguous, until the roster chooses', (platform) => {
+    const students = ['Ada Ames', 'Bo Li'].map((name) => handedIn(name, { platform }));
+    expect(outcome(roster(), ...students).slice(0, 2)).toEqual(['ambiguous', 'ambiguous']);
+    expect(outcome(roster('Bo Li.zip'), ...students).slice(0, 2)).toEqual(['', '2 3']);
+  });
+
+  test("keep their own copies in Moodle's download", () => {
+    const copies = [moodle('Rot-Ada Ames', '11'), moodle('Rot-Bo Müller', '12')];
+    expect(outcome(WORKSHEET, ...copies)).toEqual(['3', '4', 'missing 5']);
+  });
+});
+
+describe.each([
+  ['a clone', (name: string) => handedIn(name)],
+  ['an address', (name: string) => handedIn(`org/${name}`, { login: 'org' }, `https://git.example/org/${name}`)],
+])('the name of %s', (_, repository) => {
+  const owners = (roster: string, ...names: string[]): string[] => outcome(roster, ...names.map(repository));
+
+  test('can end with a group', () => {
+    const roster = 'name,group\nAda,Team 1\nBo,Team 1\nCy,Team 11\nDi,Team 1-1';
+    expect(owners(roster, 'cs440-store-team-1', 'cs440-store-team-11')).toEqual(['2 3', '4', 'missing 5']);
+    expect(owners('name,group\nAda,1\nBo,2', 'kv-group-1', 'eva-lab-2')).toEqual(['2', 'unmatched', 'missing 3']);
+  });
+
+  test('is not given to a login that is only the end of its owner', () => {
+    const roster = 'name,login\nA,ann\nB,mary-ann\nC,bo';
+    expect(owners(roster, 'lab1-mary-ann', 'lab1-bo')).toEqual(['3', '4', 'missing 2']);
+    expect(owners(roster, 'lab1-mary-ann')[0]).toBe('ambiguous');
+    expect(owners(roster, 'lab1-ann', 'lab1-jim-bo')).toEqual(['2', 'ambiguous', 'missing 3']);
+  });
+
+  test('is matched with the roster of Classroom 50, whose staff is not missing', () => {
+    const roster = 'username,first_name,last_name,email,section,github_id,role\nAnn,A,B,,1,11,student\nbo,,,,,12,hta';
+    expect(owners(roster, 'cs440-store-ann')).toEqual(['2', 'missing']);
+  });
 });

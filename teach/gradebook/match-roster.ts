@@ -2,12 +2,15 @@
 import { UsageError } from '#grader/usage-error';
 import type { Identity, Platform, Student } from '#teach/class/downloads/student';
 
+import { RepositoryNames, groupKey, membersOf } from './groups';
 import { wordsOf } from './headers';
 import type { Person, Roster, RosterFormat } from './roster';
 
 export interface StudentMatch {
   /** Who gets the grade of the hand-in: one person, the members of a group, or nobody. */
   readonly people: readonly Person[];
+  /** Those of the people who get it only because the roster has them in the group of an author. */
+  readonly partners?: readonly Person[];
   readonly notes: readonly string[];
   /**
    * Why the instructor is needed. An `ambiguous` hand-in must get no grade. An `unmatched` one can be graded, but its
@@ -40,11 +43,20 @@ interface Found {
 
 type Author = Identity & Pick<Student, 'platform'>;
 
+const AS_GROUP = 'Matched to the roster as a group.';
+const GROUP_REMEDY =
+  'To decide, add a column "hand-in" to the roster, with the path of the one that counts in the row of each member. ' +
+  'If they have worked alone, empty their cells in the column "group".';
+
 /** @throws UsageError if a cell of the column "hand-in" does not name exactly one hand-in */
 export function matchRoster(roster: Roster, students: readonly Student[]): RosterMatch {
   checkAssigned(roster, students);
   const matcher = new RosterMatcher(roster, students);
-  const found = students.map((student) => matcher.find(student));
+  const authors = students.map((student) => matcher.find(student));
+  const inGroups = new Set(authors.flat().flatMap(({ people, note }) => (note === AS_GROUP ? people : [])));
+  const open = roster.people.filter((each) => each.isStudent && each.handIn === undefined && !inGroups.has(each));
+  const partners = students.map((student, i) => partnersOf(student, authors[i]!, open));
+  const found = authors.map((each, i) => [...each, ...partners[i]!]);
   const owners = found.map((all) => [...new Set(all.flatMap(({ people, doubt }) => (doubt ? [] : people)))]);
   const matches = students.map((student, i): StudentMatch => {
     const notes = found[i]!.flatMap(({ note }) => note ?? []);
@@ -53,15 +65,39 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
       return sources.length > 1 ? [`${label(person)} has several hand-ins: ${sources.join(' and ')}.`] : [];
     });
     const doubts = [...found[i]!.flatMap(({ doubt }) => doubt ?? []), ...twice];
+    const isGroupOpen = twice.length > 0 && owners[i]!.some(({ group }) => group !== undefined);
     const absent = found[i]!.flatMap((each) => each.absent ?? []);
-    const remedy = `To decide, add a column "hand-in" to the roster, with ${sourceOf(student)} in the author's row.`;
+    const remedy = isGroupOpen
+      ? GROUP_REMEDY
+      : `To decide, add a column "hand-in" to the roster, with ${sourceOf(student)} in the author's row.`;
     if (doubts.length > 0)
-      return { people: [], notes, problem: { state: 'ambiguous', reason: [...doubts, remedy].join(' ') } };
-    if (absent.length === 0) return { people: owners[i]!, notes };
-    return { people: owners[i]!, notes, problem: { state: 'unmatched', reason: [...absent, remedy].join(' ') } };
+      return { people: [], notes, problem: { state: 'ambiguous', reason: [...new Set(doubts), remedy].join(' ') } };
+    const match = { people: owners[i]!, partners: partners[i]!.flatMap(({ people }) => people), notes };
+    if (absent.length === 0) return match;
+    return { ...match, problem: { state: 'unmatched', reason: [...absent, remedy].join(' ') } };
   });
   const named = new Set(found.flat().flatMap(({ people }) => people));
   return { students: matches, missing: roster.people.filter((person) => person.isStudent && !named.has(person)) };
+}
+
+/** The other members of the groups of a hand-in's authors. The partners of a candidate are candidates, too. */
+function partnersOf(student: Student, authors: readonly Found[], others: readonly Person[]): Found[] {
+  const seen = new Set(authors.flatMap(({ people }) => people));
+  return authors.flatMap(({ people, doubt }) =>
+    people.flatMap(({ group }) => {
+      if (group === undefined || isCopyForMember(student, group)) return [];
+      const partners = membersOf(group, others).filter((person) => !seen.has(person));
+      for (const partner of partners) seen.add(partner);
+      const note = doubt === undefined ? `It counts for all members of the roster's group ${group}.` : undefined;
+      return partners.length === 0 ? [] : [{ people: partners, doubt, note }];
+    }),
+  );
+}
+
+/** Moodle's download can have a copy of a group's hand-in per member, called GROUP or GROUP-MEMBER. */
+function isCopyForMember({ name, platform }: Student, group: string): boolean {
+  const starts = name.split('-').map((_, i, words) => words.slice(0, i + 1).join('-'));
+  return platform === 'moodle' && starts.some((start) => groupKey(start) === groupKey(group));
 }
 
 function checkAssigned({ file, people }: Roster, students: readonly Student[]): void {
@@ -81,12 +117,15 @@ class RosterMatcher {
   private readonly byName = new Map<string, Person[]>();
   /** The platforms whose ids are on the roster. */
   private readonly platforms = new Set<Platform | undefined>();
+  private readonly repositories: RepositoryNames;
 
   constructor(
     private readonly roster: Roster,
     students: readonly Student[],
   ) {
     this.authors = students.flatMap(authorsOf);
+    const plain = students.filter(({ platform }) => platform === undefined);
+    this.repositories = new RepositoryNames(plain.map(repositoryNameOf), roster.people);
     for (const person of roster.people)
       for (const spelling of spellingsOf(person.name))
         this.byName.set(spelling, [...(this.byName.get(spelling) ?? []), person]);
@@ -118,11 +157,30 @@ class RosterMatcher {
     if (owners.length > 0 && student.platform === undefined) return [{ people: owners }];
     if (student.members !== undefined || this.named(student).length > 0) return undefined;
     if (student.platform === undefined && this.withId(student.name).length > 0) return undefined;
-    // Some downloads have a copy of a group's hand-in per member, each with the id of this member.
-    if (student.id !== undefined && this.authors.filter(({ name }) => name === student.name).length > 1)
+    // Moodle's download can have a copy of a group's hand-in per member, each with the id of this member.
+    if (student.platform === 'moodle' && this.authors.filter(({ name }) => name === student.name).length > 1)
       return undefined;
-    const members = this.roster.people.filter(({ group }) => group && nameKey(group) === nameKey(student.name));
-    return members.length > 0 ? [{ people: members, note: 'Matched to the roster as a group.' }] : undefined;
+    const members = membersOf(student.name, this.roster.people);
+    if (student.platform === undefined && (members.length === 0 || this.byAccount(student, student).length > 0))
+      return this.findByRepositoryName(student);
+    return members.length > 0 ? [{ people: members, note: AS_GROUP }] : undefined;
+  }
+
+  private findByRepositoryName(student: Student): Found[] | undefined {
+    const { readings, isUnusual } = this.repositories.read(repositoryNameOf(student));
+    const accounts = this.byAccount(student, student);
+    const people = [...new Set([...accounts, ...readings.flatMap((reading) => reading.people)])];
+    const [reading, other] = readings;
+    // A folder that is called like a login is this person's, whichever shorter login it ends with.
+    const isLogin = accounts.length > 0 && addressesOf(student).length === 0;
+    if (reading === undefined || (isLogin && !readings.some(({ isGroup, prefix }) => isGroup && prefix === '')))
+      return undefined;
+    if (other !== undefined || people.length > reading.people.length) return [oneOf(student, people)];
+    if (!isUnusual || accounts.length > 0) return [{ people, note: reading.isGroup ? AS_GROUP : undefined }];
+    const doubt =
+      `${student.name} can belong to ${people.map(label).join(' and ')}, or to somebody who is not on the roster, ` +
+      'because the names of the other hand-ins begin differently.';
+    return [{ people, doubt }];
   }
 
   private findAuthor(author: Author, student: Student): Found {
@@ -181,7 +239,7 @@ class RosterMatcher {
     if (id === undefined) return [];
     if (this.isOwnPlatform(platform)) return this.withId(id, (person) => (person.id === undefined ? [] : [person.id]));
     // These numbers exist only inside their platform. Moodle's even differ from assignment to assignment.
-    const isInternal = platform === 'moodle' || platform === 'canvas';
+    const isInternal = platform === 'moodle' || platform === 'canvas' || platform === 'brightspace';
     return isInternal && this.roster.format !== 'plain' ? [] : this.withId(id);
   }
 
@@ -202,13 +260,11 @@ class RosterMatcher {
     const isFolder = author.platform === undefined && addressesOf(student).length === 0;
     const accounts = [author.email, author.login, author.platform === 'blackboard' ? author.id : undefined];
     const known = [...accounts, isFolder ? author.name : undefined].flatMap((value) => value?.toLowerCase() ?? []);
-    const addresses = author.platform === undefined ? addressesOf(student) : [];
-    const people = this.roster.people.filter(({ email, login }) => {
-      if ([email, login].some((value) => value !== undefined && known.includes(value.toLowerCase()))) return true;
-      // GitHub Classroom names a repository ORGANIZATION/ASSIGNMENT-LOGIN.
-      const names = isFolder ? known : addresses;
-      return login !== undefined && names.some((name) => name.endsWith(`-${login.toLowerCase()}`));
-    });
+    const people = this.roster.people.filter(
+      (person) =>
+        [person.email, person.login].some((value) => value !== undefined && known.includes(value.toLowerCase())) ||
+        (author.platform === 'brightspace' && hasIdInName(author, person)),
+    );
     if (people.length > 0) return people;
     return [...new Set(known.flatMap((value) => (value === author.id?.toLowerCase() ? [] : this.withId(value))))];
   }
@@ -250,6 +306,20 @@ function mayBeOnePerson(author: Author, person: Person): boolean {
   // A Latin letter alone is an initial, but one Chinese character can be a whole name.
   const words = wordsOf(person.name).filter((word) => !/^[a-z]$/.test(word));
   return hasNoName || words.some((word) => nameKey(author.name).includes(word));
+}
+
+/** A university can make Brightspace write the username or the student number beside the name, or instead of it. */
+function hasIdInName({ name }: Author, person: Person): boolean {
+  const words = name.toLowerCase().split(/[\s_]+/);
+  return words.some((word, i) => {
+    if (!person.ids.some((id) => id.toLowerCase() === word)) return false;
+    return words.length === 1 || spellingsOf(person.name).has(nameKey(words.toSpliced(i, 1).join(' ')));
+  });
+}
+
+/** The last name in the address of a repository, or the name of the folder into which it was cloned. */
+function repositoryNameOf({ name }: Student): string {
+  return name.toLowerCase().split('/').at(-1)!;
 }
 
 function addressesOf({ attempts }: Student): string[] {

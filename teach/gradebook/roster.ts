@@ -7,7 +7,7 @@ import type { Identity } from '#teach/class/downloads/student';
 import { type ColumnKind, kindOf } from './headers';
 import { BadRoster, type Table, type TableRow, readTable } from './table';
 
-export type RosterFormat = 'canvas' | 'moodle-worksheet' | 'moodle-export' | 'blackboard' | 'plain';
+export type RosterFormat = 'canvas' | 'moodle-worksheet' | 'moodle-export' | 'blackboard' | 'brightspace' | 'plain';
 
 /** A row of the roster. Its `id` is the one that the roster's platform has in downloads, if there is such an id. */
 export interface Person extends Identity, TableRow {
@@ -73,6 +73,10 @@ function layoutOf(table: Table): Layout {
   // These columns have fixed places, so they are also found in a language whose headers are unknown.
   if (format === 'blackboard' && !kinds.includes('username')) kinds.splice(0, 3, 'lastName', 'firstName', 'username');
   if (format === 'moodle-worksheet' && kinds[1] === 'firstName') kinds[1] = 'name';
+  if (format === 'brightspace' && kinds[0] === undefined) kinds[0] = 'id';
+  // The usernames in the roster of Classroom 50 are those of GitHub.
+  if (kinds.includes('githubId') && !kinds.includes('login') && kinds.includes('username'))
+    kinds[kinds.indexOf('username')] = 'login';
   // In German, "Name" beside "Vorname" is the last name.
   if (kinds.includes('firstName') && !kinds.includes('lastName') && kinds.includes('name'))
     kinds[kinds.indexOf('name')] = 'lastName';
@@ -95,6 +99,9 @@ function formatOf({ headers, rows }: Table, kinds: Roster['kinds']): RosterForma
   const hasCanvasId = has(/^ID$/i) && has(/^(?:Student|LastName)$/i);
   if (hasCanvasId && kinds.includes('section')) return 'canvas';
   if (kinds.includes('gradeModified') || (kinds.includes('gradeMax') && kinds[0] === 'id')) return 'moodle-worksheet';
+  // In any language, each row of Brightspace's export ends with `#`.
+  if (kinds.includes('lineEnd') || (rows.length > 0 && rows.every(({ cells }) => cells.at(-1) === '#')))
+    return 'brightspace';
   if (has(/\]\s*\|\s*\d+$/)) return 'blackboard';
   if (kinds.includes('access') && kinds.includes('username')) return 'blackboard';
   // In any language, the last column of Moodle's export has the time of the export, in seconds.
@@ -113,11 +120,16 @@ export function idIn(cell: string): string {
   return cell.replace(/^(\d+)[.,]00?$/, '$1');
 }
 
+/** People who have this in the column "group" work alone, and are not each other's partners. */
+const NO_GROUP = /^(?:[-–—?.]+|n\/?a|none|no (?:group|team)|solo|alone|individual)$/i;
+
 function personOf(row: TableRow, { format, kinds }: Layout): Person | undefined {
-  const all = (wanted: ColumnKind): string[] => row.cells.filter((cell, i) => kinds[i] === wanted && cell !== '');
+  // Brightspace writes `#` before ids and usernames, so that a spreadsheet keeps them as text.
+  const cells = format === 'brightspace' ? row.cells.map((cell) => cell.replace(/^#/, '')) : row.cells;
+  const all = (wanted: ColumnKind): string[] => cells.filter((cell, i) => kinds[i] === wanted && cell !== '');
   const first = (wanted: ColumnKind): string | undefined => all(wanted)[0];
   const ids = [...all('id'), ...all('username')].map(idIn).filter((id) => id !== '');
-  const ownId = idIn(row.cells[kinds.indexOf(format === 'blackboard' ? 'username' : 'id')] ?? '');
+  const ownId = idIn(cells[kinds.indexOf(format === 'blackboard' ? 'username' : 'id')] ?? '');
   const id = format === 'moodle-worksheet' ? /\d+$/.exec(ownId)?.[0] : ownId || undefined;
   const email = first('email') ?? ids.find((value) => EMAIL.test(value));
   const login = first('login')?.replace(/^@/, '');
@@ -130,10 +142,14 @@ function personOf(row: TableRow, { format, kinds }: Layout): Person | undefined 
     (format === 'canvas' && /^(?:Student, Test|Test Student)$/.test(name) && ids.length <= 2) ||
     (format === 'canvas' && ids.length === 2 && /^[\da-f]{40}$/.test(ids[1]!)) ||
     (format === 'blackboard' && ownId.endsWith('_previewuser'));
-  const isStaff = /^(?:instructor|teacher|ta|reader|grader|observer|designer)$/i.test(first('role') ?? '');
+  const isStaff = /^(?:instructor|teacher|h?ta|reader|grader|observer|designer)$/i.test(first('role') ?? '');
   return {
     ...{ ...row, name, id, ids, email, login },
-    ...{ repository: first('repository'), group: first('group'), handIn: first('handIn') },
+    ...{
+      repository: first('repository'),
+      group: all('group').find((cell) => !NO_GROUP.test(cell)),
+      handIn: first('handIn'),
+    },
     isStudent: !isTestStudent && !isStaff,
   };
 }

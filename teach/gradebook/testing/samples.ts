@@ -37,6 +37,12 @@ export const BLACKBOARD = `"Last Name","First Name","Username","Student ID","Las
 "Doe_PreviewUser","Di","ddoe_previewuser","","","Yes","",""
 `;
 
+export const BRIGHTSPACE = `OrgDefinedId,Username,Last Name,First Name,Email,\
+Lab 1 Points Grade <Numeric MaxPoints:20 Weight:5>,Quiz Scheme Symbol,End-of-Line Indicator
+#007,#aames,Ames,Ada,ada@uni.example,,,#
+#008,#bo,Müller,Bo,bo@uni.example,,,#
+`;
+
 export function inFolder<Result>(use: (folder: string) => Result): Result {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-gradebook-'));
   try {

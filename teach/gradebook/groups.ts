@@ -1,0 +1,78 @@
+/** The groups of a roster, and the repositories that are named after a group or a login. */
+import { wordsOf } from './headers';
+import type { Person } from './roster';
+
+/** Equal for `Team 1`, `team-1` and `team1`, but not for `1-11` and `11-1`. */
+export function groupKey(name: string): string {
+  return (
+    wordsOf(name)
+      .join(' ')
+      .replace(/(?<!\d) | (?!\d)/g, '') || name
+  );
+}
+
+export function membersOf(group: string, people: readonly Person[]): Person[] {
+  const key = groupKey(group);
+  return people.filter((person) => person.group !== undefined && groupKey(person.group) === key);
+}
+
+/** One way to split the name of a repository into the assignment and the owner. */
+export interface Reading {
+  /** The assignment with its `-`, such as `cs440-store-`. It is empty if the name is only the owner. */
+  readonly prefix: string;
+  readonly people: readonly Person[];
+  readonly isGroup: boolean;
+}
+
+/**
+ * GitHub Classroom calls a repository ASSIGNMENT-OWNER, and Classroom 50 calls it CLASS-ASSIGNMENT-OWNER. Each of these
+ * can contain `-`, so `lab1-mary-ann` ends with the logins `mary-ann` and `ann`. The other repositories of the class
+ * decide, because they begin with the same assignment.
+ */
+export class RepositoryNames {
+  private readonly readings: ReadonlyMap<string, readonly Reading[]>;
+  /** For each prefix of a reading, the number of names that have it. */
+  private readonly uses = new Map<string, number>();
+
+  /** @param names in lower case */
+  constructor(names: readonly string[], people: readonly Person[]) {
+    this.readings = new Map(names.map((name) => [name, readingsOf(name, people)]));
+    const all = [...this.readings.values()].flat();
+    for (const prefix of new Set(all.map((reading) => reading.prefix))) {
+      const users =
+        prefix === '' ? all.filter((each) => each.prefix === '') : names.filter((n) => n.startsWith(prefix));
+      this.uses.set(prefix, users.length);
+    }
+  }
+
+  /** The best readings of a name. They are `unusual` if more names begin with another prefix that fits this one, too. */
+  read(name: string): { readonly readings: readonly Reading[]; readonly isUnusual: boolean } {
+    const all = this.readings.get(name) ?? [];
+    const best = Math.max(...all.map(({ prefix }) => this.uses.get(prefix)!));
+    return {
+      readings: all.filter(({ prefix }) => this.uses.get(prefix) === best),
+      isUnusual: [...this.uses].some(([prefix, uses]) => uses > best && name.startsWith(prefix)),
+    };
+  }
+}
+
+function readingsOf(name: string, people: readonly Person[]): Reading[] {
+  const words = name.split('-');
+  return words.flatMap((_, i) => {
+    const owner = words.slice(i).join('-');
+    const prefix = name.slice(0, name.length - owner.length);
+    const users = people.filter((person) => accountsOf(person).includes(owner));
+    // The number in `lab-1` is not the group "1", but that in `lab1-team-1` is.
+    const canBeGroup = !/^\d*$/.test(owner) || /(?:^|-)(?:team|group)-$/.test(prefix);
+    const members = canBeGroup ? membersOf(owner, people) : [];
+    return [
+      ...users.map((user) => ({ prefix, people: [user], isGroup: false })),
+      ...(members.length > 0 ? [{ prefix, people: members, isGroup: true }] : []),
+    ];
+  });
+}
+
+/** Without a login, the username counts: a university's own git server has the accounts of its learning platform. */
+function accountsOf({ login, ids }: Person): string[] {
+  return (login === undefined ? ids.filter((id) => !/^\d+$/.test(id)) : [login]).map((each) => each.toLowerCase());
+}
