@@ -14,7 +14,10 @@ export function needsInstructor({ problem, timing }: Submission): boolean {
 
 /** The attempt that stands for all before they are graded. */
 export function standIn(attempts: readonly Submission[]): Submission {
-  return attempts.findLast(needsInstructor) ?? attempts.findLast(({ files }) => files.size > 0) ?? attempts.at(-1)!;
+  const shown =
+    attempts.findLast(needsInstructor) ?? attempts.findLast(({ files }) => files.size > 0) ?? attempts.at(-1)!;
+  const note = `The best of ${attempts.length} attempts counts. This is attempt ${shown.attempt!.number}.`;
+  return { ...shown, notes: [note, ...shown.notes.filter((each) => !each.endsWith('(attempt: best).'))] };
 }
 
 /** @param outcomes in the order of the attempts */

@@ -65,8 +65,9 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     await Promise.all(Array.from({ length: READERS }, readRemaining));
     submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
     const known = submissions.map((submission, i) => {
-      const people = gradebook.match?.students[i]?.people ?? (roster ? [missing[i - students.length]!] : []);
-      const entries = roster && people.length > 0 ? people.map((person) => rosterEntry(person, roster)) : undefined;
+      const { people, problem } = gradebook.match?.students[i] ?? { people: [missing[i - students.length]!] };
+      const isUnknown = roster === undefined || (people.length === 0 && problem !== undefined);
+      const entries = isUnknown ? undefined : people.map((person) => rosterEntry(person, roster));
       return { ...submission, people: entries, byHand: course?.settings[i]!.byHand };
     });
     const courseProblems = course && [...course.problems, ...undatedProblems(known)];

@@ -97,7 +97,7 @@ export interface SubmissionOrigin extends Identity {
   readonly members?: readonly Identity[];
   /** Why the student, or a member of the group, was not found on the roster. */
   readonly rosterProblem?: string;
-  /** The people of the roster who get the grade. */
+  /** The people of the roster who get the grade. Empty if the roster assigns another hand-in to the author. */
   readonly people?: readonly RosterEntry[];
   /** What decided the attempt and the commit. Only with a course file. */
   readonly choice?: WorkChoice;

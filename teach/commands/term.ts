@@ -16,7 +16,7 @@ import { type Roster, readRoster } from '#teach/gradebook/roster';
 import { matchPeople } from '#teach/term/match-people';
 import { readFolders } from '#teach/term/read-folders';
 import { writeTerm } from '#teach/term/term-folder';
-import { termGradebooks } from '#teach/term/term-gradebook';
+import { importRemarks, termGradebooks } from '#teach/term/term-gradebook';
 import { outdatedPages, termProblems } from '#teach/term/term-problems';
 import { termTable } from '#teach/term/term-table';
 import { completeness } from '#teach/term/term-views';
@@ -71,7 +71,7 @@ function term(paths: readonly string[], flags: TermFlags): ExitCode {
       ...(roster?.notes ?? []),
       ...matched.remarks,
       ...outdatedPages(table),
-      ...imports.flatMap((each) => each.lines),
+      ...importRemarks(imports),
       `${completeness(table)} Open ${join(out, 'index.html')}, or ${join(out, 'term.csv')} in a spreadsheet.`,
     ],
   );

@@ -25,6 +25,7 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
     const work = workScore(assignment, results.tests, passedTests(result), timing);
     const score = withHandPoints(work.score, byHand);
     const days = timing.daysLate ?? 0;
+    const otherNotes = result.notes.filter((note) => !timing.notes.includes(note));
     const isOpen = days > 0 && score === undefined;
     return {
       ...result,
@@ -32,7 +33,7 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
       lateness:
         days === 0 || work.score === undefined ? undefined : { days, penalty: rounded(work.before - work.score) },
       leftToTerm: isOpen ? 'The work is late, and the late budget of the term decides its penalty.' : undefined,
-      notes: [...result.notes, ...droppedNotes(assignment), ...work.notes, ...handNotes],
+      notes: [...otherNotes, ...work.timing.notes, ...droppedNotes(assignment), ...work.notes, ...handNotes],
     };
   };
   const submissions = results.submissions.map(scored);

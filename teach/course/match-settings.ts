@@ -38,7 +38,10 @@ export function matchSettings({ students }: Assignment, rows: readonly KnownRow[
   const found = new Map(students.map((entry) => [entry, rowNamedBy(entry, rows)]));
   const problems = students
     .filter((entry) => found.get(entry) === undefined)
-    .map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOBODY }));
+    .map(({ place, id, byHand }) => ({
+      subject: `${place}: ${id}`,
+      reason: byHand?.score === undefined ? NOBODY : `${NOBODY} A student without a hand-in needs a --roster.`,
+    }));
   const settings = rows.map((row) =>
     merged(
       row,

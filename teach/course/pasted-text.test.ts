@@ -26,6 +26,7 @@ test.each<[string, RegExp, string]>([
   ['minus signs', /-/g, '−'],
   ['curly double quotes', /"(.*?)"/g, '“$1”'],
   ['curly single quotes', /'(.*?)'/g, '‘$1’'],
+  ['the end of a code block of Markdown', /$/, '```'],
   ['line separators', /\n/g, '\u2028'],
 ])('a file with %s is read', (_, pattern, replacement) => {
   expect(read(TYPED.replace(pattern, replacement))).toEqual(read(TYPED));

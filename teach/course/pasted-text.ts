@@ -6,6 +6,7 @@ const DASH = '[\\u2010-\\u2015\\u2212]';
 const HYPHEN = new RegExp(`${DASH}(?=\\w)|(?<=^ *)(?:${DASH}|•)(?= )`, 'gm');
 /** A whole key or value in typographic quotes. */
 const QUOTED = /(?<=(?:^|[:,[{-]) *)(?:[“”„«](.*?)[“”»]|[‘’‚](.*?)[‘’])(?= *(?:[:,\]}#]|$))/gm;
+const CODE_FENCE = /^ *```\w* *$/gm;
 
 /** Removes invisible characters, and makes the indentation consist of spaces. No name and no path changes. */
 export function withPlainLayout(text: string): string {
@@ -17,6 +18,7 @@ export function withPlainPunctuation(text: string): string {
   return text
     .replace(/[\u0085\u2028\u2029]/g, '\n')
     .replace(/\p{Zs}/gu, ' ')
+    .replace(CODE_FENCE, '')
     .replace(HYPHEN, '-')
     .replace(QUOTED, (_, double?: string, single?: string) => JSON.stringify(double ?? single));
 }

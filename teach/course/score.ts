@@ -19,6 +19,8 @@ export interface Timeliness {
   readonly daysLate: number | null;
   /** The share of the score that is deducted. */
   readonly penaltyPercent: number;
+  /** The start of the note of late work: when it was handed in, and how late that is. */
+  readonly delay?: string;
   /** The days or hours that the student's late budget pays. */
   readonly spent?: number;
   /** Present if the penalty depends on the late budget, and it is not known how much is left. Then there is no score. */
@@ -51,10 +53,12 @@ export function latenessAt({ zone, deadline, late }: Scoring, timing: Timing): T
   const due = `the ${extension === undefined ? '' : 'extended '}deadline, ${timeText(own - graceMinutes * 60_000, zone)}`;
   const when = `${event} at ${timeText(time, zone)}`;
   if (days === 0) return { ...ON_TIME, notes: [`${when}: on time for ${due}${grace}.`] };
+  const delay = `${when}: ${quantity(days, 'started day')} after ${due}${grace}.`;
   const explained = (penaltyPercent: number, rule: string): Timeliness => ({
     daysLate: days,
     penaltyPercent,
-    notes: [`${when}: ${quantity(days, 'started day')} after ${due}${grace}. ${rule}`],
+    delay,
+    notes: [`${delay} ${rule}`],
   });
   if (lastDay === 0) return explained(100, 'Late work is not accepted, so the score is 0.');
   if (days > lastDay) return explained(100, `The last day is day ${lastDay}, so the score is 0.`);

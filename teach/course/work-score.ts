@@ -19,6 +19,7 @@ export interface WorkScore {
   readonly before: number;
   /** Missing if the time is unknown, or the late budget decides and is not known. */
   readonly score?: number;
+  /** Its notes take the points into account. */
   readonly timing: WorkTiming;
   /** The days or hours that the late budget pays. */
   readonly spent: number;
@@ -38,11 +39,16 @@ export function timingOf(assignment: Assignment, { attempt, repository }: DatedW
   const unknown = all.find(({ daysLate }) => daysLate === null);
   if (unknown !== undefined) return { ...unknown, byPart };
   const latest = all.reduce((one, other) => (other.daysLate! > one.daysLate! ? other : one));
+  return { ...latest, notes: notesOn(byPart), byPart };
+}
+
+/** Parts with the same note share it. */
+function notesOn(byPart: WorkTiming['byPart']): readonly string[] {
   const words = ({ notes }: Timeliness): string => notes.join(' ') || 'On time.';
-  const texts = [...new Set(all.map(words))];
+  const texts = [...new Set([...byPart.values()].map(words))];
+  if (texts.length === 1) return [...byPart.values()][0]!.notes;
   const partsWith = (text: string): string[] => [...byPart.keys()].filter((part) => words(byPart.get(part)!) === text);
-  const notes = texts.length === 1 ? latest.notes : texts.map((text) => `${partsWith(text).join(', ')}: ${text}`);
-  return { ...latest, notes, byPart };
+  return texts.map((text) => `${partsWith(text).join(', ')}: ${text}`);
 }
 
 /**
@@ -67,19 +73,19 @@ export function workScore(
   ).map(({ part, earned: points }) => ({ part, points }));
   const shares = Array.from(timing.byPart, ([part, own]) => {
     const ofPart = earned.filter((test) => test.part === part);
-    return { ...own, share: weighted(assignment, counting, ofPart) };
+    return { ...own, part, share: weighted(assignment, counting, ofPart) };
   }).filter(({ share }) => share > 0);
   const before = rounded(weighted(assignment, counting, earned));
   if (timing.daysLate === null || shares.some(({ needsBudget }) => needsBudget))
     return { before, timing, spent: 0, notes: [] };
   const score = rounded(shares.reduce((sum, { share, penaltyPercent }) => sum + share * (1 - penaltyPercent / 100), 0));
   const spent = Math.max(0, ...shares.map((part) => part.spent ?? 0));
-  const isSpared = [...timing.byPart.values()].some((part) => part.needsBudget ?? (part.spent ?? 0) > spent);
-  const notes = [
-    ...(score === before ? [] : [`The score is ${score} instead of ${before}.`]),
-    ...(isSpared ? ['A part without points spends nothing of the late budget.'] : []),
-  ];
-  return { before, score, timing, spent, notes };
+  const byPart = new Map(timing.byPart);
+  for (const [part, own] of byPart)
+    if ((own.needsBudget ?? own.spent) && !shares.some((each) => each.part === part))
+      byPart.set(part, { ...own, notes: [`${own.delay} Work without points spends nothing of the late budget.`] });
+  const notes = score === before ? [] : [`The score is ${score} instead of ${before}.`];
+  return { before, score, timing: { ...timing, byPart, notes: notesOn(byPart) }, spent, notes };
 }
 
 export function passedTests({ tests }: Pick<SubmissionResult, 'tests'>): string[] {

@@ -57,29 +57,21 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
   const rows = folders.flatMap((folder) => {
     const authors = withoutSharedLogins(authorsIn(folder, roster, remarks));
     const known = people.map((person) => ({ person, ...marksOf(person.identities) }));
-    const marked = authors.map((author) => ({ author, ...marksOf(author.identities) }));
-    const owners = marked.map((own): TermPerson => {
-      const { author } = own;
-      const listed = people.filter(
-        (person) => person.listed !== undefined && person.listed.line === author.listed?.line,
-      );
-      const byMark = MARKS.map((_, kind) => known.filter((other) => share(own.marks[kind]!, other.marks[kind]!)));
-      const certain = listed.length > 0 ? listed : byMark.find((some) => some.length > 0)?.map(({ person }) => person);
-      const found = certain ?? known.filter((other) => mayBeOne(own, other)).map(({ person }) => person);
-      const hasNamesake =
-        certain === undefined && marked.some((other) => other !== own && share(own.names, other.names));
-      if (found.length === 1 && !hasNamesake) {
-        if (certain === undefined && own.marks.some((some) => some.length > 0))
-          remarks.push(`${folder.path}: ${nameWithId(author.identities[0]!)} is matched by name only.`);
-        found[0]!.identities.push(...author.identities);
-        return found[0]!;
+    const marked = authors.map((author) => ({ ...author, ...marksOf(author.identities) }));
+    const owners = marked.map((author): TermPerson => {
+      const { found, isByName } = candidatesFor(author, known);
+      const hasNamesake = isByName && marked.some((other) => other !== author && share(author.names, other.names));
+      if (found.length !== 1 || hasNamesake) {
+        const names = found.map(({ identities }) => nameWithId(identities[0]!)).join(' or ');
+        const doubt = `In ${folder.path}, it is not certain whether this is ${names}.`;
+        const absent = roster && `This student of ${folder.path} is not on the roster.`;
+        people.push({ identities: [...author.identities], problem: found.length > 0 ? doubt : absent });
+        return people.at(-1)!;
       }
-      const candidates = found.map(({ identities }) => nameWithId(identities[0]!)).join(' or ');
-      const doubt =
-        found.length > 0 ? `In ${folder.path}, it is not certain whether this is ${candidates}.` : undefined;
-      const absent = roster && `This student of ${folder.path} is not on the roster.`;
-      people.push({ identities: [...author.identities], problem: doubt ?? absent });
-      return people.at(-1)!;
+      if (isByName && author.marks.some((some) => some.length > 0))
+        remarks.push(`${folder.path}: ${nameWithId(author.identities[0]!)} is matched by name only.`);
+      found[0]!.identities.push(...author.identities);
+      return found[0]!;
     });
     return folder.results.submissions.map((row) => ({
       folder,
@@ -94,12 +86,26 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
   return { people: people.filter(isInClass), rows: handedIn, remarks };
 }
 
+function candidatesFor(
+  author: Author & Marks,
+  known: readonly ({ person: TermPerson } & Marks)[],
+): { found: readonly TermPerson[]; isByName: boolean } {
+  const listed = known.filter(
+    ({ person }) => person.listed !== undefined && person.listed.line === author.listed?.line,
+  );
+  const byMark = author.marks.map((marks, kind) => known.filter((other) => share(marks, other.marks[kind]!)));
+  const certain = [listed, ...byMark].find((some) => some.length > 0);
+  const found = certain ?? known.filter((other) => mayBeOne(author, other));
+  return { found: found.map(({ person }) => person), isByName: certain === undefined };
+}
+
 function authorsIn({ path, results }: GradedFolder, roster: Roster | undefined, remarks: string[]): Author[] {
   const unlisted = results.submissions.filter(({ people, state }) => people === undefined && state !== 'missing');
   const match = roster && matchRoster(forRows(roster, unlisted), unlisted.map(studentOf));
   if (match?.students.some(({ people }, i) => people.length > (unlisted[i]!.members?.length ?? 1)) === true)
     remarks.push(`${path} has the teams of --roster. If they were others then, grade it with the roster of that time.`);
   return results.submissions.flatMap((row) => {
+    if (row.people?.length === 0) return [];
     const found = match?.students[unlisted.indexOf(row)];
     if (found !== undefined && found.problem === undefined)
       return found.people.map((listed) => ({

@@ -27,6 +27,7 @@ export function readFolders(paths: readonly string[], course: string, all: reado
   const byPlace = new Map(paths.flatMap(classFoldersIn).map((path) => [resolve(path), path]));
   return [...byPlace.values()].map((path) => {
     const results = readClassResults('The file', join(path, 'class.json'));
+    if (!Array.isArray(results.options?.parts)) throw new UsageError(`${path}: its class.json is incomplete.`);
     const assignment = assignmentOf(path, results, all);
     useOwnTests({ course, assignment: assignment.name });
     return { path, assignment, results, outdated: whyOutdated(assignment, results) };

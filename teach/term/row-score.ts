@@ -6,13 +6,15 @@ import { type WorkScore, bestOf, passedTests, timingOf, workScore } from '#teach
 
 import type { OwnedRow } from './match-people';
 
-/** A score, or why there is none. */
-export type RowScore = { readonly work: WorkScore; readonly notes: readonly string[] } | { readonly gap: string };
+/** A score, or why there is none. `isOutdated` says that a new grade is all that it needs. */
+export type RowScore =
+  | { readonly work: WorkScore; readonly notes: readonly string[] }
+  | { readonly gap: string; readonly isOutdated?: true };
 
 /** @param settings with the budget that the student has left */
 export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowScore {
   const { assignment, results, path, outdated } = folder;
-  const again = (why: string): RowScore => ({ gap: `Grade ${path} again. ${why}` });
+  const again = (why: string): RowScore => ({ gap: `Grade ${path} again. ${why}`, isOutdated: true });
   if (outdated !== undefined) return again(outdated);
   const works = worksOf(assignment, row, settings);
   const graded = row.gradedAttempts ?? [{ number: row.attempt?.number ?? 1, ...row, passed: passedTests(row) }];

@@ -3,7 +3,7 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import type { Student } from '#teach/class/downloads/student';
 import { suggest } from '#teach/course/setting';
-import { Gradebook } from '#teach/gradebook/gradebook';
+import { Gradebook, type WrittenGradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
 
 import type { TermRow, TermTable } from './term-table';
@@ -37,6 +37,15 @@ export function termGradebooks(table: TermTable, roster: Roster | undefined, cho
   return names.map(
     (name) => new Gradebook(students, { roster: assigned, column: chosen.get(name), title: `TypeKV ${name}` }),
   );
+}
+
+/** What to print about the files. The advice of `class` about `--column` is replaced, because it takes another form. */
+export function importRemarks(written: readonly WrittenGradebook[]): string[] {
+  if (written.length === 0) return ['For files to import, give the export of your gradebook to --roster.'];
+  const lines = written.flatMap((each) => each.lines);
+  const kept = lines.filter((line) => !line.includes('--column'));
+  const advice = 'To fill an existing column of the export in --roster, add --column "ASSIGNMENT=COLUMN".';
+  return kept.length === lines.length ? kept : [...kept, advice];
 }
 
 function studentOf({ key, name, person }: TermRow): Student {

@@ -1,17 +1,15 @@
 /** The scores of a whole term. A score that is not certain is a gap, and a student with a gap has no total. */
-import { nameWithId } from '#teach/class/describe';
 import type { Identity } from '#teach/class/downloads/student';
 import { studentKeys } from '#teach/class/downloads/student-keys';
-import type { RowSettings } from '#teach/course/counting-work';
-import type { Assignment, CourseProblem, HandPoints } from '#teach/course/course';
+import type { Assignment, CourseProblem } from '#teach/course/course';
 import { type KnownRow, matchBudgets, matchSettings } from '#teach/course/match-settings';
 import { rounded } from '#teach/course/score';
-import { checkedMaximum, droppedNotes, handNote, withHandPoints } from '#teach/course/work-score';
+import { checkedMaximum } from '#teach/course/work-score';
 
-import type { MatchedPeople, OwnedRow, TermPerson } from './match-people';
+import type { MatchedPeople, TermPerson } from './match-people';
 import type { GradedFolder } from './read-folders';
 import { namesInCourse } from './roster-entry';
-import { rowScore } from './row-score';
+import { type Sheet, type TermCell, cellOf } from './term-cell';
 
 export interface TermTable {
   readonly columns: readonly TermColumn[];
@@ -39,28 +37,6 @@ export interface TermRow extends Identity {
   readonly total?: number;
   /** What the student has used of the late budget, and has left. Missing if a gap makes that uncertain. */
   readonly budget?: { readonly used: number; readonly left: number };
-}
-
-export interface TermCell {
-  readonly score?: number;
-  /** Why there is no score, and what to do. */
-  readonly gap?: string;
-  /** What the late budget pays: at least and at most. The two differ only if something is unsettled. */
-  readonly spent: readonly [number, number];
-  readonly byHand?: HandPoints;
-  /** Sentences for the student. They name nobody else. */
-  readonly notes: readonly string[];
-  readonly handIn?: OwnedRow;
-}
-
-/** An assignment with its hand-ins and settings, by person. */
-interface Sheet extends TermColumn {
-  readonly handIns: ReadonlyMap<TermPerson, readonly OwnedRow[]>;
-  readonly settings: ReadonlyMap<TermPerson, RowSettings>;
-  readonly problems: readonly CourseProblem[];
-  readonly isGraded: boolean;
-  /** Whether there is work whose author is not known. A student without a hand-in may be this author. */
-  readonly hasStrays: boolean;
 }
 
 /**
@@ -128,7 +104,7 @@ function sheetOf(
   folders: readonly GradedFolder[],
   { people, rows }: MatchedPeople,
   known: ReadonlyMap<TermPerson, KnownRow>,
-): Sheet {
+): Sheet & TermColumn & { problems: readonly CourseProblem[] } {
   const own = folders.filter((folder) => folder.assignment === assignment);
   const owned = rows.filter(({ folder }) => folder.assignment === assignment);
   const handIns = new Map(people.map((person) => [person, owned.filter(({ owners }) => owners.includes(person))]));
@@ -159,50 +135,3 @@ function sheetOf(
       own.some(({ results }) => results.account?.some(({ use }) => use === 'ambiguous')),
   };
 }
-
-/** @param left what is left of the student's budget: at least and at most */
-function cellOf(sheet: Sheet, person: TermPerson, left: readonly [number, number]): TermCell {
-  const settings = sheet.settings.get(person) ?? {};
-  const cell = gradedCell(sheet, sheet.handIns.get(person)!, settings, left);
-  const { byHand } = settings;
-  if (byHand === undefined) return cell;
-  const score = withHandPoints(cell.score, byHand);
-  const notes = [...cell.notes, handNote(byHand)];
-  if (score === undefined) return { ...cell, byHand, notes };
-  // A score by hand settles a gap, which then spends nothing. It gives nothing back that graded work has spent.
-  const spent = cell.gap === undefined || cell.gap === EARLIER_GAP ? cell.spent : NOTHING;
-  return { ...cell, score, gap: undefined, spent, byHand, notes };
-}
-
-const NOTHING = [0, 0] as const;
-const EARLIER_GAP = 'The score depends on the late budget. Settle the earlier assignments of this student first.';
-const ENTER_ZERO = "To give 0, enter 'score: 0' and a reason for the student.";
-
-function gradedCell(
-  { assignment, isGraded, hasStrays }: Sheet,
-  handIns: readonly OwnedRow[],
-  settings: RowSettings,
-  left: readonly [number, number],
-): TermCell {
-  const { budget, lastDay, freeDays } = assignment.late;
-  // A day has 25 hours when the clocks go back.
-  const usable = budget?.unit === 'hour' ? (lastDay - freeDays) * 24 + 1 : lastDay - freeDays;
-  const unknown = [0, budget === undefined ? 0 : Math.min(usable, budget.max ?? Infinity)] as const;
-  const gap = (reason: string, spent: TermCell['spent'] = unknown): TermCell => ({ gap: reason, spent, notes: [] });
-  const [handIn, other] = handIns;
-  if (assignment.parts.length === 0) return gap('The course file has no score for the student.');
-  if (!isGraded) return gap(NO_FOLDER);
-  if (handIn === undefined) return gap(`No hand-in was found. ${ENTER_ZERO}`, hasStrays ? unknown : NOTHING);
-  if (other !== undefined) {
-    const places = handIns.map(({ folder, row }) => `${nameWithId(row)} in ${folder.path}`);
-    return gap(`There are several hand-ins: ${places.join(' and ')}.`);
-  }
-  const [poor, rich] = left.map((budgetLeft) => rowScore(handIn, { ...settings, budgetLeft }));
-  if ('gap' in rich!) return gap(rich.gap);
-  if ('gap' in poor! || poor!.work.score !== rich!.work.score) return gap(EARLIER_GAP, [0, rich!.work.spent]);
-  const spent = [Math.min(poor!.work.spent, rich!.work.spent), Math.max(poor!.work.spent, rich!.work.spent)] as const;
-  return { score: rich!.work.score, spent, notes: [...rich!.notes, ...droppedNotes(assignment)], handIn };
-}
-
-export const NO_FOLDER =
-  'No folder has results for it. Name its folder, or end the table at an earlier assignment with --until.';

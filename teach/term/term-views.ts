@@ -7,7 +7,8 @@ import { frame, linkTo, nameMarkup } from '#teach/class/overview/frame';
 import type { ProblemGroup } from '#teach/class/problems';
 import { handNote } from '#teach/course/work-score';
 
-import type { TermCell, TermRow, TermTable } from './term-table';
+import type { TermCell } from './term-cell';
+import type { TermRow, TermTable } from './term-table';
 
 export function termCsv({ columns, rows, unit }: TermTable): string {
   const names = columns.map(({ assignment }) => assignment.name);
@@ -45,7 +46,6 @@ export function termPage(table: TermTable, groups: readonly ProblemGroup[]): str
     `<strong>${row.total ?? ''}</strong>`,
     ...(unit === undefined ? [] : [`${row.budget?.used ?? ''}`, `${row.budget?.left ?? ''}`]),
   ]);
-  // The scores of an exam are all by hand, and are in the table.
   const regrades = rows.flatMap((row) =>
     row.cells.flatMap(({ byHand }, i) =>
       byHand === undefined ? [] : [{ row, column: i, note: handNote(byHand).replace('By hand: ', '') }],
