@@ -1,11 +1,10 @@
 /** Finds the same person in the results of several assignments. It never chooses between two candidates. */
 import { nameWithId } from '#teach/class/describe';
-import type { Student } from '#teach/class/downloads/student';
 import type { SubmissionResult } from '#teach/class/results';
 import { wordsOf } from '#teach/gradebook/headers';
-import { matchRoster } from '#teach/gradebook/match-roster';
 import type { Person, Roster } from '#teach/gradebook/roster';
 
+import { findOnRoster } from './find-on-roster';
 import type { GradedFolder } from './read-folders';
 import { type RosterEntry, rosterEntry } from './roster-entry';
 
@@ -40,12 +39,21 @@ interface Author {
 
 /** What identifies a person, the most reliable first. Moodle's numbers differ from assignment to assignment. */
 const MARKS: readonly ((entry: RosterEntry) => readonly (string | undefined)[])[] = [
-  ({ platform, id }) => (platform === 'canvas' ? [id] : []),
+  (entry) => (hasInternalId(entry) && entry.platform !== 'moodle' ? [entry.id && `${entry.platform} ${entry.id}`] : []),
   ({ email }) => [email],
-  ({ platform, id, ids = [] }) =>
-    platform === 'moodle' ? [] : platform === 'canvas' ? ids.filter((each) => each !== id) : [id, ...ids],
+  (entry) => [entry.id, ...(entry.ids ?? [])].filter((id) => !hasInternalId(entry) || !isOwnId(entry, id)),
   ({ login }) => [login],
 ];
+
+/** These ids exist only inside their platform, and can by chance be another person's student number. */
+function hasInternalId({ platform }: RosterEntry): boolean {
+  return platform === 'canvas' || platform === 'moodle' || platform === 'brightspace';
+}
+
+/** Moodle's worksheet writes the id 7 as `Participant 7`. */
+function isOwnId({ id, platform }: RosterEntry, text: string | undefined): boolean {
+  return text === id || platform === 'moodle';
+}
 
 /** The members of a team are those that `class` has recorded, so each assignment can have other teams. */
 export function matchPeople(folders: readonly GradedFolder[], roster: Roster | undefined): MatchedPeople {
@@ -101,18 +109,14 @@ function candidatesFor(
 
 function authorsIn({ path, results }: GradedFolder, roster: Roster | undefined, remarks: string[]): Author[] {
   const unlisted = results.submissions.filter(({ people, state }) => people === undefined && state !== 'missing');
-  const match = roster && matchRoster(forRows(roster, unlisted), unlisted.map(studentOf));
-  if (match?.students.some(({ people }, i) => people.length > (unlisted[i]!.members?.length ?? 1)) === true)
+  const listed = roster === undefined ? [] : findOnRoster(roster, unlisted);
+  if (listed.some((people, i) => (people?.length ?? 0) > (unlisted[i]!.members?.length ?? 1)))
     remarks.push(`${path} has the teams of --roster. If they were others then, grade it with the roster of that time.`);
   return results.submissions.flatMap((row) => {
     if (row.people?.length === 0) return [];
-    const found = match?.students[unlisted.indexOf(row)];
-    if (found !== undefined && found.problem === undefined)
-      return found.people.map((listed) => ({
-        row,
-        listed,
-        identities: found.people.length === 1 ? [ownEntry(row)] : [],
-      }));
+    const found = listed[unlisted.indexOf(row)];
+    if (found !== undefined)
+      return found.map((person) => ({ row, listed: person, identities: found.length === 1 ? [ownEntry(row)] : [] }));
     const members = row.members?.map((member) => ({ ...member, platform: row.platform }));
     // A member who was not on the roster of `class` is known only from the download.
     const team = row.rosterProblem === undefined ? (row.people ?? members) : (members ?? row.people);
@@ -136,20 +140,6 @@ function withoutSharedLogins(authors: readonly Author[]): Author[] {
     ...author,
     identities: author.identities.map((entry) => (isShared(entry.login) ? { ...entry, login: undefined } : entry)),
   }));
-}
-
-/** The column "hand-in" can name hand-ins of other assignments. */
-function forRows(roster: Roster, rows: readonly SubmissionResult[]): Roster {
-  const isHere = (text: string): boolean =>
-    rows.some(({ id, source }) => id === text || `/${source}`.endsWith(`/${text.replace(/\/$/, '')}`));
-  const people = roster.people.map((each) => (isHere(each.handIn ?? '') ? each : { ...each, handIn: undefined }));
-  return { ...roster, people };
-}
-
-function studentOf({ name, id, email, login, platform, members, source, repository }: SubmissionResult): Student {
-  const address = repository?.address;
-  const items = address === undefined ? [] : [{ kind: 'repository' as const, address, source, isFromStudent: false }];
-  return { name, id, email, login, platform, members, notes: [], attempts: [{ items, source }] };
 }
 
 interface Marks {

@@ -49,9 +49,8 @@ export function importRemarks(written: readonly WrittenGradebook[]): string[] {
 }
 
 function studentOf({ key, name, person }: TermRow): Student {
-  // Moodle's numbers are valid for one assignment only, and Gradescope imports no grades.
+  // Only these platforms can import grades by the ids of their downloads.
   const { id, platform } =
-    person.identities.find((each) => each.id && each.platform && !['moodle', 'gradescope'].includes(each.platform)) ??
-    {};
+    person.identities.find((each) => each.id && (each.platform === 'canvas' || each.platform === 'blackboard')) ?? {};
   return { name, id, platform, notes: [], attempts: [{ items: [], source: `term/${key}` }] };
 }

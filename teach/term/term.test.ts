@@ -174,6 +174,13 @@ test('teams are those of each roster, and whoever is not on the roster is report
   expect(sample.text('term/import/a/import-canvas.csv')).not.toContain('eve');
 });
 
+test("the term's roster gives nobody the score of a partner, because the groups may have been others", async () => {
+  course({ top: '' });
+  sample.write({ 'roster.csv': 'name,email,group\nada,ada@example.edu,red\nbob,bob@example.edu,red' });
+  await sample.gradeUploads('a', [{ by: 'ada', at: march(1) }]);
+  expect(sample.term(WITH_ROSTER).cells('a')).toEqual(['ada,20', 'bob,']);
+});
+
 test('namesakes are never merged, and the numbers of Moodle are not taken for people', async () => {
   course({ top: '', a: 'undated: on-time', b: 'undated: on-time' });
   const moodle = (assignment: string, ...names: string[]): void =>

@@ -1,5 +1,4 @@
 /** Runs the steps of `class` with a queue that runs no code, and then the command `term`. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Command } from 'commander';
@@ -7,9 +6,10 @@ import { parse } from 'csv-parse/sync';
 import { stringify } from 'yaml';
 
 import { select } from '#grader/run/plan/plan';
+import { decodeText } from '#kit/decode-text';
 import { ClassFolder } from '#teach/class/class-folder';
 import { gradeClass } from '#teach/class/grade-class';
-import type { GradeJob, JobEnd } from '#teach/class/jobs/job';
+import type { GradeJob, JobEnd, JobQueue } from '#teach/class/jobs/job';
 import { readClass } from '#teach/class/read-class';
 import type { ClassResults } from '#teach/class/results';
 import { define } from '#teach/commands/term';
@@ -64,7 +64,7 @@ export class SampleTerm extends SampleFolder {
       return { kind: 'graded', results: { parts: [{ tests }] }, reports: [] } as unknown as JobEnd;
     };
     const graded = await gradeClass(found, {
-      ...{ selection, folder, queue: { run, close: async () => {} }, seeds: { seeds: null, seedBase: 1 } },
+      ...{ selection, folder, queue: { run, close: async () => {} } as JobQueue, seeds: { seeds: null, seedBase: 1 } },
       ...{ checkTypes: async () => new Map(), finished() {} },
     });
     const results = withScores(graded, found, assignment);
@@ -95,6 +95,6 @@ export class SampleTerm extends SampleFolder {
   }
 
   text(name: string): string {
-    return readFileSync(join(this.path, name), 'utf8');
+    return decodeText(this.bytes(name));
   }
 }
