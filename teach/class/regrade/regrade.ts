@@ -101,7 +101,10 @@ export class Regrade {
     keys: readonly string[],
     settings: readonly RowSettings[] = [],
   ): readonly (Submission | undefined)[] {
-    const assignment = hashOf([{ ...this.run.assignment, students: undefined }, extraTestFiles()]);
+    const assignment = hashOf([
+      { ...this.run.assignment, students: undefined, lateBudget: undefined },
+      extraTestFiles(),
+    ]);
     students.forEach(({ name, id, email, login, members, notes, ambiguity, rosterProblem, attempts }, i) => {
       const kept = this.kept[i - this.matches.length];
       this.records.set(keys[i]!, {
