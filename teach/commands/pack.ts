@@ -7,10 +7,12 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { listOption } from '#cli/options';
 import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
+import { thisEdition } from '#grader/edition';
 import { areGuessesOn } from '#grader/guess/setting';
 import { UsageError } from '#grader/usage-error';
 import { PARTS, partsNamed } from '#kit/parts';
-import { COURSE_RULES, type CourseFlags, useGuessSetting } from '#teach/course/course-options';
+import { COURSE_RULES, type CourseFlags, readAssignments, useGuessSetting } from '#teach/course/course-options';
+import { openPartWarnings } from '#teach/pack/open-parts';
 import { publicTests } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
@@ -26,7 +28,10 @@ export function define(command: Command): Action {
     .option('--without-solutions', 'leave out the reference')
     .addOption(listOption('--reveal <parts>', 'with --without-solutions: parts whose reference stays, for --assume'))
     .option('--guided', 'projects get guided stubs, unless they choose --no-guided')
-    .option('--course <file>', 'add the public tests of this course file, and its setting for guesses')
+    .option(
+      '--course <file>',
+      'add the public tests of this course file, and its setting for guesses; warn if a revealed part is still open',
+    )
     .option('--assignment <name>', 'with --course: only the tests of this assignment (default: of all)');
   return pack;
 }
@@ -58,7 +63,25 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
     `Wrote ${out}, ${solutions} (${(statSync(out).size / 1e6).toFixed(1)} MB). A student begins with: ` +
       `npx ./${basename(out)} init my-kv`,
   );
+  for (const warning of warnings(flags, withoutSolutions ? revealed : thisEdition().reference)) print(warning);
   return EXIT.pass;
+}
+
+const WITHOUT_COURSE =
+  'Without --course, pack cannot know whether a revealed part is still open, and the edition has none of your own ' +
+  'tests and settings.';
+
+/** @param revealed the folders of the parts whose reference the edition has */
+function warnings({ course, assignment, reveal }: PackFlags, revealed: ReadonlySet<string>): readonly string[] {
+  if (course === undefined) return reveal === undefined ? [] : [WITHOUT_COURSE];
+  // An edition reveals a part to everybody, so all assignments matter, also with --assignment.
+  const all = readAssignments({ course });
+  const packed = readAssignments({ course, assignment }).flatMap(({ tests }) => tests.map(({ file }) => file));
+  const lacking = all.filter(({ tests }) => tests.some(({ file, hidden }) => !hidden && !packed.includes(file)));
+  return [
+    ...lacking.map(({ name }) => `The edition lacks the public tests of ${name}. To add them, leave out --assignment.`),
+    ...openPartWarnings(all, revealed, Date.now()),
+  ];
 }
 
 /**
