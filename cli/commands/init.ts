@@ -9,11 +9,13 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, packageManagerOf } from '#cli/package-manager';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
+import { contentsOf, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import { addOwnPackage } from '#cli/project/own-package';
 import { projectFiles } from '#cli/project/project-files';
 import { saveBase } from '#cli/project/saved-base';
+import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { findHelpers } from '#harness/workers/loader/helper-files';
@@ -61,6 +63,7 @@ async function init(name: string, { from, guided: flag, install }: InitFlags): P
   }
   saveBase(project, files);
   saveGuidance(project, guided);
+  saveContents(project, contentsOf(PROJECT_ROOT));
   if (work !== undefined) {
     copyWork(work, join(project, 'labs'));
     await updateComments(project, files);

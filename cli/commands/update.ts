@@ -12,13 +12,15 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, runNpm } from '#cli/package-manager';
 import { print, printError, printUnwrapped } from '#cli/print';
+import { contentsOf, contentsOfProject, describeLosses, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import type { Conflict } from '#cli/project/merge/merge-result';
 import { addOwnPackage, withOwnPackage } from '#cli/project/own-package';
-import { projectFiles } from '#cli/project/project-files';
+import { projectFiles, withoutSecondContainer } from '#cli/project/project-files';
 import { OWN_FOLDER, readBase, saveBase, withoutDeclined } from '#cli/project/saved-base';
 import { type UnmergedFile, noSuchFile, placesIn, summary } from '#cli/project/update-messages';
+import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -74,8 +76,10 @@ async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode>
   const base = readBase(project);
   const { name } = JSON.parse(base.get('package.json')!) as { name: string };
   const guided = chooseGuidance(project, flag);
+  const contents = contentsOf(PROJECT_ROOT);
+  const losses = describeLosses(contentsOfProject(project) ?? contents, contents);
   const dependency = await addOwnPackage(project);
-  const files = await projectFiles(name, dependency, guided);
+  const files = withoutSecondContainer(await projectFiles(name, dependency, guided), project);
   const unmerged: UnmergedFile[] = [];
   let changes = 0;
   for (const [path, given] of files) {
@@ -97,6 +101,8 @@ async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode>
   removeOtherPackages(project, dependency);
   if (install && changes > 0) installPackages(project);
   print(changes === 0 ? 'Your project is up to date.' : summary(unmerged));
+  if (losses.length > 0) print(`\n${losses.join('\n')}`);
+  saveContents(project, contents);
   return EXIT.pass;
 }
 

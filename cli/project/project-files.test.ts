@@ -1,9 +1,10 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 
-import { projectFiles } from './project-files';
+import { projectFiles, withoutSecondContainer } from './project-files';
 
 interface Dependencies {
   readonly dependencies: Readonly<Record<string, string>>;
@@ -18,4 +19,19 @@ test('a project has the versions of TypeKV of what both need, so npm installs it
     '@swc/core': dependencies['@swc/core'],
     '@types/node': dependencies['@types/node'],
   });
+});
+
+test('a project gets a container with a supported Node, unless the student has one in another place', async () => {
+  const path = '.devcontainer/devcontainer.json';
+  const files = await projectFiles('my-kv', 'file:.typekv/typekv.tgz');
+  const { image } = JSON.parse(files.get(path)!) as { image: string };
+  const { engines } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
+    engines: { node: string };
+  };
+  expect(engines.node).toMatch(new RegExp(`[=^]${/node:(\d+)-/.exec(image)![1]!}\\.`));
+  const project = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+  expect(withoutSecondContainer(files, project).has(path)).toBe(true);
+  writeFileSync(join(project, '.devcontainer.json'), '{}');
+  expect(withoutSecondContainer(files, project).has(path)).toBe(false);
+  rmSync(project, { recursive: true });
 });

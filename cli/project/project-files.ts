@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
@@ -15,6 +15,8 @@ const COPIED: Readonly<Record<string, string>> = {
   '.github/workflows/grade.yml': 'cli/project/template/grade.yml',
   'labs/lab1/raw-api.test.ts': 'docs/examples/raw-api.test.ts',
 };
+
+const CONTAINER = '.devcontainer/devcontainer.json';
 
 interface PackageFile {
   readonly dependencies: Readonly<Record<string, string>>;
@@ -43,7 +45,17 @@ export async function projectFiles(
     ['tsconfig.json', json(compilerSettings())],
     ['.vscode/launch.json', json(debuggerSettings())],
     ['.vscode/settings.json', json(EDITOR_SETTINGS)],
+    [CONTAINER, json(containerSettings())],
   ]);
+}
+
+/** A student's own `.devcontainer.json` would lose its effect, because editors prefer the file in the folder. */
+export function withoutSecondContainer(
+  files: ReadonlyMap<string, string>,
+  project: string,
+): ReadonlyMap<string, string> {
+  const hasOwn = existsSync(join(project, '.devcontainer.json'));
+  return new Map([...files].filter(([path]) => !hasOwn || path !== CONTAINER));
 }
 
 /** The text of a file of TypeKV itself. */
@@ -138,3 +150,23 @@ const EDITOR_SETTINGS = {
   'files.exclude': { '.typekv': true },
   'search.exclude': { reports: true, site: true, 'package-lock.json': true },
 };
+
+/** The extension Live Preview serves the project's files on the first port, and reloads them through the second. */
+const PREVIEW_PORTS = [3000, 3001];
+
+/**
+ * The project's development container (https://containers.dev), with the image of a checkout. `docs` and `debug` write
+ * pages and start no server, so an extension brings these pages from the container to the student's browser.
+ */
+function containerSettings(): object {
+  const { image } = JSON.parse(readProjectFile(CONTAINER)) as { image: string };
+  return {
+    name: 'TypeKV',
+    image,
+    // `npm ci` would fail in a project without a lock file, as after `init --no-install`.
+    postCreateCommand: 'npm install',
+    forwardPorts: PREVIEW_PORTS,
+    portsAttributes: { [PREVIEW_PORTS[0]!]: { label: 'Pages, reports and the debugger' } },
+    customizations: { vscode: { extensions: ['ms-vscode.live-server'] } },
+  };
+}

@@ -1,0 +1,78 @@
+/** What an instructor has put into the edition of a project, so that `update` can say what a new edition lacks. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, readExtraTests } from '#grader/catalogue/extra-tests';
+import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
+import { UsageError } from '#grader/usage-error';
+import { decodeText } from '#kit/decode-text';
+import { PART_FOLDERS } from '#kit/parts';
+
+import { OWN_FOLDER } from './saved-base';
+
+const RECORD = `${OWN_FOLDER}/edition.json`;
+
+export interface EditionContents {
+  /** The ids of the instructor's tests. */
+  readonly tests: readonly string[];
+  /** The folders of the parts whose reference it has. */
+  readonly reference: readonly string[];
+  readonly hasGuesses: boolean;
+}
+
+/** @param root the folder of a TypeKV */
+export function contentsOf(root: string): EditionContents {
+  const { typekv } = readJson(join(root, 'package.json')) as { typekv?: { guesses?: boolean } };
+  return {
+    tests: testsIn(root),
+    reference: PART_FOLDERS.filter((folder) => existsSync(join(root, 'reference', folder))),
+    hasGuesses: typekv?.guesses !== false,
+  };
+}
+
+function testsIn(root: string): readonly string[] {
+  const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
+  if (files === undefined) return [];
+  const loader = new ExtraTestLoader(files.sources, EXTRA_TESTS_FOLDER);
+  return files.public.flatMap((path) => {
+    try {
+      return loader.testsIn(path).map(({ id }) => id);
+    } catch (error) {
+      // The file of an older edition may import a module that is gone. Its path then stands for its tests.
+      if (error instanceof UsageError) return path;
+      throw error;
+    }
+  });
+}
+
+export function saveContents(project: string, contents: EditionContents): void {
+  writeFileSync(join(project, RECORD), `${JSON.stringify(contents, null, 2)}\n`);
+}
+
+/** The edition that a project has. Released versions did not record it, so their installed package is read. */
+export function contentsOfProject(project: string): EditionContents | undefined {
+  if (existsSync(join(project, RECORD))) return readJson(join(project, RECORD)) as EditionContents;
+  const installed = join(project, 'node_modules', 'typekv');
+  return existsSync(join(installed, 'package.json')) ? contentsOf(installed) : undefined;
+}
+
+function readJson(file: string): unknown {
+  return JSON.parse(decodeText(readFileSync(file)));
+}
+
+/** The lines that tell a student what an update has taken away. Empty if it has taken nothing. */
+export function describeLosses(before: EditionContents, now: EditionContents): readonly string[] {
+  const tests = before.tests.filter((id) => !now.tests.includes(id));
+  const reference = before.reference.filter((folder) => !now.reference.includes(folder));
+  const losses = [
+    tests.length > 0 && `It lacks these tests of your instructor, which may still count: ${tests.join(', ')}.`,
+    reference.length > 0 && `It lacks the reference of ${reference.join(', ')}, which --assume needs.`,
+    !before.hasGuesses && now.hasGuesses && 'It makes guesses, which your instructor had switched off.',
+  ].filter((line) => line !== false);
+  if (losses.length === 0) return [];
+  return [
+    'Warning: this edition of TypeKV differs from the one that your project had.',
+    ...losses,
+    'Ask your instructor whether this is intended. To go back, update with the earlier file.',
+  ];
+}
