@@ -101,6 +101,7 @@ export class Regrade {
     keys: readonly string[],
     settings: readonly RowSettings[] = [],
   ): readonly (Submission | undefined)[] {
+    // Only `term` uses the late budget.
     const assignment = hashOf([
       { ...this.run.assignment, students: undefined, lateBudget: undefined },
       extraTestFiles(),
