@@ -109,7 +109,9 @@ test('the command of a key names a copy of the code with the change', async () =
   writeClass({ a: {} });
   run.mockImplementation(() => examined(sampleExam({ line: 2 })));
   await examine();
-  expect(read('keys/a.html')).toMatch(/grade --solution \S+\/runs\/a\/3 --replay \S+\/runs\/a\/3\/run.json/);
+  expect(read('keys/a.html').replace(/<.*?>/g, '')).toMatch(
+    /grade lab1 --solution \S+\/runs\/a\/3 --replay \S+\/runs\/a\/3\/run.json/,
+  );
   expect(read(`runs/a/3/${SAMPLE_FILE}`)).toBe('one\nSECRET \nthree');
 });
 

@@ -113,7 +113,13 @@ export const WALKS: readonly Walk[] = [
     },
   },
   { page: 'docs/gradebook.md', before: { 'npx typekv class': downloadFromCanvas } },
-  { page: 'docs/exam.md', before: { 'npx typekv class': downloadFromCanvas } },
+  {
+    page: 'docs/exam.md',
+    skipped: {
+      'npx typekv exam ../grades/lab1 --student': 'it takes as long as the first; exam.nightly.test.ts runs it',
+    },
+    before: { 'npx typekv class': downloadFromCanvas },
+  },
   {
     page: 'docs/course-file.md',
     skipped: {

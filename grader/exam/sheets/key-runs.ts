@@ -25,7 +25,7 @@ const REPLAY_FILE = 'run.json';
  */
 export function writeKeyRuns(folder: string, exam: ExamWithQuestions, { files, assumed }: ExaminedCode): string[] {
   rmSync(folder, { recursive: true, force: true });
-  return inSheetOrder(exam).map(({ key: { run } }, i) => {
+  return inSheetOrder(exam).map(({ part, key: { run } }, i) => {
     const home = join(folder, String(i + 1));
     for (const [name, bytes] of files) {
       makeFolder(dirname(join(home, name)));
@@ -39,6 +39,7 @@ export function writeKeyRuns(folder: string, exam: ExamWithQuestions, { files, a
       'npx',
       'typekv',
       'grade',
+      part,
       '--solution',
       path,
       '--replay',

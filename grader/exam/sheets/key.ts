@@ -28,15 +28,18 @@ function renderAnswer(question: ExamQuestion, index: number, command: string): s
   const { answer, mentions, place, property, rule, story, run } = question.key;
   const where = `${place.file}:${place.line}${place.function === '' ? '' : `, in ${place.function}`}`;
   // The examiner has the sheet, so the key does not repeat the steps that are printed there.
-  const first = question.kind === 'why' ? 0 : question.story.steps.length;
-  const steps = renderPaperSentences(story, first);
+  const printed = question.kind === 'why' ? [] : question.story.steps;
+  const firstNew = story.steps.findIndex(({ say }, i) => say !== printed[i]?.say);
+  const words = command.split(/ (?=--)/).map((part) => `<span>${escapeMarkup(part)}</span>`);
   const rows = [
     ['Answer', `<b>${sentence(answer)}</b>`],
     ['Listen for', `<ul>${mentions.map((mention) => `<li>${sentence(mention)}</li>`).join('')}</ul>`],
     ['The line', `${escapeMarkup(where)}${renderChange(run.change)}`],
-    ['The test', `${sentence(rule)} The change violates: <b>${sentence(property)}</b>.`],
-    ...(question.kind === 'bug' ? [] : [[question.kind === 'next' ? 'Next step' : 'Changed run', steps]]),
-    ['Command', `<code class="repeat">${escapeMarkup(command)}</code>`],
+    ['The test', `${sentence(rule)}. The change violates: <b>${sentence(property)}</b>.`],
+    ...(firstNew < 0
+      ? []
+      : [[question.kind === 'next' ? 'Real run' : 'Failing run', renderPaperSentences(story, firstNew)]]),
+    ['Command', `<code class="repeat">${words.join(' ')}</code>`],
   ];
   return `<section>${renderHeading(question, index)}\
 <dl>${rows.map(([label, value]) => `<dt>${label}</dt><dd>${value}</dd>`).join('')}</dl></section>`;

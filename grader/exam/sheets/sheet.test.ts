@@ -11,7 +11,10 @@ test('the source of a sheet has nothing of its key, and not its seed', () => {
 
 test('names and texts of the solution stay text, on a sheet and on a key', () => {
   const text = '<img src=x>';
-  const story = { actors: [{ name: text, kind: 'machine' as const, state: {} }], steps: [{ say: text }] };
+  const story = {
+    actors: [{ name: text, kind: 'machine' as const, state: { standing: text } }],
+    steps: [{ say: text }],
+  };
   const addressee = { name: text, team: text };
   const pages = [sampleExam({ text, story }), { kind: 'none' as const, reason: text }].flatMap((content) => [
     renderSheet(addressee, content),

@@ -29,7 +29,7 @@ section { display: flex; flex-direction: column; gap: 6px; }
 .story-line { font-size: 11px; line-height: 13.5px; }
 .story-line code { min-width: 0; }
 .listing .story-line > span { width: 52px; }
-.listing .story-marked { outline: 1.5px solid var(--ink); box-shadow: none; font-weight: 700; }
+.listing .story-marked { margin-block: 2px; outline: 1.5px solid var(--ink); box-shadow: none; font-weight: 700; }
 .listing .story-marked > span { color: var(--ink); }
 .listing .story-marked > span::before { content: '▶ '; }
 .details { padding-left: 10px; border-left: 2px solid var(--edge); }
@@ -41,15 +41,16 @@ section { display: flex; flex-direction: column; gap: 6px; }
 
 .key .content { font-size: 12px; }
 .key section + section { padding-top: 8px; border-top: 1px solid var(--edge); }
-.key dl { display: grid; grid-template-columns: 72px minmax(0, 1fr); gap: 4px 10px; }
+.key dl { display: grid; grid-template-columns: 76px minmax(0, 1fr); gap: 4px 10px; }
 .key dt { color: var(--soft); }
 .key ul { padding: 0; list-style: none; }
 .key ul li { padding-left: 16px; text-indent: -16px; }
 .key ul li::before { content: ''; display: inline-block; width: 10px; height: 10px; margin-right: 6px;
   border: 1px solid var(--ink); }
 .key .story-paper ol { gap: 1px; }
+.repeat span { display: inline-block; }
 .key .change { display: block; }
-.key .change .story-line > span { width: 56px; padding: 0; font-family: var(--sans); text-align: left; }
+.key .change .story-line > span { width: 60px; padding: 0; font-family: var(--sans); text-align: left; }
 
 @media screen and (max-width: 820px) {
   html:not(.measured) .leaf { width: auto; margin-inline: 6px; padding: 12px; }

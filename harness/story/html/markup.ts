@@ -19,6 +19,11 @@ export function sentence(text: string): string {
   return parts.join('');
 }
 
+/** Keeps a name and its number on one line: `store 2`. */
+export function prose(text: string): string {
+  return inline(text).replace(/\b(store|node|region|transaction|term|version|step) (?=\d)/gi, '$1&nbsp;');
+}
+
 /** Text for screen readers only. It says what the picture shows with a colour or an arrow. */
 export function spoken(text: string): string {
   return `<span class="story-spoken">${escapeMarkup(text)}</span>`;

@@ -3,7 +3,7 @@ import { type Figure, playsByItself, stillStep } from '#harness/story/figure';
 import type { Choice, Question, Story } from '#harness/story/story';
 
 import { escapeMarkup, jsonForScript } from './escape';
-import { classes, inline, spoken } from './markup';
+import { classes, inline, prose, spoken } from './markup';
 import { renderScene } from './render-story';
 
 /**
@@ -67,9 +67,4 @@ export function renderReply(ask: Question, { text, reply, isRight }: Choice): st
   const verdict = `<b>${isRight ? 'You were right:' : 'Not quite. You chose'} “${inline(text)}”.</b>`;
   const correction = isRight ? '' : ` <b>The answer is “${inline(rightChoice(ask).text)}”.</b>`;
   return `<p class="story-reply"><span>${prose(ask.question)}</span> ${verdict} ${prose(reply)}${correction}</p>`;
-}
-
-/** Keeps a name and its number on one line: `store 2`. */
-function prose(text: string): string {
-  return inline(text).replace(/\b(store|node|region|transaction|term|version|step) (?=\d)/gi, '$1&nbsp;');
 }

@@ -2,23 +2,29 @@
  * A story for paper: the sentences of all steps, beside one picture. Seven pictures in the width of a sheet would be
  * too small to read. The page needs `STORY_STYLE` and `PAPER_STYLE`.
  */
-import type { Story } from '#harness/story/story';
+import { type Story, statesAfterSteps } from '#harness/story/story';
 
-import { classes, sentence, spoken } from './markup';
+import { classes, prose, spoken } from './markup';
 import { renderScene } from './render-story';
 
-/** @param isOpen whether the list ends with an empty step, which the reader is asked for */
+/** @param isOpen whether the story stops early, and the reader is asked how it continues */
 export function renderPaperStory(story: Story, isOpen = false): string {
+  const open = isOpen
+    ? '<li class="story-open"><span class="story-number">?</span> <p>What happens next?</p></li>'
+    : '';
+  return `<div class="story story-paper"><ol>${renderItems(story, 0)}${open}</ol>${renderLastScene(story)}</div>`;
+}
+
+/** Empty if no machine has a state: the picture would then only repeat the last sentence. */
+function renderLastScene(story: Story): string {
   const last = story.steps.length - 1;
-  const machines = story.actors.filter(({ kind }) => kind === 'machine').length;
-  const widest = Math.max(machines, story.actors.length - machines);
-  const picture =
-    story.actors.length === 0
-      ? ''
-      : `<figure ${classes('still', widest > 3 && 'crowded')}><figcaption>After step ${last + 1}</figcaption>\
+  const states = statesAfterSteps(story)[last]!;
+  const machines = story.actors.filter(({ kind }) => kind === 'machine').map(({ name }) => states.get(name)!);
+  if (!machines.some(({ rows = {}, regions, standing }) => Object.keys(rows).length > 0 || regions || standing))
+    return '';
+  const widest = Math.max(machines.length, story.actors.length - machines.length);
+  return `<figure ${classes('still', widest > 3 && 'crowded')}><figcaption>Step ${last + 1}</figcaption>\
 ${renderScene(story, last, 'strip')}</figure>`;
-  const open = isOpen ? `<li class="story-open">${renderNumber(last + 1)}<p>What happens next?</p></li>` : '';
-  return `<div class="story story-paper"><ol>${renderItems(story, 0)}${open}</ol>${picture}</div>`;
 }
 
 /**
@@ -31,7 +37,7 @@ export function renderPaperSentences(story: Story, first = 0): string {
 
 function renderItems({ steps }: Story, first: number): string {
   const items = steps.map(
-    ({ say, isBroken }, i) => `<li ${classes(isBroken && 'violation')}>${renderNumber(i)}<p>${sentence(say)}</p></li>`,
+    ({ say, isBroken }, i) => `<li ${classes(isBroken && 'violation')}>${renderNumber(i)}<p>${prose(say)}</p></li>`,
   );
   return items.slice(first).join('');
 }
