@@ -48,7 +48,7 @@ test('the example of docs/course-file.md gives the scores of the page, also in t
   expect(sample.text('term/students/bob-2.html')).toMatch(
     /is 18 instead of 20.*\+2\. Reason: Our handout[^]*Oral exam/,
   );
-  expect(sample.text('term/import/exam/import-canvas.csv').match(/[^,]+(?=\r\n)/g)).toEqual([
+  expect(sample.text('term/import/exam/import-canvas.csv').match(/[^,]+(?=\n)/g)).toEqual([
     'TypeKV exam',
     '30',
     '27',
