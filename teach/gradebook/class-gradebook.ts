@@ -10,7 +10,7 @@ import { rounded, weighted } from '#teach/course/score';
 import { worksheetTime } from '#teach/course/worksheet-time';
 
 import { writeFeedback } from './feedback';
-import type { RosterMatch } from './match-roster';
+import { type RosterMatch, isReplaced } from './match-roster';
 import type { Person, Roster } from './roster';
 
 /** A student of the download, completed by the roster. */
@@ -31,7 +31,9 @@ export function withRoster(
 ): { known: KnownStudent[]; missing: Person[] } {
   const known = students.map((student, i): KnownStudent => {
     const { people = [], notes = [], problem } = match?.students[i] ?? {};
-    const identities = [student, ...(student.members ?? []), ...people.flatMap(identitiesOf)];
+    // A student's settings are for the hand-in that counts.
+    const authors = isReplaced(match?.students[i]) ? [] : [student, ...(student.members ?? [])];
+    const identities = [...authors, ...people.flatMap(identitiesOf)];
     const time = roster && worksheetTime(roster, people);
     const last = student.attempts.at(-1)!;
     return {
@@ -111,10 +113,7 @@ export function writeGradebook(summary: Summary, found: FoundClass, results: Cla
   const exitCode = !isComplete && summary.exitCode === EXIT.pass ? EXIT.failed : summary.exitCode;
   const rows = found.gradebook.students.flatMap((student, i) => {
     const result = submissions.find(({ key }) => key === found.submissions[i]!.key);
-    const match = found.gradebook!.match?.students[i];
-    // The roster has assigned another hand-in to this student, so these results are not their grade.
-    const isReplaced = match?.people.length === 0 && match.problem === undefined;
-    return result === undefined || isReplaced ? [] : [{ student, result }];
+    return result === undefined || isReplaced(found.gradebook!.match?.students[i]) ? [] : [{ student, result }];
   });
   return withRemarks({ ...summary, exitCode }, [...lines, ...writeFeedback(out, rows)]);
 }

@@ -1,5 +1,6 @@
 /** Decides which people of the roster each hand-in belongs to. It never chooses between two candidates. */
 import { UsageError } from '#grader/usage-error';
+import { groupsOf } from '#teach/class/downloads/findings';
 import type { Identity, Platform, Student } from '#teach/class/downloads/student';
 
 import { RepositoryNames, groupKey, membersOf } from './groups';
@@ -17,6 +18,11 @@ export interface StudentMatch {
    * author, or a member of its group, is not on the roster.
    */
   readonly problem?: { readonly state: 'ambiguous' | 'unmatched'; readonly reason: string };
+}
+
+/** Whether the column "hand-in" of the roster has given other hand-ins to all authors of this one. */
+export function isReplaced(match: StudentMatch | undefined): boolean {
+  return match?.people.length === 0 && match.problem === undefined;
 }
 
 export interface RosterMatch {
@@ -60,12 +66,16 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
   const owners = found.map((all) => [...new Set(all.flatMap(({ people, doubt }) => (doubt ? [] : people)))]);
   const matches = students.map((student, i): StudentMatch => {
     const notes = found[i]!.flatMap(({ note }) => note ?? []);
-    const twice = owners[i]!.flatMap((person) => {
-      const sources = students.filter((_, j) => owners[j]!.includes(person)).map(sourceOf);
-      return sources.length > 1 ? [`${label(person)} has several hand-ins: ${sources.join(' and ')}.`] : [];
-    });
+    const sourcesOf = (person: Person): string[] =>
+      students.filter((_, j) => owners[j]!.includes(person)).map(sourceOf);
+    const repeated = owners[i]!.filter((person) => sourcesOf(person).length > 1);
+    const twice = groupsOf(repeated, (person) => sourcesOf(person).join()).map(
+      (people) =>
+        `${people.map(label).join(' and ')} ${people.length > 1 ? 'have' : 'has'} several hand-ins: ` +
+        `${sourcesOf(people[0]).join(' and ')}.`,
+    );
     const doubts = [...found[i]!.flatMap(({ doubt }) => doubt ?? []), ...twice];
-    const isGroupOpen = twice.length > 0 && owners[i]!.some(({ group }) => group !== undefined);
+    const isGroupOpen = repeated.some(({ group }) => group !== undefined);
     const absent = found[i]!.flatMap((each) => each.absent ?? []);
     const remedy = isGroupOpen
       ? GROUP_REMEDY
