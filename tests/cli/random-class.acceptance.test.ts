@@ -1,7 +1,8 @@
 /**
  * Goal: `class` is never silently wrong. Method: draw classes with typical mistakes, in the layouts of all platforms.
  * For many classes, compare the files of each row with those of the student's project. For one class, compare the
- * grades with those of `grade` in the projects.
+ * grades with those of `grade` in the projects. For terms with repositories, teams, a roster and two assignments,
+ * compare each person's files and lateness with the draw.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,8 +14,10 @@ import { select } from '#grader/run/plan/plan';
 import type { GradeResults } from '#grader/run/results';
 import { readClass } from '#teach/class/read-class';
 import type { ClassResults, SubmissionOrigin } from '#teach/class/results';
+import { checkTerm } from '#teach/class/testing/check-term';
 import { type ClassPlan, type StudentPlan, classPlans, downloadOf, writeTree } from '#teach/class/testing/random-class';
 import { below, filesIn, projectOf, workOf } from '#teach/class/testing/random-hand-in';
+import { termPlans } from '#teach/class/testing/random-term';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
 import { runTypekv } from './testing/run-typekv';
@@ -68,6 +71,10 @@ test("each student has one row, with their project's files or a reason, and each
   const students = ['101', '102'].map((id) => ({ id, name: 'Ada', isLate: false, handIn, earlier: undefined }));
   const example = { layout: 'moodle', isArchive: false, hasTopFolder: false, students } as const;
   await fc.assert(property, { seed: 1, numRuns: 60, examples: [[example]] });
+});
+
+test('in a term, each person has the files and the lateness of the draw, or a reported problem', async () => {
+  await fc.assert(fc.asyncProperty(termPlans, checkTerm), { seed: 1, numRuns: 25 });
 });
 
 test('the points of a row are those of `grade` in the project of the student', async () => {

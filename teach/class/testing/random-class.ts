@@ -14,7 +14,7 @@ export interface StudentPlan {
   readonly name: string;
   readonly isLate: boolean;
   readonly handIn: HandInPlan;
-  /** An attempt before `handIn`. Only Blackboard puts it into the download. */
+  /** An attempt before `handIn`. Only Blackboard and Brightspace put it into the download. */
   readonly earlier: HandInPlan | undefined;
 }
 
@@ -42,6 +42,12 @@ const LAYOUTS = {
       blackboardAttempt(student, '2026-09-30-23-00-00', handInOf(student.earlier, 'first', false))),
     ...blackboardAttempt(student, '2026-10-01-12-00-00', handInOf(student.handIn, student.id, false)),
   }),
+  brightspace: ({ id, name, handIn, earlier }) => ({
+    ...(earlier && below(`${id}-55 - ${name} - Oct 1, 2026 924 AM/`, handInOf(earlier, 'first', false))),
+    ...below(`${id}-55 - ${name} - Oct 1, 2026 1024 AM/`, handInOf(handIn, id, false)),
+  }),
+  'brightspace without folders': ({ id, name, handIn }) =>
+    below(`${id}-55 - ${name} - 1 oktober 2026 2124 - `, handInOf(handIn, id, false)),
   gradescope: ({ id, handIn }) => below(`submission_7${id}/`, handInOf(handIn, id, true)),
 } satisfies Record<string, (student: StudentPlan) => Tree>;
 

@@ -33,10 +33,10 @@ export const handInPlans: fc.Arbitrary<HandInPlan> = fc.record({
   fatal: fc.oneof({ arbitrary: fc.constant(undefined), weight: 3 }, fc.constantFrom(...FATAL)),
 });
 
-const [STUBS, REFERENCE] = [lab1Of('labs'), lab1Of('reference')];
+const [STUBS, REFERENCE] = [filesOfPart('labs', 'lab1'), filesOfPart('reference', 'lab1')];
 
-function lab1Of(solution: string): Record<string, string> {
-  const folder = join(PROJECT_ROOT, solution, 'lab1');
+export function filesOfPart(solution: string, part: string): Record<string, string> {
+  const folder = join(PROJECT_ROOT, solution, part);
   const names = readdirSync(folder).filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts'));
   return Object.fromEntries(names.map((name) => [name, decodeText(readFileSync(join(folder, name)))]));
 }
