@@ -104,6 +104,10 @@ describe('partners', () => {
     expect(outcome(roster('Bo Li.zip'), ...students).slice(0, 2)).toEqual(['', '2 3']);
   });
 
+  test('are not confused with a student who has the number of their group in Moodle', () => {
+    expect(outcome(WORKSHEET.replace('Blau', ''), moodle('Gelb', '13'))[0]).toBe('ambiguous');
+  });
+
   test("keep their own copies in Moodle's download", () => {
     const copies = [moodle('Rot-Ada Ames', '11'), moodle('Rot-Bo Müller', '12')];
     expect(outcome(WORKSHEET, ...copies)).toEqual(['3', '4', 'missing 5']);

@@ -202,7 +202,7 @@ class RosterMatcher {
       if (mayBeOnePerson(author, person) || nameKey(author.name) === nameKey(person.group ?? ''))
         return { people: byId };
       // Moodle numbers groups and participants independently.
-      if (author.platform === 'moodle' && person.group !== undefined)
+      if (author.platform === 'moodle' && this.roster.kinds.includes('group'))
         return { people: byId, doubt: `${label(author)} can be ${label(person)}, or a group that the roster lacks.` };
       return { people: byId, note: `Matched to the roster by id, although the name differs: ${label(person)}.` };
     }

@@ -70,6 +70,8 @@ function checkAssignment(plan: TermPlan, assignment: AssignmentPlan, found: Foun
 function isUnclear(plan: TermPlan, authors: readonly PersonPlan[]): boolean {
   const slug = (text = ''): string => `-${text.toLowerCase().replaceAll(' ', '-')}`;
   return authors.some((author) => {
+    const isUnknownTeam = !plan.people.some(({ team, isOnRoster }) => isOnRoster && team === author.team);
+    if (plan.source === 'moodle' && author.usesTeamName && isUnknownTeam) return true;
     if (!isRepository(plan)) return plan.people.some((other) => other !== author && other.name === author.name);
     const owner = slug(author.usesTeamName ? author.team : author.login);
     const others = plan.people.flatMap(({ login, team }) => [slug(login), slug(team)]).filter((each) => each !== owner);
