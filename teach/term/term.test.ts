@@ -198,3 +198,11 @@ test('names and reasons stay text, and a folder with other files is not overwrit
   expect(sample.text('term/index.html')).not.toMatch(/<script>\.|=a<b>/);
   expect(() => sample.term('../grades --course ../course.yml --out ../grades/a')).toThrow('has other files');
 });
+
+test('of two partners who both hand in, the one that the roster chooses counts in the term', async () => {
+  course({ top: '', a: 'undated: on-time' });
+  sample.write({ ...solution('a/ada'), ...solution('a/bob', 'lab1') });
+  sample.write({ 'roster.csv': 'name,group,hand-in\nada,1,a/ada\nbob,1,a/ada' });
+  await sample.grade('a', 'a', 'roster.csv');
+  expect(sample.term(WITH_ROSTER).cells('a')).toEqual(['ada,20', 'bob,20']);
+});

@@ -189,7 +189,9 @@ export class Regrade {
 function withAccount(student: Student, earlier: Student | undefined): Student {
   if (student.platform !== undefined || earlier?.platform === undefined) return student;
   const { name, id, email, platform, members } = earlier;
-  return { ...student, name, id, email, platform, members };
+  const { feedbackPath } = earlier.attempts.at(-1)!;
+  const attempts = student.attempts.map((attempt) => ({ ...attempt, feedbackPath }));
+  return { ...student, name, id, email, platform, members, attempts };
 }
 
 function rootOf(source: string): string | undefined {
