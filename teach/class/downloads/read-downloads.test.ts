@@ -161,6 +161,7 @@ test.each([
   [['a/Ada_assignsubmission_file_x.zip', 'b/Ada_assignsubmission_file_x.zip']],
   [['ada_101_9001_x.zip', 'ada_101_assignsubmission_file_x.zip', '101-5 - ada - Oct 1, 2026 924 PM - x.zip']],
   [['2024-2025 - Ada - x.zip', '2024-2025 - Ben - x.zip']],
+  [['1-2 - cs - Ada - 2026-10-01 1200.zip', '1-2 - cs - Ben - 2026-10-01 1300.zip']],
   [['section 1/ada.zip', 'section 1/ben.zip']],
 ])('%j are several rows, or a note names each of them', async (paths) => {
   const others = paths[0]!.startsWith('section') ? ['eva.zip'] : [];

@@ -73,7 +73,8 @@ function attemptOf(names: readonly [BrightspaceName, ...BrightspaceName[]]): Fin
   const doubtOfOrder = time === undefined ? unread : undefined;
   // The name is part of the owner, because groups and students are numbered independently.
   const owner = `brightspace ${id} ${name}`;
-  return { attempts: [{ owner, platform: 'brightspace', name, id, attempt, doubtOfOrder }], account };
+  const label = head.slice(0, -when.length);
+  return { attempts: [{ owner, platform: 'brightspace', name, id, attempt, label, doubtOfOrder }], account };
 }
 
 function accountOfIndex(entry: Entry): FileAccount {
