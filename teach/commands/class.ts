@@ -180,17 +180,17 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     regrade,
   });
   const toGrade = regrade.withoutKept(found);
-  const remarks = [...regrade.remarks(found), ...terms.remarks];
+  const remarks = (results?: ClassResults): string[] => [...regrade.remarks(found, results), ...terms.remarks];
   print(`Found ${quantity(handedIn(toGrade).length, 'submission')}.`);
   if (folder === undefined)
-    return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks), found, selection, assignment));
+    return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks()), found, selection, assignment));
 
   const results = regrade.merged(withScores(await grade(toGrade, { selection, folder }, flags), toGrade, assignment));
 
   folder.writeClass(results);
   folder.writeRecord(CLASS_RECORD, regrade.record());
   writeViews(folder.path, results, { stubs: await stubTexts(), earlier, earlierTerms: terms.code });
-  const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks);
+  const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks(results));
   return conclude(writeGradebook(summary, found, results, folder.path));
 }
 

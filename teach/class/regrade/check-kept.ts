@@ -37,7 +37,11 @@ export function checkKept(
     if (rows.length === 0) return;
     const keys = listed(rows.map(({ result }) => result.key));
     const text = `--out ${run.out} has results of students who are not in this run: ${keys}. ${reason} Nothing was changed.`;
-    throw new UsageError(visibleText(`${text} ${remedy} If a student has left the class, add --remove KEY.`));
+    throw new UsageError(
+      visibleText(
+        `${text} ${remedy} If a student has left, or a hand-in of this run replaces theirs, add --remove KEY.`,
+      ),
+    );
   };
   const difference = otherOptions(saved, run);
   if (difference !== undefined)

@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 
 import { select } from '#grader/run/plan/plan';
 import { ClassFolder } from '#teach/class/class-folder';
+import type { Student } from '#teach/class/downloads/student';
 import { zip } from '#teach/class/downloads/testing/downloads';
 import { readClass } from '#teach/class/read-class';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
@@ -18,7 +19,8 @@ import { hashOfFiles } from '#teach/hand-in/part-files';
 
 import type { RunSettings } from './check-kept';
 import { Regrade } from './regrade';
-import { CLASS_RECORD } from './saved-class';
+import { findRows } from './same-student';
+import { CLASS_RECORD, type SavedRow } from './saved-class';
 
 let home: string;
 beforeEach(() => (home = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
@@ -82,7 +84,7 @@ async function run(paths: string[], { roster: file, ...settings }: Options = {})
   folder.writeRecord(CLASS_RECORD, regrade.record());
   writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
   const rows = results.submissions.map(({ key, state, earned }) => `${key} ${state === 'graded' ? earned : state}`);
-  return { results, rows: rows.sort(), remarks: regrade.remarks(found).join('\n') };
+  return { results, rows: rows.sort(), remarks: regrade.remarks(found, results).join('\n') };
 }
 
 describe('a class of two', () => {
@@ -105,6 +107,12 @@ describe('a class of two', () => {
     expect(rows).toEqual(['ada 5', 'ben 2']);
     expect(remarks).toContain('Matched by name only: Ada replaces class/ada.');
     expect(results.submissions[0]!.notes.join()).toContain('replaces class/ada');
+  });
+
+  test('a hand-in that lowers a grade is named', async () => {
+    await run(['class']);
+    handIn('class/ben', 1);
+    expect((await run(['class/ben'])).remarks).toContain('Other files have lowered these grades: ben from 2 to 1.');
   });
 
   test('--remove removes a row, and refuses an unknown key and a student of the run', async () => {
@@ -173,6 +181,17 @@ test('of two namesakes, the one at the same path is replaced, and a name alone i
     before.map(({ key, source }) => [key, source === 'friday/ada' ? 5 : 1]).sort(),
   );
   await expect(run(['mail/ada'])).rejects.toThrow('The name does not tell');
+});
+
+test('two students who have become a group do not also keep their own rows', () => {
+  const attempts = [{ items: [], source: 'submission_1' }];
+  const members = ['ada', 'ben'].map((name) => ({ name, email: `${name}@example.edu` }));
+  const group: Student = { name: 'ada, ben', members, attempts, notes: [] };
+  const rows = members.map((member) => {
+    return { student: { ...member, attempts, notes: [] }, result: { ...member, key: member.name } };
+  }) as unknown as SavedRow[];
+  expect(() => findRows([group], rows, new Set())).toThrow('add --remove ada,ben.');
+  expect(findRows([group], rows, new Set(rows))).toEqual([undefined]);
 });
 
 describe('a download from Canvas with a roster', () => {

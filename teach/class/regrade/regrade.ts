@@ -7,8 +7,6 @@ import { createHash } from 'node:crypto';
 
 import { extraTestFiles } from '#grader/catalogue/extra-tests';
 import { UsageError } from '#grader/usage-error';
-import { quantity } from '#kit/quantity';
-import { visibleText } from '#kit/visible-text';
 import type { Download, Student } from '#teach/class/downloads/student';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
@@ -17,7 +15,8 @@ import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/repository';
 
-import { type RunSettings, checkKept, listed } from './check-kept';
+import { type RunSettings, checkKept } from './check-kept';
+import { describeRegrade } from './describe-regrade';
 import { type RowMatch, findRows } from './same-student';
 import {
   type ClassRecord,
@@ -78,7 +77,10 @@ export class Regrade {
     return this.roots.has(root) && lacking.every((row) => ['ambiguous', 'unreadable'].includes(row.result.state));
   }
 
-  /** A row keeps its key, and so its folder. @param proposed for the students of `withKept`, and then for others */
+  /**
+   * A row keeps its key, and so its folder.
+   * @param proposed for the students of `withKept`, and then for those without a hand-in
+   */
   keys(proposed: readonly string[]): readonly string[] {
     const earlier = [...this.matches.map((match) => match?.row), ...this.kept].map((row) => row?.result.key);
     const used = new Set(earlier);
@@ -159,29 +161,17 @@ export class Regrade {
     return { options: this.run.options, rows: Object.fromEntries(this.records) };
   }
 
-  /** Says what becomes of the rows of the folder. */
-  remarks({ submissions }: FoundClass): readonly string[] {
-    const keysOf = (rows: Iterable<SavedRow>): string[] => Array.from(rows, ({ result }) => result.key);
-    const added =
-      this.kept.length === 0 ? [] : submissions.slice(0, this.matches.length).filter((_, i) => !this.matches[i]);
-    const byName = submissions.flatMap((submission, i) => {
-      const source = this.doubtfulSource(submission, i);
-      return source === undefined ? [] : `${submission.source} replaces ${source}`;
-    });
-    const kept = `The folder keeps ${quantity(this.kept.length, 'submission')} from earlier runs`;
-    const older = this.kept.filter(({ typekv }) => typekv !== this.run.typekv);
-    const remark = (text: string, items: readonly string[], advice = ''): string[] =>
-      items.length === 0 ? [] : [visibleText(`${text}: ${listed(items)}. ${advice}`)];
-    return [
-      ...remark(kept, keysOf(this.kept), 'To remove one, use --remove KEY.'),
-      ...remark('Graded by another version of TypeKV', keysOf(older), 'To grade them again, name their hand-ins.'),
-      ...remark(
-        'New in the folder',
-        added.map(({ key }) => key),
-      ),
-      ...remark('Matched by name only', byName, 'If they are namesakes, give both to the command.'),
-      ...remark('No longer in the folder', keysOf(this.removed)),
-    ];
+  /**
+   * Says what becomes of the rows of the folder.
+   * @param results missing in a dry run
+   */
+  remarks({ submissions }: FoundClass, results?: ClassResults): readonly string[] {
+    const rows = this.matches.map((match, i) => ({
+      submission: submissions[i]!,
+      before: match?.row.result,
+      isDoubtful: this.doubtfulSource(submissions[i]!, i) !== undefined,
+    }));
+    return describeRegrade({ rows, kept: this.kept, removed: [...this.removed], typekv: this.run.typekv, results });
   }
 }
 
@@ -189,7 +179,7 @@ export class Regrade {
 function withAccount(student: Student, earlier: Student | undefined): Student {
   if (student.platform !== undefined || earlier?.platform === undefined) return student;
   const { name, id, email, platform, members } = earlier;
-  const { feedbackPath } = earlier.attempts.at(-1)!;
+  const feedbackPath = earlier.attempts.findLast((attempt) => attempt.feedbackPath !== undefined)?.feedbackPath;
   const attempts = student.attempts.map((attempt) => ({ ...attempt, feedbackPath }));
   return { ...student, name, id, email, platform, members, attempts };
 }

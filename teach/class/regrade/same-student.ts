@@ -42,20 +42,30 @@ export function findRows(
     }
     return found.filter(([student, candidates]) => candidates.length > 0 && !matches.has(student));
   };
-  for (const kind of ['account', 'place', 'source'] as const)
-    match(false, (student, row) =>
-      marks.get(student)![kind].some((mark) => marks.get(row.student)![kind].includes(mark)),
-    );
+  const share = (kind: keyof Marks, student: Student, row: SavedRow): boolean =>
+    marks.get(student)![kind].some((mark) => marks.get(row.student)![kind].includes(mark));
+  for (const kind of ['account', 'place', 'source'] as const) match(false, (student, row) => share(kind, student, row));
   const nameOf = new Map(students.map((student) => [student, nameKey(student.name)]));
   const [unclear] = match(true, (student, row) => !removed.has(row) && names.get(row)!.includes(nameOf.get(student)!));
   if (unclear !== undefined) throw new UsageError(visibleText(unclearMessage(...unclear)));
+  // When groups change, a person could stay in a kept row, and be in a new one, too.
+  for (const student of students) {
+    const own = [...free].filter((row) => !removed.has(row) && share('account', student, row));
+    const doubled = own.filter((row) => !areDifferent(student, row.student));
+    if (doubled.length > 0) throw new UsageError(visibleText(doubledMessage(student, doubled)));
+  }
   return students.map((student) => matches.get(student));
 }
 
+type Marks = Readonly<Record<'account' | 'place' | 'source', readonly string[]>>;
+
 /** What identifies a student better than a name. A login does not: an organization owns many students' repositories. */
-function marksOf({ id, email, platform, attempts }: Student): Record<'account' | 'place' | 'source', string[]> {
+function marksOf(student: Student): Marks {
+  const { platform, members = [], attempts } = student;
   return {
-    account: [id && `${platform} ${id}`, email?.toLowerCase()].filter((mark) => mark !== undefined),
+    account: [student, ...members]
+      .flatMap(({ id, email }) => [id && `${platform} ${id}`, email?.toLowerCase()])
+      .filter((mark) => mark !== undefined),
     place: attempts.flatMap(({ items }) => items.map((item) => (item.kind === 'path' ? item.path : item.address))),
     // A source without a folder is only a name.
     source: attempts.map(({ source }) => source).filter((source) => source.includes('/')),
@@ -83,5 +93,13 @@ function unclearMessage({ attempts }: Student, candidates: readonly SavedRow[]):
   return (
     `The name does not tell whether ${attempts.at(-1)!.source} replaces the row ${rows}. Nothing was changed. ` +
     'Give the hand-in at its earlier path, or name the row that it replaces with --remove.'
+  );
+}
+
+function doubledMessage({ attempts }: Student, rows: readonly SavedRow[]): string {
+  const keys = rows.map(({ result }) => result.key).join(',');
+  return (
+    `An author of ${attempts.at(-1)!.source} has another row in the results. Nothing was changed. ` +
+    `To replace it, add --remove ${keys}.`
   );
 }
