@@ -31,6 +31,7 @@ export function openPartWarnings(
       last > deadline && `the extensions of ${extended.map(({ id }) => id).join(', ')}`,
     ].filter((reason) => reason !== false);
     const rule = new Intl.ListFormat('en-GB').format(['the deadline', ...reasons]);
-    return `${start} accepts work until ${timeText(closing(last), zone)}, by ${rule}. Give out the file after that time.`;
+    const end = timeText(closing(last), zone);
+    return `${start} accepts work until ${end}, by ${rule}. Give out the file after that time.`;
   });
 }

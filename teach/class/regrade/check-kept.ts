@@ -36,12 +36,10 @@ export function checkKept(
   const refuse = (rows: readonly SavedRow[], reason: string, remedy: string): void => {
     if (rows.length === 0) return;
     const keys = listed(rows.map(({ result }) => result.key));
-    const text = `--out ${run.out} has results of students who are not in this run: ${keys}. ${reason} Nothing was changed.`;
-    throw new UsageError(
-      visibleText(
-        `${text} ${remedy} If a student has left, or a hand-in of this run replaces theirs, add --remove KEY.`,
-      ),
-    );
+    const text =
+      `--out ${run.out} has results of students who are not in this run: ${keys}. ${reason} Nothing was changed. ` +
+      `${remedy} If a student has left, or a hand-in of this run replaces theirs, add --remove KEY.`;
+    throw new UsageError(visibleText(text));
   };
   const difference = otherOptions(saved, run);
   if (difference !== undefined)

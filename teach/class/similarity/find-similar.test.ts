@@ -37,7 +37,8 @@ function disguised(files: CodeFiles): CodeFiles {
 function invented(number: number): string {
   let state = number + 1;
   const operator = (): string => '+-*/%&|^<>'[(state = (state * 48_271) % 2_147_483_647) % 10]!;
-  return `export function f${number}() { return ${Array.from({ length: 18 }, () => `g(a ${operator()} b)`).join(' + ')}; }`;
+  const calls = Array.from({ length: 18 }, () => `g(a ${operator()} b)`);
+  return `export function f${number}() { return ${calls.join(' + ')}; }`;
 }
 
 const ownFile = (student: number, length: number): string =>
