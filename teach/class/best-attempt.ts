@@ -1,4 +1,6 @@
 /** `attempt: best`: which of a student's graded attempts becomes the row of the results. */
+import { type CountingWork, earlierWork } from '#teach/course/counting-work';
+import type { Assignment } from '#teach/course/course';
 import { bestOf, workScore } from '#teach/course/work-score';
 
 import type { ClassTest, GradedAttempt } from './results';
@@ -6,6 +8,29 @@ import type { Submission } from './submission';
 
 /** The ids of the tests that passed, or why the attempt has no grade. */
 export type AttemptOutcome = readonly string[] | 'unreadable' | 'no verdict';
+
+/** Reads an attempt. In a repository, the last commit on time and that of each late day may compete, the oldest first. */
+export async function readCommits(
+  assignment: Assignment,
+  work: CountingWork,
+  read: (work: CountingWork) => Promise<Submission>,
+): Promise<readonly Submission[]> {
+  const found = [await read(work)];
+  for (;;) {
+    const { repository, timing } = found[0]!;
+    const earlier = repository && earlierWork(assignment, work, timing?.daysLate ?? 0);
+    const submission = earlier && (await read(earlier));
+    // The search ends at a commit that lacks the work, or if it is the upload of the address that is late.
+    if (submission?.timing === undefined || submission.problem !== undefined) return found;
+    if (found.some((each) => each.repository?.commit === submission.repository?.commit)) return found;
+    found.unshift(submission);
+  }
+}
+
+/** `attempt 2`, or `commit 0123456789ab`. */
+function attemptName({ attempt, repository }: Pick<Submission, 'attempt' | 'repository'>): string {
+  return repository === undefined ? `attempt ${attempt!.number}` : `commit ${repository.commit.slice(0, 12)}`;
+}
 
 /** If it is not certain what an attempt contains or when it was made, it is not known whether it is the best. */
 export function needsInstructor({ problem, timing }: Submission): boolean {
@@ -16,7 +41,7 @@ export function needsInstructor({ problem, timing }: Submission): boolean {
 export function standIn(attempts: readonly Submission[]): Submission {
   const shown =
     attempts.findLast(needsInstructor) ?? attempts.findLast(({ files }) => files.size > 0) ?? attempts.at(-1)!;
-  const note = `The best of ${attempts.length} attempts counts. This is attempt ${shown.attempt!.number}.`;
+  const note = `The best of ${attempts.length} attempts counts. This is ${attemptName(shown)}.`;
   return { ...shown, notes: [note, ...shown.notes.filter((each) => !each.endsWith('(attempt: best).'))] };
 }
 
@@ -41,7 +66,7 @@ export function bestAttempt(
     return { submission: undecided ?? attempts.at(-1)!, gradedAttempts };
   const words = scores.map((each, i) => {
     const score = each === null ? 'cannot be read' : (each.score ?? `${each.before} before the penalty`);
-    return `attempt ${gradedAttempts[i]!.number}: ${score}`;
+    return `${attemptName(attempts[i]!)}: ${score}`;
   });
   const { attempt } = bestOf(graded);
   return { submission: { ...attempt, notes: [...attempt.notes, `Scores of ${words.join('; ')}.`] }, gradedAttempts };

@@ -119,7 +119,7 @@ class ClassGrading {
   private async tryAttempt(attempt: Submission): Promise<AttemptOutcome> {
     if (attempt.files.size === 0) return 'unreadable';
     const { head, inputs } = this.describe(attempt);
-    const own = { ...head, key: `${head.key}.attempt-${attempt.attempt!.number}` };
+    const own = { ...head, key: `${head.key}.attempt-${head.filesHash!.slice(0, 12)}` };
     const known = this.saved(own, inputs);
     if (known !== undefined) return passedTests(known.result);
     const end = await this.runOnce(head.filesHash!, attempt.files);

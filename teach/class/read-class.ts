@@ -1,7 +1,7 @@
 /** The steps of `class` before the grade: find the students, choose the attempt of each, and take its files. */
 import type { Selection } from '#grader/run/plan/plan';
 import { PARTS } from '#kit/parts';
-import { type CountingWork, type RowSettings, commitRule, countingWorks, isNamedBy } from '#teach/course/counting-work';
+import { type CountingWork, type RowSettings, countingWorks, isNamedBy } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { matchSettings, undatedProblems } from '#teach/course/match-settings';
 import { checkedMaximum, timingOf } from '#teach/course/work-score';
@@ -12,7 +12,7 @@ import { neededFolders } from '#teach/hand-in/part-files';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 import { rosterEntry } from '#teach/term/roster-entry';
 
-import { standIn } from './best-attempt';
+import { readCommits, standIn } from './best-attempt';
 import { readDownloads } from './downloads/read-downloads';
 import type { Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
@@ -88,7 +88,7 @@ export async function submissionOf(
   if (assignment === undefined) return readAttempt(student, key, options);
   const attempts: Submission[] = [];
   for (const work of countingWorks(assignment, student.attempts, settings))
-    attempts.push(await readAttempt(student, key, options, work));
+    attempts.push(...(await readCommits(assignment, work, (each) => readAttempt(student, key, options, each))));
   if (attempts.length === 1) return attempts[0]!;
   return { ...standIn(attempts), rivals: { assignment, attempts } };
 }
@@ -127,7 +127,7 @@ async function readAttempt(
         ...{ time: each.time, isLate: each.isLate },
         ...(isNamedBy(work.options.use, each) && { isNamed: true as const }),
       })),
-      commit: commitRule(work.options.commit),
+      commit: work.commitRule,
       use: work.options.use,
     },
     account: [...account, ...others],

@@ -128,13 +128,13 @@ export interface CountedAttempt {
 export interface WorkChoice {
   /** All attempts, the oldest first. `isNamed` marks those that `use` names. */
   readonly attempts: readonly (Pick<CountedAttempt, 'time' | 'isLate'> & { readonly isNamed?: true })[];
-  /** The rule for a repository: `last`, `until TIME` or `revision NAME`. */
+  /** The rule for a repository, such as `last`, `until TIME` or `revision NAME`. */
   readonly commit: string;
   /** The student's setting `use`. */
   readonly use?: string;
 }
 
-/** One of the attempts of which the best counts. */
+/** One of the attempts of which the best counts. An attempt with a repository can occur with several commits. */
 export interface GradedAttempt {
   /** Its position among the student's attempts in the download. The oldest is 1. */
   readonly number: number;

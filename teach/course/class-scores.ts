@@ -16,7 +16,10 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
     const submission = byKey.get(result.key);
     const { byHand } = result;
     const handNotes = byHand === undefined ? [] : [handNote(byHand)];
-    const best = submission?.rivals?.attempts.find(({ attempt }) => attempt!.number === result.attempt!.number);
+    const best = submission?.rivals?.attempts.find(
+      ({ attempt, repository }) =>
+        attempt!.number === result.attempt!.number && repository?.commit === result.repository?.commit,
+    );
     const timing = (best ?? submission)?.timing;
     if (result.state !== 'graded' || timing === undefined) {
       const leftToTerm = byHand?.score === undefined ? undefined : 'The course file gives the score by hand.';

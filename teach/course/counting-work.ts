@@ -20,6 +20,10 @@ export interface CountingWork {
   readonly number: number;
   /** For the reader of the hand-in. */
   readonly options: Pick<HandInOptions, 'commit' | 'use' | 'printTime'>;
+  /** The rule that chooses the commit, as a text that is equal for equal rules. */
+  readonly commitRule: string;
+  /** With `attempt: best`, the student's deadline. The commits from there on compete, too. */
+  readonly competesFrom?: number;
   /** The settings that apply to this attempt. */
   readonly settings: RowSettings;
   /** Why this attempt counts, if there are several. */
@@ -59,6 +63,8 @@ export function countingWorks(
   const rule = usual === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;
   const before = commit === 'last-on-time' ? deadline : closing;
   const dated = before === undefined ? undefined : { before: new Date(before) };
+  const chosen = typeof commit === 'object' ? commit : dated;
+  const competesFrom = rivals.length > 0 && commit === 'last' && stated === undefined ? deadline : undefined;
   const number = (each: Attempt): number => attempts.indexOf(each) + 1;
   return (rivals.length > 1 ? rivals : [named(usual) ?? usual]).map((attempt) => {
     const why = attempt === usual || rivals.length > 1 ? rule : `use: ${row.use}`;
@@ -68,11 +74,9 @@ export function countingWorks(
     return {
       attempt,
       number: number(attempt),
-      options: {
-        commit: typeof commit === 'object' ? commit : dated,
-        use: row.use,
-        printTime: (time) => timeText(time.getTime(), zone),
-      },
+      options: { commit: chosen, use: row.use, printTime: (time) => timeText(time.getTime(), zone) },
+      commitRule: ruleText(chosen, competesFrom),
+      competesFrom,
       settings: attempt === stated ? row : { ...row, submitted: undefined },
       notes,
     };
@@ -84,10 +88,18 @@ export function countingWork(assignment: Assignment, attempts: readonly Attempt[
   return countingWorks(assignment, attempts, row).at(-1)!;
 }
 
-/** A text that is equal for equal rules. */
-export function commitRule(commit: HandInOptions['commit']): string {
+function ruleText(commit: HandInOptions['commit'], competesFrom: number | undefined): string {
   if (commit === undefined) return 'last';
-  return 'before' in commit ? `until ${commit.before.toISOString()}` : `revision ${commit.revision}`;
+  if ('revision' in commit) return `revision ${commit.revision}`;
+  const best = competesFrom === undefined ? '' : `best from ${new Date(competesFrom).toISOString()} `;
+  return `${best}until ${commit.before.toISOString()}`;
+}
+
+/** With `attempt: best`, a late commit competes with the last commit before its late day. */
+export function earlierWork({ zone }: Assignment, work: CountingWork, days: number): CountingWork | undefined {
+  const { competesFrom, options } = work;
+  if (competesFrom === undefined || days === 0) return undefined;
+  return { ...work, options: { ...options, commit: { before: new Date(plusDays(competesFrom, days - 1, zone)) } } };
 }
 
 /** Whether the path `use` contains the name of a file of an attempt, as the student or the download calls it. */

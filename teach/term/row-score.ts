@@ -1,6 +1,6 @@
 /** Applies the course file, as it is now, to one hand-in that `class` has graded. */
 import type { SubmissionResult } from '#teach/class/results';
-import { type CountingWork, type RowSettings, commitRule, countingWorks } from '#teach/course/counting-work';
+import { type CountingWork, type RowSettings, countingWorks } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { type WorkScore, bestOf, passedTests, timingOf, workScore } from '#teach/course/work-score';
 
@@ -21,10 +21,11 @@ export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowS
   if (works?.every((work) => isRecorded(work, row) && graded.some(({ number }) => number === work.number)) !== true)
     return again('By the course file as it is now, another attempt or commit may count.');
   if (row.state !== 'graded') return { gap: `The row in ${path} is '${row.state}'. Settle it, and grade again.` };
-  const scores = works.flatMap(({ number, attempt, settings: own }) => {
-    const { repository, passed } = graded.find((each) => each.number === number)!;
-    const timing = timingOf(assignment, { attempt, repository }, own);
-    return passed === null ? [] : [{ ...workScore(assignment, results.tests, passed, timing), number }];
+  const scores = graded.flatMap(({ number, repository, passed }) => {
+    const counting = works.find((each) => each.number === number);
+    if (counting === undefined || passed === null) return [];
+    const timing = timingOf(assignment, { attempt: counting.attempt, repository }, counting.settings);
+    return [{ ...workScore(assignment, results.tests, passed, timing), number, commit: repository?.commit }];
   });
   if (scores.length === 0) return again('The attempts that count now cannot be read.');
   const work = bestOf(scores);
@@ -33,6 +34,8 @@ export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowS
     return { gap: BEYOND_BUDGET };
   const count = row.attempt?.count ?? 1;
   const chosen = count > 1 ? [`Attempt ${work.number} of ${count} counts.`] : [];
+  if (row.gradedAttempts !== undefined && work.commit !== undefined)
+    chosen.push(`The best commit, ${work.commit.slice(0, 12)}, counts.`);
   return { work, notes: [...chosen, ...work.timing.notes, ...work.notes] };
 }
 
@@ -57,19 +60,20 @@ function worksOf(
 }
 
 /** Whether the rule for commits, as it is now, certainly gives the commit that was graded. */
-function isRecorded({ options }: CountingWork, row: SubmissionResult): boolean {
+function isRecorded({ options, commitRule, competesFrom }: CountingWork, row: SubmissionResult): boolean {
   const { choice, repository, gradedAttempts = [], state } = row;
-  if (choice !== undefined && choice.commit === commitRule(options.commit)) return true;
+  if (choice !== undefined && choice.commit === commitRule) return true;
   const commits = [repository, ...gradedAttempts.map((each) => each.repository)].filter((each) => each !== undefined);
   if (options.commit !== undefined && 'revision' in options.commit) return false;
   if (commits.length === 0) return state === 'graded';
-  const limit = options.commit?.before.getTime() ?? Infinity;
+  const limit = competesFrom ?? options.commit?.before.getTime() ?? Infinity;
   return state === 'graded' && commits.every(({ time, isLatest }) => isLatest === true && Date.parse(time) <= limit);
 }
 
 /** `class` takes the last work until the last day, because it cannot know whether the budget lasts so long. */
 function mayHideEarlierWork({ late, attempt }: Assignment, row: SubmissionResult, work: WorkScore): boolean {
-  const hasEarlier = row.repository !== undefined || (attempt === 'last' && (row.attempt?.count ?? 1) > 1);
+  const hasEarlier =
+    attempt !== 'best' && (row.repository !== undefined || (attempt === 'last' && (row.attempt?.count ?? 1) > 1));
   const isLost = [...work.timing.byPart.values()].some(
     ({ penaltyPercent, daysLate }) => penaltyPercent === 100 && daysLate! <= late.lastDay,
   );

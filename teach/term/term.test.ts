@@ -161,6 +161,18 @@ test('the best attempt is the best after the penalty, and the budget can change 
   ]);
 });
 
+test('in a repository, the best attempt is the last commit on time or of a late day', async () => {
+  course({ a: `attempt: best, ${LATE}` });
+  const history = { 'a/ada': { 9: 'nothing', 12: 'none' }, 'a/bob': { 9: 'lab1/put', 11: 'nothing', 14: 'lab1' } };
+  for (const [name, steps] of Object.entries(history))
+    for (const [day, fails] of Object.entries(steps)) commit(name, solution(name, fails), march(Number(day)));
+  expect((await sample.grade('a')).submissions.map(({ score }) => score)).toEqual([20, undefined]);
+  expect(sample.term().cells('a', 'notes')).toEqual([
+    expect.stringMatching(/^ada,20,a: The best commit, \w+, counts\.$/),
+    expect.stringMatching(/^bob,20,.*pays 1 day/),
+  ]);
+});
+
 test('teams are those of each roster, and whoever is not on the roster is reported and not imported', async () => {
   course({ top: '', a: 'undated: on-time', b: 'undated: on-time' });
   const teams = (...groups: string[]): string =>
