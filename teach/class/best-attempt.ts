@@ -9,7 +9,7 @@ import type { Submission } from './submission';
 /** The ids of the tests that passed, or why the attempt has no grade. */
 export type AttemptOutcome = readonly string[] | 'unreadable' | 'no verdict';
 
-/** Reads an attempt. In a repository, the last commit on time and that of each late day may compete, the oldest first. */
+/** Reads an attempt. In a repository, the last commit on time and that of each late day compete, the oldest first. */
 export async function readCommits(
   assignment: Assignment,
   work: CountingWork,

@@ -23,7 +23,7 @@ export interface Timeliness {
   readonly delay?: string;
   /** The days or hours that the student's late budget pays. */
   readonly spent?: number;
-  /** Present if the penalty depends on the late budget, and it is not known how much is left. Then there is no score. */
+  /** Present if the penalty depends on the late budget, and its rest is not known. Then there is no score. */
   readonly needsBudget?: true;
   /** Sentences that explain the deduction, or say how to state an unknown time. */
   readonly notes: readonly string[];
@@ -50,7 +50,8 @@ export function latenessAt({ zone, deadline, late }: Scoring, timing: Timing): T
   const own = extension ?? deadline;
   const days = daysLate(time, own, zone);
   const grace = graceMinutes === 0 ? '' : `, with ${quantity(graceMinutes, 'minute')} of grace`;
-  const due = `the ${extension === undefined ? '' : 'extended '}deadline, ${timeText(own - graceMinutes * 60_000, zone)}`;
+  const stated = timeText(own - graceMinutes * 60_000, zone);
+  const due = `the ${extension === undefined ? '' : 'extended '}deadline, ${stated}`;
   const when = `${event} at ${timeText(time, zone)}`;
   if (days === 0) return { ...ON_TIME, notes: [`${when}: on time for ${due}${grace}.`] };
   const delay = `${when}: ${quantity(days, 'started day')} after ${due}${grace}.`;

@@ -5,7 +5,8 @@ import { DUE, assignmentWith } from './testing/sample-assignment';
 import { checkedMaximum, timingOf, workScore } from './work-score';
 
 function lateness(budget: string, late: string, minutes: number, budgetLeft: number): unknown[] {
-  const text = `timezone: UTC\n${budget}\nassignments: { a: { parts: lab1, deadline: 2027-03-01 23:59, late: { ${late} } } }`;
+  const assignment = `{ parts: lab1, deadline: 2027-03-01 23:59, late: { ${late} } }`;
+  const text = `timezone: UTC\n${budget}\nassignments: { a: ${assignment} }`;
   const time = Date.parse('2027-03-01T23:59:59.999Z') + minutes * 60_000;
   const { penaltyPercent, spent = 0 } = latenessAt(parseCourse(text, 'c')[0]!, { time, event: '', budgetLeft });
   return [penaltyPercent, spent];
