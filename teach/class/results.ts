@@ -127,7 +127,7 @@ export interface CountedAttempt {
 /** With these facts, `term` sees whether a changed course file would choose other work. */
 export interface WorkChoice {
   /** All attempts, the oldest first. `isNamed` marks those that `use` names. */
-  readonly attempts: readonly (Pick<CountedAttempt, 'time' | 'isLate'> & { readonly isNamed?: true })[];
+  readonly attempts: readonly { readonly time?: string; readonly isLate?: boolean; readonly isNamed?: true }[];
   /** The rule for a repository, such as `last`, `until TIME` or `revision NAME`. */
   readonly commit: string;
   /** The student's setting `use`. */

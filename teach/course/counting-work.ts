@@ -167,7 +167,7 @@ function doubtAbout(repository: RepositoryCommit, due: number, zone: string): st
     if (isAfter(change.time, Date.parse(repository.time)))
       return `${dated(repository)}, but it follows a commit of ${print(change.time)}.`;
     if (change.isShallow === true)
-      return `${dated(change)}, but the work may be older: this clone lacks the earlier commits (git fetch --unshallow).`;
+      return `${dated(change)}, but the work may be older: this clone lacks earlier commits (git fetch --unshallow).`;
   }
   return undefined;
 }

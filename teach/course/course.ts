@@ -71,6 +71,7 @@ export interface HandPoints {
   readonly score?: number;
   /** It is added last, and can be negative. */
   readonly add?: number;
+  /** Why the points were given. The student's page shows it. */
   readonly reason: string;
 }
 

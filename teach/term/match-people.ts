@@ -6,12 +6,12 @@ import type { Person, Roster } from '#teach/gradebook/roster';
 
 import { findOnRoster } from './find-on-roster';
 import type { GradedFolder } from './read-folders';
-import { type RosterEntry, rosterEntry } from './roster-entry';
+import { type PersonFacts, rosterEntry } from './roster-entry';
 
 /** A row of the term's table. */
 export interface TermPerson {
   /** What the roster and the hand-ins say about the person. The first has the name for the table. */
-  readonly identities: RosterEntry[];
+  readonly identities: PersonFacts[];
   /** The row of the term's roster. */
   readonly listed?: Person;
   /** Why it is not known who this is. */
@@ -33,12 +33,12 @@ export interface MatchedPeople {
 
 interface Author {
   readonly row: SubmissionResult;
-  readonly identities: readonly RosterEntry[];
+  readonly identities: readonly PersonFacts[];
   readonly listed?: Person;
 }
 
 /** What identifies a person, the most reliable first. Moodle's numbers differ from assignment to assignment. */
-const MARKS: readonly ((entry: RosterEntry) => readonly (string | undefined)[])[] = [
+const MARKS: readonly ((entry: PersonFacts) => readonly (string | undefined)[])[] = [
   (entry) => (hasInternalId(entry) && entry.platform !== 'moodle' ? [entry.id && `${entry.platform} ${entry.id}`] : []),
   ({ email }) => [email],
   (entry) => [entry.id, ...(entry.ids ?? [])].filter((id) => !hasInternalId(entry) || !isOwnId(entry, id)),
@@ -46,12 +46,12 @@ const MARKS: readonly ((entry: RosterEntry) => readonly (string | undefined)[])[
 ];
 
 /** These ids exist only inside their platform, and can by chance be another person's student number. */
-function hasInternalId({ platform }: RosterEntry): boolean {
+function hasInternalId({ platform }: PersonFacts): boolean {
   return platform === 'canvas' || platform === 'moodle' || platform === 'brightspace';
 }
 
 /** Moodle's worksheet writes the id 7 as `Participant 7`. */
-function isOwnId({ id, platform }: RosterEntry, text: string | undefined): boolean {
+function isOwnId({ id, platform }: PersonFacts, text: string | undefined): boolean {
   return text === id || platform === 'moodle';
 }
 
@@ -127,7 +127,7 @@ function authorsIn({ path, results }: GradedFolder, roster: Roster | undefined, 
 }
 
 /** An id that `class` has copied from its roster is not an id of the download's platform. */
-function ownEntry({ key, name, id, email, login, platform, people }: SubmissionResult): RosterEntry {
+function ownEntry({ key, name, id, email, login, platform, people }: SubmissionResult): PersonFacts {
   const isCopied = people?.[0]?.id === id && people?.[0]?.platform !== undefined;
   return { key, name, id, email, login, platform: isCopied ? people[0]!.platform : platform };
 }
@@ -148,7 +148,7 @@ interface Marks {
   readonly names: readonly string[];
 }
 
-function marksOf(identities: readonly RosterEntry[]): Marks {
+function marksOf(identities: readonly PersonFacts[]): Marks {
   // A spreadsheet removes the leading zeros of a number.
   const folded = (text?: string): string[] => (text ? [text.toLowerCase().replace(/^0+(?=\d+$)/, '')] : []);
   return {

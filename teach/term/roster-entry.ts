@@ -8,6 +8,10 @@ export interface RosterEntry extends Identity {
   readonly platform?: Platform;
   /** All ids and usernames in the roster. */
   readonly ids?: readonly string[];
+}
+
+/** What a roster or a hand-in says about a person. */
+export interface PersonFacts extends RosterEntry {
   /** The key of the person's own row in a folder of `class`. */
   readonly key?: string;
 }
@@ -17,7 +21,7 @@ export function rosterEntry({ name, id, email, login, ids }: Person, { format }:
 }
 
 /** Everything by which the course file can name these people. */
-export function namesInCourse(entries: readonly RosterEntry[]): Identity[] {
+export function namesInCourse(entries: readonly PersonFacts[]): Identity[] {
   return entries.flatMap((entry) => [
     entry,
     ...[...(entry.ids ?? []), ...(entry.key === undefined ? [] : [entry.key])].map((id) => ({ name: entry.name, id })),

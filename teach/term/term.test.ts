@@ -123,7 +123,7 @@ function commit(name: string, files: Parameters<SampleTerm['write']>[0], time: s
   for (const words of ['init -b main', 'add .', 'commit -m work']) sample.git(name, words, time);
 }
 
-test('each part has its own penalty; an extension needs a new grade only if later commits change the work', async () => {
+test('each part has its own penalty; an extension needs a new grade only if later work exists', async () => {
   const write = (students: string): void =>
     sample.write({
       'course.yml': `timezone: UTC\nassignments: { a: { parts: { lab1: 10, lab2aa: 10 }, deadline: 2027-03-10 23:59,
