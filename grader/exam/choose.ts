@@ -1,8 +1,10 @@
 /** Rates the questions that the cases allow, and chooses three that have different ideas. */
+import { inputText } from '#harness/report/story/episodes';
 import type { Story } from '#harness/story/story';
+import type { Property } from '#harness/verdict/property';
 
 import { DETAILS_MAX, type ExamWithQuestions } from './exam';
-import { isRandom } from './find-cases';
+import { FAILURES_MAX, isRandom } from './find-cases';
 import { changedExcerpt, markedExcerpt } from './listing';
 import { type MutationKind, isRemoval } from './mutations';
 import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, whyLineQuestion } from './questions';
@@ -40,11 +42,11 @@ export function chooseQuestions(cases: readonly ToldCase[], draw: Draw): ExamWit
       }
   if (best === undefined) return undefined;
   const [next, bug, why] = best.three as [ToldCase, ToldCase, ToldCase];
-  const hidden = [next.mutation.function, why.mutation.function];
+  const hidden = best.three.map(({ mutation }) => mutation.function);
   return [
     nextStepQuestion(next, next.point!, next.next!),
     findBugQuestion(bug, changedExcerpt(bug.mutation, hidden, draw('window'))),
-    whyLineQuestion(why, markedExcerpt(why.mutation)),
+    whyLineQuestion(why, markedExcerpt(why.mutation, hidden)),
   ];
 }
 
@@ -57,23 +59,38 @@ function rateDifference(left: ToldCase, right: ToldCase): number {
   return (left.part === right.part ? 0 : 10) - (isSameProperty ? 2 : 0) - (isSameTest ? 3 : 0);
 }
 
-/** A line is worth a question if it serves one rule, and if the failure follows soon. */
-function rateRun({ run, failures, failure, point }: ToldCase): number {
+/** These properties are about cleaning up and about invalid arguments, and not about the idea of a lesson. */
+const CHORES: ReadonlySet<string> = new Set<Property>(['open iterators', 'named errors', 'impossible commands']);
+
+/** A line is worth a question if it serves one rule, if the test's title states that rule, and if the failure follows soon. */
+function rateRun({ mutation, run, failures, failure, point }: ToldCase): number {
+  const { property, verdict, message } = failure;
   const delay = point === undefined ? 1.5 : Math.min(3, point.distance / 2);
-  return -(failures - 1) - delay - (isRandom(run) ? 2 : 0) - (failure.verdict === 'stuck' ? 3 : 0);
+  const about = `${run.test.id} ${run.test.title} ${run.test.docsAnchor}`.toLowerCase();
+  const isNamed = property.split(' ').some((word) => word.length > 3 && about.includes(word.slice(0, 5)));
+  const isChore = CHORES.has(property) || /\.close\(\)|injected by the test/.test(mutation.from + message);
+  const flaws = (isNamed ? 0 : 1) + (isChore ? 3 : 0) + (isRandom(run) ? 2 : 0) + (verdict === 'stuck' ? 3 : 0);
+  return -(failures === FAILURES_MAX ? 5 : (failures - 1) * 0.7) - delay - flaws;
 }
 
-const DECISIVE: Partial<Record<MutationKind, number>> = { boundary: 2, condition: 2, guard: 2 };
+/** How well each kind of mutation stands for a decision. */
+const DECISIVE: Partial<Record<MutationKind, number>> = { boundary: 2, condition: 2, guard: 2, value: 1 };
 
 function rateNext({ mutation, point, next }: ToldCase): number | undefined {
   if (point === undefined || next === undefined || next.state.length > DETAILS_MAX) return undefined;
+  const input = inputText(point.episodes.at(-1)!);
+  // The write of a request that is still in flight can appear in the step of a later call.
+  if (point.aspect === 'write' && /^\w+$/.test(input) && input !== 'handleReadies') return undefined;
   const answer = describeDeeds(point, point.real, point.changed);
   const reading = textLength(next.story) + next.state.join().length;
   const hasContext = next.state.length > 0 || next.story.steps.length > 1;
-  // A student cannot count ticks that the story leaves out.
-  const isTick = next.input.includes('`tick`');
-  const bonus = (DECISIVE[mutation.kind] ?? 0) - (hasContext ? 0 : 3) - (isTick ? 4 : 0) - (point.distance > 0 ? 2 : 0);
-  return bonus - excess(answer.length, 100) / 40 - excess(reading, 500) / 150 - excess(point.real.length, 2);
+  const isOnlyOrder =
+    new Set([...point.real, ...point.changed]).size === Math.min(new Set(point.real).size, new Set(point.changed).size);
+  // A student cannot count the ticks that a story leaves out, and does not see what the entries of a ready contain.
+  const isPartlyShown = input === 'tick' || input === 'handleReadies';
+  const flaws = (hasContext ? 0 : 3) + (isPartlyShown ? 4 : 0) + (isOnlyOrder ? 6 : 0) + (point.distance > 0 ? 1 : 0);
+  const length = excess(answer.length, 100) / 40 + excess(reading, 500) / 150 + excess(point.real.length, 2);
+  return (DECISIVE[mutation.kind] ?? 0) - flaws - length;
 }
 
 function rateBug(found: ToldCase): number | undefined {

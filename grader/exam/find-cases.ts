@@ -24,7 +24,8 @@ const RUN_COST_MAX = { scripted: 450_000, simulation: 120_000 };
 /** The limit of all trials of one mutation. */
 const MUTATION_COST_MAX = 600_000;
 const SHRINK_EVENTS_MAX = { scripted: 3_000, simulation: 12_000 };
-const FAILURES_MAX = 4;
+/** A mutation that fails this many tests breaks the main path of the code. */
+export const FAILURES_MAX = 4;
 
 /**
  * Runs the first seed of each test on the unchanged code, and returns the short runs, in the order in which to try them.
@@ -51,8 +52,16 @@ export function runsThatReach({ source, statement }: Mutation, runs: readonly Pa
   return runs.filter((run) => lines.some((line) => run.lines.has(line)));
 }
 
-/** Tries the runs that reach a mutation, and confirms the first failures. A mutation that crashes a run has none. */
-export async function casesOf(trials: Trials, mutation: Mutation, runs: readonly PassedRun[]): Promise<Case[]> {
+/**
+ * Tries the runs that reach a mutation, and confirms their failures. A mutation that crashes a run has no case.
+ * @param isChoosy whether a mutation that breaks the main path has none either
+ */
+export async function casesOf(
+  trials: Trials,
+  mutation: Mutation,
+  runs: readonly PassedRun[],
+  isChoosy: boolean,
+): Promise<Case[]> {
   const failed: PassedRun[] = [];
   let left = MUTATION_COST_MAX;
   for (const run of runsThatReach(mutation, runs)) {
@@ -64,7 +73,7 @@ export async function casesOf(trials: Trials, mutation: Mutation, runs: readonly
     else if (outcome !== 'pass') return [];
   }
   const cases: Case[] = [];
-  for (const run of failed.slice(0, failed.length === FAILURES_MAX ? 1 : 2)) {
+  for (const run of failed.length < FAILURES_MAX ? failed : failed.slice(0, isChoosy ? 0 : 2)) {
     const confirmed = await confirm(trials, mutation, run);
     if (confirmed !== undefined)
       cases.push({ part: trials.part.name, mutation, run, failures: failed.length, ...confirmed });

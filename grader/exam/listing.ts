@@ -6,7 +6,7 @@ import { type SourceFunction, functionsIn, linesWithoutComments, parse } from '.
 /** A window is shorter than `LISTING_LINES_MAX`, because long lines wrap. */
 const WINDOW_LINES = 24;
 /** In fewer lines, finding the changed one is no task. */
-const SEARCHED_LINES_MIN = 12;
+const LINES_MIN = 12;
 
 export interface Excerpt {
   readonly listing: Listing;
@@ -20,45 +20,53 @@ interface Line {
   readonly text: string;
 }
 
-/** The unchanged function, with a mark at the statement that the mutation removes. */
-export function markedExcerpt({ source, change, function: inside }: Mutation): Excerpt {
+/**
+ * The unchanged function, with a mark at the statement that the mutation removes.
+ * @param hidden the functions that must not be shown beside it
+ */
+export function markedExcerpt(mutation: Mutation, hidden: readonly SourceFunction[]): Excerpt {
+  const { source, change } = mutation;
   const last = change.line + change.before.split('\n').length - 1;
-  const lines = windowOf(linesOf(inside, linesWithoutComments(parse(source.text))), change.line, 0.6);
-  const listed = numbered([lines], ({ line }) => line >= change.line && line <= last);
-  return excerpt(source.file, [inside], listed, change.line);
+  const others = neighbours(mutation, hidden).filter((other) => calls(other, mutation.function));
+  const shown = withContext(mutation, source.text, others.slice(0, 1), 0.6);
+  return excerpt(mutation, shown, (line) => line >= change.line && line <= last);
 }
 
-/**
- * The changed function. A short one is shown among other functions of its file.
- *
- * @param hidden the functions that must not be shown
- * @param position from 0 to 1: where the changed line is in the window of a long function
- */
+/** @param position from 0 to 1: where the changed line is in the window of a long function */
 export function changedExcerpt(mutation: Mutation, hidden: readonly SourceFunction[], position: number): Excerpt {
-  const { source, change, function: inside } = mutation;
-  const text = linesWithoutComments(parse(applyChange(source.text, change)));
-  const own = windowOf(linesOf(inside, text), change.line, position);
-  const shown = new Map([[inside, own]]);
+  const text = applyChange(mutation.source.text, mutation.change);
+  return excerpt(mutation, withContext(mutation, text, neighbours(mutation, hidden), position), () => false);
+}
+
+/** The lines to show of each function, in the order of the file. `undefined` stands for lines that are left out. */
+type Shown = readonly (readonly [SourceFunction, readonly (Line | undefined)[]])[];
+
+/** The function of a mutation. A short one gets the first of `others` that fit. */
+function withContext(mutation: Mutation, source: string, others: readonly SourceFunction[], position: number): Shown {
+  const text = linesWithoutComments(parse(source));
+  const own = windowOf(linesOf(mutation.function, text), mutation.change.line, position);
+  const shown = [[mutation.function, own] as const];
   let count = own.length;
-  for (const other of neighbours(mutation)) {
+  for (const other of others) {
     const lines = linesOf(other, text);
-    const isHidden = hidden.some(({ node }) => node.getText() === other.node.getText());
-    if (isHidden || count >= SEARCHED_LINES_MIN || count + lines.length > WINDOW_LINES) continue;
-    shown.set(other, lines);
+    if (count >= LINES_MIN || count + lines.length > WINDOW_LINES) continue;
+    shown.push([other, lines]);
     count += lines.length;
   }
-  const functions = [...shown.keys()].sort((left, right) => left.first - right.first);
-  const listed = numbered(functions.map((each) => shown.get(each)!));
-  return excerpt(source.file, functions, listed, change.line);
+  return shown.sort(([left], [right]) => left.first - right.first);
+}
+
+function calls({ node }: SourceFunction, { name }: SourceFunction): boolean {
+  return node.getText().includes(`${name}(`);
 }
 
 /** The other functions of the file: first the callers and callees, and then the nearest. */
-function neighbours({ source, function: inside }: Mutation): SourceFunction[] {
-  const calls = ({ node }: SourceFunction, { name }: SourceFunction): boolean => node.getText().includes(`${name}(`);
+function neighbours({ source, function: inside }: Mutation, hidden: readonly SourceFunction[]): SourceFunction[] {
   const distance = (other: SourceFunction): number =>
     Math.abs(other.first - inside.first) + (calls(inside, other) || calls(other, inside) ? 0 : source.text.length);
   return functionsIn(inside.node.getSourceFile())
     .filter(({ first, last }) => last < inside.first || first > inside.last)
+    .filter(({ node }) => !hidden.some((each) => each.node.getText() === node.getText()))
     .sort((left, right) => distance(left) - distance(right));
 }
 
@@ -72,7 +80,7 @@ function linesOf({ first, last }: SourceFunction, text: readonly string[]): Line
   return lines.map((each) => ({ ...each, text: each.text.slice(indentation) }));
 }
 
-/** The first line of a function, and the lines around `line`. `undefined` stands for lines that are left out. */
+/** The first line of a function, and the lines around `line`. */
 function windowOf(lines: readonly Line[], line: number, position: number): (Line | undefined)[] {
   if (lines.length <= WINDOW_LINES + 2) return [...lines];
   const at = lines.findLastIndex((each) => each.line <= line);
@@ -87,26 +95,16 @@ function windowOf(lines: readonly Line[], line: number, position: number): (Line
   ];
 }
 
-type NumberedLine = ListedLine & { readonly line: number };
-
-function numbered(functions: readonly (Line | undefined)[][], isMarked?: (line: Line) => boolean): NumberedLine[] {
-  let number = 0;
-  return functions
-    .flat()
-    .map((each) =>
-      each === undefined
-        ? { line: Infinity, number: null, text: '…' }
-        : { ...each, number: ++number, ...(isMarked?.(each) === true && { isMarked: true }) },
-    );
-}
-
-function excerpt(file: string, functions: readonly SourceFunction[], lines: NumberedLine[], line: number): Excerpt {
+function excerpt({ source, change }: Mutation, shown: Shown, isMarked: (line: number) => boolean): Excerpt {
+  const all = shown.flatMap(([, lines]) => lines);
+  const printed = all.filter((each) => each !== undefined);
+  const lines = all.map((each): ListedLine =>
+    each === undefined
+      ? { number: null, text: '…' }
+      : { number: printed.indexOf(each) + 1, text: each.text, ...(isMarked(each.line) && { isMarked: true }) },
+  );
   return {
-    listing: {
-      file,
-      function: functions.map(({ name }) => name).join(', '),
-      lines: lines.map(({ line: _, ...listed }) => listed),
-    },
-    number: lines.findLast((each) => each.line <= line)!.number!,
+    listing: { file: source.file, function: shown.map(([{ name }]) => name).join(', '), lines },
+    number: printed.findLastIndex(({ line }) => line <= change.line) + 1,
   };
 }

@@ -1,6 +1,6 @@
 /** The story of "What happens next?": the unchanged code up to the input of a turning point, and the state before it. */
 import { type Episode, STATE_KINDS, eventsOfKind, inputText } from '#harness/report/story/episodes';
-import { clipped, fakeMessageIn } from '#harness/report/story/sentences';
+import { fakeMessageIn, withoutEmptyItems } from '#harness/report/story/sentences';
 import { capitalized, subjectIn } from '#harness/report/story/subject';
 import { tellStory } from '#harness/report/story/tell-story';
 import { findWitness } from '#harness/report/story/witness';
@@ -13,8 +13,6 @@ export interface NextStep {
   readonly story: Story;
   /** The same story, whose last step has its effects. */
   readonly whole: Story;
-  /** The input, as a clause: ``node 1 receives `vote …` from node 2``. */
-  readonly input: string;
   /** See `Details.lines`. */
   readonly state: readonly string[];
 }
@@ -39,16 +37,18 @@ export function nextStep(point: TurningPoint): NextStep {
   };
   const cut = tell({ ...culprit, events: culprit.events.slice(0, 1), changes: new Map() });
   const input = describeInput(culprit);
-  const last = { ...cut.steps.at(-1)!, say: clipped(`${capitalized(input)}.`, SENTENCE_MAX) };
-  const state = stateBefore(point);
+  const isLong = input.length >= SENTENCE_MAX || inputText(culprit).includes('\n');
+  const [, name, rest] = /^(\w*):?(?: of)? ?(.*)$/s.exec(inputText(culprit))!;
+  const say = isLong ? `The test calls ${code(name!)} with the input that is listed here.` : `${capitalized(input)}.`;
+  const listed = isLong ? ['The input:', ...rest!.split('\n').map((line) => `  ${line}`)] : [];
   return {
-    story: { ...cut, steps: cut.steps.with(-1, last) },
+    story: { ...cut, steps: cut.steps.with(-1, { ...cut.steps.at(-1)!, say }) },
     whole: tell(culprit),
-    input,
-    state: input.length < SENTENCE_MAX ? state : [...state, ...`The input: ${inputText(culprit)}`.split('\n')],
+    state: [...stateBefore(point), ...listed],
   };
 }
 
+/** The input of an episode, as a clause: ``node 1 receives `vote …` from node 2``. */
 export function describeInput(episode: Episode): string {
   const { cause, actor, origin } = episode;
   const [fake, text] = [fakeMessageIn(episode), inputText(episode)];
@@ -65,19 +65,23 @@ function stateBefore({ run, episodes, distance }: TurningPoint): string[] {
   for (const { actor, kind, data } of run.events.slice(0, culprit.events[0]!.index))
     if (actor === culprit.actor && STATE_KINDS.has(kind))
       for (const [name, value] of Object.entries(data)) fields.set(name, String(value));
+  if (inputText(culprit) !== 'tick') fields.delete('timer');
+  fields.delete('lastIndex');
   const ready = eventsOfKind(culprit, 'result')
     .map(({ data }) => String(data['what']))
-    .filter((note) => READY_NOTE.test(note));
+    .filter((note) => READY_NOTE.test(note))
+    .map((note) => `Its ready has ${withoutEmptyItems(note.replace(READY_NOTE, ''))}`);
   // The message describes the moment of the failure.
   const described = distance === 0 ? situationIn(run.message) : [];
-  return [...described, ...describeFields(culprit.actor, fields), ...ready.slice(0, 1)];
+  const isNews = (line: string): boolean => !inputText(culprit).includes(line.replace(/\.$/, ''));
+  return [...described.filter(isNews), ...describeFields(culprit.actor, fields), ...ready.slice(0, 1)];
 }
 
 const SHORT_VALUE_MAX = 12;
 
 /** One line for the short fields together, and one for each long field. */
 function describeFields(actor: string, fields: ReadonlyMap<string, string>): string[] {
-  const set = [...fields].filter(([name, value]) => value !== '' && name !== 'lastIndex');
+  const set = [...fields].filter(([, value]) => value !== '');
   const isShort = ([, value]: readonly string[]): boolean => value!.length <= SHORT_VALUE_MAX;
   const short = set.filter(isShort).map(([name, value]) => `${name} ${value}`);
   const long = set.filter((field) => !isShort(field)).map(([name, value]) => `  ${name}: ${value}`);

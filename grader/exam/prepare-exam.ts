@@ -53,8 +53,9 @@ export async function prepareExam(
     const start = trials.cost;
     for (const mutation of mutationsToTry(trials, runs, draw)) {
       const cost = trials.cost - start;
-      if (cost > COST_MAX || (cost > COST_USUAL && chooseQuestions(cases, draw) !== undefined)) break;
-      for (const found of await casesOf(trials, mutation, runs)) {
+      const hasEnough = cost > COST_USUAL / 2 && chooseQuestions(cases, draw) !== undefined;
+      if (cost > (hasEnough ? COST_USUAL : COST_MAX)) break;
+      for (const found of await casesOf(trials, mutation, runs, hasEnough)) {
         const point = findTurningPoint(found);
         const traces = { passed: [], failed: [] };
         cases.push({ ...found, traces, story: failureStory(found), point, next: point && nextStep(point) });

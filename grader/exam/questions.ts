@@ -1,6 +1,6 @@
 /** Words the three questions about a case, and their keys. */
 import { clipped } from '#harness/report/story/sentences';
-import { capitalized, subjectIn } from '#harness/report/story/subject';
+import { capitalized } from '#harness/report/story/subject';
 import type { Story } from '#harness/story/story';
 
 import { DETAILS_MAX, type FindBugQuestion, type Key, type NextStepQuestion, type WhyLineQuestion } from './exam';
@@ -8,8 +8,8 @@ import type { Case } from './find-cases';
 import type { Excerpt } from './listing';
 import { type Mutation, isRemoval } from './mutations';
 import { type NextStep, describeInput } from './next-step';
-import { failedRun, withoutPlaces } from './tell-failure';
-import { FIELDS, type TurningPoint, code, describeDeeds } from './turning-point';
+import { withoutPlaces } from './tell-failure';
+import { FIELDS, type TurningPoint, code, describeDeeds, isFakePeer } from './turning-point';
 
 /** A case with what its questions tell. */
 export interface ToldCase extends Case {
@@ -28,7 +28,7 @@ export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: Nex
   return {
     kind: 'next',
     part,
-    ask: `This is a run of your own code. ${askFor(point)} Say which part of your code decides this, and why it must.`,
+    ask: `This is a run of your own code. ${askFor(point)} Say which line of your code decides this, and why.`,
     story: next.story,
     ...(next.state.length > 0 && { details: { title: 'Before the last step', lines: next.state } }),
     key: {
@@ -45,7 +45,10 @@ export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: Nex
 
 function askFor({ aspect, episodes }: TurningPoint): string {
   const { actor } = episodes.at(-1)!;
-  if (aspect === 'answer') return 'How does it react to the last step: what does it return, answer or call?';
+  if (aspect === 'answer')
+    return isFakePeer(episodes.at(-1)!)
+      ? 'What does it answer or call in the last step, if anything?'
+      : 'What is the result of the last step?';
   if (aspect === 'write') return 'What does it write in the last step, if anything?';
   if (aspect === 'messages') return 'What does it send in the last step, if anything?';
   return `What happens to the ${FIELDS.get(aspect)} of ${actor} in the last step, if anything?`;
@@ -61,7 +64,7 @@ export function findBugQuestion(found: ToldCase, { listing, number }: Excerpt): 
     ask: isRemoved
       ? 'One line of your code below was removed, and now this run fails. What is missing, and how does that cause it?'
       : 'One line of your code below was changed, and now this run fails. Which line, and how does it cause the failure?',
-    story,
+    story: lines.length > 0 ? withShortVerdict(found) : story,
     ...(lines.length > 0 && { details: { title: 'The test says', lines: lines.slice(0, DETAILS_MAX) } }),
     code: listing,
     key: {
@@ -71,10 +74,17 @@ export function findBugQuestion(found: ToldCase, { listing, number }: Excerpt): 
         : `Line ${number} of the sheet has ${quotedCode(mutation.to)} instead of ${quotedCode(mutation.from)}.`,
       mentions: [
         isRemoved ? 'What the missing line does, and about where.' : 'The line, and a repair that means the same.',
-        `How it causes the failure. ${contrast(found) ?? verdictOf(found)}`,
+        `How it causes the failure. ${contrast(found) ?? ''}`.trimEnd(),
       ],
     },
   };
+}
+
+/** The story, whose last step does not repeat the message. */
+function withShortVerdict({ story, failure }: ToldCase): Story {
+  const last = story.steps.at(-1)!;
+  const say = `The test fails, because the property ${code(failure.property)} is violated.`;
+  return (last.messages ?? []).length > 0 ? story : { ...story, steps: story.steps.with(-1, { ...last, say }) };
 }
 
 /** The lines of the failure's message; none if the story already says all of it. */
@@ -98,7 +108,7 @@ export function whyLineQuestion(found: ToldCase, { listing }: Excerpt): WhyLineQ
       ...keyOf(found),
       answer: `Without it, the test reports: ${clipped(message.replaceAll('`', "'"), 1.5 * QUOTED_MAX)}`,
       mentions: [
-        `A situation in which the ${marked} matters. ${difference ?? 'The story is one.'}`,
+        `A situation in which the ${marked} matters, such as that of the answer. ${difference ?? ''}`.trimEnd(),
         'The harm that follows, not only what the code does. Another run with the same kind of harm is right too.',
       ],
     },
@@ -126,12 +136,8 @@ function contrast({ point, mutation }: ToldCase): string | undefined {
   ];
   if (real.length + changed.length > 1.5 * QUOTED_MAX) return undefined;
   const input = describeInput(point.episodes.at(-1)!);
-  const when = input.length > QUOTED_MAX ? 'In this run' : `When ${input}`;
+  const when = input.length > CODE_MAX ? 'In this run' : `When ${input}`;
   return `${when}, the student's code ${real}. ${isRemoval(mutation) ? 'Without the line' : 'With the change'}, it ${changed}.`;
-}
-
-function verdictOf(found: ToldCase): string {
-  return clipped(subjectIn(failedRun(found)).verdict.replaceAll('`', "'"), QUOTED_MAX);
 }
 
 function ifChanged(mutation: Mutation): string {

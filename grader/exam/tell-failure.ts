@@ -30,5 +30,5 @@ export function withoutPlaces(message: string): string {
   const lines = message.split('\n');
   const stack = lines.findIndex((line) => /^\s+at .*\.ts:\d+/.test(line));
   const kept = stack < 0 ? lines : lines.slice(0, Math.max(1, stack - 1));
-  return kept.join('\n').replace(/[^.\n]*\S+\.ts:\d+[^\n]*/g, '');
+  return kept.join('\n').replace(/(?:, )?[^,\n]*\.ts:\d+.*/g, '.');
 }

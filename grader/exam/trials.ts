@@ -3,6 +3,7 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { GradePool } from '#grader/run/make-pool';
 import type { ExplainResult, ExplainTask, PartFolders, SourceEdit, TrialResult } from '#grader/worker/task';
 import { STEP_COST } from '#harness/simulation/milestones';
+import type { SubmitOptions } from '#harness/workers/pool/worker-pool';
 import type { Part } from '#kit/parts';
 
 import { type Mutation, applyChange } from './mutations';
@@ -24,9 +25,6 @@ const DEATH_COST = 3_000_000;
 /** The cost of compiling a changed file. */
 const COMPILE_COST = 60_000;
 
-/** The probes end the loops of the part itself. This limit only ends a loop in other code. */
-const SPIN_CPU_SECONDS = 3;
-
 export class Trials {
   /** The cost of all runs so far. */
   cost = 0;
@@ -41,7 +39,7 @@ export class Trials {
   async run({ test, seed }: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {
     const { folders, part } = this;
     const task = { testId: test.id, folders, seed, probed: part.folder, costMax, edit: this.editFor(mutation) };
-    const end = await this.pool.submit({ kind: 'trial', ...task }, { spinCpuSeconds: () => SPIN_CPU_SECONDS }).end;
+    const end = await this.pool.submit({ kind: 'trial', ...task }, limitsFor(mutation)).end;
     const result: TrialResult =
       end?.kind === 'done' && end.result.kind === 'trial'
         ? end.result
@@ -57,7 +55,7 @@ export class Trials {
     mutation?: Mutation,
   ): Promise<ExplainResult | undefined> {
     const task = { testId: test.id, folders: this.folders, seed, edit: this.editFor(mutation), ...options };
-    const end = await this.pool.submit({ kind: 'explain', ...task }, { spinCpuSeconds: () => SPIN_CPU_SECONDS }).end;
+    const end = await this.pool.submit({ kind: 'explain', ...task }, limitsFor(mutation)).end;
     const result = end?.kind === 'done' && end.result.kind === 'explain' ? end.result : undefined;
     this.cost += result === undefined ? DEATH_COST : cost + Math.min(10 * cost, options.maxEvents * STEP_COST);
     return result;
@@ -69,4 +67,9 @@ export class Trials {
     this.compiled = mutation;
     return { file: mutation.source.path, source: applyChange(mutation.source.text, mutation.change) };
   }
+}
+
+/** The probes end a mutation's endless loop in the part itself. This shorter limit ends one in other code. */
+function limitsFor(mutation: Mutation | undefined): SubmitOptions<number> {
+  return mutation === undefined ? {} : { spinCpuSeconds: () => 3 };
 }

@@ -5,6 +5,7 @@
 import { failingPart } from '#harness/report/failing-part';
 import { type Episode, episodesIn, eventsOfKind, inputText } from '#harness/report/story/episodes';
 import type { FailedRun } from '#harness/report/story/failed-run';
+import { withoutEmptyItems } from '#harness/report/story/sentences';
 import type { TraceEvent } from '#harness/trace/trace';
 
 import type { Case } from './find-cases';
@@ -31,6 +32,8 @@ export const FIELDS: ReadonlyMap<string, string> = new Map(
 
 /** The note of a fake Raft node that gives the solution its input. */
 export const READY_NOTE = /^raft\.ready returns /;
+
+const END_NOTE = /^\w+ (?:returns|completes)$/;
 
 export function findTurningPoint(found: Case): TurningPoint | undefined {
   const { passed, failed } = found.traces;
@@ -66,15 +69,13 @@ function isInput({ cause }: Episode): boolean {
 function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]> {
   const texts = (field: string, ...kinds: string[]): string[] =>
     eventsOfKind(episode, ...kinds).map(({ data }) => String(data[field] ?? ''));
-  const notes = texts('what', 'result').filter((note) => !READY_NOTE.test(note) && !note.includes('RunFailed'));
   const isRequest = episode.cause === 'request';
-  const answers = isRequest ? texts('result', 'return').map((text) => `answers ${text}`) : notes;
+  const answers = isRequest ? texts('result', 'return').map((text) => `answers ${code(text)}`) : answersIn(episode);
   const sent = isRequest ? [] : texts('summary', 'send', 'attempt');
   const written = texts('operations', 'write').flatMap((batch) => batch.split('; '));
-  // The state of a peer with a fake Raft node is that of the test.
-  const changes = /^region/.test(episode.actor) ? undefined : episode.changes;
+  const changes = isFakePeer(episode) ? undefined : episode.changes;
   return new Map([
-    ['answer', answers.map(predicate)],
+    ['answer', answers],
     ...[...FIELDS].map(([field, name]): [string, string[]] => {
       const value = changes?.get(field);
       return [field, value === undefined ? [] : [`sets its ${name} to ${code(value)}`]];
@@ -84,25 +85,46 @@ function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]> {
   ]);
 }
 
+/** The notes of a call, as predicates. A note that is no predicate is a call that the solution makes. */
+function answersIn(episode: Episode): string[] {
+  const notes = eventsOfKind(episode, 'result')
+    .map(({ data }) => String(data['what']))
+    .filter((note) => !READY_NOTE.test(note) && !/RunFailed|^raft\.advance/.test(note));
+  const answers = notes.filter((note) => !END_NOTE.test(note)).map(predicate);
+  // A proposal of a peer that throws leaves no note.
+  const hasThrown = isFakePeer(episode) && inputText(episode).startsWith('propose') && notes.length === 0;
+  return hasThrown ? ['throws an error'] : answers;
+}
+
 function predicate(note: string): string {
-  const [, verb, object] = /^(returns|throws|answers|sends|adds to the batch):? (.+)$/s.exec(note) ?? [];
-  return verb === undefined ? `calls ${code(note.replace(/ returns .*/, ''))}` : `${verb} ${code(object!)}`;
+  const [, command, answer] = /^answers "(.*)": (.+)$/s.exec(note) ?? [];
+  if (answer !== undefined) return `answers ${code(answer.replace(/ \(.*\)$/s, ''))} to ${code(command!)}`;
+  const [, verb, object] = /^(returns|throws|sends|adds to the batch):? (.+)$/s.exec(note) ?? [];
+  if (verb === undefined) return `calls ${code(note.replace(/ (?:returns|throws|is called).*/, ''))}`;
+  return `${verb} ${code(withoutEmptyItems(object!))}`;
+}
+
+/** Whether the actor is a peer with a fake Raft node, whose state the test sets. */
+export function isFakePeer({ actor }: Episode): boolean {
+  return actor.startsWith('region');
 }
 
 export function code(text: string): string {
-  return `\`${text.replaceAll('`', "'").replace(/\s*\n\s*/g, ' ')}\``;
+  return `\`${text.replaceAll('`', "'").replace(/\s*\n\s*/g, '; ')}\``;
 }
 
-/** What the code does at the turning point, as one predicate. Deeds that both versions share come last. */
+const NOTHING: Readonly<Record<string, string>> = {
+  answer: 'gives no answer and no error',
+  messages: 'sends nothing',
+  write: 'writes nothing',
+};
+
+/** What one version of the code does at the turning point, as one predicate. `others` are the deeds of the other. */
 export function describeDeeds({ aspect }: TurningPoint, deeds: readonly string[], others: readonly string[]): string {
   const own = deeds.filter((deed) => !others.includes(deed));
-  if (deeds.length > 0 && deeds.length <= 2) return deeds.join(' and ');
-  if (own.length > 0) return `${own.slice(0, 2).join(' and ')}, among other things`;
   const missing = others.find((deed) => !deeds.includes(deed));
-  if (deeds.length > 0 && missing !== undefined) return `does not ${missing.replace(/s /, ' ')}`;
-  if (deeds.length > 0) return deeds.join(', then ');
-  const nothing = { answer: 'gives no answer and no error', messages: 'sends nothing', write: 'writes nothing' }[
-    aspect
-  ];
-  return nothing ?? `keeps its ${FIELDS.get(aspect)}`;
+  if (deeds.length === 0) return NOTHING[aspect] ?? `keeps its ${FIELDS.get(aspect)}`;
+  if (deeds.length === 1) return `${missing !== undefined && own.length === 0 ? 'only ' : ''}${deeds[0]}`;
+  if (own.length > 0) return deeds.length === 2 ? deeds.join(' and ') : `${own[0]}, among other things`;
+  return missing === undefined ? deeds.join(', then ') : `does not ${missing.replace(/s /, ' ')}`;
 }

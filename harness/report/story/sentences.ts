@@ -193,7 +193,7 @@ function tellResults(episode: Episode, { key }: Subject): readonly string[] {
 }
 
 /** Shortens a list such as `hard state: none; entries to apply: 3@1`. */
-function withoutEmptyItems(list: string): string {
+export function withoutEmptyItems(list: string): string {
   return (
     list
       .split('; ')
