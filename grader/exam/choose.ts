@@ -1,12 +1,13 @@
 /** Rates the questions that the cases allow, and chooses three that have different ideas. */
 import { inputText } from '#harness/report/story/episodes';
+import { literalsIn } from '#harness/report/story/subject';
 import type { Story } from '#harness/story/story';
 import type { Property } from '#harness/verdict/property';
 
 import { DETAILS_MAX, type ExamWithQuestions } from './exam';
 import { FAILURES_MAX, isRandom } from './find-cases';
 import { changedExcerpt, markedExcerpt } from './listing';
-import { type MutationKind, isRemoval } from './mutations';
+import { type MutationKind, isRemoval, nameOf } from './mutations';
 import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, whyLineQuestion } from './questions';
 import { describeDeeds } from './turning-point';
 
@@ -18,36 +19,66 @@ interface Rated {
   readonly score: number;
 }
 
-/** The seed adds up to this much to a score, so that it chooses among the good questions. */
-const CHANCE = 3;
+/** The seed adds up to this much to the score of a function, and to that of a case, and so chooses among good questions. */
+const CHANCE = 3.5;
 
-/** @returns `undefined` if no three cases differ enough */
-export function chooseQuestions(cases: readonly ToldCase[], draw: Draw): ExamWithQuestions['questions'] | undefined {
-  const [nexts, bugs, whys] = [rateNext, rateBug, rateWhy].map((rate) =>
-    cases.flatMap((found): Rated[] => {
-      const { file, line, after } = found.mutation.change;
-      const score = rate(found);
-      const chance = CHANCE * draw(`${rate.name} ${file} ${line} ${after}`);
-      return score === undefined ? [] : [{ found, score: score + rateRun(found) + chance }];
-    }),
+/** "Find the bug" should print at least this many lines. */
+const SEARCHED_LINES_MIN = 8;
+
+type Three = readonly [next: ToldCase, bug: ToldCase, why: ToldCase];
+
+export function hasThreeQuestions(cases: readonly ToldCase[]): boolean {
+  return bestThree(cases, cases, () => 0) !== undefined;
+}
+
+/**
+ * @param bugs the cases that "Find the bug" may use
+ * @returns `undefined` if no three cases differ enough
+ */
+export function chooseQuestions(
+  cases: readonly ToldCase[],
+  draw: Draw,
+  bugs = cases,
+): ExamWithQuestions['questions'] | undefined {
+  const three = bestThree(cases, bugs, draw);
+  if (three === undefined) return undefined;
+  const [next, bug, why] = three;
+  const hidden = three.map(({ mutation }) => mutation.function);
+  const excerpt = changedExcerpt(bug.mutation, hidden, draw('window'));
+  const others = bugs.filter(({ mutation }) => mutation.function !== bug.mutation.function);
+  const longer = excerpt.listing.lines.length < SEARCHED_LINES_MIN ? chooseQuestions(cases, draw, others) : undefined;
+  return (
+    longer ?? [
+      nextStepQuestion(next, next.point!, next.next!),
+      findBugQuestion(bug, excerpt),
+      whyLineQuestion(why, markedExcerpt(why.mutation, hidden)),
+    ]
   );
-  let best: { readonly three: readonly ToldCase[]; readonly score: number } | undefined;
-  for (const next of nexts!)
-    for (const bug of bugs!)
-      for (const why of whys!) {
-        const three = [next.found, bug.found, why.found];
+}
+
+function bestThree(cases: readonly ToldCase[], bugCases: readonly ToldCase[], draw: Draw): Three | undefined {
+  const rated = (kind: string, among: readonly ToldCase[], rate: (found: ToldCase) => number | undefined): Rated[] =>
+    among.flatMap((found) => {
+      const { mutation, run } = found;
+      const score = rate(found);
+      const names = [
+        `${mutation.source.file} ${mutation.function.name}`,
+        `${nameOf(mutation)} ${run.test.id} ${run.seed}`,
+      ];
+      const chance = names.reduce((sum, name) => sum + CHANCE * draw(`${kind} ${name}`), 0);
+      return score === undefined ? [] : [{ found, score: score + rateRun(found) + chance }];
+    });
+  const [bugs, whys] = [rated('bug', bugCases, rateBug), rated('why', cases, rateWhy)];
+  let best: { readonly three: Three; readonly score: number } | undefined;
+  for (const next of rated('next', cases, rateNext))
+    for (const bug of bugs)
+      for (const why of whys) {
+        const three = [next.found, bug.found, why.found] as const;
         const variety = three.reduce((sum, each, i) => sum + rateDifference(each, three.at(i - 1)!), 0);
         const score = next.score + bug.score + why.score + variety;
         if (score > (best?.score ?? -Infinity)) best = { three, score };
       }
-  if (best === undefined) return undefined;
-  const [next, bug, why] = best.three as [ToldCase, ToldCase, ToldCase];
-  const hidden = best.three.map(({ mutation }) => mutation.function);
-  return [
-    nextStepQuestion(next, next.point!, next.next!),
-    findBugQuestion(bug, changedExcerpt(bug.mutation, hidden, draw('window'))),
-    whyLineQuestion(why, markedExcerpt(why.mutation, hidden)),
-  ];
+  return best?.three;
 }
 
 function rateDifference(left: ToldCase, right: ToldCase): number {
@@ -63,18 +94,20 @@ function rateDifference(left: ToldCase, right: ToldCase): number {
 const CHORES: ReadonlySet<string> = new Set<Property>(['open iterators', 'named errors', 'impossible commands']);
 
 /** A line is worth a question if it serves one rule, if the test's title states that rule, and if the failure follows soon. */
-function rateRun({ mutation, run, failures, failure, point }: ToldCase): number {
+function rateRun({ mutation, run, failures, failure, point, story }: ToldCase): number {
   const { property, verdict, message } = failure;
   const delay = point === undefined ? 1.5 : Math.min(3, point.distance / 2);
   const about = `${run.test.id} ${run.test.title} ${run.test.docsAnchor}`.toLowerCase();
   const isNamed = property.split(' ').some((word) => word.length > 3 && about.includes(word.slice(0, 5)));
+  const hasFault = story.steps.some(({ fault }) => fault !== undefined);
   const isChore = CHORES.has(property) || /\.close\(\)|injected by the test/.test(mutation.from + message);
-  const flaws = (isNamed ? 0 : 1) + (isChore ? 3 : 0) + (isRandom(run) ? 2 : 0) + (verdict === 'stuck' ? 3 : 0);
-  return -(failures === FAILURES_MAX ? 5 : (failures - 1) * 0.7) - delay - flaws;
+  const flaws =
+    (isNamed ? 0 : 1) + (isChore ? 3 : 0) + (isRandom(run) && !hasFault ? 2 : 0) + (verdict === 'stuck' ? 3 : 0);
+  return -(failures - 1) * 0.7 - delay - flaws;
 }
 
 /** How well each kind of mutation stands for a decision. */
-const DECISIVE: Partial<Record<MutationKind, number>> = { boundary: 2, condition: 2, guard: 2, value: 1 };
+const DECISIVE: Partial<Record<MutationKind, number>> = { boundary: 2, condition: 2, guard: 2, operand: 1, value: 1 };
 
 function rateNext({ mutation, point, next }: ToldCase): number | undefined {
   if (point === undefined || next === undefined || next.state.length > DETAILS_MAX) return undefined;
@@ -82,13 +115,24 @@ function rateNext({ mutation, point, next }: ToldCase): number | undefined {
   // The write of a request that is still in flight can appear in the step of a later call.
   if (point.aspect === 'write' && /^\w+$/.test(input) && input !== 'handleReadies') return undefined;
   const answer = describeDeeds(point, point.real, point.changed);
+  const shown = [...next.story.steps.map(({ say }) => say), ...next.state].join('\n');
+  // Nobody can predict a key or a value that the sheet does not show. A quotation that is cut cannot be checked.
+  const isShown = (literal: string): boolean => shown.includes(literal) || literal === '""';
+  if (!literalsIn(answer).every(isShown) || answer.includes('…')) return undefined;
   const reading = textLength(next.story) + next.state.join().length;
   const hasContext = next.state.length > 0 || next.story.steps.length > 1;
   const isOnlyOrder =
     new Set([...point.real, ...point.changed]).size === Math.min(new Set(point.real).size, new Set(point.changed).size);
   // A student cannot count the ticks that a story leaves out, and does not see what the entries of a ready contain.
   const isPartlyShown = input === 'tick' || input === 'handleReadies';
-  const flaws = (hasContext ? 0 : 3) + (isPartlyShown ? 4 : 0) + (isOnlyOrder ? 6 : 0) + (point.distance > 0 ? 1 : 0);
+  const isTold = /"(?:refused|accepted|ignored)"/.test(input);
+  const flaws =
+    (hasContext ? 0 : 3) +
+    (isTold ? 6 : 0) +
+    (mutation.kind === 'removal' ? 1 : 0) +
+    (isPartlyShown ? 4 : 0) +
+    (isOnlyOrder ? 6 : 0) +
+    (point.distance > 0 ? 1 : 0);
   const length = excess(answer.length, 100) / 40 + excess(reading, 500) / 150 + excess(point.real.length, 2);
   return (DECISIVE[mutation.kind] ?? 0) - flaws - length;
 }
@@ -103,14 +147,18 @@ function rateBug(found: ToldCase): number | undefined {
   return bonus - excess(reading, 600) / 150 - excess(lines.length, DETAILS_MAX);
 }
 
-function rateWhy({ mutation, failure }: ToldCase): number | undefined {
+function rateWhy({ mutation, failure, failures }: ToldCase): number | undefined {
   if (!isRemoval(mutation)) return undefined;
   const lines = mutation.from.split('\n').length;
   const rest = mutation.function.last - mutation.function.first + 1 - lines;
   // The name of a function already says why its only statement is there, and so does the text of an error.
-  const isObvious = rest <= 2 || /['"`](?:\S+ ){3}/.test(mutation.from);
+  const obviousness = rest <= 2 ? 7 : /['"`](?:\S+ ){3}/.test(mutation.from) ? 3 : 0;
   return (
-    (mutation.kind === 'guard' ? 1 : 0) - (isObvious ? 3 : 0) - (lines - 1) - excess(failure.message.length, 350) / 150
+    (mutation.kind === 'guard' ? 1 : 0) -
+    (failures === FAILURES_MAX ? 4 : 0) -
+    obviousness -
+    (lines - 1) / 2 -
+    excess(failure.message.length, 350) / 150
   );
 }
 

@@ -21,14 +21,16 @@ export interface Case {
 
 /** Longer runs make no short story. See `costSince` for the unit. */
 const RUN_COST_MAX = { scripted: 450_000, simulation: 120_000 };
+/** A crash seldom hits a write that is not synced, so a short test with crashes gets more seeds. */
+const CRASH_SEEDS = 6;
 /** The limit of all trials of one mutation. */
-const MUTATION_COST_MAX = 600_000;
+const MUTATION_COST_MAX = 800_000;
 const SHRINK_EVENTS_MAX = { scripted: 3_000, simulation: 12_000 };
 /** A mutation that fails this many tests breaks the main path of the code. */
 export const FAILURES_MAX = 4;
 
 /**
- * Runs the first seed of each test on the unchanged code, and returns the short runs, in the order in which to try them.
+ * Runs the first seeds of each test on the unchanged code, and returns the short runs, in the order in which to try them.
  * @returns `undefined` if a run fails
  */
 export async function passedRuns(trials: Trials, planned: readonly PlannedTest[]): Promise<PassedRun[] | undefined> {
@@ -37,12 +39,17 @@ export async function passedRuns(trials: Trials, planned: readonly PlannedTest[]
     test.kind === 'simulated' && test.method !== 'exploration' && !isExtraTest(test.id) ? [{ test, seed }] : [],
   );
   const passed: PassedRun[] = [];
+  // The loop also visits the runs that it adds.
   for (const run of runs) {
     const { outcome, cost, lines } = await trials.run(run, RUN_COST_MAX[methodOf(run)]);
-    if (outcome === 'pass') passed.push({ ...run, cost, lines: new Set(lines) });
-    else if (outcome !== 'cut') return undefined;
+    if (outcome === 'cut') continue;
+    if (outcome !== 'pass') return undefined;
+    passed.push({ ...run, cost, lines: new Set(lines) });
+    const seeds = passed.filter(({ test }) => test === run.test).length;
+    const isWorthAnother = run.test.faults.includes('crash') && cost < RUN_COST_MAX.simulation / 2;
+    if (isWorthAnother && seeds < CRASH_SEEDS) runs.push({ ...run, seed: run.seed + 1 });
   }
-  const rank = (run: PassedRun): number => run.cost + (isRandom(run) ? RUN_COST_MAX.scripted : 0);
+  const rank = (run: PassedRun): number => (isRandom(run) ? RUN_COST_MAX.scripted + run.seed : run.cost);
   return passed.sort((left, right) => rank(left) - rank(right));
 }
 
@@ -98,6 +105,8 @@ async function confirm(
   const failed = await trials.explain({ ...run, seed: shrunk.seed }, replay, mutation);
   const failure = failed?.explained;
   if (failure?.verdict !== 'violation' && failure?.verdict !== 'stuck') return undefined;
+  // A test that expects an error reports a crash of the solution as a wrong error.
+  if (/\b(?:Type|Reference)Error\b/.test(failure.message)) return undefined;
   const passed = await trials.explain({ ...run, seed: shrunk.seed }, replay);
   if (passed === undefined || passed.explained !== undefined) return undefined;
   return {

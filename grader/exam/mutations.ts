@@ -20,7 +20,7 @@ export interface Mutation {
 }
 
 /** `guard` removes an `if` statement, and `removal` any other statement. */
-export type MutationKind = 'boundary' | 'operator' | 'condition' | 'value' | 'await' | 'guard' | 'removal';
+export type MutationKind = 'boundary' | 'operator' | 'condition' | 'operand' | 'value' | 'await' | 'guard' | 'removal';
 
 type Replacement = readonly [MutationKind, string];
 
@@ -32,7 +32,8 @@ export function mutationsOf(source: Source): Mutation[] {
     const visit = (node: ts.Node): void => {
       // A change of a type has no effect, and one of an error's text teaches nothing.
       if (ts.isTypeNode(node) || ts.isTemplateExpression(node)) return;
-      for (const replacement of replacementsOf(node)) found.push(mutation(source, inside, node, replacement));
+      for (const replacement of replacementsOf(node, inside.node))
+        found.push(mutation(source, inside, node, replacement));
       ts.forEachChild(node, visit);
     };
     visit(inside.node);
@@ -42,6 +43,11 @@ export function mutationsOf(source: Source): Mutation[] {
 
 export function isRemoval({ kind }: Mutation): boolean {
   return kind === 'guard' || kind === 'removal';
+}
+
+/** Identifies a mutation without a path of the machine. */
+export function nameOf({ change: { file, line, after } }: Mutation): string {
+  return `${file}:${line} ${after}`;
 }
 
 /** The text of a file after a change. */
@@ -71,12 +77,16 @@ function mutation(source: Source, inside: SourceFunction, node: ts.Node, [kind, 
   };
 }
 
-function replacementsOf(node: ts.Node): readonly Replacement[] {
+function replacementsOf(node: ts.Node, inside: ts.Node): readonly Replacement[] {
   const removals: Replacement[] = isRemovable(node) ? [[ts.isIfStatement(node) ? 'guard' : 'removal', '']] : [];
   if (firstLine(node) !== lastLine(node)) return removals;
   if (ts.isBinaryExpression(node)) return ofBinary(node);
-  if (node.kind === ts.SyntaxKind.TrueKeyword) return [['value', 'false']];
-  if (node.kind === ts.SyntaxKind.FalseKeyword) return [['value', 'true']];
+  if (ts.isIdentifier(node)) return similarNames(node, inside).map((name) => ['operand', name]);
+  // The key quotes `sync: true`, because `true` alone would say nothing.
+  if (ts.isPropertyAssignment(node) || ts.isReturnStatement(node) || ts.isArrowFunction(node)) {
+    const [, head, value, end] = /^(\w+: |return |\([^)]*\) => )(true|false)(;?)$/.exec(node.getText()) ?? [];
+    if (value !== undefined) return [['value', `${head}${value !== 'true'}${end}`]];
+  }
   if (ts.isPrefixUnaryExpression(node) && node.operator === ts.SyntaxKind.ExclamationToken)
     return ts.isCallExpression(node.operand) ? [['operator', node.operand.getText()]] : [];
   if (ts.isAwaitExpression(node) && ts.isExpressionStatement(node.parent))
@@ -102,6 +112,25 @@ const OPPOSITES: Readonly<Record<string, string>> = {
   ...{ '&&': '||', '||': '&&', '-': '+', '+=': '-=', '-=': '+=' },
 };
 
+/** The other names in the function that end in the same word, and so probably have the same type: `commitVersion`. */
+function similarNames(node: ts.Identifier, inside: ts.Node): string[] {
+  const wordOf = (name: string): string | undefined =>
+    /(?:timestamp|version|index|term)$/.exec(name.toLowerCase())?.[0];
+  const { parent, text } = node;
+  const isValue = ts.isCallExpression(parent)
+    ? parent.expression !== node
+    : ts.isBinaryExpression(parent) && parent.right === node;
+  if (!isValue || wordOf(text) === undefined) return [];
+  const names = new Set<string>();
+  const visit = (each: ts.Node): void => {
+    const isDeclaration = ts.isParameter(each) || ts.isBindingElement(each) || ts.isVariableDeclaration(each);
+    if (isDeclaration && each.end < node.getStart() && ts.isIdentifier(each.name)) names.add(each.name.text);
+    ts.forEachChild(each, visit);
+  };
+  visit(inside);
+  return [...names].filter((name) => name !== text && wordOf(name) === wordOf(text));
+}
+
 /** Whether an expression can stand anywhere without parentheses, and is not a constant. */
 function isOperand(node: ts.Node): boolean {
   return ts.isIdentifier(node) || ts.isPropertyAccessExpression(node) || ts.isCallExpression(node);
@@ -119,8 +148,10 @@ function ofBinary(node: ts.BinaryExpression): Replacement[] {
     if (found.length < 2 || /&&|\|\|/.test(first + second)) return found;
   } else if (narrowsType(node)) return [];
   if (['+', '-'].includes(operator) && /^1n?$/.test(second)) found.push(['boundary', first]);
+  if (operator === '=' && /^(?:true|false)$/.test(second)) found.push(['value', `${first} = ${second !== 'true'}`]);
   if (operator in BOUNDARIES) found.push(['boundary', `${first} ${BOUNDARIES[operator]} ${second}`]);
-  if (operator in OPPOSITES) found.push(['operator', `${first} ${OPPOSITES[operator]} ${second}`]);
+  const isComparator = operator === '-' && ts.isArrowFunction(node.parent);
+  if (operator in OPPOSITES && !isComparator) found.push(['operator', `${first} ${OPPOSITES[operator]} ${second}`]);
   return found;
 }
 

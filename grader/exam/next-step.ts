@@ -6,6 +6,7 @@ import { tellStory } from '#harness/report/story/tell-story';
 import { findWitness } from '#harness/report/story/witness';
 import { SENTENCE_MAX, type Story } from '#harness/story/story';
 
+import { RECORDS, isSelfContained } from './tell-failure';
 import { READY_NOTE, type TurningPoint, code } from './turning-point';
 
 export interface NextStep {
@@ -27,7 +28,7 @@ export function nextStep(point: TurningPoint): NextStep {
   const subject = subjectIn({ ...run, events: run.events.slice(0, start + 1) });
   const ended = episodes.filter((each) => each.events.at(-1)!.index < start);
   const related = findWitness(run, subject, [...ended, culprit]).episodes.filter((each) => each !== culprit);
-  const earlier = related.slice(-EARLIER_STEPS_MAX);
+  const earlier = point.distance === 0 && isSelfContained(run.message) ? [] : related.slice(-EARLIER_STEPS_MAX);
   const tell = (last: Episode): Story => {
     const events = run.events.slice(0, last.events.at(-1)!.index + 1);
     // Without a culprit, no step is told as a wrong answer.
@@ -39,7 +40,10 @@ export function nextStep(point: TurningPoint): NextStep {
   const input = describeInput(culprit);
   const isLong = input.length >= SENTENCE_MAX || inputText(culprit).includes('\n');
   const [, name, rest] = /^(\w*):?(?: of)? ?(.*)$/s.exec(inputText(culprit))!;
-  const say = isLong ? `The test calls ${code(name!)} with the input that is listed here.` : `${capitalized(input)}.`;
+  const told = cut.steps.at(-1)!.say.replace(/, and waits\.$/, '.');
+  // The story may leave out the column family of all its requests.
+  const short = culprit.cause === 'request' && !told.includes('…') ? told : `${capitalized(input)}.`;
+  const say = isLong ? `The test calls ${code(name!)} with the input that is listed here.` : short;
   const listed = isLong ? ['The input:', ...rest!.split('\n').map((line) => `  ${line}`)] : [];
   return {
     story: { ...cut, steps: cut.steps.with(-1, { ...cut.steps.at(-1)!, say }) },
@@ -59,14 +63,14 @@ export function describeInput(episode: Episode): string {
   return `the test calls ${code(text)}${actor.startsWith('node') ? ` of ${actor}` : ''}`;
 }
 
-function stateBefore({ run, episodes, distance }: TurningPoint): string[] {
+function stateBefore({ run, episodes, distance, aspect }: TurningPoint): string[] {
   const culprit = episodes.at(-1)!;
   const fields = new Map<string, string>();
   for (const { actor, kind, data } of run.events.slice(0, culprit.events[0]!.index))
     if (actor === culprit.actor && STATE_KINDS.has(kind))
       for (const [name, value] of Object.entries(data)) fields.set(name, String(value));
   if (inputText(culprit) !== 'tick') fields.delete('timer');
-  fields.delete('lastIndex');
+  for (const name of ['lastIndex', ...(aspect === 'write' ? [] : ['raftState', 'applyState'])]) fields.delete(name);
   const ready = eventsOfKind(culprit, 'result')
     .map(({ data }) => String(data['what']))
     .filter((note) => READY_NOTE.test(note))
@@ -85,17 +89,20 @@ function describeFields(actor: string, fields: ReadonlyMap<string, string>): str
   const isShort = ([, value]: readonly string[]): boolean => value!.length <= SHORT_VALUE_MAX;
   const short = set.filter(isShort).map(([name, value]) => `${name} ${value}`);
   const long = set.filter((field) => !isShort(field)).map(([name, value]) => `  ${name}: ${value}`);
-  return set.length === 0 ? [] : [`${capitalized(actor)} has: ${short.join('; ')}`.trimEnd(), ...long];
+  return set.length === 0
+    ? []
+    : [`The state${/\d$/.test(actor) ? ` of ${actor}` : ''}: ${short.join('; ')}`.trimEnd(), ...long];
 }
 
-/** The line of a message that introduces a list of records. */
-const RECORDS = /^(?:.*\. )?((?:Before, the|The) region (?:had|has)\b[^.]*:.*)$/;
+/** Words that give the reason for the right answer, and words that tell what the changed code did. */
+const REASON = /\b(?:because|which|must|should|[Ss]o)\b/;
+const RESULT = /\b(?:return(?:s|ed)|answered|thr[eo]ws?|got|gave|sent|became|wrote|accepted|refused|failed)\b/;
 
 /** What a failure's message says before it judges, and its list of the records on the disk. */
 function situationIn(message: string): string[] {
   const lines = message.split('\n');
   const [before = ''] = message.split(/\b(?:[Ee]xpected|The response is|[Ff]ound)\b/, 1);
-  const isNeutral = before !== message && !/\b(?:because|which|must|should|[Ss]o)\b/.test(before);
+  const isNeutral = before !== message && !REASON.test(before) && !RESULT.test(before);
   const situation = isNeutral ? before.replace(/[:,]\s*$/, '.').split('\n') : [];
   const first = lines.findIndex((line) => RECORDS.test(line));
   const end = lines.findIndex((line, i) => i > first && !line.startsWith(' '));

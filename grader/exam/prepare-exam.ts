@@ -5,10 +5,10 @@ import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { Selection } from '#grader/run/plan/plan';
 import type { PartFolders } from '#grader/worker/task';
 
-import { type Draw, chooseQuestions } from './choose';
+import { type Draw, chooseQuestions, hasThreeQuestions } from './choose';
 import type { Exam } from './exam';
 import { casesOf, passedRuns, runsThatReach } from './find-cases';
-import { type Mutation, isRemoval, mutationsOf } from './mutations';
+import { type Mutation, isRemoval, mutationsOf, nameOf } from './mutations';
 import { nextStep } from './next-step';
 import type { ToldCase } from './questions';
 import { sourcesOf } from './source';
@@ -22,7 +22,7 @@ export interface ExamOptions {
 }
 
 /** The limits of the search in one part: normally, and while there are no three questions. See `costSince`. */
-const [COST_USUAL, COST_MAX] = [10_000_000, 25_000_000];
+const [COST_USUAL, COST_MAX] = [10_000_000, 22_000_000];
 
 /** An exam has three questions, so it needs no more parts. */
 const PARTS_MAX = 3;
@@ -44,7 +44,7 @@ export async function prepareExam(
   const cases: ToldCase[] = [];
   const passing: string[] = [];
   for (const part of sortedBy(parts, ({ name }) => draw(name))) {
-    if (passing.length >= PARTS_MAX && chooseQuestions(cases, draw) !== undefined) break;
+    if (passing.length >= PARTS_MAX && hasThreeQuestions(cases)) break;
     const trials = new Trials(pool, foldersUpTo(part.name, folders), part);
     const planned = selection.tests.filter(({ test }) => test.part === part.name);
     const runs = await passedRuns(trials, planned);
@@ -53,9 +53,9 @@ export async function prepareExam(
     const start = trials.cost;
     for (const mutation of mutationsToTry(trials, runs, draw)) {
       const cost = trials.cost - start;
-      const hasEnough = cost > COST_USUAL / 2 && chooseQuestions(cases, draw) !== undefined;
+      const hasEnough = cost > COST_USUAL / 2 && hasThreeQuestions(cases);
       if (cost > (hasEnough ? COST_USUAL : COST_MAX)) break;
-      for (const found of await casesOf(trials, mutation, runs, hasEnough)) {
+      for (const found of await casesOf(trials, mutation, runs, hasEnough && isBlunt(mutation))) {
         const point = findTurningPoint(found);
         const traces = { passed: [], failed: [] };
         cases.push({ ...found, traces, story: failureStory(found), point, next: point && nextStep(point) });
@@ -78,15 +78,18 @@ function mutationsToTry({ part, folders }: Trials, runs: readonly PassedRun[], d
   const reached = sourcesOf(part, folders)
     .flatMap(mutationsOf)
     .filter((mutation) => runsThatReach(mutation, runs).length > 0);
-  // An opposite operator, or the removal of a plain statement, mostly fails every test and teaches least.
-  const chance = ({ change, kind }: Mutation): number =>
-    draw(`${change.file} ${change.line} ${change.after}`) + (kind === 'operator' || kind === 'removal' ? 0.4 : 0);
+  const chance = (mutation: Mutation): number => draw(nameOf(mutation)) + (isBlunt(mutation) ? 0.4 : 0);
   const taken = new Map<string, number>();
   return sortedBy(sortedBy(reached, chance), (mutation) => {
     const group = `${mutation.source.file} ${mutation.function.first} ${isRemoval(mutation)}`;
     taken.set(group, (taken.get(group) ?? 0) + 1);
     return taken.get(group)!;
   });
+}
+
+/** An opposite operator, or the removal of a plain statement, mostly fails every test and teaches least. */
+function isBlunt({ kind }: Mutation): boolean {
+  return kind === 'operator' || kind === 'removal';
 }
 
 /** Sorts by a rank, which is computed once per item, in the order of the items. */

@@ -71,10 +71,10 @@ export function findBugQuestion(found: ToldCase, { listing, number }: Excerpt): 
       ...keyOf(found),
       answer: isRemoved
         ? `After line ${number} of the sheet, ${quotedCode(mutation.from)} is missing.`
-        : `Line ${number} of the sheet has ${quotedCode(mutation.to)} instead of ${quotedCode(mutation.from)}.`,
+        : `Line ${number} of the sheet ${describeChange(mutation)}.`,
       mentions: [
         isRemoved ? 'What the missing line does, and about where.' : 'The line, and a repair that means the same.',
-        `How it causes the failure. ${contrast(found) ?? ''}`.trimEnd(),
+        `How it leads to the failure on the sheet. ${contrast(found) ?? ''}`.trimEnd(),
       ],
     },
   };
@@ -98,6 +98,7 @@ export function whyLineQuestion(found: ToldCase, { listing }: Excerpt): WhyLineQ
   const { mutation, part, failure } = found;
   const marked = mutation.from.includes('\n') ? 'statement' : 'line';
   const message = withoutPlaces(failure.message).replace(/\s*\n\s*/g, ' ');
+  const report = `the test reports: ${clipped(message.replaceAll('`', "'"), QUOTED_MAX + 60)}`;
   const difference = contrast(found);
   return {
     kind: 'why',
@@ -106,9 +107,9 @@ export function whyLineQuestion(found: ToldCase, { listing }: Excerpt): WhyLineQ
     code: listing,
     key: {
       ...keyOf(found),
-      answer: `Without it, the test reports: ${clipped(message.replaceAll('`', "'"), 1.5 * QUOTED_MAX)}`,
+      answer: difference ?? `Without it, ${report}`,
       mentions: [
-        `A situation in which the ${marked} matters, such as that of the answer. ${difference ?? ''}`.trimEnd(),
+        `A situation in which the ${marked} matters.${difference === undefined ? '' : ` Here ${report}`}`,
         'The harm that follows, not only what the code does. Another run with the same kind of harm is right too.',
       ],
     },
@@ -140,8 +141,13 @@ function contrast({ point, mutation }: ToldCase): string | undefined {
   return `${when}, the student's code ${real}. ${isRemoval(mutation) ? 'Without the line' : 'With the change'}, it ${changed}.`;
 }
 
+function describeChange({ kind, from, to }: Mutation): string {
+  return kind === 'await' ? 'lacks its `await`' : `has ${quotedCode(to)} instead of ${quotedCode(from)}`;
+}
+
 function ifChanged(mutation: Mutation): string {
-  const { from, to } = mutation;
+  const { kind, from, to } = mutation;
+  if (kind === 'await') return `without the \`await\` before ${quotedCode(to)}`;
   return isRemoval(mutation) ? `without ${quotedCode(from)}` : `with ${quotedCode(to)} instead of ${quotedCode(from)}`;
 }
 

@@ -2,8 +2,11 @@
 import type { FailingPart } from '#harness/report/failing-part';
 import { reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
+import { episodesIn } from '#harness/report/story/episodes';
 import { explainRun } from '#harness/report/story/explain-run';
 import type { FailedRun } from '#harness/report/story/failed-run';
+import { subjectIn } from '#harness/report/story/subject';
+import { tellStory } from '#harness/report/story/tell-story';
 import type { Story } from '#harness/story/story';
 
 import type { Case } from './find-cases';
@@ -21,8 +24,21 @@ export function failedRun({ failure }: Case, { events, isScripted, names }: Fail
   };
 }
 
+/** The line of a message that introduces the records on the disk. */
+export const RECORDS = /^(?:.*\. )?((?:Before, the|The) region (?:had|has)\b[^.]*:.*)$/m;
+
+/** If the message lists everything that the last step depends on, the story has no earlier steps. */
+export function isSelfContained(message: string): boolean {
+  return RECORDS.test(message) || /\bThe input:$/m.test(message);
+}
+
 export function failureStory(found: Case): Story {
-  return explainRun(failedRun(found)).story;
+  const recorded = failedRun(found);
+  if (!isSelfContained(recorded.message)) return explainRun(recorded).story;
+  const run = { ...recorded, events: recorded.events.filter(({ kind }) => kind !== 'change') };
+  const all = episodesIn(recorded.events);
+  const episodes = all.filter(({ cause }) => cause === 'call' || cause === 'request').slice(-1);
+  return tellStory(run, subjectIn(run), { episodes, culprit: episodes[0] }, all).story;
 }
 
 /** A message ends before the line that introduces a stack, because that line says what is wrong with the code. */
@@ -30,5 +46,8 @@ export function withoutPlaces(message: string): string {
   const lines = message.split('\n');
   const stack = lines.findIndex((line) => /^\s+at .*\.ts:\d+/.test(line));
   const kept = stack < 0 ? lines : lines.slice(0, Math.max(1, stack - 1));
-  return kept.join('\n').replace(/(?:, )?[^,\n]*\.ts:\d+.*/g, '.');
+  return kept
+    .join('\n')
+    .replace(/(?<=\.) [^.\n]*:$/, '')
+    .replace(/(?:, )?[^,\n]*\.ts:\d+.*/g, '.');
 }

@@ -1,0 +1,110 @@
+/** Confirms the keys of an exam without the code that made them: with changed files, and the runs of a grade. */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { testById } from '#grader/catalogue/suites';
+import { type ConfirmingRun, type Exam, type ExamWithQuestions, type NextStepQuestion } from '#grader/exam/exam';
+import { DETAILS_MAX, LISTING_LINES_MAX } from '#grader/exam/exam';
+import { prepareExam } from '#grader/exam/prepare-exam';
+import type { GradePool } from '#grader/run/make-pool';
+import { foldersUpTo } from '#grader/run/plan/folders-up-to';
+import { type SelectOptions, select } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
+import type { PartFolders } from '#grader/worker/task';
+import type { Failure } from '#harness/verdict/verdict';
+import { COURSE_PARTS } from '#kit/parts';
+
+/** @param folder has the folders of the parts */
+export function examOf(pool: GradePool, folder: string, options: SelectOptions, seed: number): Promise<Exam> {
+  const selection = select(options);
+  const folders = foldersFor({ name: 'examined', folder }, selection.parts, selection.assumed);
+  return prepareExam(pool, folders, selection, { seed });
+}
+
+export async function expectConfirmed(pool: GradePool, folder: string, exam: Exam): Promise<void> {
+  expect(exam).toMatchObject({ kind: 'questions', questions: [{ kind: 'next' }, { kind: 'bug' }, { kind: 'why' }] });
+  const { questions } = exam as ExamWithQuestions;
+  for (const { key } of questions) {
+    expect(await failureOf(pool, folder, key.run)).toBeUndefined();
+    const failure = await withChange(folder, key.run, (changed) => failureOf(pool, changed, key.run));
+    expect(failure).toMatchObject({ verdict: expect.stringMatching(/^(?:violation|stuck)$/), property: key.property });
+  }
+  await expectRealStep(pool, folder, questions[0]);
+  expectFair(questions);
+}
+
+function foldersOf(folder: string, { testId }: ConfirmingRun): PartFolders {
+  return foldersUpTo(testById(testId).part, foldersFor({ name: 'examined', folder }, COURSE_PARTS, new Set()));
+}
+
+async function failureOf(pool: GradePool, folder: string, run: ConfirmingRun): Promise<Failure | undefined> {
+  const plan = { test: testById(run.testId), firstSeed: run.seed, seeds: 1, variation: run.variation ?? {} };
+  const [ended] = await runTests(pool, foldersOf(folder, run), [plan], { confirm: false });
+  return ended!.smallestFailure?.failure;
+}
+
+async function withChange<Result>(
+  folder: string,
+  { change: { file, line, before, after } }: ConfirmingRun,
+  use: (changed: string) => Promise<Result>,
+): Promise<Result> {
+  const home = mkdtempSync(join(tmpdir(), 'typekv-exam-'));
+  try {
+    cpSync(folder, home, { recursive: true, filter: (path) => !/^.lab[5-7]/.test(path.slice(folder.length)) });
+    const lines = readFileSync(join(home, file), 'utf8').split(/\r?\n/);
+    expect(lines.splice(line - 1, before.split('\n').length, after).join('\n')).toBe(before);
+    writeFileSync(join(home, file), lines.join('\n'));
+    return await use(home);
+  } finally {
+    rmSync(home, { recursive: true });
+  }
+}
+
+/** The unchanged code does what the key quotes, and the changed code does what the key quotes for it. */
+async function expectRealStep(pool: GradePool, folder: string, { key }: NextStepQuestion): Promise<void> {
+  const { testId, seed, variation } = key.run;
+  const traceOf = async (code: string): Promise<string> => {
+    const task = { testId, seed, variation, folders: foldersOf(code, key.run), compares: true, maxEvents: 0 };
+    const end = await pool.submit({ kind: 'explain', ...task }).end;
+    const events = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.original : [];
+    return events
+      .flatMap(({ data }) => Object.values(data))
+      .join('\n')
+      .replaceAll('`', "'");
+  };
+  const [, real, changed] = /^It (.*?)\. With.*`, it (.*)\.$/s.exec(key.answer)!;
+  expect(real).not.toBe(changed);
+  const traces = [await traceOf(folder), await withChange(folder, key.run, traceOf)];
+  for (const [i, deeds] of [real!, changed!].entries()) {
+    const quotes = deeds.startsWith('does not') ? [] : [...deeds.matchAll(/`([^`]*)`/g)].map(([, quote]) => quote!);
+    const items = quotes.flatMap((quote) => quote.split('; ')).filter((item) => item !== 'nothing');
+    expect(items.filter((item) => !traces[i]!.includes(item))).toEqual([]);
+  }
+}
+
+/** The sheet has what a student needs, and gives no answer away. */
+function expectFair(questions: ExamWithQuestions['questions']): void {
+  const [next, bug, why] = questions;
+  expect(new Set(questions.map(({ key: { place } }) => `${place.file} ${place.function}`)).size).toBe(3);
+  expect(new Set(questions.map(({ key }) => `${key.run.testId} ${key.property}`)).size).toBe(3);
+  expect(next.story.steps.some(({ isBroken }) => isBroken)).toBe(false);
+  expect(next.key.story.steps).toHaveLength(next.story.steps.length);
+  for (const { story, details } of [next, bug]) {
+    expect(JSON.stringify([story, details])).not.toMatch(/\.ts:\d/);
+    expect(details?.lines.length ?? 0).toBeLessThanOrEqual(DETAILS_MAX);
+  }
+  for (const { code, key } of [bug, why]) {
+    expect(code.lines.length).toBeLessThanOrEqual(LISTING_LINES_MAX);
+    expect(code.lines.filter(({ text }) => /(?:^|\s)(?:\/\/|\/\*\*)/.test(text))).toEqual([]);
+    const others = questions.map((each) => each.key.place).filter((place) => place !== key.place);
+    const shown = code.function.split(', ');
+    expect(others.filter((place) => place.file === code.file && shown.includes(place.function))).toEqual([]);
+  }
+  expect(bug.code.lines.some(({ isMarked }) => isMarked)).toBe(false);
+  const [, number] = /^Line (\d+) /.exec(bug.key.answer) ?? [];
+  const changed = bug.code.lines.find((line) => line.number === Number(number));
+  expect(bug.key.run.change.after).toContain(changed?.text.trim() ?? '');
+  expect(why.key.place.text).toContain(why.code.lines.find(({ isMarked }) => isMarked)!.text.trim());
+}

@@ -1,0 +1,52 @@
+/**
+ * Goal: correct solutions of different styles get three questions in every required part, each key is true, and an exam
+ * is cheap enough for a class. Method: prepare the exam of each solution and part, and confirm its keys.
+ */
+import { dirname, join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { CpuBudget } from '#harness/workers/pool/cpu-budget';
+import { COURSE_PARTS } from '#kit/parts';
+
+import { examOf, expectConfirmed } from './exam-checks';
+import { combinations, withVariations } from './variations';
+
+jest.setTimeout(600_000);
+
+const CPU_SECONDS_MAX = 60;
+
+interface Examined {
+  readonly name: string;
+  readonly use: (examine: (folder: string) => Promise<void>) => Promise<void>;
+}
+
+const SOLUTIONS: readonly Examined[] = [
+  { name: 'the reference', use: (examine) => examine(join(PROJECT_ROOT, 'reference')) },
+  { name: 'the second solution', use: (examine) => examine(join(__dirname, 'second-solution')) },
+  ...[0, 1, 3].map((i): Examined => ({
+    name: `combination ${i}`,
+    use: (examine) => withVariations(combinations()[i]!, (folders) => examine(dirname(folders['lab1']!))),
+  })),
+];
+
+let pool: GradePool;
+beforeEach(() => void (pool = makePool(1)));
+afterEach(() => pool.close());
+
+describe.each(SOLUTIONS)('$name', (solution) => {
+  test.each(COURSE_PARTS)('gets three questions about $name, and a run confirms each key', async (part) => {
+    await solution.use(async (folder) => {
+      const budget = new CpuBudget('grade', Infinity);
+      const submit: GradePool['submit'] = (task, options) => pool.submit(task, { ...options, budget });
+      const counted = Object.assign(Object.create(pool) as GradePool, { submit });
+      const start = process.cpuUsage();
+      const exam = await examOf(counted, folder, { parts: [part.name] }, 1 + SOLUTIONS.indexOf(solution));
+      const { user, system } = process.cpuUsage(start);
+      const seconds = budget.usedSeconds + (user + system) / 1e6;
+      process.stdout.write(`${solution.name}, ${part.name}: ${seconds.toFixed(1)} s of processor time\n`);
+      expect(seconds).toBeLessThan(CPU_SECONDS_MAX);
+      await expectConfirmed(pool, folder, exam);
+    });
+  });
+});
