@@ -58,7 +58,8 @@ function readFiles(folders: PartFolders): ExaminedCode['files'] {
 
 function write(content: SheetContent, code: ExaminedCode): void {
   const addressee = { name: 'Practice' };
-  const runs = join(FOLDER, 'runs');
+  // The folder is hidden, so that `class` does not take its copies of the code for a part of the hand-in.
+  const runs = join(FOLDER, '.runs');
   try {
     makeFolder(resolve(FOLDER));
     rmSync(runs, { recursive: true, force: true });

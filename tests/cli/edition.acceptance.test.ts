@@ -217,7 +217,7 @@ describe('a project with a complete solution', () => {
   test('exam --practice writes a sheet and a key, and exam alone recommends it', async () => {
     expect((await project.run('npx typekv exam')).stderr).toContain('run: npx typekv exam --practice');
     expect(await project.output('npx typekv exam --practice lab4a --seed 1')).toContain('reports/exam/sheet.html');
-    expect(project.read('reports/exam/key.html')).toContain('--replay reports/exam/runs/3/run.json');
+    expect(project.read('reports/exam/key.html')).toContain('--replay reports/exam/.runs/3/run.json');
   });
 
   test("the instructor's public test runs like the others, and its result is remembered", async () => {

@@ -15,7 +15,7 @@ export interface Addressee {
 }
 
 /** Longer texts are cut, so that one of them cannot make a page too small to read. */
-const CHARACTERS_MAX = { name: 120, text: 400 };
+const CHARACTERS_MAX = { name: 120, text: 600 };
 
 /** The pages have their printed size during the measurement, even on a narrow screen. */
 const FIT_SCRIPT = `
