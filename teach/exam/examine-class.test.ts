@@ -78,6 +78,7 @@ const forged = (from: string, to: string): unknown => JSON.parse(JSON.stringify(
 
 test.each([
   ['fails', () => Promise.resolve({ kind: 'failed' as const, reason: 'No memory.' })],
+  ['contradicts the grade', () => examined({ kind: 'none', cause: 'no passing part', reason: 'No part passes.' })],
   ['returns no exam', () => examined({ kind: 'questions', questions: [] })],
   ['returns a damaged story', () => examined(forged('"actors":[', '"actors":[null,'))],
   ['changes a foreign file', () => examined(forged('"change":{"file":"', '"change":{"file":"../'))],

@@ -123,6 +123,9 @@ class RowPreparation {
     if (end.kind === 'failed') return end.reason;
     const { exam, sandboxed = false } = end;
     if (!isExam(exam, this.parts, [...this.code.files.keys()])) return 'The job wrote something that is not an exam.';
+    // Unless the grade ran only some tests, it has shown that these parts pass.
+    if (exam.kind === 'none' && exam.cause === 'no passing part' && options.test === undefined)
+      return 'Tests that passed in the grade did not pass now. If TypeKV has changed since, run class again.';
     if (!isRepeated(exam, partners) || attempt + 1 === ATTEMPTS_MAX) return { content: exam, sandboxed };
     return this.ask(key, partners, attempt + 1);
   }
