@@ -106,6 +106,14 @@ test('--student replaces the sheet of changed code, and keeps the other sheets',
   expect(read('keys.html').match(/<h1>/g)).toHaveLength(2);
 });
 
+test('--student names one member of a team, or the whole team', async () => {
+  writeClass({ team: { members: [{ name: 'a' }, { name: 'b' }] }, other: {} });
+  await examine({ student: 'team_b' });
+  expect(run).toHaveBeenCalledTimes(1);
+  await examine({ student: 'team' });
+  expect(run).toHaveBeenCalledTimes(2);
+});
+
 test('the command of a key names a copy of the code with the change', async () => {
   writeClass({ a: {} });
   run.mockImplementation(() => examined(sampleExam({ line: 2 })));

@@ -16,7 +16,7 @@ import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 
 import { ExamFolder, type SheetOutcome } from './exam-folder';
-import { chosenRows, examineesOf } from './examinees';
+import { chosenKeys } from './examinees';
 import { indexPage } from './index-page';
 import { type SheetSettings, prepareSheets } from './prepare-sheets';
 
@@ -27,21 +27,22 @@ const SECRET_SEED_MIN = 1_000_000;
 export async function examineClass(classFolder: string, flags: ExamFlags): Promise<ExitCode> {
   const results = readResults(classFolder);
   const selection = selectParts(results, namesIn(flags.parts));
-  const rows = chosenRows(results.submissions, namesIn(flags.student));
+  const chosen = chosenKeys(results.submissions, namesIn(flags.student));
   if (flags.out === undefined) throw new UsageError('Name a folder for the sheets with --out <dir>.');
   const parts = selection.parts.map(({ name }) => name);
   const folder = new ExamFolder(flags.out, parts, flags.seed);
   print(`The seed of this exam is ${folder.seed}. Keep it secret.`);
   if (folder.seed < SECRET_SEED_MIN) print('Students can guess such a seed. For a real exam, leave out --seed.');
 
-  const prepared = await prepareRows(rows, { classFolder, options: results.options, selection, folder }, flags);
+  const settings = { classFolder, options: results.options, selection, chosen, folder };
+  const outcomes = await prepareRows(results.submissions, settings, flags);
 
-  const outcomes = results.submissions.flatMap(
-    (row) => prepared.get(row) ?? examineesOf(row).map((examinee) => ({ examinee, sheet: folder.saved(examinee) })),
-  );
   folder.writePages(outcomes);
   folder.write('index.html', indexPage(outcomes, parts, folder.seed));
-  return conclude([...prepared.values()].flat(), folder);
+  return conclude(
+    outcomes.filter(({ examinee }) => chosen.has(examinee.key)),
+    folder,
+  );
 }
 
 function readResults(folder: string): ClassResults {
@@ -75,11 +76,11 @@ function selectParts({ options: { parts: graded } }: ClassResults, names: readon
 
 async function prepareRows(
   rows: readonly SubmissionResult[],
-  settings: Pick<SheetSettings, 'classFolder' | 'options' | 'selection' | 'folder'>,
+  settings: Pick<SheetSettings, 'classFolder' | 'options' | 'selection' | 'chosen' | 'folder'>,
   flags: ExamFlags,
-): Promise<ReadonlyMap<SubmissionResult, readonly SheetOutcome[]>> {
+): Promise<readonly SheetOutcome[]> {
   const { queue } = await openQueue({ ...flags, minutes: flags.minutes ?? DEFAULT_LIMITS.minutes });
-  const total = rows.flatMap(examineesOf).length;
+  const total = settings.chosen.size;
   print(`Preparing ${quantity(total, 'sheet')}.`);
   const progress = new ClassProgress(total);
   const interrupt = (): void => {
@@ -92,8 +93,8 @@ async function prepareRows(
     progress.step(examinee.name, hasRun ? words : undefined);
   };
   const all = { ...settings, queue, finished, requiresSandbox: flags.requireSandbox === true };
-  const entries = Promise.all(rows.map(async (row) => [row, await prepareSheets(row, all)] as const));
-  return new Map(await entries.finally(() => queue.close()));
+  const outcomes = await Promise.all(rows.map((row) => prepareSheets(row, all))).finally(() => queue.close());
+  return outcomes.flat();
 }
 
 function conclude(outcomes: readonly SheetOutcome[], { path }: ExamFolder): ExitCode {

@@ -30,14 +30,15 @@ export function seedOf(classSeed: number, key: string, attempt: number): number 
 }
 
 /**
- * The rows that `--student` names; all rows without it.
+ * The keys of the people whom `--student` names, by their own key or by that of their team. Without it, of everybody.
  * @throws UsageError for an unknown key
  */
-export function chosenRows(rows: readonly SubmissionResult[], keys: readonly string[]): readonly SubmissionResult[] {
-  const hasKey = (row: SubmissionResult, key: string): boolean =>
-    row.key === key || examineesOf(row).some((examinee) => examinee.key === key);
-  const unknown = keys.find((key) => !rows.some((row) => hasKey(row, key)));
-  if (unknown !== undefined)
-    throw new UsageError(`--student ${unknown}: nobody has this key. The keys are in the column "key" of class.csv.`);
-  return keys.length === 0 ? rows : rows.filter((row) => keys.some((key) => hasKey(row, key)));
+export function chosenKeys(rows: readonly SubmissionResult[], names: readonly string[]): ReadonlySet<string> {
+  const keys = rows.flatMap(examineesOf).map(({ key }) => key);
+  const named = (name: string): readonly string[] => {
+    const found = keys.filter((key) => key === name || key.startsWith(`${name}_`));
+    if (found.length > 0) return found;
+    throw new UsageError(`--student ${name}: nobody has this key. The keys are in the column "key" of class.csv.`);
+  };
+  return new Set(names.length === 0 ? keys : names.flatMap(named));
 }

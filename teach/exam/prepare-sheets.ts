@@ -22,6 +22,8 @@ export interface SheetSettings {
   readonly options: ClassOptions;
   /** The parts of the exam, with TypeKV's own tests. */
   readonly selection: Selection;
+  /** The keys of the people whose sheets are prepared. The others keep those of earlier runs. */
+  readonly chosen: ReadonlySet<string>;
   readonly folder: ExamFolder;
   readonly queue: JobQueue;
   /** Whether a sheet of an earlier run is reused only if its job ran in the sandbox. */
@@ -72,7 +74,8 @@ class RowPreparation {
 
   /** @param partners the outcomes of the earlier members of the team */
   async prepare(examinee: Examinee, partners: readonly SheetOutcome[]): Promise<SheetOutcome> {
-    const { folder, finished } = this.settings;
+    const { chosen, folder, finished } = this.settings;
+    if (!chosen.has(examinee.key)) return { examinee, sheet: folder.saved(examinee) };
     this.hasRun = false;
     const sheet = await this.findSheet(examinee, partners);
     if (typeof sheet === 'string') folder.remove(examinee);

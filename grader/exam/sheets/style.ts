@@ -28,6 +28,8 @@ section { display: flex; flex-direction: column; gap: 6px; }
 .listing .story { display: block; padding: 4px 0; }
 .story-line { font-size: 11px; line-height: 13.5px; }
 .story-line code { min-width: 0; }
+/* The rest of a wrapped line begins to the right of nested code, so that it does not look like a statement. */
+.listing .story-line code { padding-left: 10ch; text-indent: -10ch; }
 .listing .story-line > span { width: 52px; }
 .listing .story-marked { margin-block: 2px; outline: 1.5px solid var(--ink); box-shadow: none; font-weight: 700; }
 .listing .story-marked > span { color: var(--ink); }
