@@ -114,13 +114,6 @@ export const WALKS: readonly Walk[] = [
   },
   { page: 'docs/gradebook.md', before: { 'npx typekv class': downloadFromCanvas } },
   {
-    page: 'docs/exam.md',
-    skipped: {
-      'npx typekv exam ../grades/lab1 --student': 'it takes as long as the first; exam.nightly.test.ts runs it',
-    },
-    before: { 'npx typekv class': downloadFromCanvas },
-  },
-  {
     page: 'docs/course-file.md',
     skipped: {
       'npx typekv class': 'tests/cli/course-file.acceptance.test.ts runs it, and checks the scores',
@@ -142,6 +135,7 @@ export const WALKS: readonly Walk[] = [
 export const NOT_WALKED: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': "its commands check or change the checkout, and most of them need a contributor's edit",
   'docs/cluster-operation.md#several-machines': 'tests/cli/several-machines.acceptance.test.ts',
+  'docs/exam.md': 'tests/cli/exam.nightly.test.ts, because each sheet takes several seconds',
   'docs/lab6b.md#run-a-blog-on-your-database': `the reader works in a browser; ${SITES}, but with its own commands`,
 };
 

@@ -17,12 +17,22 @@ export interface Addressee {
 /** Longer texts are cut, so that one of them cannot make a page too small to read. */
 const CHARACTERS_MAX = { name: 120, text: 600 };
 
-/** The pages have their printed size during the measurement, even on a narrow screen. */
+/** Bisects for the largest scale that fits. The pages have their printed size meanwhile, even on a narrow screen. */
 const FIT_SCRIPT = `
 document.documentElement.classList.add('measured');
 for (const page of document.querySelectorAll('.page')) {
-  const isTooLong = () => page.firstChild.getBoundingClientRect().height > page.getBoundingClientRect().height + 1;
-  for (let zoom = 0.98; zoom > 0.1 && isTooLong(); zoom *= 0.98) page.style.setProperty('--zoom', zoom);
+  const fits = (zoom) => {
+    page.style.setProperty('--zoom', zoom);
+    return page.firstChild.getBoundingClientRect().height <= page.getBoundingClientRect().height + 1;
+  };
+  if (fits(1)) continue;
+  let [small, large] = [0.1, 1];
+  while (large - small > 0.02) {
+    const middle = (small + large) / 2;
+    if (fits(middle)) small = middle;
+    else large = middle;
+  }
+  fits(small);
 }
 document.documentElement.classList.remove('measured');
 document.querySelector('#print').addEventListener('click', () => print());
