@@ -1,4 +1,6 @@
 /** The groups of a roster, and the repositories that are named after a group or a login. */
+import { groupsOf } from '#teach/class/downloads/findings';
+
 import { wordsOf } from './headers';
 import type { Person } from './roster';
 
@@ -31,28 +33,32 @@ export interface Reading {
  */
 export class RepositoryNames {
   private readonly readings: ReadonlyMap<string, readonly Reading[]>;
-  /** For each prefix of a reading, the number of names that have it. */
-  private readonly uses = new Map<string, number>();
+  /** For each prefix of a reading: how many names begin with it, and in how many an owner of the roster follows it. */
+  private readonly uses = new Map<string, { readonly names: number; readonly owners: number }>();
 
   /** @param names in lower case */
   constructor(names: readonly string[], people: readonly Person[]) {
     this.readings = new Map(names.map((name) => [name, readingsOf(name, people)]));
-    const all = [...this.readings.values()].flat();
-    for (const prefix of new Set(all.map((reading) => reading.prefix))) {
-      const users =
-        prefix === '' ? all.filter((each) => each.prefix === '') : names.filter((n) => n.startsWith(prefix));
-      this.uses.set(prefix, users.length);
+    for (const [{ prefix }, ...others] of groupsOf([...this.readings.values()].flat(), (each) => each.prefix)) {
+      const owners = others.length + 1;
+      const count = prefix === '' ? owners : names.filter((name) => name.startsWith(prefix)).length;
+      this.uses.set(prefix, { names: count, owners });
     }
   }
 
-  /** The best readings of a name. They are `unusual` if more names begin with another prefix that fits this one, too. */
+  /** The best readings of a name. They are unusual if the class suggests another prefix, and so an unknown owner. */
   read(name: string): { readonly readings: readonly Reading[]; readonly isUnusual: boolean } {
     const all = this.readings.get(name) ?? [];
-    const best = Math.max(...all.map(({ prefix }) => this.uses.get(prefix)!));
-    return {
-      readings: all.filter(({ prefix }) => this.uses.get(prefix) === best),
-      isUnusual: [...this.uses].some(([prefix, uses]) => uses > best && name.startsWith(prefix)),
-    };
+    const most = Math.max(...all.map(({ prefix }) => this.uses.get(prefix)!.names));
+    const readings = all.filter(({ prefix }) => this.uses.get(prefix)!.names === most);
+    const isUnusual = readings.some((reading) => {
+      const own = this.uses.get(reading.prefix)!;
+      return [...this.uses].some(([prefix, { names, owners }]) => {
+        if (prefix === reading.prefix || !name.startsWith(prefix)) return false;
+        return names > own.names || (names === own.names && prefix !== '' && owners >= own.owners);
+      });
+    });
+    return { readings, isUnusual };
   }
 }
 

@@ -131,6 +131,8 @@ describe.each([
     expect(owners(roster, 'lab1-mary-ann', 'lab1-bo')).toEqual(['3', '4', 'missing 2']);
     expect(owners(roster, 'lab1-mary-ann')[0]).toBe('ambiguous');
     expect(owners(roster, 'lab1-ann', 'lab1-jim-bo')).toEqual(['2', 'ambiguous', 'missing 3']);
+    expect(owners(roster, 'cs-mary-ann', 'cs-mary-bo')[0]).toBe('ambiguous');
+    expect(owners('name,login\nA,kv-bo\nB,cy', 'cs-kv-bo', 'cs-kv-cy')[0]).toBe('ambiguous');
   });
 
   test('is matched with the roster of Classroom 50, whose staff is not missing', () => {

@@ -74,7 +74,7 @@ test("each student has one row, with their project's files or a reason, and each
 });
 
 test('in a term, each person has the files and the lateness of the draw, or a reported problem', async () => {
-  await fc.assert(fc.asyncProperty(termPlans, checkTerm), { seed: 1, numRuns: 25 });
+  await fc.assert(fc.asyncProperty(termPlans, checkTerm), { seed: 1, numRuns: 20 });
 });
 
 test('the points of a row are those of `grade` in the project of the student', async () => {

@@ -82,7 +82,8 @@ export const termPlans: fc.Arbitrary<TermPlan> = fc
         all.find(({ team, usesTeamName }) => usesTeamName && team === person.team) === person,
     })),
   }))
-  .filter((plan) => plan.people.some(({ isOnRoster }) => isOnRoster));
+  // Only a repository of a known person shows where the owner's name begins in `cs440-store-mary-ann`.
+  .filter((plan) => plan.people.some((person) => person.isOnRoster && person.steps.length > 0));
 
 /** The clocks of this zone do not change during the term. */
 const OFFSET = '-05:00';
