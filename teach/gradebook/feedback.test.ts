@@ -17,8 +17,9 @@ async function feedbackFor(paths: readonly string[], state: SubmissionState = 'g
     const rows = students.map((student) => {
       const folder = student.id!;
       mkdirSync(join(out, folder, 'reports'), { recursive: true });
-      for (const file of ['index.html', 'reports/a.html', 'notes.txt']) writeFileSync(join(out, folder, file), folder);
-      return { student, result: { name: student.name, state, folder } };
+      for (const file of ['index.html', 'reports/lab1-a-1.html', 'reports/oral.txt', 'notes.txt'])
+        writeFileSync(join(out, folder, file), folder);
+      return { student, result: { key: folder, name: student.name, state, folder } };
     });
     const text = writeFeedback(out, rows).join('\n');
     const archives = readdirSync(out).filter((name) => name.endsWith('.zip'));
@@ -38,7 +39,7 @@ test.each([
   ['brightspace', ['101-9 - Ada - Oct 1, 2026 924 PM - kv.zip'], '101-9 - Ada - Oct 1, 2026 924 PM/feedback.zip'],
 ])('the archive for %s has the names that it demands, and only results and reports', async (platform, paths, path) => {
   const { entries, text } = await feedbackFor(paths);
-  expect(entries).toEqual([`feedback-${platform}.zip: ${path}: index.html of 101, reports/a.html of 101`]);
+  expect(entries).toEqual([`feedback-${platform}.zip: ${path}: index.html of 101, reports/lab1-a-1.html of 101`]);
   expect(text).toContain(`feedback-${platform}.zip`);
 });
 

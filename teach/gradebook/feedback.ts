@@ -2,13 +2,15 @@
  * The archive that gives each student their results in one upload. A platform finds the student by the name of an
  * entry, which its reader in `downloads/platforms/` has made. Blackboard and Gradescope have no such upload.
  */
-import { appendFileSync, existsSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { Zip, ZipPassThrough, zipSync } from 'fflate';
 
 import { quantity } from '#kit/quantity';
+import { writtenFiles } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
+import { filesOfRelease } from '#teach/class/own-files';
 import type { SubmissionResult } from '#teach/class/results';
 
 const HOW_TO_UPLOAD = {
@@ -21,15 +23,12 @@ const HOW_TO_UPLOAD = {
   brightspace: 'In Brightspace, open the submissions of the assignment, and choose Add Feedback Files.',
 } as const;
 
-/** Only these entries of a student's folder are sent. Anything else in it may be the instructor's own notes. */
-const SENT = /^(?:index\.html$|results\.json$|reports\/)/;
-
 /** A fixed time gives the same bytes in every run. A zip file has local times. */
 const MODIFIED = new Date(2000, 0, 1);
 
 export interface FeedbackRow {
   readonly student: Student;
-  readonly result: Pick<SubmissionResult, 'name' | 'state' | 'folder'>;
+  readonly result: Pick<SubmissionResult, 'key' | 'name' | 'state' | 'folder'>;
 }
 
 /**
@@ -49,9 +48,9 @@ export function writeFeedback(out: string, rows: readonly FeedbackRow[]): string
       paths[i] !== undefined &&
       paths.indexOf(paths[i]) === paths.lastIndexOf(paths[i]) &&
       existsSync(join(out, result.folder));
-    const sent = own.flatMap((row, i) => (isSent(row, i) ? [[paths[i]!, join(out, row.result.folder)] as const] : []));
+    const sent = own.flatMap((row, i) => (isSent(row, i) ? [[paths[i]!, row.result] as const] : []));
     const others = own.filter((row, i) => !isSent(row, i)).map(({ result }) => result.name);
-    if (sent.length > 0) writeArchive(file, sent);
+    if (sent.length > 0) writeArchive(file, out, sent);
     return [
       ...(sent.length > 0
         ? [`Wrote the feedback for ${quantity(sent.length, 'hand-in')} to ${file}. ${howToUpload}`]
@@ -64,24 +63,26 @@ export function writeFeedback(out: string, rows: readonly FeedbackRow[]): string
 }
 
 /** Reports are large, so only the files of one student are in memory at a time. */
-function writeArchive(file: string, entries: readonly (readonly [path: string, folder: string])[]): void {
+function writeArchive(file: string, out: string, entries: readonly (readonly [string, FeedbackRow['result']])[]): void {
   const archive = new Zip((error, bytes) => {
     if (error !== null) throw error;
     appendFileSync(file, bytes);
   });
-  for (const [path, folder] of entries) {
+  for (const [path, result] of entries) {
     const entry = Object.assign(new ZipPassThrough(path), { mtime: MODIFIED });
     archive.add(entry);
-    entry.push(packed(folder), true);
+    entry.push(packed(out, result), true);
   }
   archive.end();
 }
 
-function packed(folder: string): Uint8Array {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .map((path) => path.replaceAll(sep, '/'))
-    .filter((path) => SENT.test(path) && statSync(join(folder, path)).isFile())
-    .sort();
+/** Packs the results and the reports that TypeKV has written. Other files may be the notes of the staff. */
+function packed(out: string, result: FeedbackRow['result']): Uint8Array {
+  const folder = join(out, result.folder);
+  const written = writtenFiles(out, result.key)?.names ?? filesOfRelease(folder);
+  const paths = ['index.html', ...written].filter(
+    (path) => !path.startsWith('labs/') && existsSync(join(folder, path)),
+  );
   const files = Object.fromEntries(paths.map((path) => [path, readFileSync(join(folder, path))]));
   return zipSync(files, { level: 1, mtime: MODIFIED });
 }

@@ -5,6 +5,7 @@ import { visibleText } from '#kit/visible-text';
 import { writtenFiles } from '#teach/class/class-folder';
 import type { ClassOptions } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
+import type { Submission } from '#teach/class/submission';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 
 import type { RowRecord, SavedClass, SavedRow } from './saved-class';
@@ -67,6 +68,26 @@ export function checkKept(
   const exposed = kept.filter(({ result }) => result.state === 'graded' && result.sandboxed !== true);
   if (run.requiresSandbox === true)
     refuse(exposed, 'They were graded without the sandbox.', 'Name their hand-ins, too.');
+}
+
+/**
+ * A download often has only the last attempt, so only the folder knows that there was an earlier one.
+ * @param row the row that the submission replaces
+ * @throws UsageError
+ */
+export function checkNotTooLate(submission: Submission, row: SavedRow | undefined, run: RunSettings): void {
+  const isTooLate = (days?: number | null): boolean => (days ?? 0) > (run.assignment?.late.lastDay ?? Infinity);
+  if (row?.result.state !== 'graded' || !isTooLate(submission.timing?.daysLate)) return;
+  const { key, source, lateness, choice } = row.result;
+  // With the same attempts, it is the course file that has made the work late.
+  const times = (attempts = [{}]): string => JSON.stringify(attempts.map((each) => ({ ...each, isNamed: undefined })));
+  if (isTooLate(lateness?.days) || times(choice?.attempts) === times(submission.choice?.attempts)) return;
+  throw new UsageError(
+    visibleText(
+      `${submission.source} is too late to be accepted, and would replace ${source} in ${run.out}. Nothing was ` +
+        `changed. Name the earlier download, too. To replace the row anyway, first run with --remove ${key} alone.`,
+    ),
+  );
 }
 
 /** How the folder was graded, if this run differs: `with the parts lab1`. */

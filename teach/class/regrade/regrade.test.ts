@@ -194,6 +194,16 @@ test('two students who have become a group do not also keep their own rows', () 
   expect(findRows([group], rows, new Set(rows))).toEqual([undefined]);
 });
 
+test('a download with only a resubmission after the last day does not replace the timely row', async () => {
+  const text = 'timezone: UTC\nassignments: { store: { parts: lab1, deadline: 2027-03-12 23:59 } }';
+  const options = { assignment: readAssignment({ course: write('course.yml', text) }) };
+  handInFiles('first/Lab 1_ada_attempt_2027-03-12-10-00-00_', 1);
+  handInFiles('second/Lab 1_ada_attempt_2027-03-20-10-00-00_', 2);
+  await run(['first'], options);
+  await expect(run(['second'], options)).rejects.toThrow('is too late to be accepted, and would replace first/');
+  expect((await run(['first', 'second'], options)).rows).toEqual(['ada 1']);
+});
+
 describe('a download from Canvas with a roster', () => {
   const people = ['"Lovelace, Ada",101', '"Lovelace, Ada",102', '"Bitdiddle, Ben",103', '"Ator, Eva",104'];
   const rosterOf = (lines: string[]): Options => ({

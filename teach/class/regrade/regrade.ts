@@ -15,7 +15,7 @@ import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/repository';
 
-import { type RunSettings, checkKept } from './check-kept';
+import { type RunSettings, checkKept, checkNotTooLate } from './check-kept';
 import { describeRegrade } from './describe-regrade';
 import { type RowMatch, findRows } from './same-student';
 import {
@@ -123,10 +123,14 @@ export class Regrade {
     return [...this.matches.map(() => undefined), ...standIns];
   }
 
-  /** What this run has to grade. */
+  /**
+   * What this run has to grade.
+   * @throws UsageError if work that is too late would replace work that was accepted
+   */
   withoutKept(found: FoundClass): FoundClass {
     const kept = new Set(this.kept.map(({ result }) => result.key));
     const submissions = found.submissions.map((submission, i) => {
+      checkNotTooLate(submission, this.matches[i]?.row, this.run);
       const source = this.doubtfulSource(submission, i);
       const note = `This hand-in replaces ${source}, which has the same name.`;
       return source === undefined ? submission : { ...submission, notes: [...submission.notes, note] };
