@@ -80,7 +80,8 @@ export function checkNotTooLate(submission: Submission, row: SavedRow | undefine
   if (row?.result.state !== 'graded' || !isTooLate(submission.timing?.daysLate)) return;
   const { key, source, lateness, choice } = row.result;
   // With the same attempts, it is the course file that has made the work late.
-  const times = (attempts = [{}]): string => JSON.stringify(attempts.map((each) => ({ ...each, isNamed: undefined })));
+  const times = (attempts: readonly object[] = [{}]): string =>
+    JSON.stringify(attempts.map((each) => ({ ...each, isNamed: undefined })));
   if (isTooLate(lateness?.days) || times(choice?.attempts) === times(submission.choice?.attempts)) return;
   throw new UsageError(
     visibleText(
