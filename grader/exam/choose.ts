@@ -109,7 +109,7 @@ function rateRun({ mutation, run, failures, failure, point, story }: ToldCase): 
 /** How well each kind of mutation stands for a decision. */
 const DECISIVE: Partial<Record<MutationKind, number>> = { boundary: 2, condition: 2, guard: 2, operand: 1, value: 1 };
 
-function rateNext({ mutation, point, next }: ToldCase): number | undefined {
+function rateNext({ mutation, point, next, failures }: ToldCase): number | undefined {
   if (point === undefined || next === undefined || next.state.length > DETAILS_MAX) return undefined;
   const input = inputText(point.episodes.at(-1)!);
   // The write of a request that is still in flight can appear in the step of a later call.
@@ -129,7 +129,7 @@ function rateNext({ mutation, point, next }: ToldCase): number | undefined {
   const flaws =
     (hasContext ? 0 : 3) +
     (isTold ? 6 : 0) +
-    (mutation.kind === 'removal' ? 1 : 0) +
+    (failures === FAILURES_MAX && !next.story.steps.some(({ fault }) => fault !== undefined) ? 3 : 0) +
     (isPartlyShown ? 4 : 0) +
     (isOnlyOrder ? 6 : 0) +
     (point.distance > 0 ? 1 : 0);

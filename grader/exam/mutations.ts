@@ -174,7 +174,10 @@ function isRemovable(node: ts.Node): boolean {
     ts.isExpressionStatement(node) ||
     ts.isIterationStatement(node, false) ||
     (ts.isReturnStatement(node) && node.expression === undefined) ||
-    (ts.isIfStatement(node) && node.elseStatement === undefined);
+    // The code after a check for `undefined` does not compile without it.
+    (ts.isIfStatement(node) &&
+      node.elseStatement === undefined &&
+      !/^\w+ === undefined$/.test(node.expression.getText()));
   if (!isPlain || !(ts.isBlock(node.parent) || ts.isCaseClause(node.parent))) return false;
   const { text } = node.getSourceFile();
   const head = text.slice(text.lastIndexOf('\n', node.getStart()) + 1, node.getStart());

@@ -4,6 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 
+import type { Exam, ExamWithQuestions } from '#grader/exam/exam';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
@@ -42,8 +43,17 @@ describe.each(SOLUTIONS)('$name', (solution) => {
       const exam = await examOf(counted, folder, { parts: [part.name] }, 1 + SOLUTIONS.indexOf(solution));
       const { user, system } = process.cpuUsage(start);
       const seconds = budget.usedSeconds + (user + system) / 1e6;
-      process.stdout.write(`${solution.name}, ${part.name}: ${seconds.toFixed(1)} s of processor time\n`);
       await expectConfirmed(pool, folder, exam);
+      process.stdout.write(`${solution.name}, ${part.name}: ${seconds.toFixed(1)} s of processor time\n`);
     });
   });
+});
+
+test('an exam depends only on the code and the seed, and spreads its questions over the parts', async () => {
+  const examWith = (seed: number): Promise<Exam> =>
+    examOf(pool, join(PROJECT_ROOT, 'reference'), { parts: ['lab4'] }, seed);
+  const [first, other, again] = [await examWith(1), await examWith(2), await examWith(1)] as ExamWithQuestions[];
+  expect(again).toEqual(first);
+  expect(other!.questions).not.toEqual(first!.questions);
+  expect(first!.questions.map(({ part }) => part).sort()).toEqual(['lab4a', 'lab4b', 'lab4c']);
 });
