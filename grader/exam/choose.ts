@@ -19,7 +19,7 @@ interface Rated {
   readonly score: number;
 }
 
-/** The seed adds up to this much to the score of a function, and to that of a case, and so chooses among good questions. */
+/** The seed chooses among the good questions: it adds up to this much for the function, and again for the case. */
 const CHANCE = 3.5;
 
 /** "Find the bug" should print at least this many lines. */
@@ -93,7 +93,7 @@ function rateDifference(left: ToldCase, right: ToldCase): number {
 /** These properties are about cleaning up and about invalid arguments, and not about the idea of a lesson. */
 const CHORES: ReadonlySet<string> = new Set<Property>(['open iterators', 'named errors', 'impossible commands']);
 
-/** A line is worth a question if it serves one rule, if the test's title states that rule, and if the failure follows soon. */
+/** A line is worth a question if it serves one rule, the test's title states that rule, and the test fails soon. */
 function rateRun({ mutation, run, failures, failure, point, story }: ToldCase): number {
   const { property, verdict, message } = failure;
   const delay = point === undefined ? 1.5 : Math.min(3, point.distance / 2);

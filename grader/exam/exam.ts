@@ -32,7 +32,7 @@ interface BaseQuestion {
   /** What the student is asked to do, in one or two sentences. */
   readonly ask: string;
   /**
-   * Lines of plain text that the student needs beside the story: the state before the decisive step, or the test's whole
+   * Lines of plain text that the student needs beside the story: the state before the decisive step, or the test's
    * message. Backticks mean nothing here, and a line may be indented. At most `DETAILS_MAX`.
    */
   readonly details?: Details;

@@ -30,7 +30,7 @@ const SHRINK_EVENTS_MAX = { scripted: 3_000, simulation: 12_000 };
 export const FAILURES_MAX = 4;
 
 /**
- * Runs the first seeds of each test on the unchanged code, and returns the short runs, in the order in which to try them.
+ * Runs the first seeds of each test on the unchanged code. Returns the short runs, in the order in which to try them.
  * @returns `undefined` if a run fails
  */
 export async function passedRuns(trials: Trials, planned: readonly PlannedTest[]): Promise<PassedRun[] | undefined> {

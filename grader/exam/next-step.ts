@@ -1,4 +1,4 @@
-/** The story of "What happens next?": the unchanged code up to the input of a turning point, and the state before it. */
+/** The story of "What happens next?": the run up to the input of a turning point, and the state before it. */
 import { type Episode, STATE_KINDS, eventsOfKind, inputText } from '#harness/report/story/episodes';
 import { fakeMessageIn, withoutEmptyItems } from '#harness/report/story/sentences';
 import { capitalized, subjectIn } from '#harness/report/story/subject';
@@ -12,7 +12,7 @@ import { READY_NOTE, type TurningPoint, code } from './turning-point';
 export interface NextStep {
   /** Its last step is the input, without its effects. */
   readonly story: Story;
-  /** The same story, whose last step has its effects. */
+  /** The same story, with a further step that has the effects. */
   readonly whole: Story;
   /** See `Details.lines`. */
   readonly state: readonly string[];
@@ -45,9 +45,11 @@ export function nextStep(point: TurningPoint): NextStep {
   const short = culprit.cause === 'request' && !told.includes('…') ? told : `${capitalized(input)}.`;
   const say = isLong ? `The test calls ${code(name!)} with the input that is listed here.` : short;
   const listed = isLong ? ['The input:', ...rest!.split('\n').map((line) => `  ${line}`)] : [];
+  const steps = cut.steps.with(-1, { ...cut.steps.at(-1)!, say });
+  const whole = tell(culprit);
   return {
-    story: { ...cut, steps: cut.steps.with(-1, { ...cut.steps.at(-1)!, say }) },
-    whole: tell(culprit),
+    story: { ...cut, steps },
+    whole: { ...whole, steps: [...steps, whole.steps.at(-1)!] },
     state: [...stateBefore(point), ...listed],
   };
 }

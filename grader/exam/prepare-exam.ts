@@ -28,8 +28,8 @@ const [COST_USUAL, COST_MAX] = [10_000_000, 22_000_000];
 const PARTS_MAX = 3;
 
 /**
- * Prepares the questions about the parts of `selection` that pass and are not assumed. A part passes if the first seed of
- * each of its tests does, as far as `passedRuns` runs it.
+ * Prepares the questions about the parts of `selection` that pass and are not assumed. A part passes if no run of
+ * `passedRuns` fails. That is less than a grade requires.
  *
  * @param folders see `foldersFor`
  */
@@ -66,7 +66,7 @@ export async function prepareExam(
   if (questions !== undefined) return { kind: 'questions', seed, questions };
   if (passing.length === 0)
     return { kind: 'none', seed, cause: 'no passing part', reason: 'No part of this code passes its tests.' };
-  const reason = `The code of ${passing.sort().join(', ')} passes, but its lines do not give three different questions.`;
+  const reason = `The code of ${passing.sort().join(', ')} passes, but does not give three different questions.`;
   return { kind: 'none', seed, cause: 'too little code', reason };
 }
 

@@ -25,12 +25,13 @@ const [CODE_MAX, DETAIL_MAX, QUOTED_MAX] = [110, 260, 240];
 export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: NextStep): NextStepQuestion {
   const { mutation, part } = found;
   const real = describeDeeds(point, point.real, point.changed);
+  const lines = next.state.map((line) => clipped(line, DETAIL_MAX));
   return {
     kind: 'next',
     part,
     ask: `This is a run of your own code. ${askFor(point)} Say which line of your code decides this, and why.`,
     story: next.story,
-    ...(next.state.length > 0 && { details: { title: 'Before the last step', lines: next.state } }),
+    ...(lines.length > 0 && { details: { title: 'Before the last step', lines } }),
     key: {
       ...keyOf(found),
       answer: `It ${real}. ${capitalized(ifChanged(mutation))}, it ${describeDeeds(point, point.changed, point.real)}.`,
@@ -63,7 +64,7 @@ export function findBugQuestion(found: ToldCase, { listing, number }: Excerpt): 
     part,
     ask: isRemoved
       ? 'One line of your code below was removed, and now this run fails. What is missing, and how does that cause it?'
-      : 'One line of your code below was changed, and now this run fails. Which line, and how does it cause the failure?',
+      : 'One line of your code below was changed, and now this run fails. Which line, and how does it cause that?',
     story: lines.length > 0 ? withShortVerdict(found) : story,
     ...(lines.length > 0 && { details: { title: 'The test says', lines: lines.slice(0, DETAILS_MAX) } }),
     code: listing,
@@ -128,7 +129,7 @@ function keyOf({ mutation, run, failure, story }: ToldCase): Omit<Key, 'answer' 
   };
 }
 
-/** The step in which the two versions of the code part, if the run shows one. */
+/** The step in which the two versions of the code first differ, if the run shows one. */
 function contrast({ point, mutation }: ToldCase): string | undefined {
   if (point === undefined) return undefined;
   const [real, changed] = [
@@ -138,7 +139,8 @@ function contrast({ point, mutation }: ToldCase): string | undefined {
   if (real.length + changed.length > 1.5 * QUOTED_MAX) return undefined;
   const input = describeInput(point.episodes.at(-1)!);
   const when = input.length > CODE_MAX ? 'In this run' : `When ${input}`;
-  return `${when}, the student's code ${real}. ${isRemoval(mutation) ? 'Without the line' : 'With the change'}, it ${changed}.`;
+  const otherwise = isRemoval(mutation) ? 'Without the line' : 'With the change';
+  return `${when}, the student's code ${real}. ${otherwise}, it ${changed}.`;
 }
 
 function describeChange({ kind, from, to }: Mutation): string {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { testById } from '#grader/catalogue/suites';
-import { type ConfirmingRun, type Exam, type ExamWithQuestions, type NextStepQuestion } from '#grader/exam/exam';
+import type { ConfirmingRun, Exam, ExamWithQuestions, NextStepQuestion } from '#grader/exam/exam';
 import { DETAILS_MAX, LISTING_LINES_MAX } from '#grader/exam/exam';
 import { prepareExam } from '#grader/exam/prepare-exam';
 import type { GradePool } from '#grader/run/make-pool';
@@ -14,6 +14,7 @@ import { foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { PartFolders } from '#grader/worker/task';
 import type { Failure } from '#harness/verdict/verdict';
+import { decodeText } from '#kit/decode-text';
 import { COURSE_PARTS } from '#kit/parts';
 
 /** @param folder has the folders of the parts */
@@ -53,7 +54,7 @@ async function withChange<Result>(
   const home = mkdtempSync(join(tmpdir(), 'typekv-exam-'));
   try {
     cpSync(folder, home, { recursive: true, filter: (path) => !/^.lab[5-7]/.test(path.slice(folder.length)) });
-    const lines = readFileSync(join(home, file), 'utf8').split(/\r?\n/);
+    const lines = decodeText(readFileSync(join(home, file))).split(/\r?\n/);
     expect(lines.splice(line - 1, before.split('\n').length, after).join('\n')).toBe(before);
     writeFileSync(join(home, file), lines.join('\n'));
     return await use(home);
@@ -90,7 +91,7 @@ function expectFair(questions: ExamWithQuestions['questions']): void {
   expect(new Set(questions.map(({ key: { place } }) => `${place.file} ${place.function}`)).size).toBe(3);
   expect(new Set(questions.map(({ key }) => `${key.run.testId} ${key.property}`)).size).toBe(3);
   expect(next.story.steps.some(({ isBroken }) => isBroken)).toBe(false);
-  expect(next.key.story.steps).toHaveLength(next.story.steps.length);
+  expect(next.key.story.steps.slice(0, -1)).toEqual(next.story.steps);
   for (const { story, details } of [next, bug]) {
     expect(JSON.stringify([story, details])).not.toMatch(/\.ts:\d/);
     expect(details?.lines.length ?? 0).toBeLessThanOrEqual(DETAILS_MAX);
