@@ -9,6 +9,7 @@ import type { SubmissionOrigin, SubmissionState } from './results';
 export interface ProblemRow extends SubmissionOrigin {
   readonly state?: SubmissionState;
   readonly reason?: string | null;
+  readonly toCheck?: string;
   readonly leftToTerm?: string;
 }
 
@@ -19,6 +20,8 @@ export interface Problem {
   /** The row that it is about. */
   readonly row?: ProblemRow;
 }
+
+export const TO_CHECK = 'Graded by the rules: check that this is fair';
 
 /** Problems of one kind. */
 export interface ProblemGroup {
@@ -49,6 +52,7 @@ export function problemGroups(
       ? []
       : [{ subject: nameWithId(row), reason: row.leftToTerm, row }],
   );
+  const doubtful = rows.flatMap((row) => (row.toCheck ? [{ subject: nameWithId(row), reason: row.toCheck, row }] : []));
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -59,6 +63,7 @@ export function problemGroups(
     { title: 'Not on the roster: find out who they are', exitCode: EXIT.failed, problems: unmatched },
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
     { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
+    { title: TO_CHECK, exitCode: EXIT.pass, problems: doubtful },
     { title: 'No score here: npx typekv term gives it', exitCode: EXIT.pass, problems: open },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);

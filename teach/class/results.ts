@@ -166,6 +166,8 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly score?: number;
   /** How late it is by the deadline of the course file. Only if it is late. */
   readonly lateness?: Lateness;
+  /** Why the instructor should look at the grade, although it follows the rules. */
+  readonly toCheck?: string;
   /** Why only `npx typekv term` can give the score. */
   readonly leftToTerm?: string;
   /** All attempts that were graded. Only with `attempt: best`, and only if there are several. */

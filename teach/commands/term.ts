@@ -5,8 +5,10 @@ import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
+import { repeatable } from '#cli/options';
 import { print } from '#cli/print';
 import { UsageError } from '#grader/usage-error';
+import { exitCodeOf } from '#teach/class/problems';
 import { problemLines, withRemarks } from '#teach/class/summary';
 import type { Assignment } from '#teach/course/course';
 import { courseOption } from '#teach/course/course-options';
@@ -35,10 +37,12 @@ export function define(command: Command): Action {
     .addOption(courseOption().makeOptionMandatory())
     .requiredOption('--out <dir>', "folder for the table, the students' pages and the files to import")
     .option('--roster <file>', 'the export of your gradebook, or a table of the students (CSV)')
-    .option(
-      '--column <assignment=name>',
-      "the gradebook's column for an assignment; repeat it for others (default: a new one, such as TypeKV store)",
-      (value: string, earlier: readonly string[] = []) => [...earlier, value],
+    .addOption(
+      repeatable<readonly string[]>(
+        '--column <assignment=name>',
+        "the gradebook's column for an assignment (default: a new one, such as TypeKV store)",
+        (value, earlier = []) => [...earlier, value],
+      ),
     )
     .option('--until <assignment>', 'leave out the assignments that follow this one in the course file');
   return term;
@@ -61,7 +65,7 @@ function term(paths: readonly string[], flags: TermFlags): ExitCode {
   const table = termTable(assignments, folders, matched, shown);
   const groups = termProblems(table, folders);
   const imports = writeTerm(out, { table, groups, gradebooks: termGradebooks(table, roster, flags.column ?? []) });
-  const isComplete = groups.length === 0 && imports.every((each) => each.isComplete);
+  const isComplete = exitCodeOf(groups) === EXIT.pass && imports.every((each) => each.isComplete);
   const { lines, exitCode } = withRemarks(
     {
       lines: groups.flatMap((group) => [...problemLines(group).slice(1), '']),

@@ -6,11 +6,26 @@ import type { FoundClass } from '#teach/class/submission';
 
 import type { Assignment } from './course';
 import { rounded } from './score';
-import { checkedMaximum, droppedNotes, handNote, passedTests, withHandPoints, workScore } from './work-score';
+import { secondLook } from './second-look';
+import {
+  type WorkTiming,
+  checkedMaximum,
+  droppedNotes,
+  handNote,
+  passedTests,
+  withHandPoints,
+  workScore,
+} from './work-score';
 
 /** Adds the scores to the results of a class. The points stay as they are. */
 export function withScores(results: ClassResults, found: FoundClass, assignment: Assignment | undefined): ClassResults {
-  if (assignment === undefined) return results;
+  const withLook = (result: SubmissionResult, timing?: WorkTiming): SubmissionResult => {
+    const { state, repository, earned, byHand } = result;
+    if (state !== 'graded' || byHand?.score !== undefined) return result;
+    const toCheck = secondLook(assignment, { repository, timing, hasAllPoints: earned === results.possible });
+    return toCheck === undefined ? result : { ...result, toCheck };
+  };
+  if (assignment === undefined) return { ...results, submissions: results.submissions.map((each) => withLook(each)) };
   const byKey = new Map(found.submissions.map((submission) => [submission.key, submission]));
   const scored = (result: SubmissionResult): SubmissionResult => {
     const submission = byKey.get(result.key);
@@ -31,7 +46,7 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
     const otherNotes = result.notes.filter((note) => !timing.notes.includes(note));
     const isOpen = days > 0 && score === undefined;
     return {
-      ...result,
+      ...withLook(result, timing),
       score,
       lateness:
         days === 0 || work.score === undefined ? undefined : { days, penalty: rounded(work.before - work.score) },

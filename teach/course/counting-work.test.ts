@@ -48,7 +48,10 @@ test('the attempt and the commit that count follow the rule and the extension', 
   expect(chosen('attempt: first')).toEqual([0, closing]);
   expect(chosen('attempt: last-on-time')).toEqual([1, closing]);
   expect(chosen('commit: last-on-time')).toEqual([2, { before: new Date('2027-03-27T22:59:59.999Z') }]);
-  expect(chosen('revision: v1', Date.parse('2027-04-01T10:00Z'))).toEqual([3, { revision: 'v1' }]);
+  expect(chosen('revision: v1', Date.parse('2027-04-01T10:00Z'))).toEqual([
+    3,
+    { revision: 'v1', until: new Date('2027-04-04T10:00Z') },
+  ]);
 });
 
 test('an attempt that Canvas marks as late is not the last one on time, unless the student has an extension', () => {
@@ -101,5 +104,5 @@ test("a student's settings choose an earlier attempt by one of its files, or a b
   }));
   for (const use of ['kv.zip', 'download/ada_kv.zip/labs'])
     expect(countingWork(assignment, attempts, { use }).attempt).toBe(attempts[0]);
-  expect(countingWork(assignment, attempts, { revision: 'final' }).options.commit).toEqual({ revision: 'final' });
+  expect(countingWork(assignment, attempts, { revision: 'final' }).options.commit).toMatchObject({ revision: 'final' });
 });

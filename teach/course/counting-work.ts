@@ -63,7 +63,9 @@ export function countingWorks(
   const rule = usual === attempts.at(-1) || assignment.attempt !== 'last' ? `attempt: ${assignment.attempt}` : TOO_LATE;
   const before = commit === 'last-on-time' ? deadline : closing;
   const dated = before === undefined ? undefined : { before: new Date(before) };
-  const chosen = typeof commit === 'object' ? commit : dated;
+  // A stated time is that of the named revision itself.
+  const limit = closing === undefined || stated !== undefined ? {} : { until: new Date(closing) };
+  const chosen = typeof commit === 'object' ? { ...commit, ...limit } : dated;
   const competesFrom = rivals.length > 0 && commit === 'last' && stated === undefined ? deadline : undefined;
   const number = (each: Attempt): number => attempts.indexOf(each) + 1;
   return (rivals.length > 1 ? rivals : [named(usual) ?? usual]).map((attempt) => {
@@ -90,7 +92,8 @@ export function countingWork(assignment: Assignment, attempts: readonly Attempt[
 
 function ruleText(commit: HandInOptions['commit'], competesFrom: number | undefined): string {
   if (commit === undefined) return 'last';
-  if ('revision' in commit) return `revision ${commit.revision}`;
+  if ('revision' in commit)
+    return `revision ${commit.revision}${commit.until ? ` until ${commit.until.toISOString()}` : ''}`;
   const best = competesFrom === undefined ? '' : `best from ${new Date(competesFrom).toISOString()} `;
   return `${best}until ${commit.before.toISOString()}`;
 }
@@ -132,8 +135,12 @@ export function latenessOf(assignment: Assignment, { attempt, repository }: Date
   const doubt = repository && doubtAbout(repository, row.extension ?? deadline, zone);
   if (doubt !== undefined) return unknown(doubt);
   const committed = Math.max(...changes.map(({ time }) => Date.parse(time)));
+  const byCommit = (): Timeliness => {
+    const timing = at(committed, 'Committed');
+    return timing.daysLate === 0 ? timing : { ...timing, isLateByCommit: true };
+  };
   const readings = instantsOfAttempt(attempt, zone).map((time) =>
-    committed > time ? at(committed, 'Committed') : at(time, 'Handed in'),
+    committed > time ? byCommit() : at(time, 'Handed in'),
   );
   if (readings.some(({ daysLate, spent }) => daysLate !== readings[0]!.daysLate || spent !== readings[0]!.spent))
     return unknown(`The time ${attempt.time} occurs twice in ${zone}.`);
@@ -142,7 +149,7 @@ export function latenessOf(assignment: Assignment, { attempt, repository }: Date
   if (attempt.isLate === true) return unknown('The platform marks the hand-in as late, but gives no time.');
   if (repository !== undefined && committed <= deadline && Date.parse(repository.time) > deadline)
     return { ...ON_TIME, notes: [`On time: the graded files were last changed at ${timeText(committed, zone)}.`] };
-  if (repository !== undefined) return at(committed, 'Committed');
+  if (repository !== undefined) return byCommit();
   if (attempt.isLate === false || assignment.isUndatedOnTime) return ON_TIME;
   return unknown(
     `The deadline is ${timeText(row.extension ?? deadline, zone)}, but the hand-in has no time.`,

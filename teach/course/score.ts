@@ -21,6 +21,8 @@ export interface Timeliness {
   readonly penaltyPercent: number;
   /** The start of the note of late work: when it was handed in, and how late that is. */
   readonly delay?: string;
+  /** Present if it is the date of a commit that is late. */
+  readonly isLateByCommit?: true;
   /** The days or hours that the student's late budget pays. */
   readonly spent?: number;
   /** Present if the penalty depends on the late budget, and its rest is not known. Then there is no score. */

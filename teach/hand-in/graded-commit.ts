@@ -12,6 +12,14 @@ import { ownFiles } from './used-files';
 /** Larger files are no source files. */
 const FILE_BYTES_MAX = 1_000_000;
 
+/** A commit that changes a graded file, and does not count. */
+export interface LaterChange {
+  readonly branch: Branch;
+  readonly commit: string;
+  /** The author's date. */
+  readonly written: string;
+}
+
 export class GradedCommit {
   /**
    * @param root the path of the commit's top folder in the hand-in
@@ -24,41 +32,51 @@ export class GradedCommit {
     private readonly others: readonly Branch[],
   ) {}
 
-  /** @param files at least one */
-  async lastChange(files: readonly TreeNode[]): Promise<LastChange> {
-    const { commit, time } = (await this.git.lastChange(this.repository.commit, this.pathsOf(files)))!;
+  /** @param files those that the part uses, at least one */
+  async lastChange(part: Part, files: readonly TreeNode[]): Promise<LastChange> {
+    const [last, before] = await this.git.changes(this.repository.commit, this.pathsOf(files));
+    const { commit, time, written } = last!;
     const latest = await this.git.latestAncestor(commit);
     return {
       ...{ commit, time },
+      ...(Date.parse(written) !== Date.parse(time) && { written }),
+      ...(before !== undefined && (await this.hasWork(before.commit, part)) && { hasEarlierWork: true }),
       ...(Date.parse(latest.time) > Date.parse(time) && { ancestorTime: latest.time }),
       ...(this.git.isShallowAt(commit) && { isShallow: true }),
     };
   }
 
-  /** The branches that have changed some of the files since the graded commit was made. */
-  async branchesThatChange(files: readonly TreeNode[]): Promise<readonly Branch[]> {
-    const { commit, time } = this.repository;
-    const found: Branch[] = [];
-    for (const branch of files.length === 0 ? [] : this.others) {
-      if (!branch.isDefault && Date.parse(branch.time) < Date.parse(time)) continue;
-      if ((await this.git.lastChange(branch.commit, this.pathsOf(files), commit)) !== undefined) found.push(branch);
-    }
+  /** The changes of some files that the graded commit lacks, without those that it has superseded on another branch. */
+  async laterChanges(files: readonly TreeNode[]): Promise<readonly LaterChange[]> {
+    if (files.length === 0 || this.others.length === 0) return [];
+    const { commit } = this.repository;
+    const paths = this.pathsOf(files);
+    const graded = Date.parse((await this.git.changes(commit, paths))[0]!.written);
+    const found: LaterChange[] = [];
+    for (const branch of this.others)
+      for (const change of await this.git.changes(branch.commit, paths, commit))
+        if (branch.isDefault || Date.parse(change.written) >= graded) found.push({ ...change, branch });
     return found;
   }
 
   /** The first branch that has work on a part in a file that the graded commit does not have in this form. */
   async branchWithWork(part: Part): Promise<Branch | undefined> {
+    const graded = new Set((await this.git.entries(this.repository.commit)).map(({ id }) => id));
+    for (const branch of this.others) if (await this.hasWork(branch.commit, part, graded)) return branch;
+    return undefined;
+  }
+
+  /** @param ignored the hashes of contents that do not count */
+  private async hasWork(commit: string, part: Part, ignored: ReadonlySet<string> = new Set()): Promise<boolean> {
     const names = ownFiles(part).map((path) => path.slice(part.folder.length + 1));
     const isElsewhere = (name: string): boolean =>
       isForeign(name) || name === 'reference' || (name !== part.folder && PART_FOLDERS.includes(name));
-    const graded = new Set((await this.git.entries(this.repository.commit)).map(({ id }) => id));
-    for (const branch of this.others)
-      for (const { id, kind, size, names: path, read } of await this.git.entries(branch.commit)) {
-        if (kind !== 'file' || size > FILE_BYTES_MAX || graded.has(id)) continue;
-        if (!names.includes(path.at(-1)!) || path.some(isElsewhere)) continue;
-        if (!isStub(decodeSource(await read()) ?? '')) return branch;
-      }
-    return undefined;
+    for (const { id, kind, size, names: path, read } of await this.git.entries(commit)) {
+      if (kind !== 'file' || size > FILE_BYTES_MAX || ignored.has(id)) continue;
+      if (names.includes(path.at(-1)!) && !path.some(isElsewhere) && !isStub(decodeSource(await read()) ?? ''))
+        return true;
+    }
+    return false;
   }
 
   private pathsOf(files: readonly TreeNode[]): readonly string[] {

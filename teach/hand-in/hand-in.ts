@@ -28,8 +28,11 @@ export interface HandInOptions {
   readonly graded?: readonly Part[];
   /** Writes a time for a message. Default: ISO 8601. */
   readonly printTime?: (time: Date) => string;
-  /** Of a repository, take the last commit that is not later than this time, or this commit, branch or tag. */
-  readonly commit?: { readonly before: Date } | { readonly revision: string };
+  /**
+   * Of a repository, take the last commit that is not later than `before`, or a named commit, branch or tag. Of a named
+   * branch, take the last commit that is not later than `until`, if it has one.
+   */
+  readonly commit?: { readonly before: Date } | { readonly revision: string; readonly until?: Date };
   /** The file or folder that the instructor has chosen, if the hand-in has several readings. */
   readonly use?: string;
   /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */
@@ -59,6 +62,8 @@ export interface RepositoryCommit {
   readonly lastChanges?: Readonly<Record<string, LastChange>>;
   /** Present if a deadline chose the commit, and no later commit of the default branch changes a graded file. */
   readonly isLatest?: true;
+  /** If a commit that does not count changes a graded file, and was first made early enough: which one. */
+  readonly leftOut?: string;
 }
 
 export interface LastChange {
@@ -66,6 +71,10 @@ export interface LastChange {
   readonly commit: string;
   /** The committer's date, in ISO 8601. */
   readonly time: string;
+  /** The author's date, if it is another one. A rebase keeps it. */
+  readonly written?: string;
+  /** Whether the commit before it already had work on the part. */
+  readonly hasEarlierWork?: boolean;
   /** The latest date among the commit's ancestors, if that is later than its own. One of the two is wrong. */
   readonly ancestorTime?: string;
   /** Whether the history before the commit is missing, so that the files may be older. */

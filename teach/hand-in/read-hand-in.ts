@@ -167,14 +167,16 @@ async function decide(
     ...parts.flatMap((each) => (used.has(each.part) ? each.notes : [])),
   ];
   if (use !== undefined) notes.unshift(`The instructor has chosen ${use}.`);
-  const { lastChanges, isLatest } = history;
+  const { lastChanges, isLatest, leftOut } = history;
   const files = taken
     .sort((left, right) => (left.key < right.key ? -1 : 1))
     .map(({ key, bytes }) => [key, bytes] as const);
   return {
     files: new Map(files),
     notes: [...new Set(notes)],
-    ...(repository && { repository: { ...repository, ...(lastChanges && { lastChanges, isLatest }) } }),
+    ...(repository && {
+      repository: { ...repository, ...(lastChanges && { lastChanges, isLatest }), ...(leftOut && { leftOut }) },
+    }),
   };
 }
 

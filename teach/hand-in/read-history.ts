@@ -2,7 +2,7 @@
 import type { Part } from '#kit/parts';
 
 import type { Version } from './choose-files';
-import type { GradedCommit } from './graded-commit';
+import type { GradedCommit, LaterChange } from './graded-commit';
 import type { HandInOptions, LastChange, RepositoryCommit } from './hand-in';
 import { type Branch, isoTime } from './repository';
 import { gradedParts, ownFiles, usedFiles } from './used-files';
@@ -12,6 +12,8 @@ export interface History {
   readonly lastChanges?: Readonly<Record<string, LastChange>>;
   /** See `RepositoryCommit.isLatest`. */
   readonly isLatest?: true;
+  /** See `RepositoryCommit.leftOut`. */
+  readonly leftOut?: string;
   /** If a graded part has work only in a commit that does not count: which one, and what the instructor can do. */
   readonly workElsewhere?: string;
   readonly notes: readonly string[];
@@ -27,16 +29,20 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
   const used = new Map(parts.map((part) => [part, usedFiles(part, taken)]));
   const lastChanges: Record<string, LastChange> = {};
   const notes: string[] = [];
+  let leftOut: string | undefined;
   let isLatest = options.commit !== undefined && 'before' in options.commit;
   for (const [repository, commit] of commits) {
     const filesIn = (files: readonly Taken[]): Taken['file'][] =>
       files.filter(({ candidate }) => candidate.repository === repository).map(({ file }) => file);
-    const branches = await commit.branchesThatChange(filesIn([...new Set([...used.values()].flat())]));
+    const changes = await commit.laterChanges(filesIn([...new Set([...used.values()].flat())]));
+    const branches = [...new Set(changes.map(({ branch }) => branch))];
+    leftOut ??= describeLeftOut(changes, options);
     isLatest &&= !branches.some(({ isDefault }) => isDefault);
     notes.push(...notesOn(branches, options));
-    for (const [{ name }, files] of options.commit === undefined ? [] : used) {
+    for (const [part, files] of options.commit === undefined ? [] : used) {
       if (filesIn(files).length === 0) continue;
-      const change = await commit.lastChange(filesIn(files));
+      const { name } = part;
+      const change = await commit.lastChange(part, filesIn(files));
       if (!(Date.parse(lastChanges[name]?.time ?? '') > Date.parse(change.time))) lastChanges[name] = change;
     }
   }
@@ -44,6 +50,7 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
   return {
     ...(Object.keys(lastChanges).length > 0 && { lastChanges }),
     ...(isLatest && { isLatest }),
+    leftOut,
     workElsewhere: await findWork(commits, untouched, options),
     notes,
   };
@@ -54,11 +61,28 @@ function isOf(part: Part, key: string): boolean {
   return part.files === undefined ? key.startsWith(`${part.folder}/`) : ownFiles(part).includes(key);
 }
 
+function limitOf(commit: HandInOptions['commit']): Date | undefined {
+  return commit && ('before' in commit ? commit.before : commit.until);
+}
+
+/** Work can miss the graded commit although it was early enough: on a branch, or through a late merge or rebase. */
+function describeLeftOut(changes: readonly LaterChange[], options: HandInOptions): string | undefined {
+  const { commit, printTime = isoTime } = options;
+  const change = changes.find(({ written }) => Date.parse(written) <= (limitOf(commit)?.getTime() ?? Infinity));
+  return (
+    change &&
+    `The commit ${change.commit.slice(0, 12)} on ${change.branch.name} changes graded files and does not count, ` +
+      `although it was first made at ${printTime(new Date(change.written))}. 'revision' chooses it.`
+  );
+}
+
 function notesOn(branches: readonly Branch[], { commit, printTime = isoTime }: HandInOptions): readonly string[] {
   const others = branches.filter(({ isDefault }) => !isDefault).map(({ name }) => name);
-  const limit = commit !== undefined && 'before' in commit && branches[0]?.isDefault === true && commit.before;
+  const limit = branches[0]?.isDefault === true ? limitOf(commit) : undefined;
   return [
-    ...(limit === false ? [] : [`The last commit until ${printTime(limit)} counts. Later ones change graded files.`]),
+    ...(limit === undefined
+      ? []
+      : [`The last commit until ${printTime(limit)} counts. Later ones change graded files.`]),
     ...(others.length === 0 ? [] : [`Later commits on ${others.slice(0, 4).join(' and ')} do not count.`]),
   ];
 }
@@ -76,7 +100,7 @@ async function findWork(
       return (
         `The commit that counts (${counting}) has no work on ${part.name}, but there is some on ${branch.name}. ` +
         `Its last commit (${other}) is of ${printTime(new Date(branch.time))}. ` +
-        "Name the commit or branch that counts with 'revision' for this student in the course file."
+        "In the course file, name the student's branch or commit with 'revision', or accept late work with 'extension'."
       );
     }
   return undefined;

@@ -65,7 +65,13 @@ export function isRepositoryFolder(folder: TreeFolder): boolean {
 
 export interface Commit {
   readonly commit: string;
+  /** The committer's date. */
   readonly time: string;
+}
+
+interface LoggedCommit extends Commit {
+  /** The author's date. */
+  readonly written: string;
 }
 
 /** A branch with its last commit. */
@@ -133,18 +139,36 @@ export class GitRepository {
   /** The commit that counts. The default is the last commit of the default branch. */
   async choose({ commit: wanted, printTime }: Pick<HandInOptions, 'commit' | 'printTime'> = {}): Promise<Commit> {
     if (wanted !== undefined && 'revision' in wanted) {
-      const found = (await this.find(wanted.revision)) ?? (await this.find(`origin/${wanted.revision}`));
-      if (found === undefined) throw new Unreadable(`It has no commit, branch or tag '${wanted.revision}'.`);
-      return found;
+      const { revision, until } = wanted;
+      const found = (await this.find(revision)) ?? (await this.find(`origin/${revision}`));
+      if (found === undefined) throw new Unreadable(`It has no commit, branch or tag '${revision}'.`);
+      const isLimited = until !== undefined && (await this.branch(revision))?.commit === found.commit;
+      return (isLimited ? await this.lastUntil(found, until) : undefined) ?? found;
     }
     const last = await this.last();
-    if (wanted === undefined || new Date(last.time) <= wanted.before) return last;
-    // A commit of a side branch can be older than its merge, so follow only the first parents.
-    const commits = await this.log(['--first-parent', last.commit]);
-    const found = commits.find(({ time }) => new Date(time) <= wanted.before);
+    const found = wanted === undefined ? last : await this.lastUntil(last, wanted.before);
     if (found !== undefined) return found;
-    const [limit, first] = [wanted.before, new Date(commits.at(-1)!.time)].map(printTime ?? isoTime);
-    throw new Unreadable(`It has no commit until ${limit}. The first is of ${first}.`);
+    const first = (await this.log(['--first-parent', last.commit])).at(-1)!;
+    const print = printTime ?? isoTime;
+    throw new Unreadable(
+      `It has no commit until ${print(wanted!.before)}. The first is of ${print(new Date(first.time))}. ` +
+        "If a rebase has changed the dates, the course file can name the commit ('revision') and its time ('submitted').",
+    );
+  }
+
+  private async lastUntil(last: Commit, limit: Date): Promise<Commit | undefined> {
+    if (new Date(last.time) <= limit) return last;
+    // A commit of a side branch can be older than its merge, so follow only the first parents.
+    return (await this.log(['--first-parent', last.commit])).find(({ time }) => new Date(time) <= limit);
+  }
+
+  /** The branch with this name, as the only one that counts; `undefined` for the name of a tag or a commit. */
+  async branch(name: string): Promise<Branch | undefined> {
+    for (const folder of ['heads', 'remotes', 'remotes/origin']) {
+      const found = await this.find(`refs/${folder}/${name}`);
+      if (found !== undefined) return { ...found, name, isDefault: true };
+    }
+    return undefined;
   }
 
   /** The default branch, and then the others, also those that a clone has from its server. Each commit occurs once. */
@@ -159,14 +183,14 @@ export class GitRepository {
   }
 
   /**
-   * The commit that gave some files the content that they have in `commit`. A merge counts only if the files differ
-   * from those of each parent.
+   * The commits that gave some files the content that they have in `commit`, the last first. A merge counts only if the
+   * files differ from those of each parent.
    * @param since leaves out this commit and its ancestors. The paths are then those of this commit
    */
-  async lastChange(commit: string, paths: readonly string[], since?: string): Promise<Commit | undefined> {
+  async changes(commit: string, paths: readonly string[], since?: string): Promise<readonly LoggedCommit[]> {
     const entries = (await this.entries(since ?? commit)).filter(({ names }) => paths.includes(names.join('/')));
     const inGit = entries.map(({ path }) => path);
-    return (await this.log(['-1', since === undefined ? commit : `${since}..${commit}`], inGit))[0];
+    return this.log([since === undefined ? commit : `${since}..${commit}`], inGit);
   }
 
   /** Of a commit and its ancestors, the one with the latest date. */
@@ -233,10 +257,10 @@ export class GitRepository {
     return only;
   }
 
-  private async log(words: readonly string[], paths: readonly string[] = []): Promise<readonly Commit[]> {
-    const output = await this.run(['rev-list', '--format=%H %cI', ...words, '--', ...paths]);
-    const found = [...output.toString().matchAll(/^([\da-f]{40,}) (\S+)$/gm)];
-    return found.map(([, commit, time]) => ({ commit: commit!, time: time! }));
+  private async log(words: readonly string[], paths: readonly string[] = []): Promise<readonly LoggedCommit[]> {
+    const output = await this.run(['rev-list', '--format=%H %cI %aI', ...words, '--', ...paths]);
+    const found = [...output.toString().matchAll(/^([\da-f]{40,}) (\S+) (\S+)$/gm)];
+    return found.map(([, commit, time, written]) => ({ commit: commit!, time: time!, written: written! }));
   }
 
   private run(words: readonly string[], input?: string): Promise<Buffer> {

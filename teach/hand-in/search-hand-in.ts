@@ -216,7 +216,7 @@ export class HandInSearch {
     await this.searchFiles(content, { ...scope, repository, depth: scope.depth + 1 });
   }
 
-  /** Keeps the history of a commit, with the branches that could count instead. A named branch has no such rivals. */
+  /** Keeps the history of a commit, with the branches that could count instead. A named branch is the only one. */
   private async record(
     git: GitRepository,
     { commit, time }: Commit,
@@ -224,7 +224,10 @@ export class HandInSearch {
     { branch }: Scope,
   ): Promise<RepositoryCommit> {
     const wanted = this.options.commit;
-    const branches = wanted !== undefined && 'revision' in wanted ? [] : await git.branches();
+    const branches =
+      wanted !== undefined && 'revision' in wanted
+        ? [(await git.branch(wanted.revision)) ?? []].flat()
+        : await git.branches();
     const others = branches.filter((each) => each.commit !== commit && (each.isDefault || branch === undefined));
     const repository = { address, commit, time };
     this.findings.commits.set(repository, new GradedCommit(git, repository, root, others));

@@ -2,13 +2,14 @@
 import type { SubmissionResult } from '#teach/class/results';
 import { type CountingWork, type RowSettings, countingWorks } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
+import { secondLook } from '#teach/course/second-look';
 import { type WorkScore, bestOf, passedTests, timingOf, workScore } from '#teach/course/work-score';
 
 import type { OwnedRow } from './match-people';
 
 /** A score, or why there is none. `isOutdated` says that a new grade is all that it needs. */
 export type RowScore =
-  | { readonly work: WorkScore; readonly notes: readonly string[] }
+  | { readonly work: WorkScore; readonly notes: readonly string[]; readonly toCheck?: string }
   | { readonly gap: string; readonly isOutdated?: true };
 
 /** @param settings with the budget that the student has left */
@@ -25,7 +26,7 @@ export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowS
     const counting = works.find((each) => each.number === number);
     if (counting === undefined || passed === null) return [];
     const timing = timingOf(assignment, { attempt: counting.attempt, repository }, counting.settings);
-    return [{ ...workScore(assignment, results.tests, passed, timing), number, commit: repository?.commit }];
+    return [{ ...workScore(assignment, results.tests, passed, timing), number, repository, passed }];
   });
   if (scores.length === 0) return again('The attempts that count now cannot be read.');
   const work = bestOf(scores);
@@ -34,9 +35,10 @@ export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowS
     return { gap: BEYOND_BUDGET };
   const count = row.attempt?.count ?? 1;
   const chosen = count > 1 ? [`Attempt ${work.number} of ${count} counts.`] : [];
-  if (row.gradedAttempts !== undefined && work.commit !== undefined)
-    chosen.push(`The best commit, ${work.commit.slice(0, 12)}, counts.`);
-  return { work, notes: [...chosen, ...work.timing.notes, ...work.notes] };
+  if (row.gradedAttempts !== undefined && work.repository !== undefined)
+    chosen.push(`The best commit, ${work.repository.commit.slice(0, 12)}, counts.`);
+  const toCheck = secondLook(assignment, { ...work, hasAllPoints: work.passed.length === results.tests.length });
+  return { work, notes: [...chosen, ...work.timing.notes, ...work.notes], toCheck };
 }
 
 const BEYOND_BUDGET =

@@ -14,6 +14,8 @@ export interface TermCell {
   /** What the late budget pays: at least and at most. The two differ only if something is unsettled. */
   readonly spent: readonly [number, number];
   readonly byHand?: HandPoints;
+  /** See `secondLook`. */
+  readonly toCheck?: string;
   /** Sentences for the student. They name nobody else. */
   readonly notes: readonly string[];
   readonly handIn?: OwnedRow;
@@ -41,6 +43,7 @@ export function cellOf(sheet: Sheet, person: TermPerson, left: readonly [number,
     score,
     gap: score === undefined ? cell.gap : undefined,
     byHand,
+    toCheck: byHand.score === undefined ? cell.toCheck : undefined,
     notes: [...cell.notes, handNote(byHand)],
   };
 }
@@ -75,5 +78,11 @@ function gradedCell(
   if ('gap' in rich!) return gap(rich.gap, rich.isOutdated ? unknown : unsettled);
   if ('gap' in poor! || poor!.work.score !== rich!.work.score) return gap(EARLIER_GAP, [0, rich!.work.spent]);
   const spent = [Math.min(poor!.work.spent, rich!.work.spent), Math.max(poor!.work.spent, rich!.work.spent)] as const;
-  return { score: rich!.work.score, spent, notes: [...rich!.notes, ...droppedNotes(assignment)], handIn };
+  return {
+    score: rich!.work.score,
+    spent,
+    notes: [...rich!.notes, ...droppedNotes(assignment)],
+    handIn,
+    toCheck: rich!.toCheck,
+  };
 }

@@ -1,7 +1,7 @@
 /** What the instructor must look at. The terminal, the page and the exit code all follow this one list. */
 import { EXIT } from '#cli/exit-codes';
 import { nameWithId } from '#teach/class/describe';
-import type { Problem, ProblemGroup } from '#teach/class/problems';
+import { type Problem, type ProblemGroup, TO_CHECK } from '#teach/class/problems';
 
 import type { GradedFolder } from './read-folders';
 import type { TermTable } from './term-table';
@@ -18,21 +18,22 @@ export function termProblems(table: TermTable, folders: readonly GradedFolder[])
         .filter(({ use }) => use === 'ambiguous')
         .map((file) => ({ subject: `${path}: ${file.path}`, reason: file.reason })),
     );
-  return [
+  const unsettled = [
     { title: 'Not matched: give a --roster that says who they are', problems: unmatched },
     { title: 'Files without a student: find out whose they are', problems: unclaimed },
     { title: 'The course file: correct or complete it', problems: courseProblems },
-    { title: 'No score: settle these', problems: columns.flatMap((_, i) => gapsIn(table, i)) },
-  ]
-    .filter(({ problems }) => problems.length > 0)
-    .map((group) => ({ ...group, exitCode: EXIT.failed }));
+    { title: 'No score: settle these', problems: columns.flatMap((_, i) => reasonsIn(table, i, 'gap')) },
+  ].map((group) => ({ ...group, exitCode: EXIT.failed }));
+  const doubtful = columns.flatMap((_, i) => reasonsIn(table, i, 'toCheck'));
+  const groups = [...unsettled, { title: TO_CHECK, problems: doubtful, exitCode: EXIT.pass }];
+  return groups.filter(({ problems }) => problems.length > 0);
 }
 
 /** The students with the same reason share an entry. */
-function gapsIn({ rows, columns }: TermTable, column: number): Problem[] {
-  const reasons = new Set(rows.flatMap(({ cells }) => cells[column]!.gap ?? []));
+function reasonsIn({ rows, columns }: TermTable, column: number, field: 'gap' | 'toCheck'): Problem[] {
+  const reasons = new Set(rows.flatMap(({ cells }) => cells[column]![field] ?? []));
   return Array.from(reasons, (reason) => {
-    const some = rows.filter(({ cells }) => cells[column]!.gap === reason);
+    const some = rows.filter(({ cells }) => cells[column]![field] === reason);
     const who = some.length === rows.length && some.length > 1 ? 'all students' : some.map(nameWithId).join(', ');
     return { subject: `${columns[column]!.assignment.name}: ${who}`, reason };
   });

@@ -173,6 +173,70 @@ test('in a repository, the best attempt is the last commit on time or of a late 
   ]);
 });
 
+describe('class and term ask for a second look', () => {
+  /** @param steps a command of git, or the tests that a new commit fails; and the day */
+  async function looks(steps: [string, number][], settings = '') {
+    course({ top: '', a: `${LATE}, ${settings}` });
+    for (const [step, day] of steps)
+      if (step.includes(' ')) sample.git('a/ada', step, march(day));
+      else commit('a/ada', solution('a/ada', step), march(day));
+    const { score, toCheck = '' } = (await sample.grade('a', 'a/ada')).submissions[0]!;
+    expect(sample.term().output).toContain(toCheck);
+    return [score, toCheck];
+  }
+  const BRANCH: [string, number][] = [
+    ['lab1', 1],
+    ['checkout -b dev', 1],
+    ['nothing', 9],
+    ['none', 30],
+    ['checkout main', 30],
+  ];
+
+  test.each<[string, [string, number][], number, string]>([
+    ['timely work on a branch', BRANCH, 0, 'on dev changes graded files'],
+    [
+      'a rebase after the last day',
+      [
+        ['lab1', 1],
+        ['nothing', 9],
+        ['commit --amend -m x', 30],
+      ],
+      0,
+      'on the default',
+    ],
+    [
+      'a rebase on a late day',
+      [
+        ['nothing', 9],
+        ['commit --amend -m x', 12],
+      ],
+      16,
+      'rebased or amended',
+    ],
+    [
+      'a late change of timely work',
+      [
+        ['nothing', 9],
+        ['none', 12],
+      ],
+      16,
+      'attempt: best',
+    ],
+  ])('at %s', async (_, steps, score, words) => {
+    expect(await looks(steps)).toEqual([score, expect.stringContaining(words)]);
+  });
+
+  test('at an upload after the last day', async () => {
+    course({ top: '' });
+    const { submissions } = await sample.gradeUploads('a', [{ by: 'ada', at: march(30) }]);
+    expect(submissions[0]).toMatchObject({ score: 0, toCheck: expect.stringContaining('after the last day') });
+  });
+
+  test('but not once the branch is named, of which the last timely commit counts', async () => {
+    expect(await looks(BRANCH, 'students: { ada: { revision: dev } }')).toEqual([20, '']);
+  });
+});
+
 test('teams are those of each roster, and whoever is not on the roster is reported and not imported', async () => {
   course({ top: '', a: 'undated: on-time', b: 'undated: on-time' });
   const teams = (...groups: string[]): string =>

@@ -46,8 +46,10 @@ function remark(text: string, items: readonly string[], advice = ''): string[] {
 
 /** A newer hand-in replaces the row even if it is damaged or too late, because the run does not have the older one. */
 function describeLoss(before: SubmissionResult, now: SubmissionResult): string[] {
+  // A row lacks a score if the late budget decides it. Then only the points can be compared.
+  const hasScores = before.score !== undefined && now.score !== undefined;
   const gradeOf = ({ state, score, earned }: SubmissionResult): number | undefined =>
-    state === 'graded' ? (score ?? earned) : undefined;
+    state === 'graded' ? (hasScores ? score : earned) : undefined;
   const [old, grade] = [gradeOf(before), gradeOf(now)];
   const isLower = old !== undefined && before.filesHash !== now.filesHash && (grade ?? -1) < old;
   return isLower ? [`${now.key} from ${old} to ${grade ?? 'no grade'}`] : [];

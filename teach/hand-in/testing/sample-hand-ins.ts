@@ -62,7 +62,7 @@ export class SampleFolder {
     const user = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
     const options = {
       cwd: join(this.path, folder),
-      env: { ...process.env, GIT_COMMITTER_DATE: time },
+      env: { ...process.env, GIT_COMMITTER_DATE: time, GIT_AUTHOR_DATE: time },
       stdio: 'pipe',
     } as const;
     return execFileSync('git', [...user, ...words.split(' ')], options)
