@@ -7,7 +7,7 @@ import { findWitness } from '#harness/report/story/witness';
 import { SENTENCE_MAX, type Story } from '#harness/story/story';
 
 import { RECORDS, isSelfContained } from './tell-failure';
-import { READY_NOTE, type TurningPoint, code } from './turning-point';
+import { DESCRIBED_COMMAND, READY_NOTE, type TurningPoint, code } from './turning-point';
 
 export interface NextStep {
   /** Its last step is the input, without its effects. */
@@ -73,14 +73,22 @@ function stateBefore({ run, episodes, distance, aspect }: TurningPoint): string[
       for (const [name, value] of Object.entries(data)) fields.set(name, String(value));
   if (inputText(culprit) !== 'tick') fields.delete('timer');
   for (const name of ['lastIndex', ...(aspect === 'write' ? [] : ['raftState', 'applyState'])]) fields.delete(name);
-  const ready = eventsOfKind(culprit, 'result')
-    .map(({ data }) => String(data['what']))
+  const notes = eventsOfKind(culprit, 'result').map(({ data }) => String(data['what']));
+  const command = notes
+    .flatMap((note) => DESCRIBED_COMMAND.exec(note)?.[1] ?? [])
+    .map((text) => `The command: ${text}.`);
+  const ready = notes
     .filter((note) => READY_NOTE.test(note))
     .map((note) => `Its ready has ${withoutEmptyItems(note.replace(READY_NOTE, ''))}`);
   // The message describes the moment of the failure.
   const described = distance === 0 ? situationIn(run.message) : [];
   const isNews = (line: string): boolean => !inputText(culprit).includes(line.replace(/\.$/, ''));
-  return [...described.filter(isNews), ...describeFields(culprit.actor, fields), ...ready.slice(0, 1)];
+  return [
+    ...described.filter(isNews),
+    ...command.slice(0, 1),
+    ...describeFields(culprit.actor, fields),
+    ...ready.slice(0, 1),
+  ];
 }
 
 const SHORT_VALUE_MAX = 12;
@@ -104,12 +112,18 @@ const RESULT = /\b(?:return(?:s|ed)|answered|thr[eo]ws?|got|gave|sent|became|wro
 function situationIn(message: string): string[] {
   const lines = message.split('\n');
   const [before = ''] = message.split(/\b(?:[Ee]xpected|The response is|[Ff]ound)\b/, 1);
-  const isNeutral = before !== message && !REASON.test(before) && !RESULT.test(before);
+  const isNeutral = before !== message && /^[A-Z]/.test(before) && !REASON.test(before) && !RESULT.test(before);
   const situation = isNeutral ? before.replace(/[:,]\s*$/, '.').split('\n') : [];
   const first = lines.findIndex((line) => RECORDS.test(line));
   const end = lines.findIndex((line, i) => i > first && !line.startsWith(' '));
   const records = first < 0 ? [] : lines.slice(first + 1, end < 0 ? undefined : end);
   const title =
-    first < 0 ? [] : [RECORDS.exec(lines[first]!)![1]!.replace(/^Before, the region had/, 'The region has')];
+    first < 0
+      ? []
+      : [
+          RECORDS.exec(lines[first]!)![1]!
+            .replace(/^Before, the region had/, 'The region has')
+            .replace(' of these keys', ', for these keys'),
+        ];
   return [...situation.map((line) => line.trimEnd()).filter((line) => line !== ''), ...title, ...records];
 }

@@ -20,7 +20,7 @@ export interface ToldCase extends Case {
 }
 
 /** The maximum numbers of characters of quoted code, of a line of details, and of a quotation from the run. */
-const [CODE_MAX, DETAIL_MAX, QUOTED_MAX] = [110, 260, 240];
+const [CODE_MAX, DETAIL_MAX, QUOTED_MAX] = [110, 590, 240];
 
 export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: NextStep): NextStepQuestion {
   const { mutation, part } = found;
@@ -29,7 +29,7 @@ export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: Nex
   return {
     kind: 'next',
     part,
-    ask: `This is a run of your own code. ${askFor(point)} Say which line of your code decides this, and why.`,
+    ask: `This is a run of your own code. ${askFor(point)} Say which check in your code decides this, and why.`,
     story: next.story,
     ...(lines.length > 0 && { details: { title: 'Before the last step', lines } }),
     key: {

@@ -33,6 +33,9 @@ export const FIELDS: ReadonlyMap<string, string> = new Map(
 /** The note of a fake Raft node that gives the solution its input. */
 export const READY_NOTE = /^raft\.ready returns /;
 
+/** The note of an answer, if the test describes the command and its situation with a sentence. */
+export const DESCRIBED_COMMAND = /^answers "([A-Z].*)": /s;
+
 const END_NOTE = /^\w+ (?:returns|completes)$/;
 
 export function findTurningPoint(found: Case): TurningPoint | undefined {
@@ -46,9 +49,12 @@ export function findTurningPoint(found: Case): TurningPoint | undefined {
     const [deeds, otherDeeds] = [deedsIn(episode), deedsIn(other)];
     const aspect = [...deeds.keys()].find((name) => deeds.get(name)!.join() !== otherDeeds.get(name)!.join());
     if (aspect === undefined) continue;
+    const distance = changed.length - 1 - i;
+    // A test checks the batch of a peer before it writes it, so the failure itself can be why a write is missing.
+    if (distance === 0 && aspect === 'write' && isFakePeer(other) && otherDeeds.get(aspect)!.length === 0)
+      return undefined;
     const all = episodesIn(run.events);
     const episodes = all.slice(0, all.findIndex(({ events }) => events[0]!.index === episode.events[0]!.index) + 1);
-    const distance = changed.length - 1 - i;
     return { run, episodes, aspect, real: deeds.get(aspect)!, changed: otherDeeds.get(aspect)!, distance };
   }
   return undefined;
@@ -98,7 +104,8 @@ function answersIn(episode: Episode): string[] {
 
 function predicate(note: string): string {
   const [, command, answer] = /^answers "(.*)": (.+)$/s.exec(note) ?? [];
-  if (answer !== undefined) return `answers ${code(answer.replace(/ \(.*\)$/s, ''))} to ${code(command!)}`;
+  const receiver = DESCRIBED_COMMAND.test(note) ? '' : ` to ${code(command ?? '')}`;
+  if (answer !== undefined) return `answers ${code(answer.replace(/ \(.*\)$/s, ''))}${receiver}`;
   const [, verb, object] = /^(returns|throws|sends|adds to the batch):? (.+)$/s.exec(note) ?? [];
   if (verb === undefined) return `calls ${code(note.replace(/ (?:returns|throws|is called).*/, ''))}`;
   return `${verb} ${code(withoutEmptyItems(object!))}`;
