@@ -42,7 +42,7 @@ export function problemGroups(
 ): ProblemGroup[] {
   const inState = (state: SubmissionState): Problem[] =>
     rows
-      .filter((row) => row.state === state)
+      .filter((row) => row.state === state && (state === 'missing' || row.byHand?.score === undefined))
       .map((row) => ({ subject: nameWithId(row), reason: row.reason ?? '', row }));
   const unmatched = rows.flatMap((row) =>
     row.rosterProblem === undefined ? [] : [{ subject: nameWithId(row), reason: row.rosterProblem, row }],

@@ -20,9 +20,9 @@ import {
 /** Adds the scores to the results of a class. The points stay as they are. */
 export function withScores(results: ClassResults, found: FoundClass, assignment: Assignment | undefined): ClassResults {
   const withLook = (result: SubmissionResult, timing?: WorkTiming): SubmissionResult => {
-    const { state, repository, earned, byHand } = result;
+    const { state, repository, byHand } = result;
     if (state !== 'graded' || byHand?.score !== undefined) return result;
-    const toCheck = secondLook(assignment, { repository, timing, hasAllPoints: earned === results.possible });
+    const toCheck = secondLook(result, assignment && timing && { assignment, timing, repository });
     return toCheck === undefined ? result : { ...result, toCheck };
   };
   if (assignment === undefined) return { ...results, submissions: results.submissions.map((each) => withLook(each)) };

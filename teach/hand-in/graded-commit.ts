@@ -34,8 +34,11 @@ export class GradedCommit {
 
   /** @param files those that the part uses, at least one */
   async lastChange(part: Part, files: readonly TreeNode[]): Promise<LastChange> {
-    const [last, before] = await this.git.changes(this.repository.commit, this.pathsOf(files));
-    const { commit, time, written } = last!;
+    const paths = this.pathsOf(files);
+    const changes = await this.git.changes(this.repository.commit, paths);
+    const [{ commit, time }, before] = [changes[0]!, changes[1]];
+    // A merge brings work that was committed before it, and so does the squashed copy of a branch.
+    const { written } = (await this.originalOf(paths)) ?? changes.find(({ isMerge }) => !isMerge) ?? changes[0]!;
     const latest = await this.git.latestAncestor(commit);
     return {
       ...{ commit, time },
@@ -44,6 +47,19 @@ export class GradedCommit {
       ...(Date.parse(latest.time) > Date.parse(time) && { ancestorTime: latest.time }),
       ...(this.git.isShallowAt(commit) && { isShallow: true }),
     };
+  }
+
+  /** The last change on another branch that has some files exactly as the graded commit has them. */
+  private async originalOf(paths: readonly string[]): Promise<{ readonly written: string } | undefined> {
+    const contentIn = async (commit: string): Promise<string> =>
+      (await this.git.entries(commit)).flatMap(({ names, id }) => (paths.includes(names.join('/')) ? id : [])).join();
+    const graded = await contentIn(this.repository.commit);
+    for (const { commit } of this.others.filter(({ isDefault }) => !isDefault)) {
+      if ((await contentIn(commit)) !== graded) continue;
+      const [change] = await this.git.changes(commit, paths, this.repository.commit);
+      if (change !== undefined) return change;
+    }
+    return undefined;
   }
 
   /** The changes of some files that the graded commit lacks, without those that it has superseded on another branch. */

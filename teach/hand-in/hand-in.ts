@@ -62,7 +62,7 @@ export interface RepositoryCommit {
   readonly lastChanges?: Readonly<Record<string, LastChange>>;
   /** Present if a deadline chose the commit, and no later commit of the default branch changes a graded file. */
   readonly isLatest?: true;
-  /** If a commit that does not count changes a graded file, and was first made early enough: which one. */
+  /** If a commit that does not count changes a graded file: which one, and how to make it count. */
   readonly leftOut?: string;
 }
 
@@ -71,7 +71,7 @@ export interface LastChange {
   readonly commit: string;
   /** The committer's date, in ISO 8601. */
   readonly time: string;
-  /** The author's date, if it is another one. A rebase keeps it. */
+  /** When the work was first committed, if a rebase or a merge has given it another date. */
   readonly written?: string;
   /** Whether the commit before it already had work on the part. */
   readonly hasEarlierWork?: boolean;

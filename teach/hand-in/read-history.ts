@@ -65,14 +65,16 @@ function limitOf(commit: HandInOptions['commit']): Date | undefined {
   return commit && ('before' in commit ? commit.before : commit.until);
 }
 
-/** Work can miss the graded commit although it was early enough: on a branch, or through a late merge or rebase. */
+/** Work can miss the graded commit although it was early enough: on a branch, or through a rebase or a wrong clock. */
 function describeLeftOut(changes: readonly LaterChange[], options: HandInOptions): string | undefined {
   const { commit, printTime = isoTime } = options;
-  const change = changes.find(({ written }) => Date.parse(written) <= (limitOf(commit)?.getTime() ?? Infinity));
+  const timely = changes.find(({ written }) => Date.parse(written) <= (limitOf(commit)?.getTime() ?? Infinity));
+  const change = timely ?? changes.findLast(({ branch }) => branch.isDefault);
   return (
     change &&
-    `The commit ${change.commit.slice(0, 12)} on ${change.branch.name} changes graded files and does not count, ` +
-      `although it was first made at ${printTime(new Date(change.written))}. 'revision' chooses it.`
+    `The commit ${change.commit.slice(0, 12)} on ${change.branch.name}, first made at ` +
+      `${printTime(new Date(change.written))}, changes graded files and does not count. ` +
+      "To accept it, name it with 'revision', and give its time with 'submitted'."
   );
 }
 
@@ -100,7 +102,8 @@ async function findWork(
       return (
         `The commit that counts (${counting}) has no work on ${part.name}, but there is some on ${branch.name}. ` +
         `Its last commit (${other}) is of ${printTime(new Date(branch.time))}. ` +
-        "In the course file, name the student's branch or commit with 'revision', or accept late work with 'extension'."
+        "In the course file, name the student's branch with 'revision', accept late work with 'extension', or " +
+        "enter a 'score'."
       );
     }
   return undefined;

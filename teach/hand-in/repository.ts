@@ -72,6 +72,7 @@ export interface Commit {
 interface LoggedCommit extends Commit {
   /** The author's date. */
   readonly written: string;
+  readonly isMerge: boolean;
 }
 
 /** A branch with its last commit. */
@@ -152,7 +153,7 @@ export class GitRepository {
     const print = printTime ?? isoTime;
     throw new Unreadable(
       `It has no commit until ${print(wanted!.before)}. The first is of ${print(new Date(first.time))}. ` +
-        "If a rebase has changed the dates, the course file can name the commit ('revision') and its time ('submitted').",
+        "After a rebase, name the commit with 'revision' in the course file, and its time with 'submitted'.",
     );
   }
 
@@ -258,9 +259,14 @@ export class GitRepository {
   }
 
   private async log(words: readonly string[], paths: readonly string[] = []): Promise<readonly LoggedCommit[]> {
-    const output = await this.run(['rev-list', '--format=%H %cI %aI', ...words, '--', ...paths]);
-    const found = [...output.toString().matchAll(/^([\da-f]{40,}) (\S+) (\S+)$/gm)];
-    return found.map(([, commit, time, written]) => ({ commit: commit!, time: time!, written: written! }));
+    const output = await this.run(['rev-list', '--format=%H %cI %aI %P', ...words, '--', ...paths]);
+    const found = [...output.toString().matchAll(/^([\da-f]{40,}) (\S+) (\S+) (.*)$/gm)];
+    return found.map(([, commit, time, written, parents]) => ({
+      commit: commit!,
+      time: time!,
+      written: written!,
+      isMerge: parents!.includes(' '),
+    }));
   }
 
   private run(words: readonly string[], input?: string): Promise<Buffer> {

@@ -26,7 +26,7 @@ export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowS
     const counting = works.find((each) => each.number === number);
     if (counting === undefined || passed === null) return [];
     const timing = timingOf(assignment, { attempt: counting.attempt, repository }, counting.settings);
-    return [{ ...workScore(assignment, results.tests, passed, timing), number, repository, passed }];
+    return [{ ...workScore(assignment, results.tests, passed, timing), number, repository }];
   });
   if (scores.length === 0) return again('The attempts that count now cannot be read.');
   const work = bestOf(scores);
@@ -37,7 +37,7 @@ export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowS
   const chosen = count > 1 ? [`Attempt ${work.number} of ${count} counts.`] : [];
   if (row.gradedAttempts !== undefined && work.repository !== undefined)
     chosen.push(`The best commit, ${work.repository.commit.slice(0, 12)}, counts.`);
-  const toCheck = secondLook(assignment, { ...work, hasAllPoints: work.passed.length === results.tests.length });
+  const toCheck = secondLook(row, { ...work, assignment });
   return { work, notes: [...chosen, ...work.timing.notes, ...work.notes], toCheck };
 }
 

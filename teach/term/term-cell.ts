@@ -41,6 +41,7 @@ export function cellOf(sheet: Sheet, person: TermPerson, left: readonly [number,
   return {
     ...cell,
     score,
+    spent: byHand.score === 0 ? NOTHING : cell.spent,
     gap: score === undefined ? cell.gap : undefined,
     byHand,
     toCheck: byHand.score === undefined ? cell.toCheck : undefined,

@@ -67,6 +67,16 @@ test('the budget is spent by deadline and per member, and work without a score s
   expect(sample.term().cells('a', 'b', 'late days left')).toEqual(['ada,20,16,0', 'bob,0,20,0', 'eve,0,20,0']);
 });
 
+test('a score of 0 by hand spends no late days, and another one still does', async () => {
+  course({ a: `${LATE}, students: { ada: { score: 0, reason: x }, bob: { score: 9, reason: x } }` });
+  await sample.gradeUploads(
+    'a',
+    ['ada', 'bob'].map((by) => ({ by, at: march(12) })),
+  );
+  await sample.gradeUploads('b', [{ by: 'ada+bob', at: march(1) }]);
+  expect(sample.term().cells('a', 'late days left')).toEqual(['ada,0,3', 'bob,9,1']);
+});
+
 test('a gap empties the total, and each later score that depends on it, until a score by hand settles it', async () => {
   course();
   await sample.gradeUploads('a', [{ by: 'ada' }, { by: 'bob' }]);
@@ -193,7 +203,7 @@ describe('class and term ask for a second look', () => {
   ];
 
   test.each<[string, [string, number][], number, string]>([
-    ['timely work on a branch', BRANCH, 0, 'on dev changes graded files'],
+    ['timely work on a branch', BRANCH, 0, 'on dev, first made at 2027-03-09'],
     [
       'a rebase after the last day',
       [
@@ -221,6 +231,25 @@ describe('class and term ask for a second look', () => {
       ],
       16,
       'attempt: best',
+    ],
+    ['a late squash of a timely branch', [...BRANCH.slice(0, 3), ['checkout main', 9], ['nothing', 12]], 16, 'merged'],
+    [
+      'partial work before a commit after the last day',
+      [
+        ['lab1', 9],
+        ['nothing', 30],
+      ],
+      0,
+      'made at 2027-03-30',
+    ],
+    [
+      'a last commit that breaks timely work',
+      [
+        ['nothing', 8],
+        ['lab1', 9],
+      ],
+      0,
+      'always crashes',
     ],
   ])('at %s', async (_, steps, score, words) => {
     expect(await looks(steps)).toEqual([score, expect.stringContaining(words)]);
