@@ -36,7 +36,8 @@ export class GradedCommit {
   async lastChange(part: Part, files: readonly TreeNode[]): Promise<LastChange> {
     const paths = this.pathsOf(files);
     const changes = await this.git.changes(this.repository.commit, paths);
-    const [{ commit, time }, before] = [changes[0]!, changes[1]];
+    const { commit, time } = changes[0]!;
+    const before = await this.git.find(`${commit}^`);
     // A merge brings work that was committed before it, and so does the squashed copy of a branch.
     const { written } = (await this.originalOf(paths)) ?? changes.find(({ isMerge }) => !isMerge) ?? changes[0]!;
     const latest = await this.git.latestAncestor(commit);

@@ -13,7 +13,7 @@ import type { Candidate, HandInFindings, Obstacle } from './findings';
 import type { HandIn, HandInOptions, HandedItem } from './hand-in';
 import { standardFiles } from './part-files';
 import { readHistory } from './read-history';
-import { isRemoteAddress, isRepositoryAddress, repositoryOf, withoutCredentials } from './repository';
+import { isRemoteAddress, isRepositoryAddress, repositoryOf, withoutCredentials } from './git-addresses';
 import { HandInSearch } from './search-hand-in';
 import { reasonOf } from './unreadable';
 import { gradedParts, usedParts } from './used-files';

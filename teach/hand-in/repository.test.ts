@@ -5,7 +5,7 @@ import { create } from 'tar';
 
 import type { HandIn, HandInOptions } from './hand-in';
 import { readHandIn } from './read-hand-in';
-import { withoutCredentials } from './repository';
+import { withoutCredentials } from './git-addresses';
 import { SampleFolder, outcome, project } from './testing/sample-hand-ins';
 
 const folder = new SampleFolder();

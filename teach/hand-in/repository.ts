@@ -1,5 +1,4 @@
 /** Reads commits with git. No working tree is made, and no configuration or hook of a student is used. */
-import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
@@ -7,48 +6,12 @@ import type { ArchiveEntry } from './archives/entry';
 import { ARCHIVE_BYTES_MAX } from './archives/list-archive';
 import { type TreeFolder, type TreeNode, filesOf, foldersOf } from './file-tree';
 import type { HandInOptions } from './hand-in';
+import { git } from './run-git';
 import { Unreadable } from './unreadable';
 
-/** If git takes longer, the repository is too large for a student's solution, or its server does not answer. */
-const GIT_MINUTES_MAX = 10;
 /** Files of a commit up to this size are read together, because a process per file is slow. */
 const BATCHED_BYTES_MAX = 100_000;
 const BATCHED_FILES_MAX = 100;
-
-/** Whether a text is a git address: `https://host/ada/kv.git`, `ssh://…`, `git@host:ada/kv.git`. */
-export function isRepositoryAddress(text: string): boolean {
-  return /^(?:https?|ssh|git|file):\/\//.test(text) || /^[\w.-]+@[\w.-]+:/.test(text);
-}
-
-/** Whether an address names a server with https or ssh. Only such an address is accepted from a student. */
-export function isRemoteAddress(text: string): boolean {
-  return /^(?:(?:https|ssh):\/\/\w|\w[\w.-]*@\w[\w.-]*:(?!:))\S+$/.test(text);
-}
-
-/** Removes passwords and tokens from the addresses in a text. */
-export function withoutCredentials(text: string): string {
-  return text.replace(/(https?:\/\/)[^/\s]*@/g, '$1').replace(/(ssh:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@');
-}
-
-/** Matches the page of a branch, or of a folder or file in it, on GitHub, GitLab, Gitea and Forgejo. */
-const BRANCH_PAGE = /^(https:\/\/[^/]+\/[^/]+\/.+?)\/(?:(?:-\/)?(?:tree|blob)|src\/branch)\/([^/]+)/;
-
-/** People copy the address from their browser, and git cannot clone that of a page. */
-export function repositoryOf(link: string): { readonly address: string; readonly branch?: string } {
-  if (!/^https?:/.test(link)) return { address: link };
-  const page = link.replace(/[?#].*/, '');
-  const [, address, branch] = BRANCH_PAGE.exec(page) ?? [];
-  return address === undefined ? { address: page } : { address, branch: decodeName(branch!) };
-}
-
-/** Decodes a name in a URL. A name with an invalid escape stays as it is. */
-export function decodeName(name: string): string {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
-}
 
 const REPOSITORY_NAMES = ['HEAD', 'objects', 'refs'];
 
@@ -242,7 +205,8 @@ export class GitRepository {
     }
   }
 
-  private async find(revision: string): Promise<Commit | undefined> {
+  /** The commit that a revision names. */
+  async find(revision: string): Promise<Commit | undefined> {
     return (await this.log(['-1', '--ignore-missing', '--end-of-options', `${revision}^{commit}`]))[0];
   }
 
@@ -284,37 +248,4 @@ async function formatsOf(repository: TreeFolder): Promise<string> {
   const config = file === undefined ? '' : Buffer.from(await file.read()).toString();
   const formats = config.match(/^[ \t]*(?:objectformat *= *sha256|refstorage *= *reftable)\b/gim);
   return formats === null ? '' : `[core]\nrepositoryformatversion = 1\n[extensions]\n${formats.join('\n')}\n`;
-}
-
-const NO_PROMPTS = { GIT_ASKPASS: '', SSH_ASKPASS_REQUIRE: 'never', GCM_INTERACTIVE: 'never' };
-
-async function git(
-  words: readonly string[],
-  { input, isFromStudent = false }: { readonly input?: string | undefined; readonly isFromStudent?: boolean },
-): Promise<Buffer> {
-  const child = spawn('git', words, {
-    timeout: GIT_MINUTES_MAX * 60_000,
-    // ssh asks its questions on the terminal, and a detached process has none.
-    detached: isFromStudent && process.platform !== 'win32',
-    env: {
-      ...process.env,
-      ...(isFromStudent ? NO_PROMPTS : {}),
-      GIT_TERMINAL_PROMPT: '0',
-      GIT_ALLOW_PROTOCOL: 'file:git:http:https:ssh',
-    },
-  });
-  const pieces: Buffer[] = [];
-  let message = '';
-  child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
-  child.stderr.on('data', (piece: Buffer) => (message += piece.toString()));
-  // If git ends early, its exit code says so.
-  child.stdin.on('error', () => undefined).end(input);
-  const code = await new Promise<number | null>((done) => {
-    child.on('error', (error) => ((message = error.message), done(null))).on('close', done);
-  });
-  if (code === 0) return Buffer.concat(pieces);
-  if (/unknown repository extension[^]*refstorage/i.test(message))
-    throw new Unreadable('It keeps its branches in a reftable, which needs git 2.45 or later on this machine.');
-  const said = withoutCredentials(message).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
-  throw new Unreadable(`git cannot read it: ${said || `it took more than ${GIT_MINUTES_MAX} minutes`}.`);
 }

@@ -17,7 +17,8 @@ import { GradedCommit } from './graded-commit';
 import type { HandInOptions, RepositoryCommit } from './hand-in';
 import { isSource, decodeSource } from './part-files';
 import { hasStandardFile, readLooseFiles, readLooseHelpers, readPartFolder } from './read-candidates';
-import { type Commit, GitRepository, isRemoteAddress, isRepositoryFolder, withoutCredentials } from './repository';
+import { isRemoteAddress, withoutCredentials } from './git-addresses';
+import { type Commit, GitRepository, isRepositoryFolder } from './repository';
 import { Unreadable, reasonOf } from './unreadable';
 
 const NESTED_ARCHIVES_MAX = 5;

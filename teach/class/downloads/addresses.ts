@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 
 import { NotText, decodeText } from '#kit/decode-text';
 import type { FileAccount, HandedItem } from '#teach/hand-in/hand-in';
-import { decodeName, repositoryOf, withoutCredentials } from '#teach/hand-in/repository';
+import { decodeName, repositoryOf, withoutCredentials } from '#teach/hand-in/git-addresses';
 
 import { type Entry, itemOf } from './entries';
 import type { FoundAttempt } from './findings';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, posix, resolve, sep } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
-import { isRepositoryAddress } from '#teach/hand-in/repository';
+import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 
 import { attemptAt } from './addresses';
 import type { Entry } from './entries';

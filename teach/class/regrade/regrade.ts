@@ -13,7 +13,7 @@ import type { FoundClass, Submission } from '#teach/class/submission';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
-import { isRepositoryAddress } from '#teach/hand-in/repository';
+import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 
 import { type RunSettings, checkKept, checkNotTooLate } from './check-kept';
 import { describeRegrade } from './describe-regrade';

@@ -7,7 +7,7 @@ import type { Student } from '#teach/class/downloads/student';
 import { platformId } from '#teach/class/match-rows';
 import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
-import { withoutCredentials } from '#teach/hand-in/repository';
+import { withoutCredentials } from '#teach/hand-in/git-addresses';
 
 /** The name of the record. No key has `_`. */
 export const CLASS_RECORD = '_class';

@@ -12,7 +12,7 @@ import { nameWithId } from '#teach/class/describe';
 import { readClass } from '#teach/class/read-class';
 import { readClassResults } from '#teach/class/read-results';
 import type { Submission } from '#teach/class/submission';
-import { isRepositoryAddress, withoutCredentials } from '#teach/hand-in/repository';
+import { isRepositoryAddress, withoutCredentials } from '#teach/hand-in/git-addresses';
 
 import type { CodeFiles } from './normalize';
 import { readCode } from './read-code';
