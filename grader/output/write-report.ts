@@ -17,6 +17,13 @@ import { type ReportSource, reportSource } from './report-source';
 /** The file name suffixes of a report. */
 export const REPORT_ENDINGS = ['.replay.json', '.txt', '.html'] as const;
 
+/** The paths of the files that `writeReport` writes. */
+export function reportFiles({ base, report }: ReportSource): string[] {
+  return REPORT_ENDINGS.filter((ending) => ending !== '.replay.json' || report.replay !== '').map(
+    (ending) => base + ending,
+  );
+}
+
 /** Writes a failing run as a page and as text, and a file for `--replay` if a command can use it. */
 export function writeReport({ base, replay, report }: ReportSource): void {
   makeFolder(dirname(base));

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { replaceFile } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { ReportSource } from '#grader/output/report-source';
-import { REPORT_ENDINGS, writeReport } from '#grader/output/write-report';
+import { reportFiles, writeReport } from '#grader/output/write-report';
 import type { GradeResults } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
 import { isRecord } from '#harness/workers/pool/protocol';
@@ -79,7 +79,7 @@ export class ClassFolder {
   writeGrade(result: SubmissionResult, results: GradeResults, reports: readonly ReportSource[]): void {
     const { key, folder, state, filesHash } = result;
     const home = join(this.path, folder);
-    const names = reports.flatMap(({ base }) => REPORT_ENDINGS.map((ending) => base + ending));
+    const names = reports.flatMap(reportFiles);
     this.claim(key, filesHash, state === 'graded' ? [...names, 'results.json'] : names);
     for (const report of reports) writeReport({ ...report, base: join(home, report.base) });
     // Write the file only for a graded submission: Gradescope treats every valid file as a complete grade.
