@@ -42,7 +42,7 @@ test('each command of a key violates the property that the key names', async () 
   expect(questions).toHaveLength(3);
   for (const [i, { key }] of questions.entries()) {
     const { status, stdout } = await runTypekv(...commands[i]!.split(' ').slice(2), '--no-type-check');
-    expect([status, stdout]).toEqual([EXIT.pointsLost, expect.stringContaining(`: ${key.property}\n`)]);
+    expect([status, stdout]).toEqual([EXIT.pointsLost, expect.stringMatching(`: ${key.property}(?:\n|  )`)]);
   }
 });
 
