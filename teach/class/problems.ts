@@ -44,15 +44,14 @@ export function problemGroups(
     rows
       .filter((row) => row.state === state && (state === 'missing' || row.byHand?.score === undefined))
       .map((row) => ({ subject: nameWithId(row), reason: row.reason ?? '', row }));
-  const unmatched = rows.flatMap((row) =>
-    row.rosterProblem === undefined ? [] : [{ subject: nameWithId(row), reason: row.rosterProblem, row }],
-  );
-  const open = rows.flatMap((row) =>
-    row.leftToTerm === undefined || row.state === 'missing'
-      ? []
-      : [{ subject: nameWithId(row), reason: row.leftToTerm, row }],
-  );
-  const doubtful = rows.flatMap((row) => (row.toCheck ? [{ subject: nameWithId(row), reason: row.toCheck, row }] : []));
+  const withReason = (read: (row: ProblemRow) => string | undefined): Problem[] =>
+    rows.flatMap((row) => {
+      const reason = read(row);
+      return reason === undefined ? [] : [{ subject: nameWithId(row), reason, row }];
+    });
+  const unmatched = withReason(({ rosterProblem }) => rosterProblem);
+  const open = withReason(({ state, leftToTerm }) => (state === 'missing' ? undefined : leftToTerm));
+  const doubtful = withReason(({ toCheck }) => toCheck);
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));

@@ -5,12 +5,9 @@ import { PART_FOLDERS, type Part } from '#kit/parts';
 
 import type { TreeNode } from './file-tree';
 import type { LastChange, RepositoryCommit } from './hand-in';
-import { decodeSource } from './part-files';
+import { FILE_BYTES_MAX, decodeSource } from './part-files';
 import type { Branch, GitRepository } from './repository';
 import { ownFiles } from './used-files';
-
-/** Larger files are no source files. */
-const FILE_BYTES_MAX = 1_000_000;
 
 /** A commit that changes a graded file, and does not count. */
 export interface LaterChange {

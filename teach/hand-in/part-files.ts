@@ -10,6 +10,9 @@ import { NotText, decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
 
+/** The maximum size of a source file. The loader has the same limit. */
+export const FILE_BYTES_MAX = 1_000_000;
+
 /** The folders that a student hands in: the graded parts and the parts before them, unless they are assumed. */
 export function neededFolders({ parts, assumed }: Selection): readonly string[] {
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));

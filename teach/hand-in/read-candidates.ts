@@ -8,11 +8,9 @@ import { isForeign } from '#harness/workers/loader/similar-names';
 
 import { type TreeFile, type TreeFolder, type TreeNode, below, filesOf, foldersOf } from './file-tree';
 import type { Candidate, HandInFindings, SourceFile } from './findings';
-import { isSource, standardFiles, standsFor, decodeSource } from './part-files';
+import { FILE_BYTES_MAX, isSource, standardFiles, standsFor, decodeSource } from './part-files';
 import { Unreadable, reasonOf } from './unreadable';
 
-/** The maximum size of a source file. The loader has the same limit. */
-const FILE_BYTES_MAX = 1_000_000;
 /** The limits of a part. For comparison, the four labs of the reference have 33 files with 130 KB. */
 const FILES_MAX = 500;
 const BYTES_MAX = 2_000_000;

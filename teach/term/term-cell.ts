@@ -64,7 +64,7 @@ function gradedCell(
   // A day has 25 hours when the clocks go back.
   const usable = budget?.unit === 'hour' ? (lastDay - freeDays) * 24 + 1 : lastDay - freeDays;
   const unknown = [0, budget === undefined ? 0 : Math.min(usable, budget.max ?? Infinity)] as const;
-  // Work that the instructor settles with a score spends nothing. A regrade of graded work gives nothing back.
+  // Unsettled work that gets a score by hand spends nothing. Graded work spends, unless that score is 0.
   const unsettled = settings.byHand?.score === undefined ? unknown : NOTHING;
   const gap = (reason: string, spent: TermCell['spent'] = unsettled): TermCell => ({ gap: reason, spent, notes: [] });
   const [handIn, other] = handIns;

@@ -276,7 +276,7 @@ describe('class and term ask for a second look', () => {
   });
 });
 
-test('teams are those of each roster, and whoever is not on the roster is reported and not imported', async () => {
+test('teams are those of each roster, and a student who is on none is reported and not imported', async () => {
   course({ top: '', a: 'undated: on-time', b: 'undated: on-time' });
   const teams = (...groups: string[]): string =>
     ['name,email,group', ...['ada', 'bob'].map((name, i) => `${name},${name}@example.edu,${groups[i]}`)].join('\n');
