@@ -2,7 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { PROJECT_ROOT } from '#grader/root';
 import { THIS_SYSTEM } from '#server/system/system';
+
+import { installGroup } from './packages/groups';
 
 /** The name and the sources of protoc, for messages. */
 export const PROTOC = 'protoc (Debian: protobuf-compiler; macOS: protobuf; npm: grpc-tools)';
@@ -87,7 +90,6 @@ function run(protoc: string, { sources, imports }: Generation, outputOptions: re
 
 /** The plugin of ts-proto. On Windows this is the wrapper that npm makes, because protoc starts it without a shell. */
 function pluginPath(): string {
-  const folder = packageFolder('ts-proto');
-  if (folder === undefined) throw new Error('ts-proto is not installed: run npm ci');
-  return THIS_SYSTEM.isWindows ? join(folder, '../.bin/protoc-gen-ts_proto.cmd') : join(folder, 'protoc-gen-ts_proto');
+  installGroup('proto');
+  return join(PROJECT_ROOT, 'node_modules', '.bin', `protoc-gen-ts_proto${THIS_SYSTEM.isWindows ? '.cmd' : ''}`);
 }

@@ -1,5 +1,6 @@
 'use strict';
 
+const { existsSync, readdirSync } = require('node:fs');
 const { createRequire, isBuiltin } = require('node:module');
 const path = require('node:path');
 
@@ -7,13 +8,23 @@ const { default: Runtime } = require('jest-runtime');
 
 const TestContext = require('./test-context.js');
 
+const GROUPS_FOLDER = path.join(__dirname, '..', 'packages');
+
+/** The groups that this process has not yet installed, by the names of their packages. */
+const pendingGroups = new Map(
+  readdirSync(GROUPS_FOLDER).flatMap((group) => {
+    const file = path.join(GROUPS_FOLDER, group, 'package.json');
+    return existsSync(file) ? Object.keys(require(file).dependencies).map((name) => [name, group]) : [];
+  }),
+);
+
 /** The `require` of Node, by the folder of the importing file. */
 const requires = new Map();
 
 /**
  * jest's module loader, except that Node loads the packages, once per worker. jest would load `expect`, gRPC,
  * TypeScript and the others again for every test file. Each test file still gets its own instances of our modules, and
- * `jest.mock` still replaces a package for them.
+ * `jest.mock` still replaces a package for them. A package of `tools/packages/` is installed when a test imports it.
  */
 module.exports = class SharedPackagesRuntime extends Runtime {
   requireInternalModule(from, name) {
@@ -22,7 +33,13 @@ module.exports = class SharedPackagesRuntime extends Runtime {
   }
 
   requireModule(from, name, ...options) {
-    return isPackage(name) ? requireOf(from)(name) : super.requireModule(from, name, ...options);
+    if (!isPackage(name)) return super.requireModule(from, name, ...options);
+    const [packageName] = /^(?:@[^/]+\/)?[^/]+/.exec(name);
+    if (pendingGroups.has(packageName)) {
+      super.requireModule(from, path.join(GROUPS_FOLDER, 'groups.ts')).installGroup(pendingGroups.get(packageName));
+      pendingGroups.delete(packageName);
+    }
+    return requireOf(from)(name);
   }
 };
 

@@ -1,11 +1,15 @@
 'use strict';
 
+const { channel } = require('node:diagnostics_channel');
 const inspector = require('node:inspector');
 const path = require('node:path');
 const { Worker } = require('node:worker_threads');
 
 /** One thread watches all test files of a process. */
 let thread;
+
+/** A download of packages may take any length of time, so the watch ends until the next step of the test file. */
+const downloads = channel('typekv:download');
 
 /** Tells `watchdog-thread.js` what a test file is running, and with which timeout. */
 module.exports = class Watchdog {
@@ -18,6 +22,7 @@ module.exports = class Watchdog {
     if (thread !== undefined) return;
     thread = new Worker(path.join(__dirname, 'watchdog-thread.js'));
     thread.unref();
+    downloads.subscribe(() => thread.postMessage(undefined));
   }
 
   /** Handles the events of jest-circus. Each event below restarts the time limits. */

@@ -6,10 +6,11 @@ import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
-import { checkStub } from './check-stub';
+import { requireWithGroup } from '#tools/packages/groups';
+import type * as CheckStub from './check-stub';
 import { UnsavedWork, UnstubbableReference } from './errors';
 import { laidOut } from './layout';
-import { stubFile } from './stub-file';
+import type * as StubFile from './stub-file';
 
 export interface StubOptions {
   /** Only compare; write nothing. */
@@ -52,8 +53,12 @@ export async function generateStubs(options: StubOptions): Promise<StubResult> {
 async function stubsOf(root: string): Promise<Map<string, string>> {
   const sources = treeFiles(root, 'reference').filter(hasStub);
   if (sources.length === 0) throw new UnstubbableReference('there is no folder reference/ to make stubs from');
+  const tools = {
+    ...requireWithGroup<typeof StubFile>('format', '#tools/stubs/stub-file'),
+    ...requireWithGroup<typeof CheckStub>('format', '#tools/stubs/check-stub'),
+  };
   const stubs = new Map<string, string>();
-  for (const name of sources) stubs.set(name.replace(/^reference/, 'labs'), await laidOut(stubOf(root, name)));
+  for (const name of sources) stubs.set(name.replace(/^reference/, 'labs'), await laidOut(stubOf(root, name, tools)));
   return stubs;
 }
 
@@ -68,7 +73,7 @@ function isTest(name: string): boolean {
   return /\.(test|bench)\.ts$/.test(name);
 }
 
-function stubOf(root: string, name: string): string {
+function stubOf(root: string, name: string, { stubFile, checkStub }: typeof StubFile & typeof CheckStub): string {
   const part = name.split('/')[1]!;
   try {
     const stub = stubFile(part, decodeText(fs.readFileSync(path.join(root, name))));
