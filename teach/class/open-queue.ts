@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 
 import { print } from '#cli/print';
+import { requireWithGroup } from '#tools/packages/groups';
 
 import { DEFAULT_LIMITS, missingLimits } from './jobs/grade-process';
 import type { JobQueue } from './jobs/job';
@@ -34,8 +35,6 @@ function localQueue({ workers = availableParallelism(), minutes }: QueueFlags, s
 
 /** Connects to a shared queue, whose workers can run on any number of machines. */
 function connectQueue(url: string, requiresSandbox: boolean): Promise<JobQueue> {
-  // Loaded only here: most classes need one machine.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { SharedQueue } = require('#teach/class/jobs/shared-queue') as typeof SharedQueueFile;
+  const { SharedQueue } = requireWithGroup<typeof SharedQueueFile>('queue', '#teach/class/jobs/shared-queue');
   return SharedQueue.connect(url, { requiresSandbox, report: print });
 }
