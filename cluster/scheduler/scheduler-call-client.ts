@@ -16,6 +16,12 @@ import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { TimestampRequests } from './timestamp-requests';
 
 /**
+ * Further region heartbeats wait. While there is no scheduler, each heartbeat in flight asks all stores again and
+ * again. With many regions, these calls would use the processor time that the scheduler's election needs.
+ */
+const HEARTBEATS_IN_FLIGHT_MAX = 32;
+
+/**
  * A `SchedulerClient` that turns each call into a request message for `SchedulerCalls`, which can be a local
  * `Scheduler` or a network connection to one.
  */
@@ -24,6 +30,9 @@ export class SchedulerCallClient implements SchedulerClient {
   private isClosed = false;
   /** The `reject` function of each call in flight, so that `close` can fail them all. */
   private readonly inFlight = new Set<(reason: TypeKVError) => void>();
+  private heartbeatsInFlight = 0;
+  /** The latest unsent heartbeat of each region, by the region's id. The region that has waited longest is first. */
+  private readonly waitingHeartbeats = new Map<number, RegionHeartbeat>();
   private readonly header: { readonly clusterId: number };
   private readonly timestamps = new TimestampRequests((count) => this.allocateTimestamps(count));
 
@@ -83,14 +92,28 @@ export class SchedulerCallClient implements SchedulerClient {
       .stores;
   }
 
-  sendRegionHeartbeat({ pendingPeers, ...heartbeat }: RegionHeartbeat): void {
-    // Errors are ignored. A failed heartbeat is treated as lost, and the region sends another one later.
-    this.call(() =>
-      this.calls.regionHeartbeat({ header: this.header, pendingPeers: [...pendingPeers], ...heartbeat }),
-    ).then(
-      (order) => this.orderHandler?.(order),
-      () => {},
-    );
+  sendRegionHeartbeat(heartbeat: RegionHeartbeat): void {
+    this.waitingHeartbeats.set(heartbeat.region.id, heartbeat);
+    this.sendNextHeartbeat();
+  }
+
+  private sendNextHeartbeat(): void {
+    const [next] = this.waitingHeartbeats.values();
+    if (next === undefined || this.heartbeatsInFlight >= HEARTBEATS_IN_FLIGHT_MAX) return;
+    this.waitingHeartbeats.delete(next.region.id);
+    this.heartbeatsInFlight++;
+    const { pendingPeers, ...heartbeat } = next;
+    const request = { header: this.header, pendingPeers: [...pendingPeers], ...heartbeat };
+    void this.call(() => this.calls.regionHeartbeat(request))
+      .then(
+        (order) => this.orderHandler?.(order),
+        // A failed heartbeat is treated as lost, and the region sends another one later.
+        () => {},
+      )
+      .finally(() => {
+        this.heartbeatsInFlight--;
+        this.sendNextHeartbeat();
+      });
   }
 
   onRegionOrder(handler: RegionOrderHandler): void {
