@@ -3,6 +3,17 @@ import type { Peer } from '#kit/wire/meta';
 
 import type { Plan, StoreView } from './plan';
 
+const TRANSFERS_PER_INTERVAL_MAX = 100;
+
+/**
+ * How many leaders may move at once, and per balance interval, besides the one move that every cluster gets: five for
+ * each full 25 regions. A region refuses writes during its transfer, and each transfer is an election, so the number
+ * has a limit.
+ */
+export function transfersPerInterval(regions: number): number {
+  return Math.min(5 * Math.floor(regions / 25), TRANSFERS_PER_INTERVAL_MAX);
+}
+
 /**
  * Chooses a leadership transfer from the store with the most leaders to a store with fewer, as the balance-leader
  * scheduler of TiKV's Placement Driver (PD) does. No data moves.

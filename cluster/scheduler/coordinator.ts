@@ -3,7 +3,7 @@ import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 import { areVoters, isJoint } from '#kit/store/roles';
 
-import { balanceLeader } from './balance-leader';
+import { balanceLeader, transfersPerInterval } from './balance-leader';
 import { balanceWithinPlacement } from './balance-machines';
 import { checkLearners } from './check-learners';
 import type { IdAllocator } from './id-allocator';
@@ -23,6 +23,9 @@ export class Coordinator {
   readonly cluster = new ClusterInfo();
   private readonly operators: OperatorTable;
   private nextBalanceMs = 0;
+  /** How many more transfers `balanceOwnLeader` may plan until `nextTransfersMs`. */
+  private transfersLeft = 0;
+  private nextTransfersMs = 0;
   /** The number of peers that each region should have. */
   maxReplicas: number;
 
@@ -44,7 +47,7 @@ export class Coordinator {
   orderFor(info: RegionInfo): RegionOrder {
     if (this.stores.unregistered(info.region) !== undefined) return {};
     this.operators.advance(info);
-    this.operators.giveUp((storeId) => this.stores.isUp(storeId));
+    this.operators.giveUp(this.stores);
     if (this.operators.get(info.region.id) === undefined) this.decide(info);
     const operator = this.operators.get(info.region.id);
     return operator === undefined ? {} : nextOrder(operator, info, ({ storeId }) => this.stores.isUp(storeId));
@@ -80,7 +83,9 @@ export class Coordinator {
     const isResumed = interrupted !== undefined && !wasGivenUp(interrupted.added!.id);
     const plan =
       checkLearners(info, stores, maxReplicas, wasGivenUp) ??
-      (isResumed ? interrupted : (checkReplicas(info, stores, maxReplicas) ?? this.balance()));
+      (isResumed ? interrupted : checkReplicas(info, stores, maxReplicas)) ??
+      this.balance() ??
+      this.balanceOwnLeader(info);
     if (plan !== undefined) this.start(plan);
   }
 
@@ -100,9 +105,28 @@ export class Coordinator {
     const regions = this.cluster.regions.all().filter((info) => this.mayBalance(info));
     const balanceStores = stores.ids.map((id) => ({ id, isUp: stores.isUp(id), size: stores.sizeOf(id) }));
     const move = balanceWithinPlacement({ stores: balanceStores, regions, maxReplicas }, stores.machineOf);
-    if (move === undefined) return balanceLeader(regions, stores);
+    if (move === undefined) return balanceLeader(regions, this.leaderView());
     const remove = peerOnStore(this.cluster.regions.get(move.regionId)!.region, move.fromStore);
     return { regionId: move.regionId, purpose: 'balance region', addOn: move.toStore, remove };
+  }
+
+  /**
+   * Plans a leader transfer for the region that sent the heartbeat. `balance` plans one move per interval, which then
+   * waits for the next heartbeat of its region. That is too slow after a start, when one store may lead all regions.
+   */
+  private balanceOwnLeader(info: RegionInfo): Plan | undefined {
+    const { regions } = this.cluster;
+    const now = this.now();
+    if (now >= this.nextTransfersMs) {
+      this.nextTransfersMs = now + this.config.balanceIntervalMs;
+      this.transfersLeft = regions.coversAllKeys()
+        ? transfersPerInterval(regions.size) - this.operators.balanceCount
+        : 0;
+    }
+    if (this.transfersLeft <= 0 || !this.mayBalance(info)) return undefined;
+    const plan = balanceLeader([info], this.leaderView());
+    if (plan !== undefined) this.transfersLeft--;
+    return plan;
   }
 
   private mayBalance({ region }: RegionInfo): boolean {
@@ -121,6 +145,11 @@ export class Coordinator {
     const epoch = { version, confVer: added === undefined ? confVer : confVer - 1 };
     const usesLearners = add !== undefined && this.stores.haveLearners([...peers, add]);
     this.operators.add({ regionId, purpose, epoch, add, remove, transferTo, usesLearners });
+  }
+
+  /** The view for leader transfers: only the stores that may get leaders count as up. */
+  private leaderView(): StoreView {
+    return { ...this.storeView(), isUp: (storeId) => this.stores.mayLead(storeId) };
   }
 
   private storeView(): StoreView {

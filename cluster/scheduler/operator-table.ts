@@ -7,6 +7,7 @@ import { OperatorStatus } from '#kit/wire/scheduler';
 
 import { type Operator, isDone, isOvertaken } from './operator';
 import { OperatorProgress } from './operator-progress';
+import type { StoreTable } from './store-table';
 
 /** The net change in size and in leaders that the operators in progress will make to a store. */
 export interface Influence {
@@ -77,16 +78,13 @@ export class OperatorTable {
     return undefined;
   }
 
-  /**
-   * Gives up the operators that make no progress, and those whose new peer or new leader is on a store that is not up
-   * any more.
-   */
-  giveUp(isUp: (storeId: number) => boolean): void {
+  /** Gives up the operators that make no progress, and those whose store can no longer take the peer or leader. */
+  giveUp(stores: Pick<StoreTable, 'isUp' | 'mayLead'>): void {
     for (const operator of [...this.operators.values()]) {
       const { regionId, add, transferTo } = operator;
-      const target = add ?? transferTo;
+      const hasTarget = add ? stores.isUp(add.storeId) : transferTo === undefined || stores.mayLead(transferTo.storeId);
       const isLate = this.progress.get(operator)!.isLate(this.now());
-      if (!isLate && (target === undefined || isUp(target.storeId))) continue;
+      if (!isLate && hasTarget) continue;
       this.end(operator, isLate ? OperatorStatus.TIMEOUT : OperatorStatus.CANCEL);
       if (add !== undefined) this.givenUp.set(regionId, add.id);
     }

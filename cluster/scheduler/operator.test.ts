@@ -128,6 +128,7 @@ test.each([
 test('an operator is repeated until it is done, overtaken, late, or its target store goes down', () => {
   let now = 0;
   const table = new OperatorTable(1_000, () => now);
+  const allStores = { isUp: everyone, mayLead: everyone };
   table.add(MOVE);
   expect(() => table.add(MOVE)).toThrow('already has an operator');
   expect([table.advance(START), table.advance(START)]).toEqual([MOVE, MOVE]);
@@ -136,13 +137,13 @@ test('an operator is repeated until it is done, overtaken, late, or its target s
   expect(table.advance(sampleInfo({ stores: [2, 1, 3] }))).toBeUndefined();
   table.add(MOVE);
   now = 1_000;
-  table.giveUp(everyone);
+  table.giveUp(allStores);
   expect(table.get(1)).toBe(MOVE);
   now = 1_001;
-  table.giveUp(everyone);
+  table.giveUp(allStores);
   expect(table.get(1)).toBeUndefined();
   table.add(MOVE);
-  table.giveUp((storeId) => storeId !== 4);
+  table.giveUp({ ...allStores, isUp: (storeId) => storeId !== 4 });
   expect(table.get(1)).toBeUndefined();
 });
 

@@ -16,7 +16,7 @@ export interface SchedulerConfig {
   readonly operatorTimeoutMs?: number;
   /** The minimum time between two decisions to balance the cluster, in milliseconds. Default 1,000. */
   readonly balanceIntervalMs?: number;
-  /** The maximum number of balance operators in progress. Default 4. */
+  /** The maximum number of balance operators in progress. Default 4. `transfersPerInterval` allows more for leaders. */
   readonly balanceOperatorLimit?: number;
   /**
    * A smaller region counts as this many bytes, so that empty regions are balanced too. At least 1. Default 1 MiB, as

@@ -12,6 +12,9 @@ export interface StoreInfo {
   readonly heardAtMs: number;
 }
 
+/** A store that is silent for longer than this gets no leaders. Stores send a heartbeat per second. */
+const SILENT_AFTER_MS = 10_000;
+
 /** The stores of the cluster. A store is never removed; it becomes a tombstone. */
 export class StoreTable {
   private readonly stores = new Map<number, StoreInfo>();
@@ -80,6 +83,11 @@ export class StoreTable {
   /** Whether the store can get peers: its state is `Up`, and it is not down. False for an unknown store. */
   isUp(storeId: number): boolean {
     return this.stores.get(storeId)?.store.state === StoreState.Up && !this.isDown(storeId);
+  }
+
+  /** Whether the store can get leaders. A crashed store counts as up for a long time, but cannot lead. */
+  mayLead(storeId: number): boolean {
+    return this.isUp(storeId) && this.now() - this.stores.get(storeId)!.heardAtMs <= SILENT_AFTER_MS;
   }
 
   /** Whether the store is silent for longer than the limit, or a tombstone. False for an unknown store. */

@@ -16,8 +16,8 @@ import { makeDividedCluster } from './divided-cluster';
 
 const STORES = 3;
 
-/** The scheduler moves at most one leader per second. */
-const BALANCED_MS_MAX = 600_000;
+/** The leaders are even within a minute, unless the machine is busy. */
+const BALANCED_MS_MAX = 180_000;
 /** The time for regions to hibernate, and for their reports to slow down after the scheduler's last order. */
 const SETTLING_MS = 35_000;
 const MEASURED_MS = 20_000;
