@@ -4,14 +4,10 @@ import { ALL_FAULTS } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { PARTS } from '#kit/parts';
 
-import type { FreeRun, FreeRunSize } from './free-run-size';
+import { type FreeRun, type FreeRunSize, freeRunId } from './free-run-size';
 import { runRaftNodes } from './raft-nodes';
 import { runStoreClients } from './store-clients';
 import { runTransactions } from './transactions';
-
-export function freeRunId(part: string, { stores, clients }: FreeRunSize): string {
-  return `${part}/free-run-${stores}-${clients}`;
-}
 
 /**
  * Creates an ungraded scenario (a "free run") with stores and clients that the user experiments with in the debugger.
