@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { UsageError } from '#grader/usage-error';
 
 import { printError } from './print';
+import { showInTerminal } from './progress/progress';
 
 export type PackageManager = 'npm' | 'pnpm';
 
@@ -26,6 +27,7 @@ const INSTALL: Readonly<Record<PackageManager, readonly string[]>> = {
 /** @throws UsageError if the installation fails */
 export function installPackages(project: string, manager = packageManagerOf(project)): void {
   printError(`Installing packages with ${manager} …`);
+  showInTerminal(`Waiting for ${manager}`);
   run(manager, project, INSTALL[manager]);
 }
 

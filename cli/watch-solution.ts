@@ -5,6 +5,7 @@ import { canRedraw } from '#grader/output/terminal';
 
 import type { ExitCode } from './exit-codes';
 import { print } from './print';
+import { hideProgress } from './progress/progress';
 
 /** The debounce time, in milliseconds. Editors save in several steps, so changes within this time count as one save. */
 const SETTLE_MS = 200;
@@ -19,6 +20,7 @@ export async function watchSolution(folder: string, grade: () => Promise<ExitCod
     // Watch before grading starts, so that a save during the grade counts.
     const change = changeIn(folder);
     const code = await grade();
+    hideProgress();
     print(`\nWaiting for a change in ${folder}. Press Ctrl-C to stop.`);
     await Promise.race([change, unread]);
     if (!isRead) return code;

@@ -2,6 +2,7 @@ import { isOutputUseful } from '#server/store-process/process-output';
 import { type Pending, Wait } from '#server/system/waiting';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
+import { hideProgress, showInTerminal } from '#cli/progress/progress';
 import type { ResolvedChanges } from '#kit/changes/change';
 import { Unavailable } from '#kit/unavailable';
 
@@ -36,6 +37,9 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
   };
   process.once('SIGINT', stop).once('SIGTERM', stop);
   const progress = new Progress(feed);
+  // An endless feed is silent as long as nothing changes.
+  if (feed.until === undefined) hideProgress();
+  else showInTerminal('Reading the changes up to now');
   let refused: ResolvedChanges | undefined;
   while (!isStopped && isOutputUseful()) {
     const found: ResolvedChanges | undefined = refused ?? (await nextOf(feed));

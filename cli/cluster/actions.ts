@@ -1,6 +1,7 @@
 import { type EngineFlags, engineOfCluster, loadEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError, printUnwrapped } from '#cli/print';
+import { waitFor } from '#cli/progress/waits';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { quantity } from '#kit/quantity';
@@ -9,7 +10,7 @@ import { ClusterError } from '#server/system/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { recoverCluster } from '#server/supervisor/recovery/recover-cluster';
-import { waitFor, workDone } from '#server/system/waiting';
+import { workDone } from '#server/system/waiting';
 import { type ActionFlags, askCluster } from './ask-cluster';
 import { describeStatus } from './describe-status';
 import { pageAddress } from './status-page/status-page';

@@ -1,5 +1,6 @@
 import { callCluster } from '#server/supervisor/control-client';
 import { printError } from '#cli/print';
+import { asStep, showInTerminal } from '#cli/progress/progress';
 import { UsageError } from '#grader/usage-error';
 
 export interface ActionFlags {
@@ -18,7 +19,10 @@ export async function askCluster<Result>(
   path: string,
   what?: string,
 ): Promise<Result> {
-  const result = await callCluster<Result>(directory, method, path, { what, say: printError });
+  const result = await asStep(() => {
+    showInTerminal(`Waiting for ${what ?? 'the answer of the cluster'}`);
+    return callCluster<Result>(directory, method, path, { what, say: printError });
+  });
   if (result !== undefined) return result;
   throw new UsageError(
     `No cluster runs in ${directory}. Start one with npx typekv cluster, or name its directory with --directory.`,

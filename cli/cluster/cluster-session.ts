@@ -12,7 +12,7 @@ import type { LogFormat, LogLevel } from '#server/store-process/log/store-log';
 import { StoreChanges } from '#server/supervisor/store-changes';
 import type { PeerInspection } from '#server/store-process/store-inspection';
 import type { StoreEnd } from '#server/supervisor/supervised-store';
-import { type Pending, waitUntil } from '#server/system/waiting';
+import type { Pending } from '#server/system/waiting';
 import type { RaftKind } from '#cluster/profiles';
 import { type EngineCode, type EngineKind, engineOfCluster } from '#cli/engine/engine-code';
 import { engineTitle } from '#kit/engines/level-files/format-file';
@@ -20,6 +20,8 @@ import { storeProgram } from '#cli/store-program';
 import { UsageError } from '#grader/usage-error';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printUnwrapped } from '#cli/print';
+import { waitUntil } from '#cli/progress/waits';
+import { hideProgress, showInTerminal } from '#cli/progress/progress';
 
 import { pendingStart } from './cluster-waits';
 import { EndedStores } from './ended-stores';
@@ -146,7 +148,8 @@ export class ClusterSession {
   private async start(): Promise<ExitCode | undefined> {
     await this.checkStatusPort();
     try {
-      await this.cluster.start();
+      showInTerminal('Waiting for the stores to start');
+      await this.cluster.start().finally(hideProgress);
     } catch (error) {
       if (this.state === 'stopping') return undefined;
       if (error instanceof ClusterError) throw new UsageError(error.message);
@@ -234,6 +237,7 @@ export class ClusterSession {
     for (const timer of this.timers) clearTimeout(timer);
     this.changes.close();
     this.load.stop();
+    showInTerminal('Waiting for the stores to stop');
     await this.cluster.stop();
     this.hasStopped();
     await this.control?.close();

@@ -14,12 +14,13 @@ import { join } from 'node:path';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { NO_WINDOW } from '#server/system/system';
-import { GaveUp, type Pending, waitUntil } from '#server/system/waiting';
+import { GaveUp, type Pending } from '#server/system/waiting';
 import { UsageError } from '#grader/usage-error';
 import { withRemedy } from '#kit/engines/level-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
+import { waitUntil } from '#cli/progress/waits';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { pendingStart } from './cluster-waits';

@@ -2,9 +2,10 @@
 import { ClusterError } from '#server/system/cluster-error';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
-import { type Pending, waitUntil } from '#server/system/waiting';
+import type { Pending } from '#server/system/waiting';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
+import { waitUntil } from '#cli/progress/waits';
 import { quantity } from '#kit/quantity';
 
 import { type ActionFlags, askCluster } from './ask-cluster';

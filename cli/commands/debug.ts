@@ -21,6 +21,7 @@ import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
 import { assumeOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 
 interface DebugFlags {
   readonly solution: string;
@@ -68,6 +69,7 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
   const { solution, output, open } = flags;
   const run = debuggedRun(await selectRun(part, flags), solution);
   const file = output ?? join('reports', `debug-${run.testId.replace('/', '-')}-${run.seed}.html`);
+  showProgress('Building the debugger');
   write(file, renderDebugger({ run, ...(await loadPrograms()) }));
   print(`Wrote ${file}. Open it in a browser.`);
   if (open && process.stdout.isTTY) openInBrowser(resolve(file));

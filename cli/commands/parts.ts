@@ -9,6 +9,7 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption } from '#cli/options';
 import { loadSuite } from '#cli/parts/load-suite';
 import { printError } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 
 interface PartsFlags {
   readonly json?: boolean;
@@ -61,6 +62,7 @@ function row({ name, title, folder, optional }: Part): string[] {
 
 async function reportFindings(): Promise<ExitCode> {
   requireCheckout('--check');
+  showProgress('Checking the files, tests, pages and mutants of the parts');
   const findings = await fromCheckout('checkParts')(PARTS);
   for (const { where, problem, action } of findings) printError(`${where}: ${problem}: ${action}.`);
   if (findings.length > 0) return EXIT.failed;

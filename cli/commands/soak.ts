@@ -18,6 +18,7 @@ import { assumeOption, checkoutOption, integer, solutionOption, workersOption } 
 import { print, printError } from '#cli/print';
 import { planRound } from '#cli/soak/plan-round';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
+import { showProgress } from '#cli/progress/progress';
 import { VERSION } from '#grader/version';
 import type { PartFolders } from '#grader/worker/task';
 
@@ -127,6 +128,7 @@ class SoakSession {
   /** Runs one round of new seeds after another, and completes only after a round in which a test or a job failed. */
   async runRounds(): Promise<ExitCode> {
     for (let round = 0; ; round++) {
+      showProgress(`Running round ${round + 1}`);
       await this.rounds.run(planRound(this.selection.tests, this.flags.seedBase, round));
       this.addRound();
       process.stdout.write(

@@ -4,7 +4,7 @@ import { formatListenAddress, tryToListen } from '#server/grpc/listen-address';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { THIS_SYSTEM } from '#server/system/system';
 import { tuneForServing } from '#server/system/tune-v8';
-import { GaveUp, waitFor } from '#server/system/waiting';
+import { GaveUp } from '#server/system/waiting';
 import { UsageError } from '#grader/usage-error';
 import { SqlError } from '#kit/sql/errors';
 import { Unavailable } from '#kit/unavailable';
@@ -17,6 +17,7 @@ import { print, printError, printErrorUnwrapped } from '#cli/print';
 import { type SqlFlags, openData } from '#cli/sql/open-data';
 import { protectionOf } from '#cli/sql/protection';
 import { loadSqlCode } from '#cli/sql/sql-code';
+import { waitFor } from '#cli/progress/waits';
 
 export function define(command: Command): Action {
   addPlaceOptions(command)

@@ -20,6 +20,7 @@ import { addOwnPackage, withOwnPackage } from '#cli/project/own-package';
 import { projectFiles, withoutSecondContainer } from '#cli/project/project-files';
 import { OWN_FOLDER, readBase, saveBase, withoutDeclined } from '#cli/project/saved-base';
 import { type UnmergedFile, noSuchFile, placesIn, summary } from '#cli/project/update-messages';
+import { hideProgress } from '#cli/progress/progress';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
@@ -64,6 +65,7 @@ function updateTo(file: string, { guided, install }: UpdateFlags): ExitCode {
     const words = [join(folder, 'node_modules', 'typekv', 'typekv'), 'update'];
     if (guided !== undefined) words.push(guided ? '--guided' : '--no-guided');
     if (!install) words.push('--no-install');
+    hideProgress();
     return (spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -127,6 +129,7 @@ async function offer(path: string, conflicts: readonly Conflict[], given: string
   if (process.stdin.isTTY && process.stdout.isTTY) {
     print(`\n${about} This changed in the given file:`);
     printUnwrapped(conflicts.map(differenceOf).join('\n'));
+    hideProgress();
     const terminal = createInterface({ input: process.stdin, output: process.stdout });
     const answer = await terminal.question(`Write the new file beside yours, as ${beside}? [Y/n] `);
     terminal.close();

@@ -3,6 +3,7 @@ import { Option } from 'commander';
 
 import { unlessInterrupted } from '#cli/interrupted';
 import { print, printUnwrapped } from '#cli/print';
+import { showInTerminal } from '#cli/progress/progress';
 import { hasReferenceOf } from '#grader/edition';
 import { UsageError } from '#grader/usage-error';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
@@ -27,6 +28,7 @@ export async function benchEngines(solution: string | undefined): Promise<void> 
   const columns = new Map<string, readonly Figure[]>();
   for (const [title, code] of engines) {
     print(`Measuring ${title} …`);
+    showInTerminal(`Writing and reading with ${title}`);
     columns.set(title, await measure(title, code));
   }
   print('');

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 import { prepareExam } from '#grader/exam/prepare-exam';
 import { renderKey } from '#grader/exam/sheets/key';
 import { type ExaminedCode, writeKeyRuns } from '#grader/exam/sheets/key-runs';
@@ -33,6 +34,7 @@ export async function practise(parts: readonly string[], flags: ExamFlags): Prom
   const folders = foldersFor(findSolution(flags.solution), selection.parts, selection.assumed);
   const code = { files: readFiles(folders), assumed: [...selection.assumed] };
   print(`Preparing questions with --seed ${seed}. This can take a minute per part.`);
+  showProgress('Looking for questions about your code');
   const pool = makePool(flags.workers);
   const exam = await prepareExam(pool, folders, selection, { seed }).finally(() => pool.close());
   write(exam, code);

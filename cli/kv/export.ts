@@ -1,6 +1,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 
+import { showCount, showProgress } from '#cli/progress/progress';
 import { UsageError } from '#grader/usage-error';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
@@ -54,6 +55,7 @@ export async function exportData(
   { file, prefix, hex }: ExportOptions,
 ): Promise<number> {
   const prefixDigits = prefix && toHex(prefix);
+  showProgress('Starting the export');
   const progress = file !== undefined && existsSync(file) ? await progressOf(file, prefixDigits) : undefined;
   const transaction = cluster.scheduler && (await begin(cluster, times, progress));
   const output = new Output(file === undefined ? undefined : await open(file, 'a'));
@@ -66,6 +68,7 @@ export async function exportData(
     const sources = sourcesOf(cluster, times, transaction, prefix);
     for await (const entry of entriesAfter(progress?.last, sources)) {
       output.add(entryLine(header, ++entries, entry, hex));
+      showCount('Exporting', entries, 'entries');
       if (output.isFull) await output.write();
       if (!output.isUseful) return entries;
     }
@@ -149,6 +152,7 @@ async function progressOf(file: string, prefix: string | undefined): Promise<Pro
       if (!line.isEnded) break;
       last = reader.take(line) ?? last;
       bytes = line.end;
+      showCount('Reading the unfinished export', line.number, 'lines');
     }
     if (reader.isComplete) throw new UsageError('it is a complete export');
     if (reader.header !== undefined && reader.header.typekv !== DUMP_VERSION)

@@ -1,3 +1,4 @@
+import { showCount, showProgress } from '#cli/progress/progress';
 import { UsageError } from '#grader/usage-error';
 import { Backoff } from '#cluster/client/backoff';
 import type { KvClient } from '#cluster/client/kv-client';
@@ -41,6 +42,8 @@ export interface ImportInput {
   read(): AsyncIterable<Uint8Array>;
   /** Whether `read` can be called again, as for a file. Then all lines are checked before the first is written. */
   readonly isRepeatable: boolean;
+  /** Whether it comes from the terminal, where a status line would disturb. */
+  readonly isTyped?: boolean;
 }
 
 /**
@@ -57,8 +60,9 @@ export async function importData(
   const writer = new ImportWriter(cluster, times);
   const reader = new DumpReader();
   try {
-    if (input.isRepeatable) await checkAll(input, skip);
+    const total = input.isRepeatable ? await checkAll(input, skip) : undefined;
     for await (const { entry, line } of reader.read(input.read())) {
+      if (input.isTyped !== true) showCount('Importing', reader.entries - 1, 'entries', total);
       if (entry.space === 'schema') await writer.beginTables(entry.value, reader.header!, line <= skip);
       // The first entry has confirmed the header with its checksum, and its tables are not refused.
       if (reader.entries === 1) await writer.catchUp(reader.header!);
@@ -66,6 +70,7 @@ export async function importData(
     }
     checkSkip(reader, skip);
     if (reader.entries === 0) await writer.catchUp(reader.header!);
+    showProgress('Finishing the import');
     await writer.finish();
     return { lines: reader.lines, entries: writer.entries, hasWritten: true };
   } catch (error) {
@@ -74,10 +79,12 @@ export async function importData(
   }
 }
 
-async function checkAll(input: ImportInput, skip: number): Promise<void> {
+/** @returns the number of entries */
+async function checkAll(input: ImportInput, skip: number): Promise<number> {
   const reader = new DumpReader();
-  for await (const _ of reader.read(input.read()));
+  for await (const _ of reader.read(input.read())) showCount('Checking the export', reader.entries, 'entries');
   checkSkip(reader, skip);
+  return reader.entries;
 }
 
 function checkSkip({ lines }: DumpReader, skip: number): void {

@@ -85,7 +85,8 @@ export async function importEntries(
 /** @param file `undefined` for standard input, which the shell may have connected to a file */
 function inputOf(file: string | undefined): ImportInput {
   if (file !== undefined) return { read: () => createReadStream(file), isRepeatable: isFile(() => statSync(file)) };
-  if (!isFile(() => fstatSync(0))) return { read: () => process.stdin, isRepeatable: false };
+  if (!isFile(() => fstatSync(0)))
+    return { read: () => process.stdin, isRepeatable: false, isTyped: process.stdin.isTTY };
   return { read: () => createReadStream('', { fd: 0, start: 0, autoClose: false }), isRepeatable: true };
 }
 

@@ -7,8 +7,10 @@ import { isMissing } from '#grader/run/explain/order-of-work';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { Part } from '#kit/parts';
+import { showInTerminal } from '#cli/progress/progress';
 
 export interface FindNextOptions {
   /** The tests to look at. */
@@ -87,7 +89,9 @@ class PartGrading {
     if (this.pool === undefined) this.options.grading(this.part);
     this.pool ??= makePool(this.options.workers);
     const { assumed = new Set<string>() } = this.options;
-    const runs = await runTests(this.pool, foldersFor(this.solution, [this.part], assumed), waiting);
+    showInTerminal(`Running the tests of ${this.part.name}`);
+    const progressed = ({ test }: TestRun): void => showInTerminal(`Running ${test.id}`);
+    const runs = await runTests(this.pool, foldersFor(this.solution, [this.part], assumed), waiting, { progressed });
     const code = { solution: this.solution, assumed };
     const results = runs.map((run) => testResult(run, { code, reportOf: () => null }));
     this.remembered.save(waiting, results);

@@ -7,6 +7,7 @@ import { fromCheckout } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
 import { readProjectFile } from '#cli/project/project-files';
 import { pageFor } from '#cli/docs/edition-page';
+import { asStep, showProgress } from '#cli/progress/progress';
 import { type Edition, thisEdition } from '#grader/edition';
 import { areGuessesOn } from '#grader/guess/setting';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
@@ -29,14 +30,18 @@ export interface PackOptions {
  *
  * @throws UsageError if npm fails
  */
-export async function packEdition(
-  file: string,
-  { reference = thisEdition().reference, extraTests, guided = false }: PackOptions = {},
-): Promise<void> {
+export function packEdition(file: string, options: PackOptions = {}): Promise<void> {
+  return asStep(() => pack(file, options));
+}
+
+async function pack(file: string, options: PackOptions): Promise<void> {
+  const { reference = thisEdition().reference, extraTests, guided = false } = options;
+  showProgress('Making the stubs');
   const edition = { isCheckout: false, reference };
   const stubs = await stubTexts();
   const folder = mkdtempSync(join(tmpdir(), 'typekv-pack-'));
   try {
+    showProgress('Copying the files of the package');
     const files = IS_INSTALLED ? installedFiles() : checkoutFiles();
     for (const path of files.filter((name) => isIncluded(name, edition))) copy(path, folder, edition);
     // Only a checkout can build `dist/`. An installed package already contains it.
@@ -45,6 +50,7 @@ export async function packEdition(
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
     writeFileSync(join(folder, 'package.json'), packageFile(guided));
     makeFolder(dirname(resolve(file)));
+    showProgress('Compressing the package');
     copyFileSync(packFolder(folder), file);
   } finally {
     rmSync(folder, { recursive: true, force: true });

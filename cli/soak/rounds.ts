@@ -1,3 +1,4 @@
+import { showCount } from '#cli/progress/progress';
 import { testResult } from '#grader/run/collect';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
@@ -39,7 +40,12 @@ export class LocalRounds implements Rounds {
   }
 
   async run(plans: readonly PlannedTest[]): Promise<void> {
-    const noted = (run: TestRun): void => void this.inFlight.set(run.test.id, run);
+    const planned = plans.reduce((sum, { seeds }) => sum + seeds, 0);
+    const noted = (run: TestRun): void => {
+      this.inFlight.set(run.test.id, run);
+      const done = [...this.inFlight.values()].reduce((sum, { seedsDone }) => sum + seedsDone, 0);
+      showCount('Running a round', done, 'seeds', planned);
+    };
     const { loadsLaterParts } = this.options;
     await runTests(this.pool, this.folders, plans, { progressed: noted, finished: noted, loadsLaterParts });
   }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { EngineKind } from '#cli/engine/engine-code';
+import { showInTerminal } from '#cli/progress/progress';
 import type { ClusterClient } from '#server/connect/cluster-client';
 import { removeFolder } from '#server/system/files';
 import { THIS_SYSTEM } from '#server/system/system';
@@ -139,6 +140,7 @@ export class Torture {
     this.isOver = true;
     const isKept = this.options.keep || this.findings.messages.length > 0;
     this.isCleaning = true;
+    showInTerminal('Stopping the cluster');
     this.clients?.client.close();
     this.places.network.close();
     await this.commands.stop();
@@ -148,6 +150,7 @@ export class Torture {
   private async start(): Promise<void> {
     const { commands, machines, places, findings } = this;
     const { stores, seed, solution, hasSql, hasFeed } = this.options;
+    showInTerminal('Starting the cluster and its clients');
     await places.open();
     if (!places.hasManyHosts) this.report('this system has only 127.0.0.1, so all machines share it');
     await machines.start(stores);
@@ -183,6 +186,7 @@ export class Torture {
     const faultsMin = seconds >= WHOLE_ROUND_SECONDS ? plan.round.length : 1;
     for (let number = 0; !this.isOver && (this.now() < end || number < faultsMin); number++) {
       const fault = plan.fault(number);
+      showInTerminal(`Injecting fault ${number + 1}, and waiting until all keys have answers`);
       await this.injector.inject(fault);
       if (!(await this.clients!.probes.allAnswer(RECOVERY_MS_MAX)))
         throw new StepFailed(
@@ -198,6 +202,7 @@ export class Torture {
   private async check(): Promise<void> {
     const { client, load, probes, backup } = this.clients!;
     this.report('no more faults; checking what the clients have seen');
+    showInTerminal('Checking the histories, the feed and a restored export');
     await this.step(() => load.stop());
     await this.step(() => probes.stop());
     await this.step(() => load.check());

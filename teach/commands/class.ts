@@ -17,6 +17,7 @@ import {
 } from '#cli/options';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 import { typekvState } from '#grader/remembered/files-state';
 import { readLastState } from '#grader/remembered/last-state';
 import { PROJECT_ROOT } from '#grader/root';
@@ -165,6 +166,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     typekv: typekvState(PROJECT_ROOT, readLastState())?.hash,
   });
 
+  showProgress('Reading the submissions');
   const terms = await readEarlierTerms(flags.compareWith ?? [], {
     selection,
     out: flags.out,
@@ -187,6 +189,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
 
   const results = regrade.merged(withScores(await grade(toGrade, { selection, folder }, flags), toGrade, assignment));
 
+  showProgress('Comparing the submissions, and writing the pages');
   folder.writeClass(results);
   folder.writeRecord(CLASS_RECORD, regrade.record());
   writeViews(folder.path, results, { stubs: await stubTexts(), earlier, earlierTerms: terms.code });

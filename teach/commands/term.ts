@@ -7,6 +7,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { repeatable } from '#cli/options';
 import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 import { UsageError } from '#grader/usage-error';
 import { exitCodeOf } from '#teach/class/problems';
 import { problemLines, withRemarks } from '#teach/class/summary';
@@ -58,12 +59,14 @@ function term(paths: readonly string[], flags: TermFlags): ExitCode {
   const roster = flags.roster === undefined ? undefined : termRoster(flags.roster);
   // The shell's grades/* also names the folder of an earlier run of this command.
   const given = paths.filter((path) => paths.length === 1 || resolve(path) !== resolve(out));
+  showProgress('Reading the results');
   const folders = readFolders(given, course, assignments).sort(
     (one, other) => assignments.indexOf(one.assignment) - assignments.indexOf(other.assignment),
   );
   const matched = matchPeople(folders, roster);
   const table = termTable(assignments, folders, matched, shown);
   const groups = termProblems(table, folders);
+  showProgress('Writing the table and the pages');
   const imports = writeTerm(out, { table, groups, gradebooks: termGradebooks(table, roster, flags.column ?? []) });
   const isComplete = exitCodeOf(groups) === EXIT.pass && imports.every((each) => each.isComplete);
   const { lines, exitCode } = withRemarks(

@@ -13,6 +13,7 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { positiveInteger, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { requireWithGroup } from '#tools/packages/groups';
+import { showInTerminal } from '#cli/progress/progress';
 
 interface WorkerFlags {
   readonly queue: string;
@@ -53,6 +54,7 @@ async function work(flags: WorkerFlags): Promise<ExitCode> {
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => resolve(undefined));
   });
   const failure = await Promise.race([interrupted, worker.failure]);
+  showInTerminal('Giving the jobs back');
   await worker.close();
   if (failure === undefined) return EXIT.pass;
   printError(`${failure} Start the worker again when the server works.`);

@@ -27,6 +27,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRule, type OptionRules, always } from '#cli/option-rules';
 import { currentBenchmark } from '#releases/renamed';
 import { PROJECT_ROOT } from '#grader/root';
+import { showProgress } from '#cli/progress/progress';
 import { UsageError } from '#grader/usage-error';
 import { TypeKVError } from '#kit/errors';
 
@@ -113,8 +114,10 @@ async function bench(flags: BenchFlags): Promise<ExitCode> {
   checkNumber(flags, 'seconds');
   checkNumber(flags, 'rows');
   try {
-    for (const { run } of BENCHMARKS.filter(({ name }) => flags.only === undefined || flags.only === name))
+    for (const { name, run } of BENCHMARKS.filter((each) => flags.only === undefined || flags.only === each.name)) {
+      showProgress(`Measuring ${name}`);
       await run(flags);
+    }
     return EXIT.pass;
   } catch (error) {
     if (error instanceof Interrupted) return EXIT.interrupted;

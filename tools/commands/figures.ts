@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
+import { showCount } from '#cli/progress/progress';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { asJson } from '#grader/output/write-results';
@@ -27,7 +28,9 @@ async function recordFigures(names: readonly string[]): Promise<ExitCode> {
   const { parts, tests } = select({ parts: names });
   const folders = foldersFor(findSolution('reference'), parts, new Set());
   const pool = makePool(undefined);
-  const runs = await runTests(pool, folders, tests, { confirm: false }).finally(() => pool.close());
+  let done = 0;
+  const finished = (): void => showCount('Grading the reference', ++done, 'tests', tests.length);
+  const runs = await runTests(pool, folders, tests, { confirm: false, finished }).finally(() => pool.close());
   const failed = runs.filter((run) => run.verdict() !== 'pass').map(({ test }) => test.id);
   if (failed.length > 0) {
     printError(`Nothing was recorded, because the reference fails ${failed.join(', ')}. Correct that first.`);

@@ -6,6 +6,7 @@ import { maySkipWithout } from '#harness/testing/missing-programs';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
+import { showProgress } from '#cli/progress/progress';
 
 interface ProtoFlags {
   readonly check?: boolean;
@@ -23,6 +24,7 @@ export const optionRules: OptionRules<ProtoFlags> = always('check');
  * unless CI is set.
  */
 function proto({ check = false }: ProtoFlags): ExitCode {
+  showProgress('Generating the code of the messages');
   const result = generateProto({ check });
   if (result.kind === 'failed') return complain([result.message], EXIT.internalError);
   if (result.kind === 'no protoc') {

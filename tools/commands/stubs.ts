@@ -8,6 +8,7 @@ import { generateStubs, type StubOptions } from '#tools/stubs/generate-stubs';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
+import { showProgress } from '#cli/progress/progress';
 
 interface StubsFlags {
   readonly check?: boolean;
@@ -18,7 +19,10 @@ export function define(command: Command): Action {
   command
     .option('--check', 'only compare with the committed stubs; write nothing')
     .option('--force', 'overwrite work in labs/ that git does not have');
-  return ({ check = false, force = false }: StubsFlags) => stubs({ check, force, root: PROJECT_ROOT });
+  return ({ check = false, force = false }: StubsFlags) => {
+    showProgress('Making the stubs');
+    return stubs({ check, force, root: PROJECT_ROOT });
+  };
 }
 
 export const optionRules: OptionRules<StubsFlags> = {

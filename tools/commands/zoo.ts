@@ -8,6 +8,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { positiveInteger, repeatable, workersOption } from '#cli/options';
 import { printError } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 import { SUITES, type Suite } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
@@ -168,6 +169,7 @@ function importDiff(parts: readonly string[], { import: diff, bug, variation }: 
 }
 
 function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFlags): ExitCode {
+  showProgress('Mending and type-checking the mutants');
   return rebaseZoo(selectMutants(parts, bug, findMutants()), { base, renames: rename, isResolved: resolved === true });
 }
 
@@ -202,8 +204,9 @@ async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitC
   const all: readonly (Mutant | PatchMutant)[] = patches === undefined ? findMutants() : readMutants(patches);
   const selected = selectMutants(names, bug, all);
   const inHalf = selected.filter((mutant) => half === undefined || halfWith(mutant) === half);
-  const results = await printAll(flags, printExplanation, (pool, folder) =>
-    measureExplanations(evenSample(inHalf, sample), { pool, folder, solution, isZoo: patches === undefined }),
+  const drawn = evenSample(inHalf, sample);
+  const results = await printAll(flags, drawn.length, printExplanation, (pool, folder) =>
+    measureExplanations(drawn, { pool, folder, solution, isZoo: patches === undefined }),
   );
   process.stdout.write(printExplanations(results));
   const problems = writeFile('json', flags.json, () => asJson(results));
@@ -221,7 +224,7 @@ function testIds(parts: readonly string[]): readonly string[] {
 function grade(mutants: readonly Mutant[], flags: ZooFlags): Promise<readonly ZooResult[]> {
   const { quick, all, shrink } = flags;
   const known = quick === true ? readKnownKills() : undefined;
-  return printAll(flags, printZooResult, (pool, folder) =>
+  return printAll(flags, mutants.length, printZooResult, (pool, folder) =>
     killMutants(mutants, { pool, folder, known, all: all === true, shrink: shrink === true }),
   );
 }
@@ -229,6 +232,7 @@ function grade(mutants: readonly Mutant[], flags: ZooFlags): Promise<readonly Zo
 /** Gives `run` a pool and a temporary folder, and prints each of its results as soon as it is known. */
 async function printAll<Result>(
   { workers }: ZooFlags,
+  total: number,
   print: (result: Result) => string,
   run: (pool: GradePool, folder: string) => AsyncIterable<Result>,
 ): Promise<readonly Result[]> {
@@ -238,9 +242,12 @@ async function printAll<Result>(
   process.once('exit', tidy).once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const pool = makePool(workers);
   const results: Result[] = [];
+  const show = (): void => showProgress(`Grading the mutants: ${results.length} of ${total} done`);
+  show();
   try {
     for await (const result of run(pool, folder)) {
       results.push(result);
+      show();
       process.stdout.write(print(result));
     }
   } finally {

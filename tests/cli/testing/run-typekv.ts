@@ -42,11 +42,16 @@ export function repeatCommand(stdout: string): string {
   return /^Repeat +((?:.*\\\n)*.*)/m.exec(stdout)![1]!;
 }
 
+/** A log gets such lines only if a command is slow, which depends on the machine. */
+const PROGRESS_LINE = /^.* \.\.\. \d+ s\n/gm;
+
 export function ended(child: ChildProcess): Promise<Ended> {
   let [stdout, stderr] = ['', ''];
   child.stdout!.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
   child.stderr!.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  return new Promise((resolve) => child.on('close', (status) => resolve({ status, stdout, stderr })));
+  return new Promise((resolve) =>
+    child.on('close', (status) => resolve({ status, stdout, stderr: stderr.replace(PROGRESS_LINE, '') })),
+  );
 }
 
 /**
