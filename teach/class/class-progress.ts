@@ -1,4 +1,5 @@
 import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 import { quantity } from '#kit/quantity';
 
 import type { FinishedSubmission } from './class-folder';
@@ -10,7 +11,9 @@ export class ClassProgress {
   private graded = 0;
   private readonly begunMs = performance.now();
 
-  constructor(private readonly total: number) {}
+  constructor(private readonly total: number) {
+    this.show();
+  }
 
   finished({ result }: FinishedSubmission, isKnown: boolean): void {
     if (result.state === 'missing') return;
@@ -23,9 +26,14 @@ export class ClassProgress {
   /** @param outcome `undefined` if no job has run. Then no line is printed */
   step(name: string, outcome: string | undefined): void {
     this.done++;
+    this.show();
     if (outcome === undefined) return;
     this.graded++;
     print(`${this.count()}  ${name.replace(/\s+/g, ' ')}: ${outcome}${this.timeLeft()}`);
+  }
+
+  private show(): void {
+    showProgress(`Running the submissions: ${this.done} of ${this.total} done`);
   }
 
   private count(): string {

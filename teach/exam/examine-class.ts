@@ -6,6 +6,7 @@ import { endCommand } from '#cli/end-command';
 import { type ExamFlags, namesIn } from '#cli/exam/exam-flags';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
@@ -37,6 +38,7 @@ export async function examineClass(classFolder: string, flags: ExamFlags): Promi
   const settings = { classFolder, options: results.options, selection, chosen, folder };
   const outcomes = await prepareRows(results.submissions, settings, flags);
 
+  showProgress('Writing the sheets');
   folder.writePages(outcomes);
   folder.write('index.html', indexPage(outcomes, parts, folder.seed));
   return conclude(
