@@ -84,6 +84,15 @@ export interface RenderOptions {
   /** Only check; do not write any file. */
   readonly check?: boolean;
   readonly withoutSolutions?: boolean;
+  readonly first?: FirstPage | undefined;
+}
+
+/** The page that somebody waits for. */
+export interface FirstPage {
+  /** Its path in the site. */
+  readonly page: string;
+  /** Is called when the page can be opened, while the other pages are still being rendered. */
+  ready(): void;
 }
 
 /** Temporary part folders that were generated for a check. */

@@ -1,33 +1,19 @@
 import { readdirSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
-import { type Plugin, build } from 'esbuild';
+import type { Plugin } from 'esbuild';
 import { PROJECT_ROOT } from '#grader/root';
 import { withSlashes } from '#server/system/files';
+import { type BundleKind, cachedBundles } from './cached-bundles';
 import { HOST_FILES, NODE_MODULES } from './host-files';
 
 /** Bundles an entry point, such as `browser/worker/worker.ts`, into one script for a browser. */
 export async function bundle(entryPoint: string): Promise<string> {
-  const { outputFiles } = await build({
-    absWorkingDir: PROJECT_ROOT,
-    entryPoints: [entryPoint],
-    bundle: true,
-    write: false,
-    format: 'iife',
-    platform: 'browser',
-    target: 'es2022',
-    conditions: ['reference'],
-    minifyWhitespace: true,
-    minifySyntax: true,
-    // Keep the names of classes and functions, because they appear in messages.
-    minifyIdentifiers: false,
-    banner: { js: '"use strict";' },
-    alias: NODE_MODULES,
-    inject: ['browser/host/process.ts'],
-    define: { global: 'globalThis' },
-    logLevel: 'silent',
-    plugins: [browserHost],
-  });
-  return outputFiles[0]!.text;
+  return (await bundleAll([entryPoint]))[0]!;
+}
+
+/** Like `bundle` for each entry point, but faster if they have many files in common. */
+export function bundleAll(entryPoints: readonly string[]): Promise<string[]> {
+  return cachedBundles(WITH_BROWSER_HOST, entryPoints);
 }
 
 const browserHost: Plugin = {
@@ -48,6 +34,27 @@ const browserHost: Plugin = {
       };
     });
   },
+};
+
+const WITH_BROWSER_HOST: BundleKind = {
+  options: {
+    bundle: true,
+    format: 'iife',
+    platform: 'browser',
+    target: 'es2022',
+    conditions: ['reference'],
+    minifyWhitespace: true,
+    minifySyntax: true,
+    // Keep the names of classes and functions, because they appear in messages.
+    minifyIdentifiers: false,
+    banner: { js: '"use strict";' },
+    alias: NODE_MODULES,
+    inject: ['browser/host/process.ts'],
+    define: { global: 'globalThis' },
+    plugins: [browserHost],
+  },
+  code: [__filename, join(__dirname, 'host-files.ts')],
+  searched: ['kit', 'grader/suites'],
 };
 
 /** The files of kit that need Node, and cannot run in a browser. */

@@ -1,15 +1,11 @@
 import type { DebuggerPrograms } from '#cli/checkout';
 
-import { bundle } from './bundle';
-import { cachedPrograms } from './cached-programs';
+import { bundleAll } from './bundle';
+
+export const DEBUGGER_ENTRY_POINTS = ['browser/debugger/page/main.ts', 'browser/debugger/worker/worker.ts'];
 
 /** The scripts of the debugger. */
-export function debuggerPrograms(): Promise<DebuggerPrograms> {
-  return cachedPrograms('debugger', async () => {
-    const [page, worker] = await Promise.all([
-      bundle('browser/debugger/page/main.ts'),
-      bundle('browser/debugger/worker/worker.ts'),
-    ]);
-    return { page, worker };
-  });
+export async function debuggerPrograms(): Promise<DebuggerPrograms> {
+  const [page, worker] = await bundleAll(DEBUGGER_ENTRY_POINTS);
+  return { page: page!, worker: worker! };
 }

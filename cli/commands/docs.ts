@@ -12,13 +12,14 @@ import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
 import { openInBrowser } from '#cli/debug/open-in-browser';
-import { findPage } from '#cli/docs/find-page';
+import { findPage, pageNamed } from '#cli/docs/find-page';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption } from '#cli/options';
-import { print, printError } from '#cli/print';
+import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 
-interface DocsFlags extends RenderOptions {
+interface DocsFlags extends Omit<RenderOptions, 'first'> {
   readonly open: boolean;
 }
 
@@ -42,6 +43,7 @@ async function docsOfProject(page: string | undefined, flags: DocsFlags): Promis
   const { output, check, withoutSolutions } = flags;
   if (check === true) requireCheckout('--check');
   if (withoutSolutions === true) requireCheckout('--without-solutions');
+  showProgress('Writing the pages');
   const files = await projectSite(join(PROJECT_ROOT, 'dist', 'site'), '.');
   const address = findPage(page ?? 'index', [...files.keys()]);
   if (filesOfSite(output).length === 0 && [...files.keys()].some((path) => existsSync(join(output, path))))
@@ -57,19 +59,28 @@ async function docsOfCheckout(page: string | undefined, flags: DocsFlags): Promi
   if (check === true) return checkPages(page, flags);
   checkWritable(output);
   const stamp = new SiteStamp(output, { withoutSolutions });
+  let isShown = false;
+  const showPage = (): ExitCode => {
+    if (!isShown) show(findPage(page ?? 'index', filesOfSite(output)), flags);
+    isShown = true;
+    return EXIT.pass;
+  };
   if (stamp.isCurrent()) print(`The pages in ${output} are up to date.`);
   else {
-    printError('Rendering the pages …');
-    const pages = await fromCheckout('renderSite')(flags);
+    showProgress('Reading the pages');
+    // Somebody at a terminal gets the page as soon as it exists. A program gets it when the site is complete.
+    const first = process.stdout.isTTY ? { page: pageNamed(page ?? 'index'), ready: showPage } : undefined;
+    const pages = await fromCheckout('renderSite')({ ...flags, first });
     if (pages === undefined) return EXIT.failed;
     stamp.save();
     print(`Wrote ${pages} pages to ${output}.`);
   }
-  return show(findPage(page ?? 'index', filesOfSite(output)), flags);
+  return showPage();
 }
 
 async function checkPages(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
   if (page !== undefined) throw new UsageError(`--check checks all pages, and opens none. Leave out ${page}.`);
+  showProgress('Reading the pages');
   const pages = await fromCheckout('renderSite')(flags);
   if (pages === undefined) return EXIT.failed;
   print(`No problems found in ${pages} pages.`);

@@ -14,11 +14,17 @@ import { outputPath } from './output-path';
  */
 export function findPage(name: string, pages: readonly string[]): string {
   const [file = '', anchor] = name.split('#');
-  const plain = file.replaceAll('\\', '/').replace(/^(?:.*\/)?docs\/|\.(?:md|html)$/g, '');
-  const page = `${partsNamed(plain)?.[0]?.page ?? plain}.html`;
+  const page = pageNamed(name);
   if (pages.includes(page)) return anchor === undefined ? page : `${page}#${encodeURIComponent(anchor)}`;
   const known = DOCUMENTS.map(outputPath).filter((path) => pages.includes(path) && !path.includes('/'));
   throw new UsageError(
     `Unknown page '${file}'. Available pages: ${known.map((path) => path.replace(/\.html$/, '')).join(', ')}.`,
   );
+}
+
+/** The path that the page with this name has in the site, if it exists. */
+export function pageNamed(name: string): string {
+  const [file = ''] = name.split('#');
+  const plain = file.replaceAll('\\', '/').replace(/^(?:.*\/)?docs\/|\.(?:md|html)$/g, '');
+  return `${partsNamed(plain)?.[0]?.page ?? plain}.html`;
 }

@@ -19,7 +19,13 @@ export function fileOfSourcePage(page: string): string {
   return page.slice('source/'.length, -'.html'.length);
 }
 
+/** Every page links to a hundred others in its menu, and most pages share a folder. */
+const addresses = new Map<string, string>();
+
 /** The address of one page, relative to another. It works without a server. */
 export function relativeAddress(from: string, to: string): string {
-  return posix.relative(posix.dirname(from), to);
+  const folder = posix.dirname(from);
+  const key = `${folder}\n${to}`;
+  if (!addresses.has(key)) addresses.set(key, posix.relative(folder, to));
+  return addresses.get(key)!;
 }

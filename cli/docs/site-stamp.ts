@@ -1,7 +1,7 @@
 /**
  * Tells whether the site of a checkout must be built again. Skipping the build is safe because the site depends only on
- * the options, the checkout's files and the installed packages. The stamp has the path, size and time of each of these
- * files and of each file of the site, so it misses only an edit that keeps both size and time.
+ * the options, the checkout's files and the installed packages. The stamp has the path and size of each of these files
+ * and of each file of the site, and the time of its last change, which no program can set.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -63,8 +63,8 @@ function sourceFiles(root: string): string[] {
 }
 
 function describe(file: string): string {
-  const { size, mtimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
-  return `${resolve(file)} ${size} ${mtimeMs}`;
+  const { size, mtimeMs, ctimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
+  return `${resolve(file)} ${size} ${mtimeMs} ${ctimeMs}`;
 }
 
 function hash(lines: readonly string[]): string {

@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync, readFileSync, rmSync, rmdirSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync, rmSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
@@ -26,15 +26,31 @@ export function checkWritable(folder: string): void {
  */
 export function writeSite(folder: string, files: ReadonlyMap<string, string>): void {
   for (const path of filesOfSite(folder)) if (!files.has(path)) rmSync(join(folder, path), { force: true });
-  const manifest = `${JSON.stringify([...files.keys()].sort(), null, 2)}\n`;
-  for (const [path, text] of [...files, [MANIFEST, manifest] as const]) {
-    makeFolder(dirname(resolve(folder, path)));
-    writeFileSync(join(folder, path), text);
+  writeFiles(folder, files, [...files.keys()]);
+}
+
+/** Like `writeSite`, but keeps the other files of the site. */
+export function addToSite(folder: string, files: ReadonlyMap<string, string>): void {
+  writeFiles(folder, files, [...new Set([...filesOfSite(folder), ...files.keys()])]);
+}
+
+/** The list comes first, so that it also names the files of a build that was killed. Equal files are not touched. */
+function writeFiles(folder: string, files: ReadonlyMap<string, string>, listed: string[]): void {
+  for (const [path, text] of [[MANIFEST, `${JSON.stringify(listed.sort(), null, 2)}\n`] as const, ...files]) {
+    const [file, bytes] = [resolve(folder, path), Buffer.from(text)];
+    if (statSync(file, { throwIfNoEntry: false })?.size === bytes.length && readFileSync(file).equals(bytes)) continue;
+    makeFolder(dirname(file));
+    writeFileSync(file, bytes);
   }
 }
 
-/** The paths of the files of the site in `folder`. Empty if it has no site. */
+/** The paths of the files of the site in `folder`. Empty if it has no site, or if the list is damaged. */
 export function filesOfSite(folder: string): string[] {
   const manifest = join(folder, MANIFEST);
-  return existsSync(manifest) ? (JSON.parse(decodeText(readFileSync(manifest))) as string[]) : [];
+  try {
+    return existsSync(manifest) ? (JSON.parse(decodeText(readFileSync(manifest))) as string[]) : [];
+  } catch (error) {
+    if (error instanceof SyntaxError) return [];
+    throw error;
+  }
 }

@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { BUILT } from '#cli/debug/programs';
 import { guidedStubs } from '#cli/pack/stub-texts';
+import { showProgress } from '#cli/progress/progress';
 import { GUIDED_STUBS } from '#grader/next/hints-of-part';
 import type { Edition } from '#grader/edition';
 import { buildSite } from '#tools/site/build-site';
+import { withCachedGenerators } from '#tools/site/cache/generators';
 import { playgroundAssets } from '#tools/site/playground/playground-assets';
 import { tasksScript } from '#tools/site/playground/task-list';
 import type { Library } from '#tools/site/read-documents';
@@ -20,15 +22,18 @@ import { compilePrograms } from './build';
  */
 export async function buildDist(dist: string, edition: Edition): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
+  showProgress('Compiling the programs of the package');
   compilePrograms(dist);
+  // The bundler works in another process, so start it now. Its error is reported when its result is needed.
+  const programs = playgroundAssets();
+  programs.catch(() => undefined);
   // The tasks refer to the generated stubs, because `labs/` may have been edited.
   const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
-    new Map([...(await playgroundAssets()), tasksScript(library, await guidedStubs())]);
-  // These run in parallel, because esbuild bundles in another process.
-  const [{ page, worker }] = await Promise.all([
-    debuggerPrograms(),
-    buildSite({ output: join(dist, 'site'), edition, playground }),
-  ]);
+    new Map([...(await programs), tasksScript(library, await guidedStubs())]);
+  await withCachedGenerators((generators) =>
+    buildSite({ output: join(dist, 'site'), edition, playground, generators, progress: showProgress }),
+  );
+  const { page, worker } = await debuggerPrograms();
   writeFileSync(join(dist, BUILT.page), page);
   writeFileSync(join(dist, BUILT.worker), worker);
   writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs())));

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PARTS } from '#kit/parts';
@@ -46,6 +46,41 @@ describe('a site', () => {
     expect(await project.build(['docs/index.md'])).toBe(2);
     expect(page('index.html')).toContain('<a href="source/kit/a.ts.html">code</a>');
     expect(page('source/kit/a.ts.html')).toContain('const a = 1 &lt; 2;');
+  });
+
+  test('has the wanted page first, with placeholders behind its links until their pages are written', async () => {
+    project = new SmallProject({
+      'docs/index.md': '# Home\n',
+      'docs/b.md': '# Bees\n\n[code](../a.ts)\n',
+      'a.ts': 'one',
+    });
+    const paths = ['b.html', 'assets/style.css', 'index.html', 'source/a.ts.html'];
+    let early: string[] = [];
+    const first = { page: 'b.html', ready: () => (early = paths.map(page)) };
+    await project.build(['docs/index.md', 'docs/b.md'], project.output, { first });
+    expect(early.slice(0, 2)).toEqual(paths.slice(0, 2).map(page));
+    expect(early.map((text) => text.includes('location.reload()'))).toEqual([false, false, true, true]);
+    expect(paths.filter((path) => page(path).includes('location.reload()'))).toEqual([]);
+  });
+
+  test('shows documents as they are after their update, also the wanted page', async () => {
+    project = new SmallProject({ 'docs/index.md': '# Before\n' });
+    const updateDocuments = (): boolean => (project.write('docs/index.md', '# After\n'), true);
+    const first = { page: 'index.html', ready: () => undefined };
+    await project.build(['docs/index.md'], project.output, { first, updateDocuments });
+    expect(page('index.html')).toContain('<title>After');
+  });
+
+  test('keeps the files that an edit does not change, and mends a damaged list of files', async () => {
+    project = new SmallProject({ 'docs/index.md': '# Home\n', 'docs/b.md': '# Bees\n\nOne.\n' });
+    const paths = ['index.html', 'b.html'].map((path) => join(project.output, path));
+    await project.build(['docs/index.md', 'docs/b.md']);
+    for (const path of paths) utimesSync(path, 0, 0);
+    project.write('docs/b.md', '# Bees\n\nTwo.\n');
+    project.write('site/typekv-site.json', '["ind');
+    await project.build(['docs/index.md', 'docs/b.md']);
+    expect(paths.map((path) => statSync(path).mtimeMs > 0)).toEqual([false, true]);
+    expect(JSON.parse(page('typekv-site.json'))).toContain('b.html');
   });
 
   test('shows HTML in a document as text', async () => {

@@ -1,15 +1,22 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+
 import { NAVIGATION, type NavigationGroup, PACKAGE_NAVIGATION } from '#cli/docs/navigation';
-import { checkWritable, writeSite } from '#cli/docs/write-site';
+import { addToSite, checkWritable, writeSite } from '#cli/docs/write-site';
+import type { FirstPage } from '#cli/checkout';
 import { type Edition, thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { BrokenDocs } from './broken-docs';
-import { figureAssets, hasFigure } from './figures';
+import { type Generators, UNCACHED } from './cache/generators';
+import { FREE_PLAY_PAGE, figureAssets, hasFigure } from './figures';
 import { type Highlighter, codeHighlighter } from './markdown';
 import { redirectPages } from './old-links/redirects';
 import { type Library, readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
-import { renderPages } from './render-pages';
+import { pageRenderers } from './render-pages';
+import { searchEntries } from './search/search-entries';
 import { PLAYGROUND_PAGE, sidebarOf } from './sidebar';
 import { siteAssets } from './site-assets';
 
@@ -31,6 +38,21 @@ export interface BuildOptions {
    * playground.
    */
   readonly playground?: (library: Library) => Promise<ReadonlyMap<string, string>>;
+  /** Default: nothing is cached. */
+  readonly generators?: Generators;
+  /** A page that is written before all others. Default: none. */
+  readonly first?: FirstPage | undefined;
+  /** Updates the files of the documents after the first page is written, and tells whether one has changed. */
+  readonly updateDocuments?: () => boolean;
+  /** Is told each step. */
+  readonly progress?: (text: string) => void;
+}
+
+/** The parts of a site. Each is made when it is needed. */
+interface Site {
+  readonly library: Library;
+  readonly pages: ReadonlyMap<string, () => string>;
+  readonly playgroundFiles: () => Promise<ReadonlyMap<string, string>>;
 }
 
 /**
@@ -38,23 +60,88 @@ export interface BuildOptions {
  *
  * @returns the number of pages
  * @throws BrokenDocs for a broken link or anchor, an unknown container, code in an unknown language, or a page that is
- *   missing in the navigation. Nothing is written then.
+ *   missing in the navigation. Nothing is written then, except perhaps the first page.
  */
 export async function buildSite(options: BuildOptions): Promise<number> {
-  const { output, root = PROJECT_ROOT, edition = thisEdition(), playground } = options;
-  const { navigation = edition.isCheckout ? NAVIGATION : PACKAGE_NAVIGATION } = options;
+  const { output, generators = UNCACHED, first, updateDocuments, progress } = options;
   if (output !== undefined) checkWritable(output);
+  progress?.('Reading the pages');
   // Skip highlighting for a check, because no page is written.
-  const highlight = options.highlight ?? (output === undefined ? () => undefined : await codeHighlighter());
-  const library = await readDocuments({ root, navigation, highlight, edition });
-  if (library.problems.length > 0) throw new BrokenDocs(library.problems);
-  const sidebar = sidebarOf(library.published, navigation);
-  const pages = renderPages(library, sidebar, root, edition);
-  if (playground !== undefined) pages.set(PLAYGROUND_PAGE, playgroundPage(sidebar));
+  const highlight = options.highlight ?? (output === undefined ? () => undefined : await codeHighlighter(generators));
+  let site = await readSite(options, highlight);
+  if (output !== undefined && first !== undefined && site.library.problems.length === 0)
+    await writeFirstPage(site, output, first, progress);
+  progress?.('Making the tables from the code');
+  if (updateDocuments?.() === true) site = await readSite(options, highlight);
+  const { library } = site;
+  const problems = [...library.problems, ...library.furtherProblems()];
+  if (problems.length > 0) throw new BrokenDocs(problems);
+  const pages = new Map<string, string>();
+  for (const [path, render] of site.pages) {
+    progress?.(`Rendering the pages: ${pages.size} of ${site.pages.size}`);
+    pages.set(path, render());
+    // The bundler works in another process meanwhile, and needs answers from this one.
+    await setImmediate();
+  }
   if (output === undefined) return pages.size;
-  const figures = [...pages.values()].some(hasFigure) ? await figureAssets() : [];
-  const loaded = playground === undefined ? [] : await playground(library);
-  const redirects = redirectPages(library.moves);
-  writeSite(output, new Map([...pages, ...redirects, ...siteAssets(library.published), ...figures, ...loaded]));
+  progress?.('Making the index of the search');
+  const index = generators('search/search-index').searchIndexScript(searchEntries(library.published));
+  const assets = [...(await assetsOf([...pages.values()])), ['assets/search-index.js', index] as const];
+  const playground = await site.playgroundFiles();
+  progress?.('Writing the pages');
+  // The pages come last, because a browser may already wait for one of them.
+  writeSite(output, new Map([...assets, ...playground, ...pages, ...redirectPages(library.moves)]));
   return pages.size;
+}
+
+async function readSite(options: BuildOptions, highlight: Highlighter): Promise<Site> {
+  const { root = PROJECT_ROOT, edition = thisEdition(), generators = UNCACHED, playground, progress } = options;
+  const { navigation = edition.isCheckout ? NAVIGATION : PACKAGE_NAVIGATION } = options;
+  const library = await readDocuments({ root, navigation, highlight, edition, generators });
+  const sidebar = sidebarOf(library.published, navigation);
+  const pages = pageRenderers(library, sidebar, root, edition);
+  if (playground === undefined) return { library, pages, playgroundFiles: () => Promise.resolve(new Map()) };
+  pages.set(PLAYGROUND_PAGE, () => playgroundPage(sidebar));
+  let files: Promise<ReadonlyMap<string, string>> | undefined;
+  const playgroundFiles = (): Promise<ReadonlyMap<string, string>> => {
+    progress?.('Building the playground and the debugger');
+    return (files ??= playground(library));
+  };
+  return { library, pages, playgroundFiles };
+}
+
+/** The styles and scripts that these pages load. */
+async function assetsOf(pages: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  return new Map([...siteAssets(), ...(pages.some(hasFigure) ? await figureAssets() : [])]);
+}
+
+/** Stands in for a page until it is written. It loads itself again, and so becomes that page. */
+const PLACEHOLDER = `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="color-scheme" content="light dark">
+<title>In a moment · TypeKV</title>
+<main><h1>This page follows in a moment</h1>
+<p>If <code>npx typekv docs</code> has ended, run it again.</p></main>
+<script>setTimeout(() => location.reload(), 500);</script>
+</html>
+`;
+
+/** Writes one page with all that it loads, and a placeholder for each page that the folder does not have yet. */
+async function writeFirstPage(
+  site: Site,
+  output: string,
+  first: FirstPage,
+  progress?: (text: string) => void,
+): Promise<void> {
+  progress?.(`Rendering ${first.page}`);
+  const html = site.pages.get(first.page)?.();
+  if (html === undefined) return;
+  const playground = first.page === PLAYGROUND_PAGE ? await site.playgroundFiles() : [];
+  const others = [...site.pages.keys(), ...(site.pages.has(PLAYGROUND_PAGE) ? [FREE_PLAY_PAGE] : [])];
+  const placeholders = others
+    .filter((path) => !existsSync(join(output, path)))
+    .map((path) => [path, PLACEHOLDER] as const);
+  addToSite(output, new Map([...placeholders, ...(await assetsOf([html])), ...playground, [first.page, html]]));
+  first.ready();
 }

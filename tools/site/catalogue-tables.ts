@@ -60,6 +60,11 @@ function partRow({ name, title, page }: Part): string[] {
   ];
 }
 
+/** The fields of a part's tests that the playground's tasks need. */
+export function listTests(part: string): readonly Pick<GradedTest, 'id' | 'title' | 'kind'>[] {
+  return testsOf(part).map(({ id, title, kind }) => ({ id, title, kind }));
+}
+
 /** Loads a suite only when a table needs it, because `parts --check` imports this file while one may be missing. */
 function testsOf(part: string): readonly GradedTest[] {
   const suite = PARTS.filter(({ name }) => name === part).flatMap(({ folder }) => suiteOf(folder));

@@ -1,13 +1,13 @@
+import { commandsIn } from '#cli/commands';
 import { PARTS } from '#kit/parts';
 
 import type { Problem } from './broken-docs';
+import type { Generators } from './cache/generators';
 import type { Document } from './document';
 import type { Token } from './markdown-types';
-import { fieldsOf } from './field-table';
 import { isFigurePicture, isScene } from './figures';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import { LANGUAGES } from './markdown';
-import { isCommand } from './reference-tables/command-tables';
 
 /** Finds mistakes in a page: a missing title; an unknown container, part or code language; or an image. */
 export function checkBlocks({ file, headings, tokens }: Document): Problem[] {
@@ -20,14 +20,22 @@ export function checkBlocks({ file, headings, tokens }: Document): Problem[] {
   return [...untitled, ...problems];
 }
 
+/** Finds the tables of interfaces that do not exist. Unlike `checkBlocks`, this needs the compiler. */
+export function checkInterfaces({ file, tokens }: Document, generators: Generators): Problem[] {
+  return tokens.flatMap(({ type, info, map }) => {
+    if (type !== 'container_fields_open' && type !== 'container_json_open') return [];
+    const [, source = '', name = ''] = info.trim().split(/\s+/);
+    if (generators('field-table').fieldsOf(source, name) !== undefined) return [];
+    return [{ file, line: (map?.[0] ?? 0) + 1, message: `there is no interface '${name}' in the file '${source}'` }];
+  });
+}
+
 function problemOf({ type, content, info, children }: Token): string | undefined {
   if (type === 'inline' && content.startsWith(':::')) return `unknown container: ${content.split('\n')[0]}`;
   if (type === 'container_simulation_open') return problemOfFigure(info.trim().split(/\s+/)[1]);
   if (type === 'container_tile_open') return problemOfTile(info.trim().split(/\s+/)[1]);
   if (type === 'container_graded-tests_open') return problemOfPart(info.trim().split(/\s+/)[1] ?? '');
   if (type === 'container_options_open') return problemOfCommand(info.trim().split(/\s+/)[1] ?? '');
-  if (type === 'container_fields_open' || type === 'container_json_open')
-    return problemOfFields(info.trim().split(/\s+/).slice(1));
   if (type === 'fence' && !isKnown(info)) {
     return `unknown language of a code block: '${info.trim()}'. Available languages: ${LANGUAGES.join(', ')}`;
   }
@@ -52,11 +60,7 @@ function problemOfPart(part: string): string | undefined {
 }
 
 function problemOfCommand(name: string): string | undefined {
-  return isCommand(name) ? undefined : `there is no command '${name}' in cli/commands.ts`;
-}
-
-function problemOfFields([file = '', name = '']: readonly string[]): string | undefined {
-  return fieldsOf(file, name) === undefined ? `there is no interface '${name}' in the file '${file}'` : undefined;
+  return Object.hasOwn(commandsIn('checkout'), name) ? undefined : `there is no command '${name}' in cli/commands.ts`;
 }
 
 function isKnown(info: string): boolean {

@@ -3,15 +3,11 @@ import { pageFor } from '#cli/docs/edition-page';
 import type { Edition } from '#grader/edition';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { RENAMED_EXPORTS } from '#releases/first-release';
-import { gradedTestsTable, partsTable } from './catalogue-tables';
-import { DATABASE_TABLES } from './database-tables';
-import { fieldTable } from './field-table';
+import type { Generators } from './cache/generators';
 import { figureHtml } from './figures';
 import { codeCell, htmlTable } from './html-table';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import type { Markdown, Token } from './markdown-types';
-import { commandsTable, optionsTable, sharedOptionsTable } from './reference-tables/command-tables';
-import { jsonTable } from './reference-tables/json-table';
 
 /**
  * Adds the containers, which are blocks between `:::` lines:
@@ -27,9 +23,9 @@ import { jsonTable } from './reference-tables/json-table';
  * - `json FILE INTERFACE` becomes a table of a JSON format, with the fields of nested objects.
  * - `commands`, `options COMMAND` and `shared-options` become tables of the command line.
  * - `renamed-exports` becomes a table of the names that exports had in the first release.
- * - `metrics` and `sql-…` become the tables of `DATABASE_TABLES`.
+ * - `metrics` and `sql-…` become the tables of `database-tables.ts`.
  */
-export function addContainers(markdown: Markdown, edition: Edition): void {
+export function addContainers(markdown: Markdown, edition: Edition, generators: Generators): void {
   add(markdown, 'note', 'Note', (title) => [
     `<aside class="box note"><p class="box-title">${title}</p>\n`,
     '</aside>\n',
@@ -47,20 +43,24 @@ export function addContainers(markdown: Markdown, edition: Edition): void {
   add(markdown, 'tile', '', (name) => [`<div class="tile">${ILLUSTRATIONS[name] ?? ''}\n`, '</div>\n']);
   addFigure(markdown);
   for (const [name, table] of Object.entries(TABLES))
-    addTable(markdown, name, (words) => pageFor(edition, table(words)));
+    addTable(markdown, name, (words) => pageFor(edition, table(generators, words)));
 }
 
 /** The blocks that are replaced by a table, which is made from the words after the name. */
-export const TABLES: Readonly<Record<string, (words: readonly string[]) => string>> = {
-  parts: partsTable,
-  'graded-tests': ([part = '']) => gradedTestsTable(part),
-  fields: ([file = '', name = '']) => fieldTable(file, name),
-  json: ([file = '', name = '']) => jsonTable(file, name),
-  commands: commandsTable,
-  options: optionsTable,
-  'shared-options': sharedOptionsTable,
+export const TABLES: Readonly<Record<string, (from: Generators, words: readonly string[]) => string>> = {
+  parts: (from, words) => from('catalogue-tables').partsTable(words),
+  'graded-tests': (from, [part = '']) => from('catalogue-tables').gradedTestsTable(part),
+  fields: (from, [file = '', name = '']) => from('field-table').fieldTable(file, name),
+  json: (from, [file = '', name = '']) => from('reference-tables/json-table').jsonTable(file, name),
+  commands: (from) => from('reference-tables/command-tables').commandsTable(),
+  options: (from, words) => from('reference-tables/command-tables').optionsTable(words),
+  'shared-options': (from) => from('reference-tables/command-tables').sharedOptionsTable(),
   'renamed-exports': renamedExportsTable,
-  ...DATABASE_TABLES,
+  metrics: (from) => from('database-tables').metricsTable(),
+  'sql-collations': (from) => from('database-tables').collationsTable(),
+  'sql-functions': (from) => from('database-tables').functionsTable(),
+  'sql-variables': (from) => from('database-tables').variablesTable(),
+  'sql-ignored': (from) => from('database-tables').ignoredTable(),
 };
 
 type Tags = readonly [open: string, close: string];
@@ -87,13 +87,21 @@ function addFigure(markdown: Markdown): void {
   markdown.renderer.rules['image'] = () => '';
 }
 
-/** The table becomes the content of the block's first token, so that the search index can read it, too. */
+/** A table is made only when it is needed, so a page does not wait for the tables of other pages. */
 function addTable(markdown: Markdown, name: string, table: (words: readonly string[]) => string): void {
-  markdown.use(container, name, { render: (tokens: Token[], index: number): string => tokens[index]!.content });
+  markdown.use(container, name, {
+    render: (tokens: Token[], index: number): string => (tokens[index]!.nesting === 1 ? tableOf(tokens[index]!) : ''),
+  });
   markdown.core.ruler.push(`table of ${name}`, ({ tokens }) => {
     for (const token of tokens)
-      if (token.type === `container_${name}_open`) token.content = table(token.info.trim().split(/\s+/).slice(1));
+      if (token.type === `container_${name}_open`)
+        token.meta = { table: () => table(token.info.trim().split(/\s+/).slice(1)) };
   });
+}
+
+/** The HTML of the table whose block begins with `token`. */
+export function tableOf(token: Token): string {
+  return (token.meta as { table: () => string }).table();
 }
 
 /** The exports that had other names in the first release. */

@@ -11,21 +11,12 @@ import { COLLATIONS } from '#sql/values/collations';
 
 import { cell, codeCell, htmlTable } from './html-table';
 
-/** The tables, by the names of their blocks. */
-export const DATABASE_TABLES: Readonly<Record<string, () => string>> = {
-  metrics: metricsTable,
-  'sql-collations': collationsTable,
-  'sql-functions': functionsTable,
-  'sql-variables': variablesTable,
-  'sql-ignored': ignoredTable,
-};
-
-function metricsTable(): string {
+export function metricsTable(): string {
   const rows = METRICS.map(({ name, type, help }) => [codeCell(name), textCell(type), textCell(help)]);
   return htmlTable({ label: 'Metrics', columns: ['Metric', 'Type', 'Meaning'], rows });
 }
 
-function collationsTable(): string {
+export function collationsTable(): string {
   const rows = CHARACTER_SETS.map((set) => {
     const collations = COLLATIONS.filter(({ characterSet }) => characterSet === set);
     return [
@@ -36,7 +27,7 @@ function collationsTable(): string {
   return htmlTable({ label: 'Collations', columns: ['Character set', 'Collations'], rows });
 }
 
-function functionsTable(): string {
+export function functionsTable(): string {
   // The parser has some functions of its own, and gives others internal names such as `TRIM BOTH`.
   const isListed = (name: string): boolean => !name.includes(' ') && !(name in SPECIAL);
   const subjects: (readonly [string, readonly string[]])[] = [
@@ -50,7 +41,7 @@ function functionsTable(): string {
   return htmlTable({ label: 'Functions', columns: ['Subject', 'Functions'], rows });
 }
 
-function variablesTable(): string {
+export function variablesTable(): string {
   const rows = Object.entries(SUPPORTED_VARIABLES).map(([name, { initial }]) => [
     codeCell(name),
     namesCell(String(initial).split(',')),
@@ -58,7 +49,7 @@ function variablesTable(): string {
   return htmlTable({ label: 'Variables', columns: ['Variable', 'Default'], rows });
 }
 
-function ignoredTable(): string {
+export function ignoredTable(): string {
   const ignored = [
     ...Object.values(IGNORED),
     ...Object.entries(NOOP_VARIABLES).map(([name, { reason }]) => ({ place: 'SET', clauses: [name], reason })),

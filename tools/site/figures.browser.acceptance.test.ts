@@ -64,7 +64,7 @@ describeInBrowser('the figures', () => {
     };
     const some = ['conflict', 'leader-dies', 'figure-8', 'absent-store'];
     const pages = [pageWith('all.html', [...SCENE_FILES.keys()]), pageWith('some.html', some)];
-    writeSite(home, new Map([...pages, ...siteAssets([]), ...(await figureAssets())]));
+    writeSite(home, new Map([...pages, ...siteAssets(), ...(await figureAssets())]));
     browser = await chromium.launch(CHROMIUM);
   });
   afterAll(async () => {

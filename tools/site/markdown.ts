@@ -4,10 +4,10 @@ import { thisEdition } from '#grader/edition';
 import { slug } from '#grader/next/slug';
 import { escapeMarkup } from '#harness/story/html/escape';
 
+import { type Generators, UNCACHED } from './cache/generators';
 import { addContainers } from './containers';
 import { addCopyButtons } from './layout/code-blocks';
 import { CODE_THEME, withClasses } from './layout/code-colors';
-import { highlightTypeScript } from './layout/highlight-typescript';
 import type { Markdown } from './markdown-types';
 
 /** The languages of code blocks. Any other language fails the build. */
@@ -17,7 +17,7 @@ export const LANGUAGES = ['ts', 'js', 'json', 'console', 'xml', 'diff', 'proto',
 export type Highlighter = (markdown: Markdown) => void;
 
 /** Highlights code in the colours of the editor: TypeScript with the editor's parser, other languages with shiki. */
-export async function codeHighlighter(): Promise<Highlighter> {
+export async function codeHighlighter(generators: Generators): Promise<Highlighter> {
   // An ESM-only package. CommonJS can import it only this way.
   const { default: shiki } = await import('@shikijs/markdown-it');
   const plugin = await shiki({ theme: CODE_THEME, langs: ['json', 'xml', 'diff', 'proto', 'sql', 'yaml'] });
@@ -26,20 +26,24 @@ export async function codeHighlighter(): Promise<Highlighter> {
     const withShiki = markdown.options.highlight!;
     markdown.options.highlight = (code, language, attributes) =>
       language === 'ts' || language === 'js'
-        ? highlightTypeScript(code)
+        ? generators('layout/highlight-typescript').highlightTypeScript(code)
         : withClasses(withShiki(code, language, attributes));
   };
 }
 
 /** The Markdown of the course's pages. Raw HTML is shown as text; pages use containers instead. */
-export async function makeMarkdown(highlight: Highlighter, edition = thisEdition()): Promise<Markdown> {
+export async function makeMarkdown(
+  highlight: Highlighter,
+  edition = thisEdition(),
+  generators = UNCACHED,
+): Promise<Markdown> {
   // Use a dynamic import, because the package's type declarations describe an ES module.
   const { default: anchor } = await import('markdown-it-anchor');
   const markdown = new MarkdownIt({ html: false });
   const permalink = anchor.permalink.headerLink({ safariReaderFix: true });
   // The cast is needed because markdown-it and markdown-it-anchor declare different types for the same tokens.
   (markdown.use as (plugin: unknown, options: unknown) => void)(anchor, { slugify: slug, permalink, tabIndex: false });
-  addContainers(markdown, edition);
+  addContainers(markdown, edition, generators);
   scrollWideTables(markdown);
   keepShortCodeOnOneLine(markdown);
   addCopyButtons(markdown);

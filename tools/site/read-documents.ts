@@ -8,7 +8,8 @@ import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
 
 import type { Problem } from './broken-docs';
-import { checkBlocks } from './check-blocks';
+import { type Generators, UNCACHED } from './cache/generators';
+import { checkBlocks, checkInterfaces } from './check-blocks';
 import { checkExcerpts } from './check-excerpts';
 import { type Document, parseDocument } from './document';
 import type { Markdown } from './markdown-types';
@@ -19,13 +20,17 @@ import { type Move, checkMoves, hasPlace, readMoves } from './old-links/moves';
 /** All input from which the pages are rendered. */
 export interface Library {
   readonly markdown: Markdown;
+  readonly generators: Generators;
   /** The documents that get a page, in the order of the navigation. */
   readonly published: readonly Document[];
   /** Source files that the documents link to. */
   readonly sources: readonly string[];
   /** The moved headings and pages whose new places are published. */
   readonly moves: readonly Move[];
+  /** The problems that are found quickly. */
   readonly problems: readonly Problem[];
+  /** Finds the remaining problems. */
+  furtherProblems(): readonly Problem[];
 }
 
 export interface ReadOptions {
@@ -33,10 +38,12 @@ export interface ReadOptions {
   readonly navigation: readonly NavigationGroup[];
   readonly highlight: Highlighter;
   readonly edition: Edition;
+  readonly generators?: Generators;
 }
 
-export async function readDocuments({ root, navigation, highlight, edition }: ReadOptions): Promise<Library> {
-  const markdown = await makeMarkdown(highlight, edition);
+export async function readDocuments(options: ReadOptions): Promise<Library> {
+  const { root, navigation, highlight, edition, generators = UNCACHED } = options;
+  const markdown = await makeMarkdown(highlight, edition, generators);
   const found = findDocuments(root, navigation, edition);
   const alsoChecked = CHECKED_ONLY.filter((file) => edition.isCheckout && existsSync(join(root, file)));
   const read = (file: string): Document =>
@@ -49,6 +56,7 @@ export async function readDocuments({ root, navigation, highlight, edition }: Re
   const isComplete = edition.isCheckout && edition.reference.size > 0;
   return {
     markdown,
+    generators,
     published,
     sources: [...new Set(links.flatMap(({ sources }) => sources))].sort(),
     moves: moves.filter(({ to }) => hasPlace(published, to)),
@@ -59,6 +67,7 @@ export async function readDocuments({ root, navigation, highlight, edition }: Re
       ...links.flatMap(({ problems }) => problems),
       ...(isComplete ? checkMoves(root, published, moves) : []),
     ],
+    furtherProblems: () => all.flatMap((document) => checkInterfaces(document, generators)),
   };
 }
 

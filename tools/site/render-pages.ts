@@ -8,6 +8,7 @@ import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 
+import type { Document } from './document';
 import type { Markdown } from './markdown-types';
 import { LANGUAGES } from './markdown';
 import { withOldAnchors } from './old-links/redirects';
@@ -15,34 +16,34 @@ import { pageTemplate, type SidebarGroup } from './page-template';
 import type { Library } from './read-documents';
 import { PLAYGROUND_PAGE, linkTo } from './sidebar';
 
-/** The pages, by their paths in the site. */
-export function renderPages(
+/** The function that renders each page, by the page's path in the site. */
+export function pageRenderers(
   library: Library,
   sidebar: readonly SidebarGroup[],
   root: string,
   edition: Edition,
-): Map<string, string> {
+): Map<string, () => string> {
   const { markdown, published, sources, moves } = library;
   const links = published.map(linkTo);
   const hasPlayground = sidebar.some((group) => group.links.some(({ page }) => page === PLAYGROUND_PAGE));
-  const pages = published.map((document, i) => {
+  const renderDocument = (document: Document, i: number): string => {
     const html = withOldAnchors(markdown.renderer.render(document.tokens, markdown.options, {}), document.file, moves);
     const { title, headings } = document;
     const page = outputPath(document.file);
     const body = hasPlayground ? withPlaygroundLink(html, page) : html;
-    return [
-      page,
-      pageTemplate({ page, title, body, headings, sidebar, previous: links[i - 1], next: links[i + 1] }),
-    ] as const;
-  });
-  const sourcePages = sources.map((file) => {
+    return pageTemplate({ page, title, body, headings, sidebar, previous: links[i - 1], next: links[i + 1] });
+  };
+  const renderSource = (file: string): string => {
     // In a student's project, the files of labs/ are the student's own. Leave a placeholder, which `npx typekv docs`
     // fills in when it runs in that project.
     const code = !edition.isCheckout && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
-    const [page, body] = [sourcePath(file), `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`];
-    return [page, pageTemplate({ page, title: file, body, headings: [], sidebar, wide: true })] as const;
-  });
-  return new Map([...pages, ...sourcePages]);
+    const body = `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`;
+    return pageTemplate({ page: sourcePath(file), title: file, body, headings: [], sidebar, wide: true });
+  };
+  return new Map([
+    ...published.map((document, i) => [outputPath(document.file), () => renderDocument(document, i)] as const),
+    ...sources.map((file) => [sourcePath(file), () => renderSource(file)] as const),
+  ]);
 }
 
 /** The page of a part links to the playground, where its tasks begin. */

@@ -2,11 +2,13 @@ import type { RenderOptions } from '#cli/checkout';
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { withPlaygroundData } from '#cli/docs/playground-data';
 import { printError } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { BrokenDocs } from './broken-docs';
 import { buildSite } from './build-site';
+import { withCachedGenerators } from './cache/generators';
 import { playgroundAssets } from './playground/playground-assets';
 import { tasksScript } from './playground/task-list';
 import type { Library } from './read-documents';
@@ -18,17 +20,27 @@ import { updateTables } from './table-copies';
  * @returns the number of pages; `undefined` if a page cannot be published. Then each problem was printed with its file
  *   and line.
  */
-export async function renderSite({ output, check, withoutSolutions }: RenderOptions): Promise<number | undefined> {
+export async function renderSite({
+  output,
+  check,
+  withoutSolutions,
+  first,
+}: RenderOptions): Promise<number | undefined> {
   const own = thisEdition();
   const edition = withoutSolutions === true ? { ...own, reference: new Set<string>() } : own;
   try {
-    if (check === true) return await buildSite({ output: undefined, edition });
-    updateTables(PROJECT_ROOT, DOCUMENTS);
+    if (check === true) return await buildSite({ output: undefined, edition, progress: showProgress });
+    // The bundler works in another process, so start it at once. Its error is reported when its result is needed.
+    const programs = playgroundAssets();
+    programs.catch(() => undefined);
     const playground = async (library: Library): Promise<ReadonlyMap<string, string>> => {
-      printError('Building the playground and the debugger …');
-      return withPlaygroundData(new Map([...(await playgroundAssets()), tasksScript(library)]), edition.reference);
+      const tasks = tasksScript(library);
+      return withPlaygroundData(new Map([...(await programs), tasks]), edition.reference);
     };
-    return await buildSite({ output, edition, playground });
+    return await withCachedGenerators((generators) => {
+      const updateDocuments = (): boolean => updateTables(PROJECT_ROOT, DOCUMENTS, generators);
+      return buildSite({ output, edition, playground, generators, first, updateDocuments, progress: showProgress });
+    });
   } catch (error) {
     if (!(error instanceof BrokenDocs)) throw error;
     printError(error.message);

@@ -4,24 +4,15 @@ import { dirname, join } from 'node:path';
 import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/look/frame';
 import { decodeText } from '#kit/decode-text';
 
-import type { Document } from './document';
-import { searchEntries, searchIndexScript } from './search';
-
 /** Our own assets, from `assets/`. */
 const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'reading.js'];
 
-/** All files of the site except the pages, by their paths in the site. */
-export function siteAssets(documents: readonly Document[]): Map<string, string> {
+/** The styles and scripts that every page loads, by their paths in the site. */
+export function siteAssets(): Map<string, string> {
   const own = OWN_ASSETS.map(
     (name) => [`assets/${name}`, decodeText(readFileSync(join(__dirname, 'assets', name)))] as const,
   );
-  return new Map([
-    ...own,
-    ['assets/look.css', FRAME_STYLE],
-    ['assets/look.js', HEAD_SCRIPT],
-    ...miniSearch(),
-    ['assets/search-index.js', searchIndexScript(searchEntries(documents))],
-  ]);
+  return new Map([...own, ['assets/look.css', FRAME_STYLE], ['assets/look.js', HEAD_SCRIPT], ...miniSearch()]);
 }
 
 /** The search library as a plain script, with its licence. */

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { buildSite } from './build-site';
+import { type BuildOptions, buildSite } from './build-site';
 import type { Highlighter } from './markdown';
 
 /** A highlighter that does nothing: shiki cannot be loaded within jest, and the tests do not check colours. */
@@ -24,8 +24,8 @@ export class SmallProject {
   }
 
   /** @param files the files in the navigation, in order */
-  build(files: readonly string[], output = this.output): Promise<number> {
-    return buildSite({ output, root: this.root, navigation: [{ title: 'All', files }], highlight: PLAIN });
+  build(files: readonly string[], output = this.output, options: Partial<BuildOptions> = {}): Promise<number> {
+    return buildSite({ output, root: this.root, navigation: [{ title: 'All', files }], highlight: PLAIN, ...options });
   }
 
   remove(): void {

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 import { figureMarkdown } from '#tools/figures/figure-files';
 
+import { type Generators, UNCACHED } from './cache/generators';
 import { TABLES } from './containers';
-import { kitSections } from './kit/kit-sections';
 
 /** A block of a page: its name, the words after it, and its content. */
 const BLOCK = /^::: (\S+)(.*)\n([\s\S]*?)^:::$/gm;
@@ -14,19 +14,19 @@ const BLOCK = /^::: (\S+)(.*)\n([\s\S]*?)^:::$/gm;
  * Writes the generated tables into a page's Markdown, so that they can be read in an editor and on a Git host. The site
  * does not use these copies; see `withoutTables`.
  */
-export function withTables(page: string): string {
+export function withTables(page: string, generators = UNCACHED): string {
   return page.replace(BLOCK, (block: string, name: string, words: string) => {
-    const copy = generated(name, words.trim().split(/\s+/));
+    const copy = generated(name, words.trim().split(/\s+/), generators);
     return copy === undefined ? block : `::: ${name}${words}\n\n${copy}\n\n:::`;
   });
 }
 
-function generated(name: string, words: readonly string[]): string | undefined {
+function generated(name: string, words: readonly string[], generators: Generators): string | undefined {
   // The sections of the kit have headings and links, so the site renders their copy like any other Markdown.
-  if (name === 'kit') return kitSections(words);
+  if (name === 'kit') return generators('kit/kit-sections').kitSections(words);
   if (name === 'simulation') return figureMarkdown(words);
   const table = TABLES[name];
-  return table && markdownTable(table(words));
+  return table && markdownTable(table(generators, words));
 }
 
 /** Removes the copies of the generated tables from a page. Line numbers are preserved. */
@@ -41,14 +41,19 @@ export function withoutGeneratedBlocks(page: string): string {
   return withoutTables(page).replace(BLOCK, (block: string, name: string) => (name === 'kit' ? '' : block));
 }
 
-/** Regenerates the tables in the pages' Markdown files. */
-export function updateTables(root: string, files: readonly string[]): void {
-  for (const file of files) {
+/**
+ * Regenerates the tables in the pages' Markdown files.
+ * @returns whether a file has changed
+ */
+export function updateTables(root: string, files: readonly string[], generators = UNCACHED): boolean {
+  const changed = files.filter((file) => {
     const path = join(root, file);
     const before = decodeText(readFileSync(path));
-    const after = withTables(before);
+    const after = withTables(before, generators);
     if (after !== before) writeFileSync(path, after);
-  }
+    return after !== before;
+  });
+  return changed.length > 0;
 }
 
 /** @param html a table of `htmlTable` */

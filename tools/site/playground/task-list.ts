@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import type { Task, Tasks } from '#browser/playground/page/tasks/task';
 import { sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
-import { testsOf } from '#grader/catalogue/suites';
+import { extraTests } from '#grader/catalogue/extra-tests';
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
@@ -14,7 +15,7 @@ import type { Document, Heading } from '#tools/site/document';
 import type { Token } from '#tools/site/markdown-types';
 import type { Library } from '#tools/site/read-documents';
 
-type Pages = Pick<Library, 'markdown' | 'published'>;
+type Pages = Pick<Library, 'markdown' | 'published' | 'generators'>;
 
 /** A heading of a page, with the tokens up to the next heading. */
 interface Section extends Heading {
@@ -66,6 +67,10 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
   const document = documentOf(pages, part.page);
   const page = decodeText(readFileSync(join(PROJECT_ROOT, document.file)));
   const stubs = allStubs.filter(({ path }) => path.startsWith(`${part.folder}/`));
+  const testsOf = ({ name }: Part): readonly (Pick<GradedTest, 'id' | 'title' | 'kind'> & { task: number })[] =>
+    [...pages.generators('catalogue-tables').listTests(name), ...extraTests().filter((test) => test.part === name)].map(
+      ({ id, title, kind }) => ({ id, title, kind, task: taskOf(page, id) }),
+    );
   const tests = testsOf(part).filter(({ kind }) => kind === 'simulated');
   const tasks = sectionsOf(document)
     .filter(({ level, text }) => level === 3 && text.startsWith('Task '))
@@ -73,11 +78,11 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
       title: section.text,
       address: `${outputPath(document.file)}#${section.anchor}`,
       html: render(section, pages),
-      tests: tests.filter(({ id }) => taskOf(page, id) === position).map(({ id, title }) => ({ id, title })),
+      tests: tests.filter(({ task }) => task === position).map(({ id, title }) => ({ id, title })),
       ...codeOf(section, stubs),
     }));
   // Parts may share a page. The tasks of a part then end with its last test, where those of the next part begin.
-  const endOf = (each: Part): number => Math.max(...testsOf(each).map(({ id }) => taskOf(page, id))) + 1;
+  const endOf = (each: Part): number => Math.max(...testsOf(each).map(({ task }) => task)) + 1;
   const sharing = PARTS.filter((each) => each.page === part.page);
   const before = sharing[sharing.indexOf(part) - 1];
   return tasks.slice(before === undefined ? 0 : endOf(before), part === sharing.at(-1) ? undefined : endOf(part));

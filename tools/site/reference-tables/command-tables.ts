@@ -19,10 +19,6 @@ function allCommands(): readonly Command[] {
   return program.commands;
 }
 
-export function isCommand(name: string): boolean {
-  return Object.hasOwn(commandsIn('checkout'), name);
-}
-
 function isInProject(name: string): boolean {
   return Object.hasOwn(commandsIn('project'), name);
 }

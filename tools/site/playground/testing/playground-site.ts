@@ -78,7 +78,7 @@ export class PlaygroundSite {
   static async start(assets: ReadonlyMap<string, string>): Promise<PlaygroundSite> {
     const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
     const tasks = tasksScript(await readOurPages());
-    writeSite(home, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets([]), ...assets]));
+    writeSite(home, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets(), ...assets]));
     // Use a small viewport, because the browser renders it faster.
     const browser = await chromium.launchPersistentContext(join(home, 'profile'), {
       ...CHROMIUM,

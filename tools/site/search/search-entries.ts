@@ -1,24 +1,10 @@
-import MiniSearch from 'minisearch';
-
 import { outputPath } from '#cli/docs/output-path';
 import { PARTS } from '#kit/parts';
 
-import { type Document, visibleText } from './document';
-import type { Token } from './markdown-types';
-
-/** A section of a page: one result of the search. */
-export interface SearchEntry {
-  readonly id: number;
-  /** The path of the page from the site's root, with the section's anchor. */
-  readonly address: string;
-  readonly page: string;
-  readonly section: string;
-  readonly text: string;
-  /** The terms that this section introduces to the course. */
-  readonly terms: string;
-  /** The factor by which the section's score is multiplied. */
-  readonly weight: number;
-}
+import { tableOf } from '../containers';
+import { type Document, visibleText } from '../document';
+import type { Token } from '../markdown-types';
+import type { SearchEntry } from './search-index';
 
 /** A learner who searches for a term wants its lesson, before the places that only use it. */
 const WEIGHTS = { lesson: 2.2, contract: 1.7, optionalLab: 1.1, other: 1, repetition: 0.4 };
@@ -75,7 +61,7 @@ function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
 const REFERENCE_TABLE = /^container_(?:options|shared-options|json)_open$/;
 
 function searchableText(token: Token): string {
-  if (REFERENCE_TABLE.test(token.type)) return token.content.replace(/<thead>.*<\/thead>|<[^>]*>|&#?\w+;/g, ' ');
+  if (REFERENCE_TABLE.test(token.type)) return tableOf(token).replace(/<thead>.*<\/thead>|<[^>]*>|&#?\w+;/g, ' ');
   return token.type === 'fence' ? token.content : visibleText(token);
 }
 
@@ -109,29 +95,4 @@ function weightOf(file: string, anchors: readonly string[]): number {
   if (part.optional === true) return WEIGHTS.optionalLab;
   const weight = anchors.includes('the-contract') ? WEIGHTS.contract : WEIGHTS.lesson;
   return weight * LATER_PART_FACTOR ** PARTS.indexOf(part);
-}
-
-/** The options of the index. The page's script loads the index with the same options. */
-const SEARCH_OPTIONS = {
-  fields: ['section', 'page', 'terms', 'text'],
-  storeFields: ['address', 'page', 'section', 'excerpt', 'weight'],
-  searchOptions: { prefix: true, fuzzy: 0.15, boost: { section: 3, terms: 3, page: 1.5 } },
-};
-
-const EXCERPT_CHARACTERS = 140;
-
-/** The index as a script. A page that was opened from disk may run scripts, but not fetch data. */
-export function searchIndexScript(entries: readonly SearchEntry[]): string {
-  const index = new MiniSearch<SearchEntry>({
-    ...SEARCH_OPTIONS,
-    extractField: (entry, field) => fieldOf(entry, field),
-  });
-  index.addAll(entries);
-  const data = { options: SEARCH_OPTIONS, index: index.toJSON() };
-  return `window.TYPEKV_SEARCH = ${JSON.stringify(data)};\n`;
-}
-
-function fieldOf(entry: SearchEntry, field: string): string | number {
-  if (field !== 'excerpt') return entry[field as keyof SearchEntry];
-  return entry.text.length <= EXCERPT_CHARACTERS ? entry.text : `${entry.text.slice(0, EXCERPT_CHARACTERS)}…`;
 }
