@@ -33,7 +33,7 @@ export class SiteStamp {
     options: object,
     root = PROJECT_ROOT,
   ) {
-    const files = [...sourceFiles(root), join(root, INSTALLED_PACKAGES)];
+    const files = [...sourceFiles(root), resolve(root, INSTALLED_PACKAGES)];
     this.sources = hash([JSON.stringify(options), ...files.map(describe)]);
     this.file = join(cacheFolder('site'), hash([resolve(output)]));
   }
@@ -49,22 +49,27 @@ export class SiteStamp {
   }
 
   private stamp(): string {
-    return hash([this.sources, ...filesOfSite(this.output).map((path) => describe(join(this.output, path)))]);
+    return hash([this.sources, ...filesOfSite(this.output).map((path) => describe(resolve(this.output, path)))]);
   }
 }
 
 function sourceFiles(root: string): string[] {
-  const folders = SOURCES.map((name) => join(root, name));
-  const entries = [
-    ...readdirSync(root, { withFileTypes: true }),
-    ...folders.filter(existsSync).flatMap((folder) => readdirSync(folder, { withFileTypes: true, recursive: true })),
-  ];
-  return entries.flatMap((entry) => (entry.isDirectory() ? [] : join(entry.parentPath, entry.name))).sort();
+  const files: string[] = [];
+  // The option `recursive` and `join` would take a fifth of the time of a command that finds no change.
+  const visit = (folder: string, isTop: boolean): void => {
+    for (const entry of readdirSync(folder, { withFileTypes: true })) {
+      const path = `${folder}/${entry.name}`;
+      if (isTop ? SOURCES.includes(entry.name) : entry.isDirectory()) visit(path, false);
+      else if (!entry.isDirectory()) files.push(path);
+    }
+  };
+  visit(resolve(root), true);
+  return files.sort();
 }
 
 function describe(file: string): string {
   const { size, mtimeMs, ctimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
-  return `${resolve(file)} ${size} ${mtimeMs} ${ctimeMs}`;
+  return `${file} ${size} ${mtimeMs} ${ctimeMs}`;
 }
 
 function hash(lines: readonly string[]): string {
