@@ -12,7 +12,7 @@ import { refuseSwallowedOptions } from './npm-options';
 import { reportReplacedValues } from './options';
 import { printError } from './print';
 import { makeProgram } from './program';
-import { enableProgress, showInTerminal, showUntilOutput } from './progress/progress';
+import { enableProgress, showRunning } from './progress/progress';
 
 /**
  * The command line: `npx typekv grade lab1 --seed 7`. Ends the process with an exit code.
@@ -30,7 +30,8 @@ async function run(words: readonly string[], load: typeof loadCommand): Promise<
   const name = Object.keys(COMMANDS).find((candidate) => candidate === words[0]);
   const refusal = name === undefined ? whyNotInProject(words[0] ?? '') : undefined;
   if (refusal !== undefined) throw new UsageError(refusal);
-  if (name !== undefined) showRunning(name);
+  // `kv` decides this itself.
+  if (name !== undefined && name !== 'kv') showRunning(name, { endsAtOutput: QUIET_AFTER_START.includes(name) });
   const program = makeProgram((result) => (code = result), name === undefined ? [] : [name], load);
   const command = program.commands.find((candidate) => candidate.name() === name) ?? program;
   refuseSwallowedOptions(command, words, process.env);
@@ -46,12 +47,6 @@ async function run(words: readonly string[], load: typeof loadCommand): Promise<
 
 /** The commands that may be silent for good reasons once they have printed something: they serve, or draw a line. */
 const QUIET_AFTER_START = ['cluster', 'sql', 'serve', 'changefeed', 'worker', 'grade'];
-
-/** Shows that the command runs, as long as it says nothing more exact. */
-function showRunning(name: string): void {
-  // Most operations of `kv` take less time than the start of the status line, and some read from the terminal.
-  if (name !== 'kv') (QUIET_AFTER_START.includes(name) ? showUntilOutput : showInTerminal)(`Running typekv ${name}`);
-}
 
 /** The message for a usage error. It omits the full help, which would scroll the message out of a small terminal. */
 function messageOf({ code, message }: CommanderError, command: Command): string {

@@ -151,7 +151,7 @@ async function feedOf(source: ClusterClient, { range, from, flags }: FeedOptions
   const { load } = loadModules(folders, ['cluster'], printErrorUnwrapped);
   const { ChangeReader } = load('#cluster/changes/change-reader');
   const reader = new ChangeReader(source.changes({ range, from, skipsCopies: flags.skipCopies === true }));
-  return { next: () => reader.next(), from, until: flags.once === true ? present : undefined };
+  return { next: () => reader.next(), from, present, until: flags.once === true ? present : undefined };
 }
 
 function now({ scheduler }: ClusterClient): Promise<bigint> {

@@ -9,6 +9,8 @@ import { Unavailable } from '#kit/unavailable';
 export interface Feed {
   next(): Promise<ResolvedChanges>;
   readonly from: bigint;
+  /** The cluster's timestamp when the feed began. */
+  readonly present: bigint;
   /** The feed ends when it has delivered all changes up to this timestamp. With `undefined`, it never ends. */
   readonly until: bigint | undefined;
 }
@@ -33,13 +35,12 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
   let wake = (): void => undefined;
   const stop = (): void => {
     isStopped = true;
+    showInTerminal('Finishing the current changes');
     wake();
   };
   process.once('SIGINT', stop).once('SIGTERM', stop);
   const progress = new Progress(feed);
-  // An endless feed is silent as long as nothing changes.
-  if (feed.until === undefined) hideProgress();
-  else showInTerminal('Reading the changes up to now');
+  showInTerminal('Reading the changes up to now');
   let refused: ResolvedChanges | undefined;
   while (!isStopped && isOutputUseful()) {
     const found: ResolvedChanges | undefined = refused ?? (await nextOf(feed));
@@ -48,6 +49,8 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
     if (pending !== undefined) progress.waits(pending);
     else if (feed.until !== undefined && found!.resolved >= feed.until) break;
     else progress.reached(found!.resolved);
+    // A feed that has caught up is silent as long as nothing changes.
+    if (pending === undefined && found!.resolved >= feed.present && !isStopped) hideProgress();
     await new Promise<void>((resolve) => {
       wake = resolve;
       setTimeout(resolve, PAUSE_MS);

@@ -1,3 +1,5 @@
+import { isatty } from 'node:tty';
+
 import { type Command, Option } from 'commander';
 
 import { RequestRefused } from '#cluster/client/request-refused';
@@ -19,8 +21,10 @@ import type { KvFlags } from '#cli/kv/flags';
 import { complain, runRawCommand } from '#cli/kv/raw-operations';
 import { exportEntries, importEntries, shell, transaction } from '#cli/kv/other-operations';
 import { integer, positiveInteger } from '#cli/options';
+import { showRunning } from '#cli/progress/progress';
 
 const TIMEOUT_SECONDS = 5;
+const QUICK_MS = 250;
 
 export function define(command: Command): Action {
   addPlaceOptions(command)
@@ -71,6 +75,8 @@ type OperationOption = Exclude<keyof KvFlags, keyof ClusterPlace | 'timeout'>;
 interface Operation extends OperationSyntax {
   /** The options that it uses. It refuses the others. */
   readonly options: readonly OperationOption[];
+  /** With this number of words, it reads standard input. */
+  readonly readsInputAt?: number;
   run(cluster: ClusterClient, words: readonly string[], flags: KvFlags, times: Required<CallTimes>): Promise<ExitCode>;
 }
 
@@ -91,6 +97,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     ...rawCommand('put', put),
     words: '<key> [value]',
     wordsMin: 1,
+    readsInputAt: 1,
     help: `${put.help}; without a value, read it from standard input`,
   },
   ...Object.fromEntries(Object.entries(others).map(([name, operation]) => [name, rawCommand(name, operation)])),
@@ -100,6 +107,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     wordsMax: Infinity,
     help: 'one transaction: "get a" "put b 1"; without operations, read them from standard input',
     options: ['hex', 'limit'],
+    readsInputAt: 0,
     run: transaction,
   },
   shell: {
@@ -108,6 +116,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     wordsMax: 0,
     help: 'type operations and transactions',
     options: ['hex', 'limit'],
+    readsInputAt: 0,
     run: shell,
   },
   export: {
@@ -125,6 +134,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     help: 'write the entries of an export into the cluster',
     isWrite: true,
     options: ['skip'],
+    readsInputAt: 0,
     run: importEntries,
   },
 };
@@ -152,6 +162,9 @@ async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
     throw new UsageError(`${name === '' ? '' : `Unknown operation '${name}'.\n\n`}${usage()}`);
   if (rest.length < operation.wordsMin || rest.length > operation.wordsMax)
     throw new UsageError(`Usage: npx typekv kv ${name} ${operation.words}`);
+  // Most operations end sooner than the thread of the status line would start. The line must not disturb typing.
+  if (operation.readsInputAt !== rest.length || !isatty(0))
+    setTimeout(() => showRunning(`kv ${name}`), QUICK_MS).unref();
   return withClient(await clusterOf(flags), (cluster) =>
     operation.run(cluster, rest, flags, timesOf(operation, flags)),
   );

@@ -20,7 +20,7 @@ import { addOwnPackage, withOwnPackage } from '#cli/project/own-package';
 import { projectFiles, withoutSecondContainer } from '#cli/project/project-files';
 import { OWN_FOLDER, readBase, saveBase, withoutDeclined } from '#cli/project/saved-base';
 import { type UnmergedFile, noSuchFile, placesIn, summary } from '#cli/project/update-messages';
-import { hideProgress } from '#cli/progress/progress';
+import { hideProgress, showInTerminal } from '#cli/progress/progress';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
@@ -68,6 +68,7 @@ function updateTo(file: string, { guided, install }: UpdateFlags): ExitCode {
     hideProgress();
     return (spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
   } finally {
+    showInTerminal('Removing the unpacked files');
     rmSync(folder, { recursive: true, force: true });
   }
 }

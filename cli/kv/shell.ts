@@ -15,6 +15,7 @@ import { decodeText } from '#kit/decode-text';
 
 import { DATA_OPERATIONS } from './data-operations';
 import { LineReader } from './line-reader';
+import { announced } from './raw-operations';
 import { type StatementOptions, parseStatement, statementUsage } from './statement';
 
 export interface ShellOptions extends StatementOptions {
@@ -59,7 +60,7 @@ export class Shell {
       historyChanged: (history) => this.writeHistory(history),
       prompt: () => (this.open === undefined ? 'typekv> ' : 'typekv (transaction)> '),
       complete: (line) => this.complete(line),
-      run: (line) => this.runLine(line.trim()),
+      run: (line) => (isTerminal ? announced(this.runLine(line.trim())) : this.runLine(line.trim())),
     });
     if (isTerminal)
       print(

@@ -27,7 +27,7 @@ test('a terminal shows the activity while the event loop is blocked, and keeps n
      block(1500); process.exit(0);`,
     true,
   );
-  expect(stderr).toMatch(/\rSorting x{23} \.\.\. \d s/);
+  expect(stderr).toMatch(/\rSorting x{21} \.\.\. \d s/);
   expect([stdout, screen(stderr)]).toEqual(['data\n', ['a warning', '']]);
 });
 

@@ -20,7 +20,6 @@ interface Display {
 interface Activity {
   readonly text: string;
   readonly isLogged: boolean;
-  readonly endsAtOutput?: boolean;
 }
 
 const COUNT_MS = 100;
@@ -28,6 +27,8 @@ const COUNT_MS = 100;
 let isEnabled = false;
 let display: Display | undefined;
 let current: Activity | undefined;
+/** Is shown while there is no other activity. */
+let fallback: (Activity & { readonly endsAtOutput: boolean }) | undefined;
 
 /** Without this call nothing is shown, so the code of a command is silent in tests and in other programs. */
 export function enableProgress(): void {
@@ -60,19 +61,21 @@ export function showInTerminal(text: string): void {
   begin({ text, isLogged: false });
 }
 
-/** Like `showInTerminal`, until the command prints something. */
-export function showUntilOutput(text: string): void {
-  begin({ text, isLogged: false, endsAtOutput: true });
+/** A terminal shows that the command runs whenever it names no activity. */
+export function showRunning(command: string, { endsAtOutput = false } = {}): void {
+  fallback = { text: `Running typekv ${command}`, isLogged: false, endsAtOutput };
+  begin(current);
 }
 
 /** Call it before the command waits for its user, or lets another program use the terminal. */
 export function hideProgress(): void {
+  fallback = undefined;
   begin(undefined);
 }
 
 /** Runs `work`, which may show activities, and then returns to the activity from before. */
 export async function asStep<Result>(work: () => Result | Promise<Result>): Promise<Result> {
-  const before = current?.endsAtOutput === true ? undefined : current;
+  const before = current;
   try {
     return await work();
   } finally {
@@ -82,8 +85,9 @@ export async function asStep<Result>(work: () => Result | Promise<Result>): Prom
 
 function begin(activity: Activity | undefined): void {
   current = activity;
-  const isShown = isEnabled && activity !== undefined && (activity.isLogged || canRedraw(process.stderr));
-  if (isShown) (display ??= openDisplay()).show(visibleText(activity.text).replace(/\s+/g, ' '));
+  const { text, isLogged = false } = activity ?? fallback ?? {};
+  const isShown = isEnabled && text !== undefined && (isLogged || canRedraw(process.stderr));
+  if (isShown) (display ??= openDisplay()).show(visibleText(text).replace(/\s+/g, ' '));
   else display?.show(undefined);
 }
 
@@ -92,7 +96,10 @@ function openDisplay(): Display {
   for (const stream of process.stdout.isTTY || isOneFile() ? [process.stdout, process.stderr] : [process.stderr]) {
     const write = stream.write.bind(stream) as (...parameters: unknown[]) => boolean;
     stream.write = (chunk: string | Uint8Array, ...others: unknown[]): boolean => {
-      if (current?.endsAtOutput === true) hideProgress();
+      if (fallback?.endsAtOutput === true) {
+        fallback = undefined;
+        begin(current);
+      }
       if (chunk.length > 0) opened.makeRoom(chunk.at(-1) === '\n' || chunk.at(-1) === 0x0a);
       return write(chunk, ...others);
     };

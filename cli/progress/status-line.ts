@@ -11,6 +11,8 @@ const AT = { lock: 0, textBytes: 1, drawnColumns: 2, columns: 3, begun: 4, outpu
 
 const TEXT_BYTES_MAX = 400;
 const COLUMNS_MAX = 80;
+/** After Ctrl-C, the terminal has written `^C` behind the line. */
+const ECHO_COLUMNS = 2;
 const TICK_MS = 100;
 /** The line appears after this many ticks without other output. */
 const QUIET_TICKS = 10;
@@ -65,7 +67,7 @@ export class StatusLine {
       this.bytes.set(encoded);
       this.state[AT.textBytes] = encoded.length;
       // A line that wraps could not be erased. Some terminals report 0 columns.
-      this.state[AT.columns] = Math.min(this.terminal.columns || COLUMNS_MAX, COLUMNS_MAX) - 1;
+      this.state[AT.columns] = Math.min(this.terminal.columns || COLUMNS_MAX, COLUMNS_MAX) - 1 - ECHO_COLUMNS;
       if (text === undefined) this.erase();
     });
   }
@@ -82,7 +84,7 @@ export class StatusLine {
     const columns = this.state[AT.drawnColumns]!;
     this.state[AT.drawnColumns] = 0;
     try {
-      if (columns > 0) writeSync(2, `\r${' '.repeat(columns)}\r`);
+      if (columns > 0) writeSync(2, `\r${' '.repeat(columns + ECHO_COLUMNS)}\r`);
     } catch {
       // The terminal is busy or gone.
     }

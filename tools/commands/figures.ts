@@ -30,6 +30,7 @@ async function recordFigures(names: readonly string[]): Promise<ExitCode> {
   const pool = makePool(undefined);
   let done = 0;
   const finished = (): void => showCount('Grading the reference', ++done, 'tests', tests.length);
+  showCount('Grading the reference', done, 'tests', tests.length);
   const runs = await runTests(pool, folders, tests, { confirm: false, finished }).finally(() => pool.close());
   const failed = runs.filter((run) => run.verdict() !== 'pass').map(({ test }) => test.id);
   if (failed.length > 0) {
