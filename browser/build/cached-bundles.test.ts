@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
@@ -41,4 +41,14 @@ test('only the programs with a changed file are built again, also if it changes 
   const second = await build(() => write('of-a.ts', 'console.log("six");'));
   expect(second).toEqual({ scripts: [expect.stringContaining('two'), scripts[1]], loaded: ['a.ts', 'of-a.ts'] });
   expect((await build()).scripts[0]).toContain('six');
+});
+
+test('a program is built again after an edit of a file that it finds by a pattern', async () => {
+  mkdirSync(join(folder, 'parts'));
+  write('a.ts', 'require(`./parts/${name}.ts`);');
+  write('b.ts', '');
+  write('parts/one.ts', 'console.log("one");');
+  await build();
+  write('parts/one.ts', 'console.log("two");');
+  expect((await build()).scripts[0]).toContain('two');
 });

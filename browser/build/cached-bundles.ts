@@ -54,8 +54,11 @@ async function buildAndSave(kind: BundleKind, entryPoints: string[]): Promise<Re
     logLevel: 'silent',
   });
   const scripts = entryPoints.map((entryPoint) => {
-    const { text } = outputFiles.find(({ path }) => path === join(PROJECT_ROOT, entryPoint.replace(/ts$/, 'js')))!;
-    const inputs = inputsOf(kind, reachable(metafile, [entryPoint, ...(kind.options.inject ?? [])]));
+    const output = entryPoint.replace(/ts$/, 'js');
+    const { text } = outputFiles.find(({ path }) => path === join(PROJECT_ROOT, output))!;
+    // The imports omit the files that a pattern has found, and the output omits those of which nothing remains.
+    const roots = [entryPoint, ...(kind.options.inject ?? []), ...Object.keys(metafile.outputs[output]!.inputs)];
+    const inputs = inputsOf(kind, reachable(metafile, roots));
     if (!inputs.hasChangedSince(begunMs)) inputs.save(entryName(kind, entryPoint), text);
     return [entryPoint, text] as const;
   });
