@@ -20,7 +20,14 @@ export type Highlighter = (markdown: Markdown) => void;
 export async function codeHighlighter(generators: Generators): Promise<Highlighter> {
   // An ESM-only package. CommonJS can import it only this way.
   const { default: shiki } = await import('@shikijs/markdown-it');
-  const plugin = await shiki({ theme: CODE_THEME, langs: ['json', 'xml', 'diff', 'proto', 'sql', 'yaml'] });
+  // With a time limit, shiki leaves the rest of a line without colours on a busy machine. The plugin passes the option
+  // on, although its type does not have it.
+  const unlimited = { tokenizeTimeLimit: 0 };
+  const plugin = await shiki({
+    ...unlimited,
+    theme: CODE_THEME,
+    langs: ['json', 'xml', 'diff', 'proto', 'sql', 'yaml'],
+  });
   return (markdown) => {
     (plugin as unknown as Highlighter)(markdown);
     const withShiki = markdown.options.highlight!;
