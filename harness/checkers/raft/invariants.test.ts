@@ -26,6 +26,7 @@ const NEW: NodeView = {
   start: 0,
   startTerm: 0,
   log: { length: 0, terms: [], data: [] },
+  allowance: 0,
 };
 
 /** The leader of a single-node group, so that a history needs only one node. */

@@ -24,7 +24,16 @@ export interface NodeView {
   readonly start: number;
   readonly startTerm: number;
   readonly log: ViewedLog;
+  /** How many committed entries the next view may compare; see `ENTRIES_PER_VIEW`. */
+  readonly allowance: number;
 }
+
+/**
+ * Correct code never changes a committed entry, and comparing all of them after every event takes quadratic time. So
+ * they are compared at once if anything else hints at a change, and otherwise this many per view on average. A log with
+ * fewer committed entries is always compared whole.
+ */
+const ENTRIES_PER_VIEW = 32;
 
 /**
  * A view of a log, as parallel arrays of terms and data, which are fast to compare after each event. If the log has
@@ -119,7 +128,8 @@ export function viewNode(state: Readonly<RaftState>, incarnation: number, before
   const { config, role, term, vote, log } = state;
   checkPlainLog(log);
   const { snapshotIndex: start, snapshotTerm: startTerm, committed: commit, applied } = log;
-  const firstChanged = firstDifference(log, before);
+  const isWhole = !mayTrustCommitted(state, incarnation, before);
+  const firstChanged = firstDifference(log, before, isWhole ? start + 1 : Math.floor(before!.commit));
   checkPlainEntries(log, firstChanged);
   const viewed = viewLog(log, before, firstChanged);
   const members = viewMembers(state.members, before);
@@ -135,6 +145,7 @@ export function viewNode(state: Readonly<RaftState>, incarnation: number, before
     start,
     startTerm,
     log: viewed,
+    allowance: ENTRIES_PER_VIEW + (isWhole ? 0 : before!.allowance),
   };
   const change = { before, after, firstChanged, isSameIncarnation: before?.incarnation === incarnation };
   return config.jointConsensus
@@ -159,10 +170,24 @@ function viewMembers(members: readonly number[], before: NodeView | undefined): 
   return isSame ? before.members : [...members];
 }
 
+/** Whether this view may skip the entries before the last one that was committed in the previous view. */
+function mayTrustCommitted(state: Readonly<RaftState>, incarnation: number, before: NodeView | undefined): boolean {
+  const { snapshotIndex: start, entries } = state.log;
+  return (
+    before?.incarnation === incarnation &&
+    before.term === state.term &&
+    before.role === state.role &&
+    before.start === start &&
+    before.log.length <= entries.length &&
+    before.commit - start > before.allowance
+  );
+}
+
 /**
  * The first index at which a log differs from the previous view. Entries that have been compacted since are ignored.
+ * @param from the entries before this index are compared only if a later one differs
  */
-function firstDifference(log: Readonly<LogState>, before: NodeView | undefined): number {
+function firstDifference(log: Readonly<LogState>, before: NodeView | undefined, from: number): number {
   const start = log.snapshotIndex;
   if (before === undefined || start < before.start) return start + 1;
   const last = start + log.entries.length;
@@ -170,9 +195,10 @@ function firstDifference(log: Readonly<LogState>, before: NodeView | undefined):
   const { entries } = log;
   const { terms, data } = before.log;
   const offset = start - before.start;
-  for (let i = 0; i < shared - start; i++) {
+  for (let i = from - start - 1; i < shared - start; i++) {
     const now = entries[i]!;
-    if (terms[i + offset] !== now.term || !equalBytes(data[i + offset]!, now.data)) return start + 1 + i;
+    if (terms[i + offset] !== now.term || !equalBytes(data[i + offset]!, now.data))
+      return from > start + 1 ? firstDifference(log, before, start + 1) : start + 1 + i;
   }
   return last === lastIndexOf(before) ? Infinity : Math.max(start, shared) + 1;
 }

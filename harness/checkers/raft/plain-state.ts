@@ -11,7 +11,7 @@ const LOG_FIELDS = ['snapshotIndex', 'snapshotTerm', 'entries', 'committed', 'ap
 const VOTER_FIELDS = ['voters', 'votersOutgoing'] as const;
 const ENTRY_FIELDS = ['index', 'term', 'data'] as const;
 
-/** The objects that were checked. */
+/** The logs and configurations that were checked. An entry is checked only when it enters a log. */
 const plain = new WeakSet<object>();
 
 /** @throws RunFailed if a field of the log is not plain data */
@@ -31,24 +31,28 @@ export function checkPlainConfState(confState: ConfStateV2): void {
 /** @throws RunFailed if an entry from index `from` on is not plain data */
 export function checkPlainEntries({ entries, snapshotIndex }: Readonly<LogState>, from: number): void {
   for (let i = Math.max(0, from - snapshotIndex - 1); i < entries.length; i++) {
-    const what = `entry ${snapshotIndex + 1 + i} of state.log`;
+    const what = (): string => `entry ${snapshotIndex + 1 + i} of state.log`;
     const entry: unknown = Object.getOwnPropertyDescriptor(entries, i)?.value;
-    if (typeof entry !== 'object' || entry === null) throw notPlain(what, 'is an accessor, or not an object');
-    checkPlain(entry, ENTRY_FIELDS, what);
+    if (typeof entry !== 'object' || entry === null) throw notPlain(what(), 'is an accessor, or not an object');
+    checkFields(entry, ENTRY_FIELDS, what);
   }
 }
 
 function checkPlain(object: object, fields: readonly string[], what: string): void {
   if (plain.has(object)) return;
+  checkFields(object, fields, () => what);
+  plain.add(object);
+}
+
+function checkFields(object: object, fields: readonly string[], what: () => string): void {
   for (const field of fields) {
     const descriptor = Object.getOwnPropertyDescriptor(object, field);
-    if (descriptor === undefined) throw notPlain(`${field} of ${what}`, 'is not a field of the object itself');
-    if (!isDataField(descriptor)) throw notPlain(`${field} of ${what}`, 'is an accessor (a getter or setter)');
+    if (descriptor === undefined) throw notPlain(`${field} of ${what()}`, 'is not a field of the object itself');
+    if (!isDataField(descriptor)) throw notPlain(`${field} of ${what()}`, 'is an accessor (a getter or setter)');
   }
   // Sealing is faster than making each property non-configurable, because sealed objects keep sharing their V8 hidden
   // class.
-  if (!Object.isSealed(object)) Object.seal(object);
-  plain.add(object);
+  Object.seal(object);
 }
 
 function notPlain(what: string, found: string): RunFailed {
