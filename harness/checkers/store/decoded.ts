@@ -1,34 +1,42 @@
+/** Decoders for the records on a disk, for checks that run after every write. The stored bytes are immutable. */
 import {
   type DurableApplyState,
   type DurableRaftState,
+  type RegionState,
   decodeApplyState,
   decodeEntry,
   decodeRaftState,
   decodeRegionState,
 } from '#kit/store/records';
 
+export function raftStateOf(bytes: Uint8Array | undefined): DurableRaftState {
+  return decodeRaftState(bytes && borrowed(bytes));
+}
+
+export function applyStateOf(bytes: Uint8Array | undefined): DurableApplyState {
+  return decodeApplyState(bytes && borrowed(bytes));
+}
+
+export function termOfEntry(bytes: Uint8Array): number {
+  return decodeEntry(borrowed(bytes)).term;
+}
+
+const regionRecords = new WeakMap<Uint8Array, RegionState>();
+
+/** The record of a region; `undefined` if it is not on the disk. The same bytes always give the same object. */
+export function regionRecordOf(bytes: Uint8Array | undefined): RegionState | undefined {
+  if (bytes !== undefined && !regionRecords.has(bytes)) regionRecords.set(bytes, decodeRegionState(bytes));
+  return bytes && regionRecords.get(bytes);
+}
+
+const spare = new Uint8Array(256);
+
 /**
- * Memoized decoders for the records on a disk. The stored bytes are immutable, so each record is decoded once and
- * always gives the same object.
+ * A copy of a small record that is valid until the next call, so only numbers may be kept of it. A decoder asks for the
+ * `buffer` of its input. V8 must first allocate one for a small array, which takes longer than the decoding.
  */
-export const raftStateOf = once<DurableRaftState>(decodeRaftState);
-export const applyStateOf = once<DurableApplyState>(decodeApplyState);
-
-/** The record of a region; `undefined` if it is not on the disk. */
-export const regionRecordOf = once((bytes) => bytes && decodeRegionState(bytes));
-
-/** The term of an entry. */
-export const termOfEntry = once((bytes) => decodeEntry(bytes!).term);
-
-function once<Decoded>(decode: (bytes: Uint8Array | undefined) => Decoded): (bytes: Uint8Array | undefined) => Decoded {
-  const decoded = new WeakMap<Uint8Array, Decoded>();
-  // The cache key for a record that is not on the disk.
-  const absent = new Uint8Array();
-  return (bytes) => {
-    const known = decoded.get(bytes ?? absent);
-    if (known !== undefined) return known;
-    const value = decode(bytes);
-    decoded.set(bytes ?? absent, value);
-    return value;
-  };
+function borrowed(bytes: Uint8Array): Uint8Array {
+  if (bytes.length > spare.length) return bytes;
+  spare.set(bytes);
+  return spare.subarray(0, bytes.length);
 }

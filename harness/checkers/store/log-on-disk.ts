@@ -2,7 +2,7 @@ import type { MemTree } from '#kit/engines/mem-tree';
 import { RAFT_COLUMN_FAMILY, entryKey, entryRange } from '#kit/store/layout';
 import { decodeEntry } from '#kit/store/records';
 import type { DiskChange, RegionStates } from '#harness/checkers/store/disk-change';
-import { termOfEntry } from '#harness/checkers/store/decoded';
+import type { DurableDisk } from '#harness/checkers/store/durable-disk';
 import { check } from '#harness/checkers/check';
 
 /**
@@ -33,20 +33,20 @@ export function checkLogOnDisk(tree: MemTree, regionId: number, states: RegionSt
  * An incremental version of `checkLogOnDisk` for one batch. It checks only the entries that the batch wrote, and those
  * that the changed states affect.
  */
-export function checkLogAfterBatch({ entries, before, after, tree, who }: DiskChange, regionId: number): void {
+export function checkLogAfterBatch({ entries, before, after, tree, who }: DiskChange, log: DurableDisk): void {
   const { truncatedIndex, truncatedTerm } = after.applyState;
   const { lastIndex } = after.raftState;
-  const entryAt = (index: number): Uint8Array | undefined => tree.shared(RAFT_COLUMN_FAMILY, entryKey(regionId, index));
   const checkBetween = (one: number, other: number): void => {
     for (let index = Math.min(one, other) + 1; index <= Math.max(one, other); index++)
-      if (!entries.has(index)) checkEntry(index, entryAt(index) !== undefined, after, who);
+      if (!entries.has(index))
+        checkEntry(index, tree.shared(RAFT_COLUMN_FAMILY, entryKey(log.regionId, index)) !== undefined, after, who);
   };
   checkBetween(before.applyState.truncatedIndex, truncatedIndex);
   checkBetween(before.raftState.lastIndex, lastIndex);
   for (const [index, type] of entries) checkEntry(index, type === 'put', after, who);
   if (entries.size > 0 || before.raftState !== after.raftState || before.applyState.truncatedIndex !== truncatedIndex) {
-    const term = lastIndex === truncatedIndex ? truncatedTerm : termOfEntry(entryAt(lastIndex));
-    checkEnd({ index: lastIndex, term }, after, who);
+    const term = lastIndex <= truncatedIndex ? truncatedTerm : log.termIn(tree, lastIndex)!;
+    checkEnd({ index: Math.max(lastIndex, truncatedIndex), term }, after, who);
   }
   if (before.raftState !== after.raftState || before.applyState !== after.applyState) checkIndexes(after, who);
 }

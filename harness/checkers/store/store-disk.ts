@@ -152,7 +152,8 @@ export class StoreDisk {
         `${who} with a record of region ${regionId}. Expected only records of regions that exist. ` +
         'The keys have the id of the region.',
     );
-    if (isKnown) checkLogAfterBatch({ entries, before, after, tree, who: this.name(who, regionId) }, regionId);
+    if (isKnown)
+      checkLogAfterBatch({ entries, before, after, tree, who: this.name(who, regionId) }, this.expected.log(regionId));
   }
 
   /** Checks the data and the log of a region whose record has changed, or should have changed. */
