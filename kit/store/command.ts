@@ -1,5 +1,6 @@
 /** Commands: the operations that a region replicates, encoded as the data of Raft entries. */
 import type { WriteBatch } from '#kit/engine';
+import { encode } from '#kit/wire/encode';
 import type { RegionError } from '#kit/wire/error';
 import { ConfChangeV2, type Entry, EntryType } from '#kit/wire/raft';
 import {
@@ -40,7 +41,7 @@ export function adminCommand(header: RaftRequestHeader, adminRequest: AdminReque
 
 /** Encodes a command as the data of an entry. Never empty: an entry without data is a leader's no-op. */
 export function encodeCommand(command: RaftCmdRequest): Uint8Array {
-  return RaftCmdRequest.encode(command).finish();
+  return encode(RaftCmdRequest, command);
 }
 
 /** The inverse of `encodeCommand`. */

@@ -1,6 +1,7 @@
 /** A store's own records. The functions `put…` and `delete…` write nothing: they return an operation for a batch. */
 import { assert } from '#kit/assert';
 import type { DeleteOperation, PutOperation } from '#kit/engine';
+import { encode } from '#kit/wire/encode';
 import type { Peer, Region } from '#kit/wire/meta';
 import { Entry, type HardState } from '#kit/wire/raft';
 import {
@@ -33,7 +34,7 @@ export interface DurableApplyState {
 
 /** The operation that stores a log entry. It replaces the entry with the same index. */
 export function putEntry(regionId: number, entry: Entry): PutOperation {
-  return put(entryKey(regionId, entry.index), Entry.encode(entry).finish());
+  return put(entryKey(regionId, entry.index), encode(Entry, entry));
 }
 
 /** The operation that deletes the log entry at `index`. */
@@ -43,7 +44,7 @@ export function deleteEntry(regionId: number, index: number): DeleteOperation {
 
 /** The operation that stores a peer's hard state, and the index and term of its last entry. */
 export function putRaftState(regionId: number, { hardState, lastIndex, lastTerm }: DurableRaftState): PutOperation {
-  return put(raftStateKey(regionId), RaftLocalState.encode({ hardState, lastIndex, lastTerm }).finish());
+  return put(raftStateKey(regionId), encode(RaftLocalState, { hardState, lastIndex, lastTerm }));
 }
 
 /** The operation that stores a peer's applied index, and how far its log was discarded. */
@@ -51,15 +52,12 @@ export function putApplyState(
   regionId: number,
   { appliedIndex, truncatedIndex: index, truncatedTerm: term }: DurableApplyState,
 ): PutOperation {
-  return put(
-    applyStateKey(regionId),
-    RaftApplyState.encode({ appliedIndex, truncatedState: { index, term } }).finish(),
-  );
+  return put(applyStateKey(regionId), encode(RaftApplyState, { appliedIndex, truncatedState: { index, term } }));
 }
 
 /** The operation that stores a region's range, epoch and peers. It replaces a tombstone of the region. */
 export function putRegion(region: Region): PutOperation {
-  return put(regionStateKey(region.id), RegionLocalState.encode({ state: PeerState.Normal, region }).finish());
+  return put(regionStateKey(region.id), encode(RegionLocalState, { state: PeerState.Normal, region }));
 }
 
 /**
@@ -73,7 +71,7 @@ export function putTombstone(region: Region, removed: Peer, committed?: Committe
   const tombstone = withRemoved(region, removed);
   return put(
     regionStateKey(region.id),
-    RegionLocalState.encode({ state: PeerState.Tombstone, region: tombstone, committed }).finish(),
+    encode(RegionLocalState, { state: PeerState.Tombstone, region: tombstone, committed }),
   );
 }
 
