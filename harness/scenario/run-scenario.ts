@@ -157,7 +157,10 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     playedTactics: context.tactics.played.filter(({ tactic }) => context.faults.includes(tactic as Fault)),
     description: failure === undefined ? '' : context.describe(),
     trace: trace.events(),
-    operations: context.operations,
+    // Only shrinking needs the timetable, and a long run has thousands of operations.
+    get operations(): Timetable {
+      return context.operations;
+    },
     inputs: context.inputs.used,
     stores: context.storesMade,
     refused: failure === undefined ? [] : ((await simulation.recentCalls?.refused()) ?? []),

@@ -16,13 +16,7 @@ import {
   type WatchdogReport,
   isRecord,
 } from '#harness/workers/pool/protocol';
-import { workerEnvironment } from '#harness/workers/pool/worker-environment';
-
-/**
- * The size of V8's young generation. A run creates many short-lived objects, so a larger one means fewer garbage
- * collections.
- */
-const SEMI_SPACE_MEGABYTES = 32;
+import { heapOptions, workerEnvironment } from '#harness/workers/pool/worker-environment';
 
 export interface WorkerOptions<Task, Progress, Result> {
   /** The module that the child runs; it calls `serveTasks`. */
@@ -78,11 +72,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
 
   constructor(private readonly options: WorkerOptions<Task, Progress, Result>) {
     this.child = fork(options.script, [String(process.pid)], {
-      execArgv: [
-        ...options.execArgv,
-        `--max-old-space-size=${options.maxMemoryMegabytes}`,
-        `--max-semi-space-size=${SEMI_SPACE_MEGABYTES}`,
-      ],
+      execArgv: [...options.execArgv, ...heapOptions(options.maxMemoryMegabytes)],
       env: workerEnvironment(),
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
       // Traces contain byte arrays, which JSON serialization would not preserve.
