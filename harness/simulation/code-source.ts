@@ -2,7 +2,7 @@ import type { ModuleName, Modules } from './modules';
 
 /** The source of the stores' code. */
 export interface CodeSource {
-  /** Creates fresh instances of all modules for one store. They share nothing with any other store or run. */
+  /** Creates the modules of one store. They share no state with any other store or run. */
   instance(watcher: CodeWatcher): ModuleScope;
   /** Whether the code has the part in this folder, such as `lab5b`. Default: it has every part. */
   hasPart?(folder: string): boolean;

@@ -13,7 +13,7 @@ const FOLDER = join(__dirname, '..', '..', '..', '.cache', 'solution-code');
  */
 const MAKERS = [
   ...['@swc/core', 'acorn', 'eslint-scope'].map((name) => require.resolve(`${name}/package.json`)),
-  ...['javascript.ts', 'free-identifiers.ts'].map((name) => join(__dirname, name)),
+  ...['javascript.ts', 'free-identifiers.ts', 'shared/module-state.ts'].map((name) => join(__dirname, name)),
 ];
 
 /** Stores cached texts as files in `.cache/solution-code`. */

@@ -56,11 +56,6 @@ export function originalPlaces(code: string): (place: CodePlace) => CodePlace | 
   };
 }
 
-const SWC_OPTIONS = {
-  jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
-  module: { type: 'commonjs' },
-} as const;
-
 /**
  * The compiled code with its source map inline. Other files in the folder, such as a `package.json`, do not matter: a
  * part is always compiled as a module of CommonJS.
@@ -71,14 +66,20 @@ export function toJavaScript(file: string, source: string): string {
   return `${compiled.code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
-function transform(file: string, source: string): CompiledSource {
+/** The code as an ECMAScript module, whose imports and exports are easier to analyze than those of CommonJS. */
+export function withoutTypes(file: string, source: string): string {
+  return transform(file, source, 'es6').code;
+}
+
+function transform(file: string, source: string, type: 'commonjs' | 'es6' = 'commonjs'): CompiledSource {
   // The compiler is loaded only if a file has changed, because loading takes a tenth of a worker's startup time.
   const compiler = loadTool(loadCompiler);
   try {
     // Turn a shebang line into a comment instead of removing it, so that the line numbers stay correct.
     const text = source.replace(/^#!/, '//');
     const { code, map } = compiler.transformSync(text, {
-      ...SWC_OPTIONS,
+      jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+      module: { type },
       filename: file,
       sourceMaps: true,
       swcrc: false,

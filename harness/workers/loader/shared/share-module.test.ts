@@ -1,0 +1,105 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+
+import { ModuleLoader } from '#harness/workers/loader/module-loader';
+
+import { shareModule } from './share-module';
+
+const folder = mkdtempSync(join(tmpdir(), 'typekv-shared-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const WATCHER = { forbidden: () => undefined, output: () => undefined };
+const KIT = { limit: 3 };
+
+function write(files: Record<string, string>): string {
+  const root = mkdtempSync(join(folder, 'root-'));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  return root;
+}
+
+function loaderOf(root: string, parts = ['lab1']): ModuleLoader {
+  const folders = new Map(parts.map((part) => [part, join(root, part)]));
+  return new ModuleLoader({ root, parts: folders, requireShared: () => KIT, share: shareModule });
+}
+
+function isShared(files: Record<string, string>, name = '#labs/lab1/main'): boolean {
+  const loader = loaderOf(write(files));
+  return loader.instance(WATCHER).load(name) === loader.instance(WATCHER).load(name);
+}
+
+test.each([
+  'export function next(n: number) { let sum = n; return ++sum; }',
+  'const LIMIT = 2 ** 8, NAME = `at most ${LIMIT}`; export const clamp = (n: number) => Math.min(n, LIMIT);',
+  "import { limit } from '#kit/limits'; export const TWICE = 2 * limit;",
+  "export { other } from './other';",
+])('stores share a module of a solution without state: %s', (text) => {
+  expect(isShared({ 'lab1/main.ts': text, 'lab1/other.ts': 'export function other() {}' })).toBe(true);
+});
+
+test.each([
+  'let count = 0; export const next = () => ++count;',
+  'const seen = new Map(); export const see = (key: string) => seen.set(key, 1);',
+  'export const state = { count: 0 };',
+  'export const next = (() => { let count = 0; return () => ++count; })();',
+  'export const { next } = { next: [] };',
+  'export const WORD = /a/g;',
+  'export class Counter { static count = 0; }',
+  'export function next() { return ((next as any).count = 1); }',
+  'export function once() { (once as any) = () => 1; }',
+  'export function keep() { (exports as any).kept = 1; }',
+  'export const keep = () => (arguments[0].kept = 1);',
+  "export const lazy = () => require('./counter');",
+  "export const say = () => console.log('with the name of its store');",
+  'export const draw = () => Math.random();',
+  "export const draw = () => Math['ran' + 'dom']();",
+  'export const now = () => Date.now();',
+  "import { next } from './counter'; export const twice = () => next() + next();",
+  "import { back } from './circle'; export const forth = () => back();",
+])('each store has its own instance of a module that can keep state or needs its watcher: %s', (text) => {
+  const others = {
+    'lab1/counter.ts': 'let count = 0; export const next = () => ++count;',
+    'lab1/circle.ts': "import { forth } from './main'; export const back = () => forth();",
+  };
+  expect(isShared({ 'lab1/main.ts': text, ...others })).toBe(false);
+});
+
+test.each([
+  ['cluster', 'const KINDS = new Set([1]); export class Peer { has = KINDS.has(1); }', true],
+  ['cluster', 'const known = new Map(); export const get = () => known;', false],
+  ['cluster', 'export class Peer { static count = 0; }', false],
+  ['cluster', "import { next } from '#labs/lab1/counter'; export class Peer { id = next(); }", false],
+  ['sql', 'export const WORD = /a/y;', false],
+])('whether stores share given code in %s depends on its state: %s', (given, text, expected) => {
+  const files = { [`${given}/main.ts`]: text, 'lab1/counter.ts': 'let count = 0; export const next = () => ++count;' };
+  expect(isShared(files, `#${given}/main`)).toBe(expected);
+});
+
+test('loaders share a module only if it imports the same parts in them', () => {
+  const root = write({
+    'lab1/one.ts': 'export const one = () => 1;',
+    'lab2/two.ts': 'export const two = () => 2;',
+    'cluster/first.ts': "export { one } from '#labs/lab1/one';",
+    'cluster/second.ts': "import { two } from '#labs/lab2/two'; export const run = () => two();",
+  });
+  const [early, late] = [['lab1'], ['lab1', 'lab2']].map((parts) => loaderOf(root, parts).instance(WATCHER));
+  expect(early!.load('#cluster/first')).toBe(late!.load('#cluster/first'));
+  expect(early!.load<{ run(): number }>('#cluster/second').run).toThrow('lab2: two');
+  expect(late!.load<{ run(): number }>('#cluster/second').run()).toBe(2);
+});
+
+test('a loader does not get the shared instance of a file that was edited since', () => {
+  const root = write({ 'lab1/main.ts': 'export const VALUE = 1;' });
+  expect(loaderOf(root).instance(WATCHER).load('#labs/lab1/main')).toEqual({ VALUE: 1 });
+  writeFileSync(join(root, 'lab1/main.ts'), 'export const VALUE = 2;');
+  expect(loaderOf(root).instance(WATCHER).load('#labs/lab1/main')).toEqual({ VALUE: 2 });
+});
+
+test('every store gets the error of a module that throws when it is imported', () => {
+  const loader = loaderOf(write({ 'lab1/main.ts': 'export const A = B, B = 1;' }));
+  for (let store = 1; store <= 2; store++)
+    expect(() => loader.instance(WATCHER).load('#labs/lab1/main')).toThrow(/main\.ts threw when it was imported/);
+});

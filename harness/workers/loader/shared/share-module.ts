@@ -1,0 +1,78 @@
+import { plainExports } from '#harness/typescript/plain-exports';
+import { evaluate, toJavaScript, withoutTypes } from '#harness/workers/loader/javascript';
+import { loadTool } from '#harness/workers/loader/load-tool';
+import type { ShareModule } from '#harness/workers/loader/module-loader';
+import { cached } from '#harness/workers/loader/source-cache';
+import { freezeShared } from '#harness/workers/lockdown';
+
+import type * as ModuleStateFile from './module-state';
+
+interface SharedInstance {
+  /** The exports of the modules that it has imported. */
+  readonly imported: readonly unknown[];
+  readonly exports: object;
+}
+
+/** @param report is called with a function that returns the module's top-level values, once it has loaded */
+type Instantiate = (
+  exports: object,
+  require: (name: string) => unknown,
+  error: unknown,
+  report: (values: () => readonly unknown[]) => void,
+) => void;
+
+/** The instances of each text of a file. Each graded part has its own loader, but most imports are the same in all. */
+const instances = new Map<string, readonly SharedInstance[]>();
+
+/** A process that grades the zoo loads many solutions. It forgets the oldest texts and instances beyond these. */
+const [MAX_TEXTS, MAX_INSTANCES] = [1_000, 8];
+
+/** The one frozen instance of a module for all stores and runs, if neither it nor its imports can keep state. */
+export const shareModule: ShareModule = ({ file, source, givenName }, importShared) => {
+  const isGiven = givenName !== undefined;
+  // The constants of `sql/` cannot all be frozen: a regular expression, for example, stores its position.
+  if (isGiven && !givenName.startsWith('#cluster/')) return undefined;
+  const stateless = cached(isGiven ? 'state-given' : 'state', file, source, () =>
+    loadAnalysis().statelessModule(withoutTypes(file, source), isGiven),
+  );
+  if (stateless === null) return undefined;
+  const imported: unknown[] = [];
+  for (const name of stateless.imports) {
+    imported.push(importShared(name));
+    if (imported.at(-1) === undefined) return undefined;
+  }
+  const key = `${file}\n${source}`;
+  const known = instances.get(key) ?? [];
+  const same = known.find((instance) => instance.imported.every((each, i) => each === imported[i]));
+  if (same !== undefined) return same.exports;
+  const exports = frozenInstance(file, source, stateless, imported);
+  instances.set(key, [...known, { imported, exports }].slice(-MAX_INSTANCES));
+  if (instances.size > MAX_TEXTS) instances.delete(instances.keys().next().value!);
+  return exports;
+};
+
+function frozenInstance(
+  file: string,
+  source: string,
+  { imports, names }: ModuleStateFile.StatelessModule,
+  imported: readonly unknown[],
+): object {
+  // As in `compileModule`, the wrapper shares the code's first line.
+  const wrapped =
+    `(function (exports, require, Error, _report) {'use strict';_report(() => [${names.join()}]);` +
+    `${toJavaScript(file, source)}\n})`;
+  const instantiate = evaluate(file, wrapped) as Instantiate;
+  const exports = {};
+  const require = (name: string): unknown => imported[imports.indexOf(name)];
+  let values!: () => readonly unknown[];
+  // The global `Error` is not for solutions; see `makeCapabilities`.
+  instantiate(exports, require, Error.prototype.constructor, (reported) => (values = reported));
+  freezeShared(values());
+  return freezeShared(plainExports(exports, source) as object);
+}
+
+/** Loads the analysis only if a file has changed, because its parser takes long to load. */
+function loadAnalysis(): typeof ModuleStateFile {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return loadTool(() => require('#harness/workers/loader/shared/module-state') as typeof ModuleStateFile);
+}
