@@ -14,8 +14,13 @@ import { THIS_SYSTEM } from '#server/system/system';
 export const GROUPS = ['browser', 'format', 'lint', 'proto', 'queue', 'sql-clients'] as const;
 export type Group = (typeof GROUPS)[number];
 
-/** A group gets its peer dependencies, such as TypeScript, from the packages of the checkout. */
-const NPM_CI = ['ci', '--legacy-peer-deps', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'];
+const NPM_CI = [
+  ...['ci', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'],
+  // A group gets its peer dependencies, such as TypeScript, from the packages of the checkout.
+  '--legacy-peer-deps',
+  // This may run within another command of npm, whose settings are in the environment.
+  ...['--no-global', '--no-dry-run', '--include=optional'],
+];
 
 interface PackageFile {
   readonly version: string;
