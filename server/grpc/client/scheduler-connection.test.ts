@@ -74,8 +74,9 @@ test('a scheduler that always takes longer than the first timeout still answers'
 
 test('a store calls its own scheduler without a socket, and asks the others if that one does not answer', async () => {
   const other = await serve(async () => 2);
-  const answers = [Promise.resolve(AllocIDResponse.create({ id: 1 })), new Promise<never>(() => undefined)];
-  const calls = { allocID: () => answers.shift()! } as Partial<SchedulerCalls> as SchedulerCalls;
+  const answers = [Promise.resolve(AllocIDResponse.create({ id: 1 }))];
+  const allocID = () => answers.shift() ?? new Promise<never>(() => undefined);
+  const calls = { allocID } as Partial<SchedulerCalls> as SchedulerCalls;
   const addresses = new Map([
     [1, 'no address'],
     [2, other.address],
