@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { needing } from '#harness/testing/missing-programs';
@@ -42,7 +42,8 @@ needing(PROTOC, findProtoc() !== undefined).describe('the protocol generator', (
     appendFileSync(join(copy, 'kit/wire/gen/metapb.ts'), '// edited\n');
     rmSync(join(copy, 'cluster/services/gen/tinykvpb.ts'));
     expect(generateProto({ check: false, root: copy })).toMatchObject({ changes: { length: 2 } });
-    expect(generateProto({ check: true, root: copy })).toEqual({ kind: 'done', changes: [] });
+    for (const file of ['kit/wire/gen/metapb.ts', 'cluster/services/gen/tinykvpb.ts'])
+      expect(readFileSync(join(copy, file), 'utf8')).toBe(readFileSync(join(repository, file), 'utf8'));
   });
 
   test('returns the message of protoc about a broken .proto file', () => {

@@ -1,3 +1,5 @@
+import { deepEqual } from 'node:assert/strict';
+
 import { bytesOf } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { RegionChanges } from '#kit/changes/region-feed-host';
@@ -34,9 +36,10 @@ test('a large transaction comes in several pages, and each of its changes once',
   const changes = ['a', 'b', 'c', 'd', 'e'].map((key) => change(key, 5n, MEGABYTE + 1));
   const session = sessionOf({ changes: [...changes, changes[0]!], resolved: 10n });
   const first = await session.next(afterTimestamp(0n));
-  expect(first).toMatchObject({ changes: changes.slice(0, 3), hasMore: true });
+  // jest would compare the megabytes byte by byte.
+  deepEqual([first.changes, first.hasMore], [changes.slice(0, 3), true]);
   const second = await session.next(afterChange(first.changes.at(-1)!));
-  expect(second).toEqual({ changes: changes.slice(3), hasMore: false, resolved: 10n });
+  deepEqual(second, { changes: changes.slice(3), hasMore: false, resolved: 10n });
 });
 
 test('a buffered change is not repeated if another leader has delivered it meanwhile', async () => {

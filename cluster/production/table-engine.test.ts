@@ -1,3 +1,5 @@
+import { deepEqual, ok } from 'node:assert/strict';
+
 import fc from 'fast-check';
 
 import { bytesOf, textOf } from '#kit/bytes';
@@ -195,7 +197,7 @@ test('old snapshots answer as those of the disk do, among writes, loads and evic
         const open = iterators[each.age];
         if (open === undefined) continue;
         open.busy = open.busy.then(async () => {
-          for (let i = 0; i < each.count; i++) expect(await open.pair[0]!.next()).toEqual(await open.pair[1]!.next());
+          for (let i = 0; i < each.count; i++) deepEqual(await open.pair[0]!.next(), await open.pair[1]!.next());
         });
         open.busy.catch(() => undefined);
         if (each.isAwaited) await open.busy;
@@ -203,7 +205,7 @@ test('old snapshots answer as those of the disk do, among writes, loads and evic
         const pair = snapshots[each.age] ?? snapshots[0]!;
         if (each.kind === 'get') {
           const [found, expected] = await Promise.all(pair.map((one) => one.get(each.cf, longKey(each.number))));
-          expect(found).toEqual(expected);
+          deepEqual(found, expected);
           continue;
         }
         const { from, to, isDescending } = each;
@@ -214,7 +216,7 @@ test('old snapshots answer as those of the disk do, among writes, loads and evic
         };
         iterators.unshift({ pair: pair.map((one) => one.iterator(each.cf, range)), busy: Promise.resolve() });
       }
-      expect(engine.table.memoryBytes).toBeLessThanOrEqual(capacity);
+      ok(engine.table.memoryBytes <= capacity, `the table has ${engine.table.memoryBytes} bytes`);
     }
     await Promise.all(iterators.map(({ busy }) => busy));
     await engine.close();

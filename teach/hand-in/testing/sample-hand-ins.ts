@@ -60,12 +60,14 @@ export class SampleFolder {
   /** @param time the date of new commits */
   git(folder: string, words: string, time = '2030-01-01T00:00:00Z'): string {
     const user = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
+    // Without these, git starts a second process after each commit, and copies sample hooks into each repository.
+    const lean = ['-c', 'maintenance.auto=false', '-c', 'init.templateDir='];
     const options = {
       cwd: join(this.path, folder),
       env: { ...process.env, GIT_COMMITTER_DATE: time, GIT_AUTHOR_DATE: time },
       stdio: 'pipe',
     } as const;
-    return execFileSync('git', [...user, ...words.split(' ')], options)
+    return execFileSync('git', [...user, ...lean, ...words.split(' ')], options)
       .toString()
       .trim();
   }

@@ -1,4 +1,6 @@
 /** The history is checked against an obvious slow version: all orders of all subsets of a few random batches. */
+import { throws } from 'node:assert/strict';
+
 import fc from 'fast-check';
 
 import { BatchHistory, type RecordedBatch } from './batch-history';
@@ -41,7 +43,7 @@ test('a recovered content is accepted exactly if a prefix with all durable batch
     });
     const check = (): void => history.checkRecovered(new Map(KEYS.map((key, i) => [key, values[i]])));
     if (isPossible) check();
-    else expect(check).toThrow(/^After open/);
+    else throws(check, { message: /^After open/ });
   });
   fc.assert(property, { seed: 1, numRuns: 3000 });
 });

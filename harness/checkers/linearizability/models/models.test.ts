@@ -2,6 +2,8 @@
  * Goal: each model agrees with the independent implementation in the random workloads. Method: give each model
  * sequences of operations with correct and with wrong results.
  */
+import { equal, notEqual } from 'node:assert/strict';
+
 import { ILLEGAL } from '../model';
 import { RANDOM_CASES } from '../random/cases';
 import { RandomIntegers } from '../random/random-integers';
@@ -19,14 +21,14 @@ describe.each(RANDOM_CASES.filter((randomCase) => !randomCase.name.includes('3 k
         const input = workload.draw(random, ordinal);
         const [nextPlayed, output] = workload.perform(played, input);
         const next = model.step(state, input, output);
-        expect(next).not.toBe(ILLEGAL);
-        expect(model.fingerprint(model.step(state, input, undefined))).toBe(model.fingerprint(next));
-        if (model.isReadOnly(input, output)) expect(model.fingerprint(next)).toBe(model.fingerprint(state));
+        notEqual(next, ILLEGAL);
+        equal(model.fingerprint(model.step(state, input, undefined)), model.fingerprint(next));
+        if (model.isReadOnly(input, output)) equal(model.fingerprint(next), model.fingerprint(state));
         for (const effect of model.effects!([{ client: 0, input, output, invokedAt: 0, returnedAt: 1 }])[0]!) {
           const [before, after] = [model.valueAt!(state, effect.location), model.valueAt!(next, effect.location)];
-          if (effect.kind === 'read') expect(before).toBe(effect.value);
-          if (effect.kind === 'write') expect(after).toBe(effect.value);
-          if (effect.kind === 'append') expect(after).toBe((before === '' ? '=' : before) + effect.value);
+          if (effect.kind === 'read') equal(before, effect.value);
+          if (effect.kind === 'write') equal(after, effect.value);
+          if (effect.kind === 'append') equal(after, (before === '' ? '=' : before) + effect.value);
           if (effect.kind === 'other') expect([before, ...effect.mayLeave]).toContain(after);
         }
         [state, played] = [next, nextPlayed];
