@@ -7,7 +7,7 @@
  */
 const { writeSync } = require('node:fs');
 const inspector = require('node:inspector');
-const { parentPort } = require('node:worker_threads');
+const { workerData: step } = require('node:worker_threads');
 
 const SAMPLE_MS = 250;
 /** A process that uses less CPU time than this in a sample is waiting. */
@@ -23,26 +23,22 @@ const GRACE_MS = 5_000;
 const PAUSE_TIMEOUT_MS = 2_000;
 const FRAMES_MAX = 10;
 
-let timer;
+let watched = { number: undefined };
+const timer = setInterval(sample, SAMPLE_MS);
 
-// Each message replaces the step that is watched. `undefined` means that no test file is running.
-parentPort.on('message', (step) => {
-  clearInterval(timer);
-  if (step !== undefined) watch(step);
-});
-
-function watch({ name, timeoutMs }) {
-  const cpuAtStartMs = cpuMs();
-  let cpuAtSampleMs = cpuAtStartMs;
-  let idleMs = 0;
-  timer = setInterval(() => {
-    const cpuNowMs = cpuMs();
-    if (cpuNowMs - cpuAtSampleMs < IDLE_CPU_MS) idleMs += SAMPLE_MS;
-    cpuAtSampleMs = cpuNowMs;
-    if (cpuNowMs - cpuAtStartMs > CPU_SHARE * timeoutMs)
-      end(name, `It used more than ${Math.round((CPU_SHARE * timeoutMs) / 1000)} s of CPU time.`);
-    else if (idleMs > timeoutMs + GRACE_MS) end(name, `It waited for more than ${timeoutMs / 1000} s.`);
-  }, SAMPLE_MS);
+/** The time of a step counts from the first sample that finds it. */
+function sample() {
+  const [number, cpuNowMs] = [Atomics.load(step.number, 0), cpuMs()];
+  const [timeoutMs] = step.timeoutMs;
+  if (number !== watched.number || timeoutMs === 0) {
+    watched = { number, cpuAtStartMs: cpuNowMs, cpuAtSampleMs: cpuNowMs, idleMs: 0 };
+    return;
+  }
+  if (cpuNowMs - watched.cpuAtSampleMs < IDLE_CPU_MS) watched.idleMs += SAMPLE_MS;
+  watched.cpuAtSampleMs = cpuNowMs;
+  if (cpuNowMs - watched.cpuAtStartMs > CPU_SHARE * timeoutMs)
+    end(`It used more than ${Math.round((CPU_SHARE * timeoutMs) / 1000)} s of CPU time.`);
+  else if (watched.idleMs > timeoutMs + GRACE_MS) end(`It waited for more than ${timeoutMs / 1000} s.`);
 }
 
 function cpuMs() {
@@ -54,7 +50,8 @@ function cpuMs() {
  * Kills the process. If it is a worker, jest fails the file and continues with a new worker. If jest runs the file in
  * its own process, the whole run ends.
  */
-function end(name, reason) {
+function end(reason) {
+  const [name] = Buffer.from(step.name).toString().split('\0');
   clearInterval(timer);
   withStack((frames) => {
     try {

@@ -8,6 +8,22 @@ const { Worker } = require('node:worker_threads');
 /** One thread watches all test files of a process. */
 let thread;
 
+/** The thread polls this memory. A message would wake it several times per test. */
+const step = {
+  /** Counts the steps. */
+  number: new Int32Array(new SharedArrayBuffer(4)),
+  /** 0 means that nothing is watched. */
+  timeoutMs: new Float64Array(new SharedArrayBuffer(8)),
+  /** UTF-8, up to the first zero. */
+  name: new Uint8Array(new SharedArrayBuffer(4096)),
+};
+
+function beginStep(name, timeoutMs) {
+  Buffer.from(step.name.buffer).write(`${name}\0`);
+  step.timeoutMs[0] = timeoutMs;
+  Atomics.add(step.number, 0, 1);
+}
+
 /** A download of packages may take any length of time, so the watch ends until the next step of the test file. */
 const downloads = channel('typekv:download');
 
@@ -20,9 +36,9 @@ module.exports = class Watchdog {
   constructor(file) {
     this.file = file;
     if (thread !== undefined) return;
-    thread = new Worker(path.join(__dirname, 'watchdog-thread.js'));
+    thread = new Worker(path.join(__dirname, 'watchdog-thread.js'), { workerData: step });
     thread.unref();
-    downloads.subscribe(() => thread.postMessage(undefined));
+    downloads.subscribe(() => this.stop());
   }
 
   /** Handles the events of jest-circus. Each event below restarts the time limits. */
@@ -36,15 +52,15 @@ module.exports = class Watchdog {
   }
 
   stop() {
-    thread.postMessage(undefined);
+    beginStep('', 0);
   }
 
-  #watch(step, defaultTimeoutMs) {
+  #watch(detail, defaultTimeoutMs) {
     // Stop watching if a debugger is attached, because it may pause the test for any length of time.
     if (inspector.url() !== undefined) return this.stop();
     const tests = [...this.#running];
-    const name = [this.file, tests.map(titleOf).join(', or '), step].filter(Boolean).join(' › ');
-    thread.postMessage({ name, timeoutMs: Math.max(defaultTimeoutMs, ...tests.map(({ timeout }) => timeout ?? 0)) });
+    const name = [this.file, tests.map(titleOf).join(', or '), detail].filter(Boolean).join(' › ');
+    beginStep(name, Math.max(defaultTimeoutMs, ...tests.map(({ timeout }) => timeout ?? 0)));
   }
 };
 
