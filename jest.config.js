@@ -10,7 +10,8 @@
  * jest loads every test file before it filters by name. A command line that names neither a project nor a file means
  * the graded tests, so only their file is loaded.
  *
- * `npm test` gives V8 a larger young generation than Node 20 has by default, which saves garbage collections.
+ * `npm test` gives V8 a larger heap to begin with, which saves garbage collections, and no threads for them, because
+ * every core has a worker already.
  */
 const { existsSync } = require('node:fs');
 const { availableParallelism } = require('node:os');
@@ -40,7 +41,7 @@ const shared = {
 const ours = {
   ...shared,
   testEnvironment: '<rootDir>/tools/jest/native-environment.js',
-  runtime: '<rootDir>/tools/jest/shared-packages-runtime.js',
+  runtime: '<rootDir>/tools/jest/shared-modules-runtime.js',
   // The condition `reference` makes imports of lab code (`#labs/…`) resolve to the reference solution.
   testEnvironmentOptions: { customExportConditions: ['node', 'require', 'default', 'reference'] },
 };

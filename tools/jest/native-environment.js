@@ -4,8 +4,8 @@
  * Node's `vm`, where each access to a global calls an interceptor: there our asynchronous simulations take 1.9 times as
  * long.
  *
- * The test files of one jest worker share the globals. Globals that a file adds are removed when the file is done. The
- * files do not share our modules. A watchdog ends a test that hangs.
+ * The test files of one jest worker share the globals. Globals that a file adds are removed when the file is done. A
+ * watchdog ends a test that hangs.
  */
 const path = require('node:path');
 const v8 = require('node:v8');
@@ -13,6 +13,7 @@ const vm = require('node:vm');
 
 const { ModuleMocker } = require('jest-mock');
 
+const { PassRecorder } = require('./passed-files.js');
 const Watchdog = require('./watchdog.js');
 
 // Make V8 wait longer before it optimizes a function (the default budget is 132,000), because most test files end
@@ -56,6 +57,9 @@ module.exports = class NativeEnvironment {
     this.exitBefore = process.exit;
     this.testTimeoutMs = projectConfig.testTimeout;
     this.watchdog = new Watchdog(path.relative(projectConfig.rootDir, testPath));
+    this.recorder = projectConfig.displayName?.name === 'unit' ? new PassRecorder(testPath) : undefined;
+    /** Set by the runtime. */
+    this.sources = undefined;
   }
 
   async setup() {}
@@ -64,6 +68,7 @@ module.exports = class NativeEnvironment {
     // Apply the `testTimeout` of this jest project, because jest-circus itself reads only the global setting.
     if (event.name === 'setup') state.testTimeout = this.testTimeoutMs ?? state.testTimeout;
     this.watchdog.handleTestEvent(event, state);
+    this.recorder?.handleTestEvent(event, state, this.sources);
   }
 
   /** Restores the globals: jest replaces the console and `process.exit`, and adds `test`, `expect` and others. */

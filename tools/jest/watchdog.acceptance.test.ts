@@ -24,7 +24,7 @@ async function runJest(...files: readonly string[]): Promise<{ hasPassed: boolea
     cacheDirectory: join(rootDir, 'cache'),
     testTimeout: TIMEOUT_MS,
     testEnvironment: join(__dirname, 'native-environment.js'),
-    runtime: join(__dirname, 'shared-packages-runtime.js'),
+    runtime: join(__dirname, 'shared-modules-runtime.js'),
     globalTeardown: join(__dirname, 'exit-after-run.js'),
   };
   const words = [require.resolve('jest/bin/jest'), '--config', JSON.stringify(config), '--maxWorkers=2', '--no-colors'];

@@ -4,3 +4,7 @@ test("a package is loaded only once, even if jest's registry of modules is reset
   jest.resetModules();
   expect((await import('@bufbuild/protobuf/wire')).BinaryWriter).toBe(first.BinaryWriter);
 });
+
+test('a module exports values instead of getters', async () => {
+  expect(Object.getOwnPropertyDescriptor(await import('#kit/bytes'), 'bytesOf')).toHaveProperty('value');
+});
