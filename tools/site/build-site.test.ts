@@ -59,8 +59,8 @@ describe('a site', () => {
     const first = { page: 'b.html', ready: () => (early = paths.map(page)) };
     await project.build(['docs/index.md', 'docs/b.md'], project.output, { first });
     expect(early.slice(0, 2)).toEqual(paths.slice(0, 2).map(page));
-    expect(early.map((text) => text.includes('location.reload()'))).toEqual([false, false, true, true]);
-    expect(paths.filter((path) => page(path).includes('location.reload()'))).toEqual([]);
+    expect(early.map((text) => text.includes('follows in a moment'))).toEqual([false, false, true, true]);
+    expect(paths.filter((path) => page(path).includes('follows in a moment'))).toEqual([]);
   });
 
   test('shows documents as they are after their update, also the wanted page', async () => {

@@ -115,7 +115,10 @@ async function assetsOf(pages: readonly string[]): Promise<ReadonlyMap<string, s
   return new Map([...siteAssets(), ...(pages.some(hasFigure) ? await figureAssets() : [])]);
 }
 
-/** Stands in for a page until it is written. It loads itself again, and so becomes that page. */
+/**
+ * Stands in for a page until it is written. It loads itself again, and so becomes that page. It changes its address
+ * each time, because a browser does not scroll to the anchor after a reload.
+ */
 const PLACEHOLDER = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -123,7 +126,9 @@ const PLACEHOLDER = `<!doctype html>
 <title>In a moment · TypeKV</title>
 <main><h1>This page follows in a moment</h1>
 <p>If <code>npx typekv docs</code> has ended, run it again.</p></main>
-<script>setTimeout(() => location.reload(), 500);</script>
+<script>
+setTimeout(() => location.replace(location.pathname + (location.search ? '' : '?again') + location.hash), 500);
+</script>
 </html>
 `;
 
