@@ -233,6 +233,15 @@ describe('after a batch', () => {
     }
   }
 
+  test('a last index before the truncated index is a violation', () => {
+    const batch = [
+      ...[1, 2, 3, 4, 5].map((index) => deleteEntry(7, index)),
+      putApplyState(7, { ...states, truncatedIndex: 3, truncatedTerm: 2 }),
+      putRaftState(7, { hardState, lastIndex: 2, lastTerm: 2 }),
+    ];
+    expect(violationAfter(batch)).toEqual(['log on disk', expect.stringContaining('found one that ends at entry 3')]);
+  });
+
   test('a batch that moves data and applied index together is right, as is one that moves log and log states', () => {
     expect(violationAfter([putApplyState(7, { ...states, appliedIndex: 4 })])).toEqual([]);
     expect(
