@@ -27,14 +27,15 @@ const instances = new Map<string, readonly SharedInstance[]>();
 /** A process that grades the zoo loads many solutions. It forgets the oldest texts and instances beyond these. */
 const [MAX_TEXTS, MAX_INSTANCES] = [1_000, 8];
 
+/** The only state of this module is the run to which it reports. No store can read that. */
+const COVERAGE = '#cluster/coverage';
+
 /** The one frozen instance of a module for all stores and runs, if neither it nor its imports can keep state. */
 export const shareModule: ShareModule = ({ file, source, givenName }, importShared) => {
   const isGiven = givenName !== undefined;
   // The constants of `sql/` cannot all be frozen: a regular expression, for example, stores its position.
   if (isGiven && !givenName.startsWith('#cluster/')) return undefined;
-  const stateless = cached(isGiven ? 'state-given' : 'state', file, source, () =>
-    loadAnalysis().statelessModule(withoutTypes(file, source), isGiven),
-  );
+  const stateless = givenName === COVERAGE ? { imports: [], names: [] } : analyze(file, source, isGiven);
   if (stateless === null) return undefined;
   const imported: unknown[] = [];
   for (const name of stateless.imports) {
@@ -50,6 +51,12 @@ export const shareModule: ShareModule = ({ file, source, givenName }, importShar
   if (instances.size > MAX_TEXTS) instances.delete(instances.keys().next().value!);
   return exports;
 };
+
+function analyze(file: string, source: string, isGiven: boolean): ModuleStateFile.StatelessModule | null {
+  return cached(isGiven ? 'state-given' : 'state', file, source, () =>
+    loadAnalysis().statelessModule(withoutTypes(file, source), isGiven),
+  );
+}
 
 function frozenInstance(
   file: string,
