@@ -15,11 +15,12 @@ import { printDifference } from '#grader/output/print-difference';
 import { printResults } from '#grader/output/print-results';
 import { printRun } from '#grader/output/print-run';
 import { type GradeProgress, makeProgress } from '#grader/output/progress';
+import { reportSource } from '#grader/output/report-source';
 import { styleFor } from '#grader/output/terminal';
-import { Reports } from '#grader/output/write-report';
+import { Reports, explanationOf } from '#grader/output/write-report';
 import { checkWritable, writeResults } from '#grader/output/write-results';
 import { gradeBudget } from '#grader/run/budgets';
-import { collect } from '#grader/run/collect';
+import { collect, testResult } from '#grader/run/collect';
 import { type GradeDifference, compareGrades } from '#grader/run/compare-grades';
 import type { GradePool } from '#grader/run/make-pool';
 import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
@@ -34,6 +35,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { PARTS } from '#kit/parts';
+import { visibleTexts } from '#kit/visible-text';
 
 export interface GradeFlags {
   readonly solution: string;
@@ -131,6 +133,7 @@ class Grading {
     const tests = runTests(this.pool, this.folders, this.known.plans, {
       progressed: (run) => this.progress.update(run),
       finished: (run) => this.testFinished(run),
+      previewed: this.showsPreview ? (run) => this.preview(run) : undefined,
       // With `--in-process`, do not rerun a failing seed to confirm the failure: under a debugger, the second run would
       // stop at every breakpoint again.
       confirm: this.flags.inProcess !== true,
@@ -166,6 +169,17 @@ class Grading {
     }
   }
 
+  /** A single run is explained in full at once. */
+  private get showsPreview(): boolean {
+    return this.progress.preview !== undefined && isForPerson(this.flags) && !this.printsRuns;
+  }
+
+  private preview(run: TestRun): void {
+    const code = { solution: this.solution, assumed: this.selection.assumed };
+    const explanation = explanationOf(reportSource(this.flags.report, run, code)!);
+    this.progress.preview!(visibleTexts(testResult(run, { code, reportOf: () => null })), explanation);
+  }
+
   private testFinished(run: TestRun): void {
     this.finished.push(run);
     this.slips?.testFinished(run);
@@ -195,7 +209,7 @@ class Grading {
   }
 
   private async show(): Promise<ExitCode> {
-    this.progress.stop();
+    this.progress.stop(this.state === 'interrupted');
     this.pool.close();
     await this.reports.writeAll([...this.finished], () => performance.now() > this.reportsEndAt);
     const results = this.results();

@@ -63,6 +63,14 @@ export function printFailure(test: TestResult, explanation: Explanation | undefi
   return [...title, ...story(FAILURE_LINES_MAX - title.length - rest.length), ...rest];
 }
 
+/** Prints a failure in at most `room` lines, without the commands, because its report does not exist yet. */
+export function printPreview(test: TestResult, explanation: Explanation, room: number, style: FailureStyle): string[] {
+  const title = printTitle(test, style);
+  const clues = printClues(explanation, new Set(), style);
+  const story = printStory(test, explanation, room - title.length - clues.length, style, 'in the results');
+  return [...title, ...story, ...clues].slice(0, room);
+}
+
 function printTitle(test: TestResult, { colors, columns }: FailureStyle): string[] {
   const { seed } = test.failure!;
   const about = [
@@ -84,6 +92,7 @@ function printStory(
   explanation: Explanation | undefined,
   room: number,
   { colors, columns }: FailureStyle,
+  where = failure!.report === null ? 'with --json' : 'in the report',
 ): string[] {
   // A story without actors only repeats the sentences of the message, and a stub needs no story.
   const story =
@@ -95,7 +104,6 @@ function printStory(
   const message = wrapText(failure!.message, columns - NUMBER_WIDTH).split('\n');
   const told = lastSteps(steps.slice(0, -1), room - 1 - Math.min(message.length, MESSAGE_LINES_MIN));
   const kept = Math.max(2, room - 1 - told.length);
-  const where = failure!.report === null ? 'with --json' : 'in the report';
   const shown =
     message.length <= kept
       ? message

@@ -2,9 +2,11 @@ import type { WriteStream } from 'node:tty';
 import { stripVTControlCharacters } from 'node:util';
 
 import { testById } from '#grader/catalogue/suites';
+import { testResult } from '#grader/run/collect';
 import { TestRun } from '#grader/run/test-run';
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 
+import type { Explanation } from './print-failure';
 import { makeProgress } from './progress';
 
 const SEEDS = 30;
@@ -29,7 +31,7 @@ function start(showsFailuresAtOnce: boolean, isTTY = true) {
       else lines[lines.length - 1] += stripVTControlCharacters(piece).replace('\r', '');
     }
   };
-  const out = { isTTY, columns: 40, write } as unknown as WriteStream;
+  const out = { isTTY, columns: 40, rows: 12, write } as unknown as WriteStream;
   const progress = makeProgress({ tests: [], remembered: [], showsFailuresAtOnce }, out);
   return { progress, screen: () => lines.filter((line) => line !== '') };
 }
@@ -72,4 +74,30 @@ test('a log says once that a test has failed, and leaves the names to the result
   for (const run of runs) progress.finished(run);
   progress.stop();
   expect(screen()).toEqual([expect.stringMatching(/^A test has failed\./)]);
+});
+
+function withPreview() {
+  const started = start(true);
+  const code = { solution: { name: 'labs', folder: 'labs' }, assumed: new Set<string>() };
+  const test = testResult(failingRun('lab1/delete', 21, 'Wrong.\n'.repeat(30)), { code, reportOf: () => null });
+  started.progress.update(runs[1]!);
+  started.progress.preview!(test, { story: { actors: [] }, clues: [] } as unknown as Explanation);
+  return started;
+}
+
+test('the story of a failure replaces its first line, fits the screen, and is erased before the results', () => {
+  const { progress, screen } = withPreview();
+  for (const run of runs) progress.finished(run);
+  expect(screen().join('\n')).toMatch(/^The first failure.*\nFAILED [^]*lab1\/delete, seed 21[^]*in the results\n\[/);
+  expect(screen().length).toBeLessThan(12);
+  expect(screen().filter((line) => line.length >= 40)).toEqual([]);
+  progress.stop();
+  expect(screen()).toEqual([]);
+});
+
+test('after an interrupt the story stays, because the results have none', () => {
+  const { progress, screen } = withPreview();
+  const story = screen().slice(0, -1);
+  progress.stop(true);
+  expect(screen()).toEqual(story);
 });

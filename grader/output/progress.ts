@@ -2,14 +2,17 @@ import { wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 import type { WriteStream } from 'node:tty';
+import { stripVTControlCharacters } from 'node:util';
 
 import { createColors } from 'picocolors';
 
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { type GatedResult, applyGates } from '#grader/run/gates';
 import type { Selection } from '#grader/run/plan/plan';
+import type { TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
 
+import { type Explanation, FAILURE_LINES_MAX, printPreview } from './print-failure';
 import { canRedraw, styleFor } from './terminal';
 
 /**
@@ -19,11 +22,14 @@ import { canRedraw, styleFor } from './terminal';
 export interface GradeProgress {
   update(run: TestRun): void;
   finished(run: TestRun): void;
+  /** Shows the story of a failure until the results replace it. Only a terminal has this method. */
+  preview?(test: TestResult, explanation: Explanation): void;
   /** Reports how many failures are being shrunk. */
   shrinking(failures: number): void;
   /** Prints lines that stay. */
   print(text: string): void;
-  stop(): void;
+  /** @param keepsPreview whether the results will lack stories, as after an interrupt */
+  stop(keepsPreview?: boolean): void;
 }
 
 /** The tests that will run. */
@@ -73,7 +79,9 @@ const REFRESH_MS = 100;
 const ERASE_LINE = '\x1b[2K';
 const CURSOR_UP = '\x1b[A';
 
-const COLUMNS_UNKNOWN = 80;
+const [COLUMNS_UNKNOWN, ROWS_UNKNOWN] = [80, 24];
+
+const ABOUT_PREVIEW = 'The first failure that was found. The results may begin with a simpler one.';
 
 /**
  * The fraction of all seeds that must be done before the remaining time is estimated. An earlier estimate would be
@@ -90,8 +98,10 @@ class TerminalProgress implements GradeProgress {
   private readonly failed = new Set<string>();
   /** The lines about the first failure, which are drawn above the status line. */
   private failureLines: readonly string[] = [];
-  /** The number of lines above the status line that the next redraw erases. */
-  private linesAbove = 0;
+  /** The lines above the status line that are on the screen. */
+  private drawn: readonly string[] = [];
+  private hasPreview = false;
+  private isStopped = false;
   private readonly results: GatedResult[];
   private testsDone = 0;
   private failuresLeft = 0;
@@ -121,6 +131,16 @@ class TerminalProgress implements GradeProgress {
     this.draw();
   }
 
+  preview(test: TestResult, explanation: Explanation): void {
+    const colors = createColors(styleFor(this.out).color);
+    // Lines that have scrolled out of the screen could not be erased.
+    const room = Math.min((this.out.rows || ROWS_UNKNOWN) - 3, FAILURE_LINES_MAX);
+    const lines = printPreview(test, explanation, room, { colors, columns: this.columns });
+    this.failureLines = [colors.dim(ABOUT_PREVIEW), ...lines, ''].map((line) => this.cut(line));
+    this.hasPreview = true;
+    this.draw();
+  }
+
   shrinking(failures: number): void {
     this.failuresLeft = failures;
     this.draw();
@@ -131,8 +151,10 @@ class TerminalProgress implements GradeProgress {
     this.out.write(text);
   }
 
-  stop(): void {
+  stop(keepsPreview = false): void {
     clearInterval(this.timer);
+    this.isStopped = true;
+    if (keepsPreview && this.hasPreview) this.drawn = [];
     this.clear();
     this.out.write('\n');
   }
@@ -140,7 +162,7 @@ class TerminalProgress implements GradeProgress {
   private showFailure(run: TestRun): void {
     if (run.verdict() === 'pass' || this.failed.has(run.test.id)) return;
     this.failed.add(run.test.id);
-    if (this.failed.size > 1) return;
+    if (this.failed.size > 1 || this.hasPreview) return;
     const { red } = createColors(styleFor(this.out).color);
     const [message] = run.smallestFailure!.failure.message.split('\n', 1);
     this.failureLines = [
@@ -158,16 +180,26 @@ class TerminalProgress implements GradeProgress {
     return (this.out.columns || COLUMNS_UNKNOWN) - 1;
   }
 
-  private clear(): void {
-    this.out.write(`\r${ERASE_LINE}${`${CURSOR_UP}${ERASE_LINE}`.repeat(this.linesAbove)}`);
-    this.linesAbove = 0;
+  private cut(line: string): string {
+    const plain = stripVTControlCharacters(line);
+    return plain.length <= this.columns ? line : plain.slice(0, this.columns);
   }
 
+  private clear(): void {
+    this.out.write(`\r${ERASE_LINE}${`${CURSOR_UP}${ERASE_LINE}`.repeat(this.drawn.length)}`);
+    this.drawn = [];
+  }
+
+  /** Draws the lines about the failure only when they change, so that they do not flicker and can be selected. */
   private draw(): void {
+    if (this.isStopped) return;
     const text = this.failuresLeft > 0 ? this.shrinkingText() : this.seedsText();
-    this.clear();
-    this.out.write([...this.failureLines, text.slice(0, this.columns)].join('\n'));
-    this.linesAbove = this.failureLines.length;
+    if (this.drawn !== this.failureLines) {
+      this.clear();
+      this.out.write(this.failureLines.map((line) => `${line}\n`).join(''));
+      this.drawn = this.failureLines;
+    }
+    this.out.write(`\r${ERASE_LINE}${text.slice(0, this.columns)}`);
   }
 
   private shrinkingText(): string {

@@ -32,6 +32,10 @@ export function writeReport({ base, replay, report }: ReportSource): void {
   writeFileSync(`${base}.html`, renderReport(visibleTexts(report), htmlBundle()));
 }
 
+export function explanationOf({ report: { story, clues, hint, events } }: ReportSource): Explanation {
+  return visibleTexts({ story, clues, hint, events: events.length });
+}
+
 /**
  * Writes the reports for the failures of one grade. If the folder is not writable, the reports are skipped and the
  * grade still succeeds.
@@ -52,8 +56,7 @@ export class Reports {
   write(run: TestRun): void {
     const source = reportSource(this.folder, run, this.code);
     if (source === undefined) return;
-    const { story, clues, hint, events } = source.report;
-    this.explanations.set(run.test.id, visibleTexts({ story, clues, hint, events: events.length }));
+    this.explanations.set(run.test.id, explanationOf(source));
     try {
       writeReport(source);
       this.written.set(run.test.id, `${source.base}.html`);
