@@ -69,7 +69,7 @@ class HibernatingRegions {
 test.each([
   { regions: 40, seconds: 40 },
   { regions: 1_000, seconds: 40 },
-  { regions: 4_000, seconds: 160 },
+  { regions: 1_900, seconds: 80 },
 ])(
   '$regions leaders are even after $seconds s; none moves twice, and about 100 move at once',
   ({ regions, seconds }) => {

@@ -23,3 +23,17 @@ test('32 region heartbeats are in flight; when they fail, each waiting region se
   await hostTurn();
   expect(sent).toEqual([...ids.slice(32), ...ids.slice(0, 32)].map((id) => `region ${id}, term 3`));
 });
+
+test('while the scheduler answers, the heartbeats in flight double with each round trip', async () => {
+  const answers: ((response: object) => void)[] = [];
+  const regionHeartbeat = () => new Promise((resolve) => answers.push(resolve));
+  const client = new SchedulerCallClient(1, { regionHeartbeat } as unknown as SchedulerCalls);
+  for (let id = 1; id <= 300; id++) client.sendRegionHeartbeat(sampleInfo({ id }));
+  const inFlight: number[] = [];
+  while (answers.length > 0) {
+    inFlight.push(answers.length);
+    for (const answer of answers.splice(0)) answer({});
+    await hostTurn();
+  }
+  expect(inFlight).toEqual([32, 64, 128, 76]);
+});

@@ -16,8 +16,8 @@ import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { TimestampRequests } from './timestamp-requests';
 
 /**
- * Further region heartbeats wait. While there is no scheduler, each heartbeat in flight asks all stores again and
- * again. With many regions, these calls would use the processor time that the scheduler's election needs.
+ * Further region heartbeats wait for the end of an earlier one. While there is no scheduler, each heartbeat in flight
+ * asks all stores again and again. With many regions, that would use the processor time that its election needs.
  */
 const HEARTBEATS_IN_FLIGHT_MAX = 32;
 
@@ -94,26 +94,29 @@ export class SchedulerCallClient implements SchedulerClient {
 
   sendRegionHeartbeat(heartbeat: RegionHeartbeat): void {
     this.waitingHeartbeats.set(heartbeat.region.id, heartbeat);
-    this.sendNextHeartbeat();
+    if (this.heartbeatsInFlight < HEARTBEATS_IN_FLIGHT_MAX) this.sendNextHeartbeat();
   }
 
   private sendNextHeartbeat(): void {
     const [next] = this.waitingHeartbeats.values();
-    if (next === undefined || this.heartbeatsInFlight >= HEARTBEATS_IN_FLIGHT_MAX) return;
+    if (next === undefined) return;
     this.waitingHeartbeats.delete(next.region.id);
     this.heartbeatsInFlight++;
     const { pendingPeers, ...heartbeat } = next;
     const request = { header: this.header, pendingPeers: [...pendingPeers], ...heartbeat };
-    void this.call(() => this.calls.regionHeartbeat(request))
-      .then(
-        (order) => this.orderHandler?.(order),
-        // A failed heartbeat is treated as lost, and the region sends another one later.
-        () => {},
-      )
-      .finally(() => {
+    this.call(() => this.calls.regionHeartbeat(request)).then(
+      (order) => {
         this.heartbeatsInFlight--;
+        // The scheduler answers, so the number in flight may double with each round trip, as in TCP's slow start.
         this.sendNextHeartbeat();
-      });
+        this.sendNextHeartbeat();
+        this.orderHandler?.(order);
+      },
+      () => {
+        // A failed heartbeat is treated as lost, and the region sends another one later.
+        if (--this.heartbeatsInFlight < HEARTBEATS_IN_FLIGHT_MAX) this.sendNextHeartbeat();
+      },
+    );
   }
 
   onRegionOrder(handler: RegionOrderHandler): void {
