@@ -45,7 +45,7 @@ test('only the programs with a changed file are built again, also if it changes 
 
 test('a program is built again after an edit of a file that it finds by a pattern', async () => {
   mkdirSync(join(folder, 'parts'));
-  write('a.ts', 'require(`./parts/${name}.ts`);');
+  write('a.ts', "require('./parts/' + name + '.ts');");
   write('b.ts', '');
   write('parts/one.ts', 'console.log("one");');
   await build();
