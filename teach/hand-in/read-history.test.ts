@@ -115,7 +115,9 @@ test("a student's own test is not graded, and a part that is not used gets no no
   expect([account.find(({ path }) => path.endsWith('log.test.ts'))?.use, notes]).toEqual(['ignored', []]);
 });
 
-const hasReftable = execFileSync('git', ['init', '--git-completion-helper']).includes('--ref-format');
+const hasReftable = execFileSync('git', ['init', '--git-completion-helper'], { cwd: folder.path }).includes(
+  '--ref-format',
+);
 
 test.each(['--object-format=sha256', ...(hasReftable ? ['--ref-format=reftable'] : [])])(
   'a repository with %s is read as a clone and as a bare repository',

@@ -38,17 +38,20 @@ function noteModule(file) {
   current?.modules.add(file);
 }
 
+function notePackage(name) {
+  // esbuild reads files in a process that it starts only once per worker.
+  if (name === 'esbuild' && current !== undefined) note(EVERYTHING);
+}
+
 /** The inputs since `observe`. `sources` knows the imports, which a shared module runs only for its first test file. */
 function observed(sources) {
   const modules = new Set(current.modules);
   const inputs = new Set(current.read);
   for (const file of modules) {
-    const { imports, isShared, text } = sources.get(file);
+    const { imports, isShared } = sources.get(file);
     for (const each of imports) modules.add(each);
     inputs.add(file);
     if (isShared) for (const input of byModule.get(file) ?? []) inputs.add(input);
-    // esbuild starts its process only once per worker.
-    if (/['"]esbuild['"]/.test(text)) inputs.add(EVERYTHING);
   }
   return inputs.has(EVERYTHING) ? [EVERYTHING] : [...inputs];
 }
@@ -62,7 +65,7 @@ function instrument() {
   }
   for (const name of ['spawnSync', 'execFileSync', 'execSync'])
     before(childProcess, name, (...all) => noteProcess(all.flat(), all.find((each) => each?.cwd)?.cwd));
-  before(childProcess.ChildProcess.prototype, 'spawn', ({ file, args, cwd }) => noteProcess([file, ...args], cwd));
+  before(childProcess.ChildProcess.prototype, 'spawn', ({ args, cwd }) => noteProcess(args, cwd));
   process.on('worker', () => note(EVERYTHING));
 }
 
@@ -87,8 +90,15 @@ function noteRead(file, isBelow) {
 /** Another process may read anything, unless it is git in another repository. */
 function noteProcess(words, cwd = '.') {
   const texts = words.filter((word) => typeof word === 'string');
-  const folder = path.resolve(String(cwd), texts.includes('-C') ? texts[texts.indexOf('-C') + 1] : '.');
-  if (texts[0] !== 'git' || isInCheckout(folder) || texts.some((word) => word.includes(ROOT))) note(EVERYTHING);
+  const isElsewhere = texts[0] === 'git' && !isInCheckout(path.resolve(String(cwd), repositoryOf(texts)));
+  if (!isElsewhere || texts.some((word) => word.includes(ROOT))) note(EVERYTHING);
+}
+
+/** The folder that a command of git reads. */
+function repositoryOf([, first = '', ...others]) {
+  if (first === '-C') return others[0];
+  if (first.startsWith('--git-dir=')) return first.slice('--git-dir='.length);
+  return first === 'clone' && others.at(-3) === '--' ? others.at(-2).replace(/^file:\/\//, '') : '.';
 }
 
 function isInCheckout(file) {
@@ -109,4 +119,4 @@ function filesOnStack() {
   return stack;
 }
 
-module.exports = { noteModule, observe, observed };
+module.exports = { noteModule, notePackage, observe, observed };

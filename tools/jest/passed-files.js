@@ -3,7 +3,7 @@
  * Remembers for each test file when it passed, and with which inputs (see `inputs.js`). As jest's `--filter`, it
  * selects the other files, and those with an input that has changed since then (`npm run test:changed`).
  */
-const { readdirSync, rmSync, statSync } = require('node:fs');
+const { existsSync, readdirSync, rmSync, statSync } = require('node:fs');
 const path = require('node:path');
 
 const { readCacheFile, writeCacheFile } = require('#harness/typescript/cache-file');
@@ -44,7 +44,7 @@ class PassedFiles {
   /** @param sinceMs a time before the test or its process read any input */
   remember(test, inputs, sinceMs) {
     const snapshots = path.join(path.dirname(test), '__snapshots__', `${path.basename(test)}.snap`);
-    const all = [test, ...(statSync(snapshots, { throwIfNoEntry: false }) ? [snapshots] : []), ...inputs];
+    const all = [test, ...(existsSync(snapshots) ? [snapshots] : []), ...inputs];
     writeCacheFile(this.#recordOf(test), JSON.stringify({ test, node: process.version, sinceMs, inputs: all }));
   }
 
@@ -71,9 +71,9 @@ class PassedFiles {
 
   /** Unlike the time of modification, `ctime` also tells of a file that was moved here or restored. */
   #readChangeTimeMs(input) {
-    const stats = statSync(path.resolve(input), { throwIfNoEntry: false });
     // If the file was deleted, its folder has changed.
-    if (stats === undefined) return this.#changeTimeMs(path.dirname(input));
+    if (!existsSync(path.resolve(input))) return this.#changeTimeMs(path.dirname(input));
+    const stats = statSync(path.resolve(input));
     if (!stats.isDirectory() || !input.endsWith(path.sep)) return stats.ctimeMs;
     const below = readdirSync(input, { withFileTypes: true })
       .filter(({ name }) => input !== this.#root + path.sep || !GENERATED.includes(name))

@@ -37,7 +37,7 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'typekv-passed-'));
   const names = ['a/a.test.ts', 'a/a.ts', 'a/other.ts', 'a/__snapshots__/a.test.ts.snap', 'listed/a', 'tree/deep/a'];
   for (const name of [...names, 'empty/a', 'package.json', '.cache/a', 'site/a', 'tools/jest/a.js']) write(name);
-  remember('a/a.ts', 'listed', `tree${sep}`, 'empty/absent');
+  remember('a/a.ts', 'listed', `tree${sep}`, 'empty/absent', 'a/a.ts/below-a-file');
 });
 
 afterEach(() => rmSync(root, { recursive: true }));

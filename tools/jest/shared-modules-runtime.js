@@ -8,7 +8,7 @@ const { default: Runtime } = require('jest-runtime');
 
 const { plainExports } = require('#harness/typescript/plain-exports');
 
-const { noteModule } = require('./inputs.js');
+const { noteModule, notePackage } = require('./inputs.js');
 const Sources = require('./sources.js');
 const TestContext = require('./test-context.js');
 
@@ -87,6 +87,7 @@ module.exports = class SharedModulesRuntime extends Runtime {
 
   #requirePackage(from, name) {
     const [packageName] = /^(?:@[^/]+\/)?[^/]+/.exec(name);
+    notePackage(packageName);
     if (pendingGroups.has(packageName)) {
       super.requireModule(from, path.join(GROUPS_FOLDER, 'groups.ts')).installGroup(pendingGroups.get(packageName));
       pendingGroups.delete(packageName);
