@@ -1,5 +1,5 @@
 /** Installs the groups of packages that `npm ci` leaves out. The README of this folder says how. */
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { channel } from 'node:diagnostics_channel';
 import * as fs from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
@@ -70,9 +70,9 @@ function download(source: string, home: string): void {
   channel('typekv:download').publish(group);
   // `npm install` in the checkout may have removed some of the packages.
   if (fs.existsSync(home) && !isComplete(home)) remove(home);
-  fs.mkdirSync(dirname(home), { recursive: true });
-  const temporary = fs.mkdtempSync(`${home}-`);
+  const temporary = `${home}-${randomBytes(4).toString('hex')}`;
   try {
+    fs.mkdirSync(temporary, { recursive: true });
     for (const file of ['package.json', 'package-lock.json'])
       fs.copyFileSync(join(source, file), join(temporary, file));
     runNpm(temporary, NPM_CI);
@@ -83,7 +83,7 @@ function download(source: string, home: string): void {
     if (isComplete(home)) return;
     throw new UsageError(
       `The packages of tools/packages/${group} could not be installed.\n${(error as Error).message}\n` +
-        `Check the connection to npm's registry, then run: npm run packages ${group}`,
+        `Check the network, and that you can write to node_modules. Then run: npm run packages ${group}`,
     );
   }
   // The other folders belong to an earlier lock file, to a killed process, or to a slower one.
