@@ -277,13 +277,14 @@ class FailoverSteps {
           return committed;
         });
       });
-    requests.send = async (method, ...rest) => {
+    const held: typeof send = async (method, ...rest) => {
       if (method !== 'kvPrewrite') return send(method, ...rest);
       if (first !== undefined && reading === undefined) await first.then(untilRead);
       const response = send(method, ...rest);
       first ??= response;
       return response;
     };
+    Object.defineProperty(requests, 'send', { value: held });
     const protocols = { usesAsyncCommit: true, usesOnePhaseCommit: false };
     const writer = new (clientClasses(cluster.code).TransactionClient)({ ...options, ...protocols });
     const transaction = await retried(() => writer.begin());
@@ -340,7 +341,9 @@ class FailoverSteps {
     const options = { ...clientOptions(context, cluster, context.client()), keyPrefix: COPIER_PREFIX };
     const { requests } = options;
     const send = requests.send.bind(requests);
-    requests.send = (method, ...rest) => (method === 'kvCommit' ? new Promise(() => undefined) : send(method, ...rest));
+    const withoutCommits: typeof send = (method, ...rest) =>
+      method === 'kvCommit' ? new Promise(() => undefined) : send(method, ...rest);
+    Object.defineProperty(requests, 'send', { value: withoutCommits });
     const protocols = { usesAsyncCommit: true, usesOnePhaseCommit: false };
     const writer = new (clientClasses(cluster.code).TransactionClient)({ ...options, ...protocols });
     const keys = [FIRST_KEY, MANY_KEYS.at(-1)!];

@@ -207,8 +207,9 @@ export class ReplicatedScheduler implements SchedulerClients {
   private clientWith({ search }: Discovery): SchedulerClient {
     const { SchedulerCallClient } = this.code.load('#cluster/scheduler/scheduler-call-client');
     const client = new SchedulerCallClient(CLUSTER_ID, search.calls);
-    client.timestamp = this.timestamps.checked(client.timestamp.bind(client));
-    return client;
+    // The prototype of a shared class is frozen, so an assignment could not override its method.
+    const value = this.timestamps.checked(client.timestamp.bind(client));
+    return Object.defineProperty(client, 'timestamp', { value });
   }
 }
 
