@@ -17,7 +17,7 @@ const VARYING: readonly RegExp[] = [
 ];
 
 /** What a command says on a busy machine. */
-const WAITING = /^(?:Still w|W)aiting for /;
+const WAITING = /^(?:Still w|W)aiting for | \.\.\. \d+ s$/;
 
 export interface Comparison {
   /** More patterns for text that differs from run to run, with the flag `g`. */
