@@ -28,12 +28,13 @@ function loaderOf(root: string, parts = ['lab1']): ModuleLoader {
 
 function isShared(files: Record<string, string>, name = '#labs/lab1/main'): boolean {
   const loader = loaderOf(write(files));
-  return loader.instance(WATCHER).load(name) === loader.instance(WATCHER).load(name);
+  const [one, other] = [1, 2].map(() => loader.instance(WATCHER).load(name));
+  return one === other;
 }
 
 test.each([
   'export function next(n: number) { let sum = n; return ++sum; }',
-  'const LIMIT = 2 ** 8, NAME = `at most ${LIMIT}`; export const clamp = (n: number) => Math.min(n, LIMIT);',
+  'const LIMIT = 2 ** 8, NAME = `at most ` + LIMIT; export const clamp = (n: number) => Math.min(n, LIMIT);',
   "import { limit } from '#kit/limits'; export const TWICE = 2 * limit;",
   "export { other } from './other';",
 ])('stores share a module of a solution without state: %s', (text) => {
