@@ -67,7 +67,6 @@ export class ChangeNotes implements ChangeListener {
 
   /** The exports that the code of `actor` gets for a module of the given code, or that given code gets. */
   replaceModule(actor: string, name: string, exports: object): object {
-    // `tracedCalls` wraps a module of the solution in a proxy, which cannot replace the functions of a frozen object.
     if (name.startsWith('#labs/')) return { __esModule: true, ...exports, ...notingCalls(exports, this, actor) };
     const replace = GIVEN_MODULES.get(name);
     if (replace === undefined) return exports;
