@@ -1,6 +1,8 @@
+import { RequestRefused } from '#cluster/client/request-refused';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { Transaction } from '#server/connect/data';
 import { UsageError } from '#grader/usage-error';
+import { TypeKVError } from '#kit/errors';
 
 import { type Statement, type StatementOptions, parseStatement } from './statement';
 
@@ -29,10 +31,16 @@ export async function runLines(
   return client.run(async (inner) => {
     const transaction = new Transaction(inner);
     const outputs: string[] = [];
-    for (const statement of statements) outputs.push(await statement.run(transaction));
+    for (const statement of statements) outputs.push(await statement.run(transaction).catch(refuseLongKey));
     if (end === 'rollback') transaction.rollback();
     return outputs.join('') + endOf(end!, statements);
   }, timeoutMs);
+}
+
+/** The client checks the length of a key itself, so no store refuses it. */
+function refuseLongKey(error: unknown): never {
+  const isTooLong = error instanceof TypeKVError && error.code === 'KeyTooLarge';
+  throw isTooLong ? new RequestRefused(error.message) : error;
 }
 
 function endOf(end: string, statements: readonly Statement[]): string {

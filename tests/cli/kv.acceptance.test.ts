@@ -165,6 +165,11 @@ test('a scan prints all entries, also if they do not fit into one message', asyn
   );
 });
 
+test('a key that is too long for a transaction is refused with the limit', async () => {
+  const { status, stderr } = await kv('txn', `put ${'a'.repeat(5_000)} 1`);
+  expect([status, stderr]).toEqual([EXIT.failed, expect.stringMatching(/^Refused, and nothing[^]*5000\sbytes/)]);
+});
+
 test('a value that is too large is refused with the limit, before all of it is read', async () => {
   const put = startTypekv('kv', '--directory', directory, 'put', 'endless');
   createReadStream('/dev/zero')

@@ -6,11 +6,10 @@ import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 import { treeFiles } from '#server/system/tree-files';
-import { requireWithGroup } from '#tools/packages/groups';
-import type * as CheckStub from './check-stub';
+import { checkStub } from './check-stub';
 import { UnsavedWork, UnstubbableReference } from './errors';
 import { laidOut } from './layout';
-import type * as StubFile from './stub-file';
+import { stubFile } from './stub-file';
 
 export interface StubOptions {
   /** Only compare; write nothing. */
@@ -53,12 +52,8 @@ export async function generateStubs(options: StubOptions): Promise<StubResult> {
 async function stubsOf(root: string): Promise<Map<string, string>> {
   const sources = treeFiles(root, 'reference').filter(hasStub);
   if (sources.length === 0) throw new UnstubbableReference('there is no folder reference/ to make stubs from');
-  const tools = {
-    ...requireWithGroup<typeof StubFile>('format', '#tools/stubs/stub-file'),
-    ...requireWithGroup<typeof CheckStub>('format', '#tools/stubs/check-stub'),
-  };
   const stubs = new Map<string, string>();
-  for (const name of sources) stubs.set(name.replace(/^reference/, 'labs'), await laidOut(stubOf(root, name, tools)));
+  for (const name of sources) stubs.set(name.replace(/^reference/, 'labs'), await laidOut(stubOf(root, name)));
   return stubs;
 }
 
@@ -73,7 +68,7 @@ function isTest(name: string): boolean {
   return /\.(test|bench)\.ts$/.test(name);
 }
 
-function stubOf(root: string, name: string, { stubFile, checkStub }: typeof StubFile & typeof CheckStub): string {
+function stubOf(root: string, name: string): string {
   const part = name.split('/')[1]!;
   try {
     const stub = stubFile(part, decodeText(fs.readFileSync(path.join(root, name))));
