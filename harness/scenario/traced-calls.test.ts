@@ -79,3 +79,16 @@ test('a refused call is recorded with the code of its error', () => {
   expect(() => tracedCall({ simulation, actor: 'node 1' }, { call: () => 'propose "x"' }, refuse)).toThrow(TypeKVError);
   expect(told(trace)).toEqual(['call: propose "x"', 'result: throws NotLeader: node 2 leads']);
 });
+
+test('the calls of a frozen module are traced', () => {
+  const trace = new Trace({ keepEvents: true });
+  const simulation = new Simulation({
+    choices: new SeededChoices(1, 'frozen'),
+    trace,
+    maxEvents: 1,
+    maxMilliseconds: 1,
+  });
+  const module = Object.freeze({ one: () => 1 });
+  expect(tracedCalls(module, { one: { call: () => 'one' } }, { simulation, actor: 'module' }).one()).toBe(1);
+  expect(trace.events()).toMatchObject([{ kind: 'call', data: { what: 'one' } }]);
+});
