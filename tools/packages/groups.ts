@@ -11,7 +11,7 @@ import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { THIS_SYSTEM } from '#server/system/system';
 
-export const GROUPS = ['browser', 'format', 'lint', 'proto', 'queue', 'sql-clients'] as const;
+export const GROUPS = ['browser', 'lint', 'proto', 'queue', 'sql-clients', 'tests'] as const;
 export type Group = (typeof GROUPS)[number];
 
 const NPM_CI = [
