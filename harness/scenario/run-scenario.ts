@@ -157,10 +157,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     playedTactics: context.tactics.played.filter(({ tactic }) => context.faults.includes(tactic as Fault)),
     description: failure === undefined ? '' : context.describe(),
     trace: trace.events(),
-    // Only shrinking needs the timetable, and a long run has thousands of operations.
-    get operations(): Timetable {
-      return context.operations;
-    },
+    operations: context.operations,
     inputs: context.inputs.used,
     stores: context.storesMade,
     refused: failure === undefined ? [] : ((await simulation.recentCalls?.refused()) ?? []),
