@@ -31,13 +31,20 @@ export function makeCapabilities(watcher: CodeWatcher, more: Capabilities = {}):
     Date: seededDate(refuse),
     Math: seededMath(refuse),
     console: makeConsole(watcher),
+    ...commonCapabilities(),
+  };
+  return { ...made, globalThis: makeGlobalThis(made, refuse) };
+}
+
+/** The capabilities that need no watcher. A module that all stores share has only these. */
+export function commonCapabilities(): Capabilities {
+  return {
     // Expose `Error.prototype.constructor`, which after `lockdown` is not the same function as the global `Error`. With
     // the global `Error`, a solution could change how all stacks are printed.
     Error: Error.prototype.constructor,
     queueMicrotask: Object.freeze((callback: () => void): void => queueMicrotask(callback)),
     structuredClone: Object.freeze((value: unknown): unknown => structuredClone(value)),
   };
-  return { ...made, globalThis: makeGlobalThis(made, refuse) };
 }
 
 type Refuse = (what: string, instead?: string) => never;

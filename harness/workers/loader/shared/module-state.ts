@@ -13,6 +13,9 @@ export interface StatelessModule {
 /** The global names whose values differ between instances. `Math` differs only in `random`. */
 const OF_INSTANCE = new Set(['arguments', 'console', 'Date', 'exports', 'globalThis', 'Math', 'module', 'require']);
 
+/** Other members, such as `valueOf`, would lead to the real `Math.random`. */
+const ARITHMETIC = new Set<string | undefined>(Object.getOwnPropertyNames(Math).filter((name) => name !== 'random'));
+
 /**
  * Decides from its text whether a module can keep state. In doubt it can.
  *
@@ -30,8 +33,7 @@ export function statelessModule(code: string, isGiven: boolean): StatelessModule
 
   const { globalScope } = analyze(program as never, { ecmaVersion: 2022, sourceType: 'module' });
   const members = memberNames(nodes);
-  const isArithmetic = (node: { name: string }): boolean =>
-    node.name === 'Math' && (members.get(node) ?? 'random') !== 'random';
+  const isArithmetic = (node: { name: string }): boolean => node.name === 'Math' && ARITHMETIC.has(members.get(node));
   if (globalScope!.through.some(({ identifier }) => isReserved(identifier.name) && !isArithmetic(identifier)))
     return null;
 

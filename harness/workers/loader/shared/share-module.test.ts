@@ -57,6 +57,7 @@ test.each([
   "export const say = () => console.log('with the name of its store');",
   'export const draw = () => Math.random();',
   "export const draw = () => Math['ran' + 'dom']();",
+  'export const draw = () => (Math.valueOf() as Math).random();',
   'export const now = () => Date.now();',
   "import { next } from './counter'; export const twice = () => next() + next();",
   "import { back } from './circle'; export const forth = () => back();",
@@ -103,4 +104,10 @@ test('every store gets the error of a module that throws when it is imported', (
   const loader = loaderOf(write({ 'lab1/main.ts': 'export const A = B, B = 1;' }));
   for (let store = 1; store <= 2; store++)
     expect(() => loader.instance(WATCHER).load('#labs/lab1/main')).toThrow(/main\.ts threw when it was imported/);
+});
+
+test('a shared module gets frozen functions instead of those of Node, on which it could keep state', () => {
+  const root = write({ 'lab1/main.ts': 'export const globals = () => [queueMicrotask, structuredClone];' });
+  const { globals } = loaderOf(root).instance(WATCHER).load<{ globals: () => object[] }>('#labs/lab1/main');
+  expect(globals().map(Object.isFrozen)).toEqual([true, true]);
 });

@@ -1,4 +1,5 @@
 import { plainExports } from '#harness/typescript/plain-exports';
+import { commonCapabilities } from '#harness/workers/loader/capabilities';
 import { evaluate, toJavaScript, withoutTypes } from '#harness/workers/loader/javascript';
 import { loadTool } from '#harness/workers/loader/load-tool';
 import type { ShareModule } from '#harness/workers/loader/module-loader';
@@ -17,8 +18,8 @@ interface SharedInstance {
 type Instantiate = (
   exports: object,
   require: (name: string) => unknown,
-  error: unknown,
   report: (values: () => readonly unknown[]) => void,
+  ...capabilities: unknown[]
 ) => void;
 
 /** The instances of each text of a file. Each graded part has its own loader, but most imports are the same in all. */
@@ -64,16 +65,16 @@ function frozenInstance(
   { imports, names }: ModuleStateFile.StatelessModule,
   imported: readonly unknown[],
 ): object {
+  const capabilities = commonCapabilities();
   // As in `compileModule`, the wrapper shares the code's first line.
   const wrapped =
-    `(function (exports, require, Error, _report) {'use strict';_report(() => [${names.join()}]);` +
-    `${toJavaScript(file, source)}\n})`;
+    `(function (exports, require, _report, ${Object.keys(capabilities).join()}) {'use strict';` +
+    `_report(() => [${names.join()}]);${toJavaScript(file, source)}\n})`;
   const instantiate = evaluate(file, wrapped) as Instantiate;
   const exports = {};
   const require = (name: string): unknown => imported[imports.indexOf(name)];
   let values!: () => readonly unknown[];
-  // The global `Error` is not for solutions; see `makeCapabilities`.
-  instantiate(exports, require, Error.prototype.constructor, (reported) => (values = reported));
+  instantiate(exports, require, (reported) => (values = reported), ...Object.values(capabilities));
   freezeShared(values());
   return freezeShared(plainExports(exports, source) as object);
 }
