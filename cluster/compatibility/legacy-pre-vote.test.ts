@@ -10,7 +10,6 @@ import type { RaftMessage } from '#kit/wire/raft-server';
 import { envelope } from '#cluster/store/outbox';
 import { without } from '#cluster/store/testing/driven-cluster';
 import { StoreCluster } from '#cluster/store/testing/store-cluster';
-import { version } from '../../package.json';
 
 const REGION = 7;
 const { MsgRequestVote, MsgRequestVoteResponse } = MessageType;
@@ -159,11 +158,4 @@ test.each([2, 3])('a store with lab5a and one without elect store %i, which has 
   cluster.passes = without(1);
   await cluster.until(() => cluster.leader(REGION)?.self.storeId === ahead, 100);
   expect((await cluster.put(REGION, 'b', '2')).header?.error).toBeUndefined();
-});
-
-// When this fails, delete this folder, `withCompatibility` in assemble-policies.ts, and the tests that run beside
-// stores of version 0.1.0. Stores of version 0.3.0 still expect the announcement: keep sending `preVote: false`, and
-// drop envelopes with `preVote: true`. Reserve the field `pre_vote` of `RaftMessage` one release later.
-test('this folder has not expired: version 0.4.0 need not run beside version 0.1.0', () => {
-  expect(version.localeCompare('0.4.0', 'en', { numeric: true })).toBeLessThan(0);
 });

@@ -1,0 +1,64 @@
+/** Part 4b: the first phase of two-phase commit. */
+import { getLock, mostRecentWrite, putLock, putValue } from '#labs/lab4a/mvcc';
+import { locked, writeConflict } from '#kit/mvcc/key-errors';
+import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import { WriteKind, writeKindOf } from '#kit/mvcc/write';
+import { type KeyError, type Mutation, type PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
+
+/**
+ * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores the values of the
+ * puts. A lock's kind is `writeKindOf(mutation.op)`, from `#kit/mvcc/write`. The writes become visible later, with the
+ * commit. (Percolator, figure 6, `Prewrite`.)
+ *
+ * The response has one error per mutation that fails, in the order of the mutations. If any mutation fails, nothing is
+ * written. The errors come from `#kit/mvcc/key-errors`:
+ *
+ * - `locked`: another transaction has a lock on the key. This error takes precedence.
+ * - `writeConflict`: the key has a record at or after this transaction's start. `conflictTs` is the commit timestamp of
+ *   the newest record.
+ *
+ * A request can arrive twice. If a key already has this transaction's lock, its mutation succeeds, and the key stays as
+ * it is.
+ *
+ * @hint
+ * Work inside one `store.update` with all keys. For each key, look for your own lock first, then for another lock, and
+ * then compare the commit timestamp of `mostRecentWrite` with the start timestamp. Equal is a conflict: that record is the
+ * rollback of this transaction. Add locks and values to the batch only after all keys have passed.
+ */
+export function kvPrewrite(store: MvccStore, request: PrewriteRequest): Promise<PrewriteResponse> {
+  const { mutations, startVersion } = request;
+  const keys = mutations.map(({ key }) => key);
+  return store.update(startVersion, keys, async (transaction) => {
+    const errors: KeyError[] = [];
+    const toLock: Mutation[] = [];
+    for (const mutation of mutations) {
+      const lock = await getLock(transaction, mutation.key);
+      if (lock?.startTimestamp === startVersion) continue;
+      const error = lock === undefined ? await conflictOf(transaction, request, mutation) : locked(mutation.key, lock);
+      if (error === undefined) toLock.push(mutation);
+      else errors.push(error);
+    }
+    if (errors.length === 0) for (const mutation of toLock) lockKey(transaction, request, mutation);
+    return PrewriteResponse.create({ errors });
+  });
+}
+
+async function conflictOf(
+  transaction: MvccTransaction,
+  { startVersion: startTs, primaryLock: primary }: PrewriteRequest,
+  { key }: Mutation,
+): Promise<KeyError | undefined> {
+  const newest = await mostRecentWrite(transaction, key);
+  if (newest === undefined || newest.commitTimestamp < startTs) return undefined;
+  return writeConflict({ startTs, conflictTs: newest.commitTimestamp, key, primary });
+}
+
+function lockKey(
+  transaction: MvccTransaction,
+  { primaryLock: primary, lockTtl: ttlMs }: PrewriteRequest,
+  { op, key, value }: Mutation,
+): void {
+  const kind = writeKindOf(op);
+  putLock(transaction, key, { primary, startTimestamp: transaction.startTimestamp, ttlMs, kind });
+  if (kind === WriteKind.Put) putValue(transaction, key, value);
+}

@@ -1,0 +1,47 @@
+/** Part 4c: ends a transaction on all keys of a region. */
+import { commitKey } from '#labs/lab4b/commit';
+import { decodeUserKey } from '#kit/mvcc/keys';
+import { decodeLock } from '#kit/mvcc/lock';
+import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
+
+import { rollbackKey } from './batch-rollback';
+
+/**
+ * Ends the transaction `request.startVersion` on all keys of the region that have its lock, in one batch. It commits
+ * them at `request.commitVersion`, or rolls them back if that is `0n`. The client got this decision from
+ * `kvCheckTxnStatus`.
+ *
+ * It is not an error if the transaction has no lock here, or if another request ends it in the same way in the
+ * meantime. Other transactions' locks stay.
+ *
+ * @hint
+ * The keys are not in the request, so find them with `store.read` before you acquire their latches. What you have read can
+ * be out of date by then. Inside `store.update`, use `commitKey` and `rollbackKey`, which look at each key again.
+ */
+export async function kvResolveLock(store: MvccStore, { startVersion, commitVersion }: ResolveLockRequest): Promise<ResolveLockResponse> {
+  const keys = await store.read(startVersion, lockedKeys);
+  if (keys.length === 0) return {};
+  return store.update(startVersion, keys, async (transaction) => {
+    for (const key of keys) {
+      const error = await (commitVersion === 0n ? rollbackKey(transaction, key) : commitKey(transaction, key, commitVersion));
+      if (error === undefined) continue;
+      transaction.batch.length = 0;
+      return { error };
+    }
+    return {};
+  });
+}
+
+/** The keys that have a lock of this transaction. */
+async function lockedKeys({ reader, startTimestamp }: MvccTransaction): Promise<Uint8Array[]> {
+  const keys: Uint8Array[] = [];
+  const locks = reader.iterator('lock');
+  try {
+    for (let lock = await locks.next(); lock !== undefined; lock = await locks.next())
+      if (decodeLock(lock.value).startTimestamp === startTimestamp) keys.push(decodeUserKey(lock.key));
+    return keys;
+  } finally {
+    locks.close();
+  }
+}
