@@ -10,8 +10,10 @@ const BUILT_IN = [
   'net',
   'os',
   'path',
+  'perf_hooks',
   'process',
   'stream',
+  'timers',
   'util',
   'vm',
 ];

@@ -308,7 +308,7 @@ const PROPERTY_ANCHORS: Readonly<
     lab3b: 'lab3b#linearizability',
     lab3c: 'lab3c#convergence',
   },
-  'forbidden call': 'lab1#restrictions-of-the-simulation',
+  'forbidden call': 'javascript#calls-that-the-simulation-refuses',
   spinning: 'debugging#code-that-does-not-end',
   determinism: 'lab1#restrictions-of-the-simulation',
 };

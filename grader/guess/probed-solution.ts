@@ -91,13 +91,13 @@ export class ProbedSolution {
   private compile(options: CompileOptions): CompiledModule {
     // This also refuses the globals that a solution may not use.
     const plain = compileModule(options);
-    const { file, source, parameterNames, restricted } = options;
+    const { file, source, restricted } = options;
     if (!restricted) return plain;
     const [folder = this.probed] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
     this.loaded.add(folder);
     if (folder !== this.probed) return plain;
     const code = instrument(toJavaScript(file, source), plain.lines, this.probes);
-    const wrapped = `(${PROBES} => function (${parameterNames.join(', ')}) {'use strict';${code}\n})`;
+    const wrapped = `(${PROBES} => function (${plain.parameters.join(', ')}) {'use strict';${code}\n})`;
     return { ...plain, run: (evaluate(file, wrapped) as (calls: ProbeCalls) => ModuleFunction)(this.calls) };
   }
 }

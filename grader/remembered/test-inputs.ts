@@ -59,6 +59,7 @@ export class InputFiles {
       platform,
       execArgv,
       env['NODE_OPTIONS'],
+      env['DEBUG'],
       isOfFirstRelease(Object.values(folders)),
     ];
   }

@@ -1,7 +1,7 @@
 /** Goal: a solution that prints too much passes, and its output is cut. Output within the limit is complete. */
 import type { CodeSource } from '#harness/simulation/code-source';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
-import { makeConsole } from '#harness/workers/loader/console';
+import { makeConsole } from '#harness/workers/loader/node-api/console';
 
 import { OUTPUT_CHARACTERS_MAX, OUTPUT_CUT } from './run-output';
 

@@ -20,6 +20,7 @@ const ORDER = {
   ],
   server: ['system', 'grpc', 'directory', 'connect', 'store-process', 'supervisor'],
   harness: [
+    'language',
     'typescript',
     'trace',
     'verdict',

@@ -189,7 +189,7 @@ function castFor(subject: Subject, { culprit }: Witness, drafts: readonly Draft[
   const names = new Set(
     [...acting.slice(0, 3), ...subject.actors, ...acting, ...disks].filter((name) => name !== 'world'),
   );
-  return [...names].slice(0, ACTORS_MAX).sort((left, right) => left.localeCompare(right, 'en', { numeric: true }));
+  return [...names].slice(0, ACTORS_MAX).sort(new Intl.Collator('en', { numeric: true }).compare);
 }
 
 type States = Readonly<Record<string, ActorState>>;

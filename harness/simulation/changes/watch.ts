@@ -3,6 +3,9 @@
 /** The getters of watched fields. */
 const getters = new WeakSet<object>();
 
+/** Whether this process has watched anything. Until then, `unwatched` need not search. */
+let hasWatched = false;
+
 /** Whether a property is a data field, or a watched field that behaves like one. */
 export function isDataField(descriptor: PropertyDescriptor): boolean {
   return 'value' in descriptor || isWatchedField(descriptor);
@@ -45,6 +48,7 @@ function defineWatched(target: object, name: string, field: PropertyDescriptor, 
     if (!isSame) assigned(name, next);
   }
   getters.add(get);
+  hasWatched = true;
   Object.defineProperty(target, name, { get, set, enumerable: field.enumerable, configurable: field.configurable });
 }
 
@@ -72,6 +76,7 @@ export function watchMethods(target: unknown, called: (method: string, args: rea
     };
     Reflect.defineProperty(target, name, { value, writable: true, configurable: true, enumerable: false });
     methods.add(value);
+    hasWatched = true;
   }
 }
 
@@ -90,6 +95,7 @@ const DEPTH_PRINTED = 5;
  * Copies only the objects that are watched or contain a watched one, and calls no code of the solution.
  */
 export function unwatched(value: unknown): unknown {
+  if (!hasWatched) return value;
   const copies = new Map<object, object>();
   const copy = (original: unknown): unknown => {
     if (!isObject(original)) return original;

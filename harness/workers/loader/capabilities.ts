@@ -1,87 +1,92 @@
 import type { CodeWatcher } from '#harness/simulation/code-source';
-import { makeConsole } from '#harness/workers/loader/console';
+import { deepFreeze } from '#harness/workers/loader/deep-freeze';
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import {
   ALLOWED_GLOBALS,
-  USE_RUNTIME_NOW,
-  USE_RUNTIME_RANDOM,
+  CAPABILITY_NAMES,
   forbiddenMessage,
   globalNames,
+  isRefusedGlobal,
 } from '#harness/workers/loader/globals';
+import { makeConsole } from '#harness/workers/loader/node-api/console';
+import { nodeModule } from '#harness/workers/loader/node-api/node-modules';
+
+export type CapabilityName = (typeof CAPABILITY_NAMES)[number];
 
 /**
- * The globals, such as `Date` and `console`, that are created separately for each instance of a solution's modules,
- * keyed by name. They are passed as parameters to the function that wraps each module. All other allowed globals are
- * the shared, frozen JavaScript built-ins.
+ * Returns a global, such as `Date` or `console`, of one instance of a solution's modules. These globals are passed as
+ * parameters to the function that wraps each module. All other allowed globals are the shared, frozen built-ins.
  */
-export type Capabilities = Readonly<Record<string, unknown>>;
+export type Capabilities = (name: CapabilityName) => unknown;
 
 /**
+ * Each global is created at its first use, because a run can have thousands of instances.
  * @param watcher is also called for a refused call, because the solution may catch the error
- * @param more other global names that this solution may use
  */
-export function makeCapabilities(watcher: CodeWatcher, more: Capabilities = {}): Capabilities {
-  const refuse = (what: string, instead?: string): never => {
-    const message = forbiddenMessage(what, instead);
+export function makeCapabilities(watcher: CodeWatcher): Capabilities {
+  const refuse = (what: string): never => {
+    const message = forbiddenMessage(what);
     watcher.forbidden(message);
     throw new ForbiddenCall(message);
   };
-  const made = {
-    ...more,
-    Date: seededDate(refuse),
-    Math: seededMath(refuse),
-    console: makeConsole(watcher),
-    ...commonCapabilities(),
+  const makers: Partial<Record<CapabilityName, () => unknown>> = {
+    Date: () => dateWithoutClock(refuse),
+    Math: () => mathWithoutRandom(refuse),
+    console: () => makeConsole(watcher),
+    globalThis: () => makeGlobalThis(capabilities, refuse),
   };
-  return { ...made, globalThis: makeGlobalThis(made, refuse) };
+  const made: Partial<Record<CapabilityName, unknown>> = {};
+  const capabilities: Capabilities = (name) => (made[name] ??= makers[name]?.() ?? commonCapabilities()[name]);
+  return capabilities;
 }
 
+let common: Readonly<Partial<Record<CapabilityName, unknown>>> | undefined;
+
 /** The capabilities that need no watcher. A module that all stores share has only these. */
-export function commonCapabilities(): Capabilities {
-  return {
+export function commonCapabilities(): NonNullable<typeof common> {
+  return (common ??= {
     // Expose `Error.prototype.constructor`, which after `lockdown` is not the same function as the global `Error`. With
     // the global `Error`, a solution could change how all stacks are printed.
     Error: Error.prototype.constructor,
+    Buffer: (nodeModule('node:buffer') as { Buffer: unknown }).Buffer,
+    process: nodeModule('node:process'),
+    atob: Object.freeze((text: string): string => atob(text)),
+    btoa: Object.freeze((text: string): string => btoa(text)),
     queueMicrotask: Object.freeze((callback: () => void): void => queueMicrotask(callback)),
     structuredClone: Object.freeze((value: unknown): unknown => structuredClone(value)),
-  };
+  });
 }
 
-type Refuse = (what: string, instead?: string) => never;
+type Refuse = (what: string) => never;
 
 /**
- * Creates the solution's `globalThis`. It has no prototype, so only the listed names are reachable; any other global
- * name throws.
+ * Creates the solution's `globalThis`. It has no prototype, so only the listed names are reachable, and any other
+ * global name throws. The solution may add properties, which only its own instance sees.
  */
-function makeGlobalThis(made: Readonly<Record<string, unknown>>, refuse: Refuse): object {
+function makeGlobalThis(capabilities: Capabilities, refuse: Refuse): object {
   const whole = Object.create(null) as object;
-  for (const name of globalNames()) {
-    const allowed = ALLOWED_GLOBALS.has(name);
-    const value = made[name] ?? (allowed ? (globalThis as Record<string, unknown>)[name] : undefined);
-    if (value !== undefined || allowed) Object.defineProperty(whole, name, { value, enumerable: false });
-    else if (name !== 'globalThis') Object.defineProperty(whole, name, { get: () => refuse(name), enumerable: false });
-  }
-  Object.defineProperty(whole, 'globalThis', { value: whole });
-  return Object.freeze(whole);
+  for (const name of ALLOWED_GLOBALS) Object.defineProperty(whole, name, { value: Reflect.get(globalThis, name) });
+  for (const name of CAPABILITY_NAMES) Object.defineProperty(whole, name, { get: () => capabilities(name) });
+  for (const name of globalNames().filter(isRefusedGlobal))
+    Object.defineProperty(whole, name, { get: () => refuse(name) });
+  return whole;
 }
 
 /** The solution's `Date`. Deterministic uses such as `new Date(0)` work, but reading the clock is refused. */
-function seededDate(refuse: Refuse): unknown {
+function dateWithoutClock(refuse: Refuse): unknown {
   // The constructor that `Date` instances refer to. After `lockdown`, it is not the same function as the global `Date`.
-  const shared = Date.prototype.constructor as DateConstructor;
-  const now = Object.freeze((): never => refuse('Date.now()', USE_RUNTIME_NOW));
-  return Object.freeze(
-    new Proxy(function Date() {}, {
-      apply: () => refuse('Date()', USE_RUNTIME_NOW),
-      construct: (_, values: unknown[]) =>
-        values.length === 0 ? refuse('new Date()', USE_RUNTIME_NOW) : (Reflect.construct(shared, values) as object),
-      get: (_, name) => (name === 'now' ? now : (Reflect.get(shared, name) as unknown)),
-    }),
-  );
+  const shared = globalThis.Date.prototype.constructor as DateConstructor;
+  function Date(...values: unknown[]): unknown {
+    if (new.target === undefined) refuse('Date()');
+    return values.length === 0 ? refuse('new Date()') : Reflect.construct(shared, values, new.target);
+  }
+  const { prototype, parse, UTC } = shared;
+  return Object.freeze(Object.assign(Date, { prototype, parse, UTC, now: () => refuse('Date.now()') }));
 }
 
-function seededMath(refuse: Refuse): unknown {
-  const descriptors = Object.getOwnPropertyDescriptors(Math);
-  const random = { value: Object.freeze(() => refuse('Math.random()', USE_RUNTIME_RANDOM)), enumerable: false };
-  return Object.freeze(Object.defineProperties({}, { ...descriptors, random }));
+let arithmetic: object | undefined;
+
+function mathWithoutRandom(refuse: Refuse): unknown {
+  arithmetic ??= deepFreeze(Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(Math), random: {} }));
+  return Object.freeze(Object.create(arithmetic, { random: { value: () => refuse('Math.random()') } }));
 }

@@ -12,8 +12,8 @@ const FOLDER = join(__dirname, '..', '..', '..', '.cache', 'solution-code');
  * them.
  */
 const MAKERS = [
-  ...['@swc/core', 'acorn', 'eslint-scope'].map((name) => require.resolve(`${name}/package.json`)),
-  ...['javascript.ts', 'free-identifiers.ts', 'shared/module-state.ts'].map((name) => join(__dirname, name)),
+  ...['@swc/core', 'acorn', 'eslint-scope', 'typescript'].map((name) => require.resolve(`${name}/package.json`)),
+  ...['javascript.ts', 'dependencies.ts', 'findings.ts', 'shared/module-state.ts'].map((name) => join(__dirname, name)),
 ];
 
 /** Stores cached texts as files in `.cache/solution-code`. */

@@ -3,6 +3,7 @@
  * the message names the interface to use instead: a run must be a function of its seed, and a store must share nothing
  * with another.
  */
+import type { Dependency } from '#harness/workers/loader/dependencies';
 
 /** Deterministic globals. Their objects are frozen before a solution loads. */
 export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
@@ -13,22 +14,33 @@ export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
   ...['Int8Array', 'Uint8Array', 'Uint8ClampedArray', 'Int16Array', 'Uint16Array', 'Int32Array', 'Uint32Array'],
   ...['Float32Array', 'Float64Array', 'BigInt64Array', 'BigUint64Array'],
   ...['EvalError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError', 'URIError', 'AggregateError'],
-  ...['TextEncoder', 'TextDecoder'],
+  ...['DisposableStack', 'AsyncDisposableStack', 'SuppressedError', 'escape', 'unescape', 'TextEncoder', 'TextDecoder'],
 ]);
+
+/** The globals of which a solution gets our version; see `capabilities.ts`. */
+export const CAPABILITY_NAMES = [
+  ...(['Date', 'Math', 'console', 'globalThis', 'process'] as const),
+  ...(['Error', 'Buffer', 'atob', 'btoa', 'queueMicrotask', 'structuredClone'] as const),
+] as const;
+
+/** What a module gets from the loader. The script of `node -e` has globals with these names. */
+export const MODULE_PARAMETERS = ['exports', 'require', 'module'] as const;
+
+const AVAILABLE: ReadonlySet<string> = new Set([...ALLOWED_GLOBALS, ...CAPABILITY_NAMES, ...MODULE_PARAMETERS]);
 
 /**
  * Forbidden globals that some browsers or versions of Node lack. They are listed so that a solution gets the same
  * result everywhere.
  */
 const REFUSED_EVERYWHERE: ReadonlySet<string> = new Set([
-  ...['process', 'Buffer', 'global', 'setImmediate', 'clearImmediate'],
-  ...['navigator', 'Navigator', 'WebSocket', 'CloseEvent', 'URLPattern', 'Float16Array'],
-  ...['DisposableStack', 'AsyncDisposableStack', 'SuppressedError'],
+  ...['global', 'setImmediate', 'clearImmediate', 'SharedArrayBuffer', 'Float16Array', 'Temporal'],
+  ...['navigator', 'Navigator', 'WebSocket', 'CloseEvent', 'ErrorEvent', 'EventSource', 'URLPattern'],
+  ...['localStorage', 'sessionStorage', 'Storage', 'QuotaExceededError', 'gc', '__dirname', '__filename'],
 ]);
 
 /** Whether a solution may not use this global. Returns false for a name that is not a global. */
 export function isRefusedGlobal(name: string): boolean {
-  return !ALLOWED_GLOBALS.has(name) && (name in globalThis || REFUSED_EVERYWHERE.has(name));
+  return !AVAILABLE.has(name) && (name in globalThis || REFUSED_EVERYWHERE.has(name));
 }
 
 /** The global names of this host, and those that other hosts have. */
@@ -39,9 +51,9 @@ export function globalNames(): readonly string[] {
 const NOW = 'use runtime.now() (kit/runtime)';
 const RANDOM = 'use runtime.random(bound) (kit/runtime)';
 const TIMER = 'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs) (kit/runtime)';
-const BYTES = 'use Uint8Array, and the functions of kit/bytes';
 const MICROTASK = 'use queueMicrotask or a promise';
 const COLLECTOR = 'close or delete what is no longer needed; the machine decides when the collector runs';
+const CALLBACKS = 'keep a flag, or an array of callbacks';
 const EVAL = 'write the code in a file of the part';
 /** The advice for a forbidden global that has no specific advice below. */
 const INTERFACES =
@@ -49,7 +61,7 @@ const INTERFACES =
 
 const INSTEAD: Readonly<Record<string, string>> = {
   performance: NOW,
-  Intl: NOW,
+  Intl: 'compare texts with <, and format numbers with toFixed',
   Temporal: NOW,
   crypto: RANDOM,
   setTimeout: TIMER,
@@ -58,7 +70,9 @@ const INSTEAD: Readonly<Record<string, string>> = {
   clearTimeout: TIMER,
   clearInterval: TIMER,
   clearImmediate: TIMER,
-  Buffer: BYTES,
+  Float16Array: 'use Float32Array',
+  AbortController: CALLBACKS,
+  EventTarget: CALLBACKS,
   MessageChannel: MICROTASK,
   WeakRef: COLLECTOR,
   FinalizationRegistry: COLLECTOR,
@@ -69,16 +83,37 @@ const INSTEAD: Readonly<Record<string, string>> = {
   // read.
   Proxy: 'write an object with methods',
   eval: EVAL,
-  Function: EVAL,
+  Function: `${EVAL}, and test for a function with typeof`,
   global: 'use globalThis',
+  'Date()': NOW,
+  'new Date()': NOW,
+  'Date.now()': NOW,
+  'Math.random()': RANDOM,
+  'process.hrtime': NOW,
+  'process.uptime': NOW,
+  'process.nextTick': MICROTASK,
+  'process.stdout': 'use console.log',
+  'process.stderr': 'use console.error',
+  'process.exit': 'throw an error',
+  'node:crypto': `${RANDOM}, or the checksum of kit/design/checksum`,
+  'node:events': CALLBACKS,
+  'node:perf_hooks': NOW,
+  'node:timers': TIMER,
+  'node:timers/promises': TIMER,
 };
 
-/** The error message for the use of `what`, a forbidden global or a member of one. */
-export function forbiddenMessage(
-  what: string,
-  instead: string = INSTEAD[what.split(/[.(]/)[0]!.replace(/^new /, '')] ?? INTERFACES,
-): string {
-  return `${what} is not available to a solution: a run must be a function of its seed. Instead: ${instead}.`;
+/** The error message for the use of `what`: a forbidden global, a member of a global, or one of Node's modules. */
+export function forbiddenMessage(what: string, otherwise: string = INTERFACES): string {
+  const instead = Object.hasOwn(INSTEAD, what) ? INSTEAD[what] : otherwise;
+  return `${what} is not available to a solution. Instead: ${instead}.`;
 }
 
-export { NOW as USE_RUNTIME_NOW, RANDOM as USE_RUNTIME_RANDOM };
+/** Why a solution may not use a global in this way; `undefined` if it may. */
+export function refusalOfUse({ kind, name, use }: Dependency): string | undefined {
+  if (isRefusedGlobal(name)) return forbiddenMessage(name);
+  if (kind === 'change' && ALLOWED_GLOBALS.has(name))
+    return `${use} cannot be changed, because all stores share it. Instead: write a function of your own.`;
+  if (use.startsWith('process.') && use !== 'process.env') return forbiddenMessage(use);
+  const call = [use, `${use}()`].find((each) => use !== name && Object.hasOwn(INSTEAD, each));
+  return call && forbiddenMessage(call);
+}

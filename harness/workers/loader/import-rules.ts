@@ -2,14 +2,22 @@
 import { isBuiltin } from 'node:module';
 
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { forbiddenMessage } from '#harness/workers/loader/globals';
+import { isOfferedNodeModule } from '#harness/workers/loader/node-api/node-modules';
 import { showPath } from '#harness/workers/loader/show-path';
+
+/** The standard spelling of an import: `#kit/limits` for `typekv/kit/limits.js`, and `node:assert` for `assert`. */
+export function standardName(written: string): string {
+  if (isBuiltin(written)) return written.replace(/^(?:node:)?/, 'node:');
+  return written.replace(/^(?:#|typekv\/)(kit\/.*?)(?:\.[jt]s)?$/, '#$1');
+}
 
 /**
  * Whether a solution may import this shared module. Engines and `make-folder` are excluded because they reach the real
  * disk, and names with `..` because they could lead anywhere. The interface that lab7a implements is not an engine.
  */
 export function isForSolutions(name: string): boolean {
-  if (name === '#kit/engines/engine-backend') return true;
+  if (name === '#kit/engines/engine-backend' || isOfferedNodeModule(name)) return true;
   const [folder, ...path] = name.split('/');
   if (path.length === 0 || path.some((step) => step === '..' || step === '.' || step === '')) return false;
   return folder === '#labs' || (folder === '#kit' && !/^(?:engines$|make-folder)/i.test(path[0]!));
@@ -26,11 +34,21 @@ export function checkName(name: unknown, importer: string): string {
   );
 }
 
-export function refusedImport(name: string, importer: string | undefined): string {
-  const what = isBuiltin(name) ? `Node's module '${name}'` : `'${name}'`;
+/** Why a solution may not import the module with this standard name; `undefined` if it may. */
+export function refusalOfImport(name: string): string | undefined {
+  if (isForSolutions(name)) return undefined;
+  if (isBuiltin(name)) return forbiddenMessage(name);
   return (
-    `${show(importer)} imports ${what}. A solution may import '#kit/…' without its engines, parts such as ` +
-    `'#labs/lab1/…', and its own files.`
+    `'${name}' is not available to a solution. Instead: import '#kit/…' without its engines, parts such as ` +
+    `'#labs/lab1/…', or your own files.`
+  );
+}
+
+/** @param name `#labs/lab2a/log` */
+export function laterPartRule(name: string): string {
+  return (
+    `'${name}' is in a later part, or in one that this part does not build on. ` +
+    'Instead: move the code to a helper beside the folders of the parts, such as labs/util.ts.'
   );
 }
 

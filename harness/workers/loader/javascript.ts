@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { Script } from 'node:vm';
 
 import { install } from '@cspotcode/source-map-support';
+import type TypeScript from 'typescript';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { CompiledFiles } from '#harness/workers/loader/compiled-files';
@@ -61,7 +62,7 @@ export function originalPlaces(code: string): (place: CodePlace) => CodePlace | 
  * part is always compiled as a module of CommonJS.
  */
 export function toJavaScript(file: string, source: string): string {
-  const compiled = cached('code', file, source, () => transform(file, source));
+  const compiled = cached('code', file, source, () => toCommonJs(file, source));
   const map = JSON.stringify({ ...compiled.map, sources: [file] });
   return `${compiled.code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
@@ -71,14 +72,39 @@ export function withoutTypes(file: string, source: string): string {
   return transform(file, source, 'es6').code;
 }
 
-function transform(file: string, source: string, type: 'commonjs' | 'es6' = 'commonjs'): CompiledSource {
+/** The helpers that swc adds for decorators and for `using`. */
+const UNRELIABLE_HELPER = /^function (?:_apply_decs_|_ts_dispose_resources)/m;
+
+/**
+ * swc compiles most files, because it loads ten times faster than TypeScript. But its helpers throw a `ReferenceError`
+ * for a decorated private accessor, and if both a block and its disposal fail.
+ */
+function toCommonJs(file: string, source: string): CompiledSource {
+  const compiled = transform(file, source, 'commonjs');
+  if (!UNRELIABLE_HELPER.test(compiled.code)) return compiled;
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const ts = loadTool(() => require('typescript') as typeof TypeScript);
+  const compilerOptions = { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS, sourceMap: true };
+  const { outputText, sourceMapText } = ts.transpileModule(withoutShebang(source), { compilerOptions });
+  const code = outputText.slice(0, outputText.lastIndexOf('//# sourceMappingURL='));
+  return { code, map: { ...(JSON.parse(sourceMapText!) as SourceMapPayload), sourcesContent: [source] } };
+}
+
+/** Turns a shebang line into a comment instead of removing it, so that the line numbers stay correct. */
+function withoutShebang(source: string): string {
+  return source.replace(/^#!/, '//');
+}
+
+function transform(file: string, source: string, type: 'commonjs' | 'es6'): CompiledSource {
   // The compiler is loaded only if a file has changed, because loading takes a tenth of a worker's startup time.
   const compiler = loadTool(loadCompiler);
   try {
-    // Turn a shebang line into a comment instead of removing it, so that the line numbers stay correct.
-    const text = source.replace(/^#!/, '//');
-    const { code, map } = compiler.transformSync(text, {
-      jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+    const { code, map } = compiler.transformSync(withoutShebang(source), {
+      jsc: {
+        parser: { syntax: 'typescript', decorators: true },
+        transform: { decoratorVersion: '2023-11' },
+        target: 'es2022',
+      },
       module: { type },
       filename: file,
       sourceMaps: true,

@@ -18,3 +18,9 @@ export function loadTool<Tool>(load: () => Tool): Tool {
 export function checkCompilerFolder(error: unknown): void {
   if (error instanceof Error && error.name === 'NoCompilerFolder') throw machineProblem(error.message);
 }
+
+/** Adds the library of solutions to this process. It is not an import, because `lockDown` must choose the moment. */
+export function loadLibrary(): void {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  loadTool(() => require('#harness/language/polyfills') as unknown);
+}

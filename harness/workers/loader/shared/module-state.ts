@@ -41,7 +41,7 @@ export function statelessModule(code: string, isGiven: boolean): StatelessModule
   for (const { name, references } of own) {
     if (isReserved(name)) return null;
     if (references.some((reference) => reference.isWrite() && reference.init !== true)) return null;
-    // A solution may keep state in a property of a function, which would fail if the function were frozen.
+    // A solution may keep state in a property of a function, which would make each of its runs fail at first.
     if (!isGiven && references.some(({ identifier }) => members.has(identifier))) return null;
   }
   return { imports: importsOf(program), names: own.map(({ name }) => name) };

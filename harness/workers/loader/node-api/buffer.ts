@@ -1,4 +1,4 @@
-declare const harden: (<Value>(value: Value) => Value) | undefined;
+import { Buffer } from 'node:buffer';
 
 /**
  * The members of Node's `Buffer.prototype` that our replacement class does not copy, because they would give a solution
@@ -6,18 +6,11 @@ declare const harden: (<Value>(value: Value) => Value) | undefined;
  */
 const NOT_TAKEN = ['constructor', 'parent', 'offset', 'slice', 'subarray'];
 
-let made: unknown;
-
 /**
- * A replacement for the global `Buffer`, which solutions of the first release were allowed to use. Node's small buffers
- * share a memory pool, through which simulated stores could share state; these buffers do not. If the process is
- * hardened (`harden` exists), the class is frozen, so that stores cannot keep state on it.
+ * Creates the `Buffer` of solutions. Node's small buffers share a memory pool, through which simulated stores could
+ * share state; these buffers do not.
  */
-export function bufferOfFirstRelease(): unknown {
-  return (made ??= typeof harden === 'function' ? harden(makeBuffer()) : makeBuffer());
-}
-
-function makeBuffer(): unknown {
+export function makeBuffer(): unknown {
   class OwnBuffer extends Uint8Array {}
   const taken = Object.entries(Object.getOwnPropertyDescriptors(Buffer.prototype)).filter(
     ([name]) => !NOT_TAKEN.includes(name),

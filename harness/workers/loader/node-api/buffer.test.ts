@@ -1,6 +1,6 @@
-import { bufferOfFirstRelease } from './first-release-buffer';
+import { makeBuffer } from './buffer';
 
-const Released = bufferOfFirstRelease() as typeof Buffer;
+const Released = makeBuffer() as typeof Buffer;
 
 test('a buffer has the methods of Node, and memory of its own', () => {
   const moon = Released.from('moon');

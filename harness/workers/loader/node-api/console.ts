@@ -1,13 +1,11 @@
-import { formatWithOptions } from 'node:util';
+import type { InspectOptions } from 'node:util';
 
 import type { CodeWatcher } from '#harness/simulation/code-source';
-import { unwatched } from '#harness/simulation/changes/watch';
 
-/** Disables custom inspect methods. Node would pass host functions to them, which a solution must not get. */
-const PRINTED_BY_NODE = { customInspect: false };
+import { format, inspect } from './util';
 
 /** The methods that print their arguments as `log` does. */
-const LIKE_LOG = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'dirxml', 'table'];
+const LIKE_LOG = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dirxml', 'table'];
 
 /** The methods that print nothing. In Node, they only control the terminal or an attached inspector. */
 const SILENT = ['clear', 'profile', 'profileEnd', 'timeStamp'];
@@ -27,8 +25,7 @@ export function makeConsole(watcher: CodeWatcher): unknown {
   const print: Method = (...values) => {
     // Formatting a large object takes much longer than the function that prints it.
     if (watcher.wantsOutput?.() === false) return;
-    const plain = watcher.replaceModule === undefined ? values : values.map(unwatched);
-    const text = formatWithOptions(PRINTED_BY_NODE, ...plain);
+    const text = format(...values);
     watcher.output(groups === 0 ? text : text.replace(/^/gm, '  '.repeat(Math.min(groups, INDENTED_GROUPS_MAX))));
   };
   const group: Method = (...label) => {
@@ -51,6 +48,9 @@ export function makeConsole(watcher: CodeWatcher): unknown {
       print('%s: %d', label, counts.get(label));
     },
     countReset: (label = 'default') => void counts.delete(label),
+    dir: (value, options) => {
+      if (watcher.wantsOutput?.() !== false) print(inspect(value, options as InspectOptions | undefined));
+    },
     group,
     groupCollapsed: group,
     groupEnd: () => void (groups = Math.max(0, groups - 1)),

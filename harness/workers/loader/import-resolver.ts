@@ -1,0 +1,195 @@
+import { dirname, join, relative, resolve, sep } from 'node:path';
+
+import { PART_FOLDERS } from '#kit/parts';
+import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { findHelpers, isHelperPath, pathFromPart } from '#harness/workers/loader/helper-files';
+import {
+  importedBy,
+  laterPartRule,
+  refusalOfImport,
+  refusedPath,
+  show,
+  standardName,
+} from '#harness/workers/loader/import-rules';
+import { filesBelow } from '#harness/workers/loader/similar-names';
+import { SolutionError } from '#harness/workers/loader/solution-error';
+import { describeMissing, typescriptFile } from '#harness/workers/loader/solution-files';
+import { brokenInstallation } from '#harness/verdict/verdict';
+import { currentImport } from '#releases/renamed';
+
+export interface ResolverOptions {
+  /** The folder that contains `kit/`, `cluster/` and `sql/`. */
+  readonly root: string;
+  /** The folder of each part: `lab1` → `…/labs/lab1`. */
+  readonly parts: ReadonlyMap<string, string>;
+  /** The folders of given code that are instantiated separately for each store. Default: `cluster` and `sql`. */
+  readonly ownFolders?: readonly string[];
+}
+
+export interface ResolvedImport {
+  /** The one name of the module, however the import spells it: `#labs/lab2a/log`. */
+  readonly name: string;
+  /** `undefined` for a module that the host loads, and for a part without a folder. */
+  readonly file: string | undefined;
+}
+
+/**
+ * The folders of the TypeKV code that calls the student's lab code. This code can have state, so each store gets its
+ * own module instances.
+ */
+const OF_STORES = ['cluster', 'sql'];
+
+/** Finds the module that an import means, and refuses the imports that a solution may not have. */
+export class ImportResolver {
+  /** Keyed by importer and name. */
+  private readonly resolved = new Map<string, ResolvedImport>();
+  private foundHelpers: ReadonlyMap<string, string> | undefined;
+
+  constructor(private readonly options: ResolverOptions) {}
+
+  /**
+   * @param importer the importing file; `undefined` for the host
+   * @throws ForbiddenCall, or SolutionError for a missing file of the solution
+   */
+  resolve(written: string, importer: string | undefined): ResolvedImport {
+    const key = `${importer ?? ''}\n${written}`;
+    if (!this.resolved.has(key)) {
+      const name = this.nameFor(currentImport(written), importer);
+      const file = this.findFile(name, importer);
+      this.resolved.set(key, { name: file === undefined ? name : this.importName(file), file });
+    }
+    return this.resolved.get(key)!;
+  }
+
+  /** Why a file of the solution may not have this import; `undefined` if it may. */
+  refusal(written: string, importer: string): string | undefined {
+    const name = this.nameFor(currentImport(written), importer);
+    const [folder, part = ''] = name.split('/');
+    if (folder === '#labs' && PART_FOLDERS.includes(part) && !this.options.parts.has(part)) return laterPartRule(name);
+    return name.startsWith('.') ? undefined : refusalOfImport(name);
+  }
+
+  /** The source files of the parts, without tests, and the helpers that they import. */
+  solutionFiles(): readonly string[] {
+    const parts = [...this.options.parts.values()];
+    const files = new Set([...parts.flatMap((part) => filesBelow(part)), ...this.helpers().keys()]);
+    return [...files].filter((file) => /(?<!\.(?:test|spec|d))\.ts$/.test(file) && !this.isAssumed(file));
+  }
+
+  /** The name of a file as an import: `#cluster/raft-node`, `#labs/lab2a/log` or `#labs/util`. */
+  importName(file: string): string {
+    const part = this.nearestPart(file);
+    const path = part === undefined ? relative(this.options.root, file) : join('labs', relative(dirname(part), file));
+    return `#${path.split(sep).join('/').replace(/\.ts$/, '')}`;
+  }
+
+  /**
+   * Editors also import other parts and the kit by relative paths. Such a path stands for the name, because the part
+   * may come from another folder, and a solution may be graded far from the kit.
+   */
+  private nameFor(written: string, importer: string | undefined): string {
+    const part = this.nearestPart(importer);
+    if (part === undefined) return written;
+    if (!written.startsWith('.')) return standardName(written);
+    const [up, folder = '', ...rest] = pathFromPart(part, resolve(dirname(importer!), written)).split('/');
+    if (up !== '..') return written;
+    if (folder === '..' && rest[0] === 'kit') return standardName(`#${rest.join('/')}`);
+    return PART_FOLDERS.includes(folder) ? ['#labs', folder, ...rest].join('/') : written;
+  }
+
+  private findFile(name: string, importer: string | undefined): string | undefined {
+    if (name.startsWith('.')) return this.resolveRelative(name, importer);
+    const refusal = this.isOfSolution(importer) ? refusalOfImport(name) : undefined;
+    if (refusal !== undefined) throw new ForbiddenCall(`${show(importer)}: ${refusal}`);
+    const [, folder, path = ''] = /^#([^/]+)\/(.+)$/.exec(name) ?? [];
+    if (folder === 'labs') return this.resolvePart(name, path, importer);
+    const { ownFolders = OF_STORES, root } = this.options;
+    if (folder !== undefined && ownFolders.includes(folder))
+      return this.existing(join(root, folder, path), name, importer);
+    return undefined;
+  }
+
+  /** @param path the import without its prefix: `lab1/raw-api` */
+  private resolvePart(name: string, path: string, importer: string | undefined): string | undefined {
+    const [part = '', ...file] = path.split('/');
+    const home = this.options.parts.get(part);
+    if (home !== undefined) return this.existing(join(home, ...file), name, importer);
+    if (!this.isOfSolution(importer) || PART_FOLDERS.includes(part)) return undefined;
+    return this.resolveHelper(join(this.nearestPart(importer)!, '..', path), name, importer);
+  }
+
+  private resolveRelative(name: string, importer: string | undefined): string {
+    const target = resolve(dirname(importer ?? ''), name);
+    const home = this.nearestPart(importer);
+    const isInOwnPart = home !== undefined && (target + sep).startsWith(home + sep);
+    if (isInOwnPart || !this.isOfSolution(importer)) return this.existing(target, name, importer);
+    return this.resolveHelper(target, name, importer);
+  }
+
+  /** Resolves an import by which a solution leaves its part, without naming another part as `#labs/lab1/…`. */
+  private resolveHelper(target: string, name: string, importer: string | undefined): string {
+    const part = this.nearestPart(importer)!;
+    const home = dirname(part);
+    const index = join(target, 'index.ts');
+    if (!isHelperPath(pathFromPart(part, index)) || this.partOf(index) !== undefined || this.isOfTypeKV(index, part))
+      throw new ForbiddenCall(refusedPath(name, importer));
+    const file = typescriptFile(target, home);
+    if (file === undefined) throw this.missing(target, name, importer);
+    if (!this.helpers().has(file))
+      throw new ForbiddenCall(
+        `${show(importer)} imports the helper ${show(file)} indirectly. Write its path as in: import … from '../util'.`,
+      );
+    return file;
+  }
+
+  /**
+   * The helpers, each with the folder of a part that lies beside it. Only those that `findHelpers` finds count, because
+   * only they are copied and hashed with the solution.
+   */
+  private helpers(): ReadonlyMap<string, string> {
+    return (this.foundHelpers ??= new Map(
+      [...this.options.parts.values()].flatMap((part) =>
+        [...findHelpers([part]).values()].filter((file) => !this.isOfTypeKV(file, part)).map((file) => [file, part]),
+      ),
+    ));
+  }
+
+  /** The solution's folder may contain TypeKV itself, with the reference solution. */
+  private isOfTypeKV(file: string, part: string): boolean {
+    const root = this.options.root + sep;
+    return file.startsWith(root) && !dirname(part).startsWith(root);
+  }
+
+  /** Whether the file belongs to a part or is a helper. The same restrictions apply to both. */
+  isOfSolution(file: string | undefined): boolean {
+    return this.nearestPart(file) !== undefined;
+  }
+
+  /** Whether the file is of the reference solution, and stands in for a part of another solution. */
+  isAssumed(file: string): boolean {
+    const reference = join(this.options.root, 'reference') + sep;
+    return file.startsWith(reference) && [...this.options.parts.values()].some((part) => !part.startsWith(reference));
+  }
+
+  /** The folder of the part that `file` belongs to or, for a helper, of a part beside it. */
+  nearestPart(file: string | undefined): string | undefined {
+    return this.partOf(file) ?? this.foundHelpers?.get(file ?? '');
+  }
+
+  /** The folder of the part that `file` belongs to. */
+  partOf(file: string | undefined): string | undefined {
+    return [...this.options.parts.values()].find((folder) => file?.startsWith(folder + sep));
+  }
+
+  private existing(target: string, name: string, importer: string | undefined): string {
+    const path = [...this.options.parts.values()].includes(target) ? join(target, 'index') : target;
+    const file = typescriptFile(path, this.partOf(path));
+    if (file !== undefined) return file;
+    if (this.partOf(path) !== undefined) throw this.missing(path, name, importer);
+    throw brokenInstallation(`${show(path)}.ts is missing${importedBy(name, importer)}.`);
+  }
+
+  private missing(path: string, name: string, importer: string | undefined): SolutionError {
+    return new SolutionError(describeMissing(path, importedBy(name, importer), [...this.options.parts.values()]));
+  }
+}

@@ -1,0 +1,40 @@
+import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { deepFreeze } from '#harness/workers/loader/deep-freeze';
+import { forbiddenMessage } from '#harness/workers/loader/globals';
+
+import { isDeepStrictEqual, makeAssert } from './assert';
+import { makeBuffer } from './buffer';
+import { format, inspect } from './util';
+
+const MODULES: Readonly<Record<string, () => object>> = {
+  'node:assert': () => makeAssert('legacy'),
+  'node:assert/strict': () => makeAssert('strict'),
+  'node:buffer': () => ({ Buffer: makeBuffer() }),
+  'node:process': () => ({ env: { DEBUG: process.env['DEBUG'] } }),
+  'node:util': () => ({ format, inspect, isDeepStrictEqual, TextDecoder, TextEncoder }),
+};
+
+export function isOfferedNodeModule(name: string): boolean {
+  return Object.hasOwn(MODULES, name);
+}
+
+const made = new Map<string, object>();
+
+/** The frozen exports that a solution gets for one of Node's modules. The members that it lacks are refused by name. */
+export function nodeModule(name: string): object {
+  if (!made.has(name)) made.set(name, withOnlyOwnMembers(name, MODULES[name]!()));
+  return made.get(name)!;
+}
+
+function withOnlyOwnMembers(name: string, members: object): object {
+  const exports = new Proxy(members, {
+    get(target, member): unknown {
+      // `await import(…)` looks for `then`.
+      if (member in target || typeof member === 'symbol' || member === 'then') return Reflect.get(target, member);
+      const offered = `use what it has: ${Object.keys(target).join(', ')}`;
+      throw new ForbiddenCall(forbiddenMessage(`${name.slice('node:'.length)}.${member}`, offered));
+    },
+  });
+  Object.defineProperties(members, { __esModule: { value: true }, default: { value: exports } });
+  return deepFreeze(exports);
+}
