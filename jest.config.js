@@ -68,15 +68,11 @@ const nightly = {
   testMatch: ['<rootDir>/**/*.nightly.test.ts'],
 };
 
-/**
- * The project for students' own tests. Here imports of lab code resolve to `labs/`, which is the default in
- * `package.json`.
- */
+/** The project for students' own tests, as in a project of their own. Imports of lab code resolve to `labs/`. */
 const own = {
   ...shared,
+  ...require('./harness/typescript/jest-preset.js'),
   displayName: 'own',
-  testEnvironment: 'node',
-  testMatch: ['<rootDir>/labs/**/*.test.ts'],
 };
 
 const graded = {

@@ -65,17 +65,18 @@ function pages(): Readonly<Record<string, string>> {
 }
 
 /** Matches TypeScript's declaration files for the language itself, without those for the DOM. */
-const LANGUAGE = /^lib\.(?:es\d+(?:\..+)?|decorators(?:\.legacy)?)\.d\.ts$/;
+const LANGUAGE = /^lib\.(?:es(?:\d+|next)(?:\..+)?|decorators(?:\.legacy)?)\.d\.ts$/;
 
 /**
- * The files that the compiler needs to type-check a solution: TypeScript's standard library declarations, and the given
- * code in `kit/`.
+ * The files that the compiler needs to type-check a solution: TypeScript's standard library declarations, those of the
+ * language of solutions, and the given code in `kit/`.
  */
 export function typeFiles(): Readonly<Record<string, string>> {
   const folder = dirname(require.resolve('typescript'));
   const library = readdirSync(folder).filter((name) => LANGUAGE.test(name));
   return {
     ...Object.fromEntries(library.map((name) => [name, read(join(folder, name))])),
+    ...below('language', sourcesIn(join(PROJECT_ROOT, 'harness', 'language'))),
     ...below('kit', sourcesIn(join(PROJECT_ROOT, 'kit'))),
   };
 }

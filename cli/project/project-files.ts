@@ -13,6 +13,7 @@ const COPIED: Readonly<Record<string, string>> = {
   'README.md': 'cli/project/template/README.md',
   '.gitignore': 'cli/project/template/gitignore',
   '.github/workflows/grade.yml': 'cli/project/template/grade.yml',
+  'labs/tsconfig.json': 'labs/tsconfig.json',
   'labs/lab1/raw-api.test.ts': 'docs/examples/raw-api.test.ts',
 };
 
@@ -116,7 +117,7 @@ const LAYOUT_OPTIONS = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
  */
 const OTHER_PACKAGES = '(?:^|/)node_modules/(?!\\.pnpm/|typekv/)';
 
-/** The project's compiler settings, which are as strict as those of a grade. */
+/** The compiler settings of the project's tests and scripts. `labs/tsconfig.json` narrows them for the solution. */
 function compilerSettings(): object {
   const { compilerOptions, 'ts-node': tsNode } = JSON.parse(readProjectFile('tsconfig.json')) as {
     compilerOptions: object;
@@ -126,6 +127,7 @@ function compilerSettings(): object {
     compilerOptions: Object.fromEntries(
       Object.entries(compilerOptions).filter(([name]) => !LAYOUT_OPTIONS.includes(name)),
     ),
+    files: ['node_modules/typekv/harness/language/library.d.ts'],
     include: ['labs', 'scripts'],
     'ts-node': { ...tsNode, require: ['typekv/ts-node'], ignore: [OTHER_PACKAGES] },
   };
@@ -147,6 +149,11 @@ function debuggerSettings(): object {
 
 const EDITOR_SETTINGS = {
   'typescript.tsdk': 'node_modules/typescript/lib',
+  // Never suggest an import that a solution may not have. TypeScript ignores the `null`s of `exports` when it suggests.
+  'typescript.preferences.autoImportSpecifierExcludeRegexes': [
+    '^typekv(?!/kit/)',
+    '^typekv/kit/(engines/(?!engine-backend)|make-folder)',
+  ],
   'files.exclude': { '.typekv': true },
   'search.exclude': { reports: true, site: true, 'package-lock.json': true },
 };

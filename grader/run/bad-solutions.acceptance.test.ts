@@ -42,6 +42,7 @@ async function grade(solution: BrokenSolution): Promise<Outcome> {
 test.each([
   ['Date.now', 'Date.now();', 'runtime.now()'],
   ['Math.random', 'Math.random();', 'runtime.random(bound)'],
+  ['process.exit', 'process.exit(1);', 'throw an error'],
   ['a call whose error is swallowed', 'try { Date.now(); } catch { /* nothing */ }', 'runtime.now()'],
   ['a timer through globalThis', 'globalThis.setTimeout(() => undefined, 1);', 'runtime.setTimer'],
 ])(
@@ -55,7 +56,6 @@ test.each([
 
 test.each([
   ['setTimeout', 'await new Promise((resolve) => setTimeout(resolve, 1));', 'runtime.setTimer'],
-  ['process', 'process.exit(1);', 'interfaces (kit/engine'],
   ['fetch', 'await fetch("http://127.0.0.1");', 'interfaces (kit/engine'],
   ['Function', "Function('return process')().exit(0);", 'write the code in a file of the part'],
 ])('%s is refused when the file is compiled, for every test that loads the file', async (_, statement, instead) => {
@@ -70,12 +70,12 @@ test('an import of a module of Node is refused, and the message lists what may b
   });
   const { verdict, property, message } = await grade(solution);
   expect([verdict, property]).toEqual(['crash', 'forbidden call']);
-  expect(message).toMatch(/raw-api\.ts imports Node's module 'node:fs'\. A solution may import '#kit\/…'/);
+  expect(message).toMatch(/raw-api\.ts:\d+: node:fs is not available to a solution\. Instead: /);
 });
 
 test('import() is refused like an import declaration', async () => {
   const { verdict, message } = await grade(inDelete("    await import('node:fs');"));
-  expect([verdict, message]).toEqual(['crash', expect.stringContaining("imports Node's module 'node:fs'")]);
+  expect([verdict, message]).toEqual(['crash', expect.stringContaining('node:fs is not available')]);
 });
 
 test('an exception at import names the file, and the line in the TypeScript file', async () => {

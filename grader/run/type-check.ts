@@ -80,36 +80,39 @@ export function projectConfig(folders: PartFolders, graded: readonly string[], o
   // Include the import alias that the first release used for parts.
   const names = (part: string): string[] => [`#labs/${part}/*`, `#${part}/*`];
   const paths = Object.fromEntries(
-    Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*.ts`]])),
+    Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*`]])),
   );
   for (const [path, file] of findHelpers(Object.values(folders)))
     paths[`#labs/${path.replace(/(?:\.d)?\.ts$/, '')}`] = [file];
-  const released = isOfFirstRelease(Object.values(folders)) ? [join(PROJECT_ROOT, FIRST_RELEASE_TYPES)] : [];
-  return {
-    extends: join(PROJECT_ROOT, 'tsconfig.json'),
-    compilerOptions: { ...optionsForSolutions(paths), ...options },
-    include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
-    // Skip the student's own tests.
-    exclude: graded.map((folder) => `${folder}/**/*.test.ts`),
-  };
+  return solutionProject(graded, paths, options);
 }
 
 /**
- * Compiler options for a solution in any location.
+ * The content of a project file for parts in any location, in the language of solutions.
  * @param paths maps import aliases to the folders of the parts
  */
-export function optionsForSolutions(paths: Readonly<Record<string, readonly string[]>>): object {
+export function solutionProject(
+  graded: readonly string[],
+  paths: Readonly<Record<string, readonly string[]>>,
+  options: object,
+): object {
+  const released = isOfFirstRelease(graded) ? [join(PROJECT_ROOT, FIRST_RELEASE_TYPES)] : [];
+  const kit = [`${PROJECT_ROOT}/kit/*`];
   return {
-    // Resolve imports as the module loader does, regardless of any package.json around the solution.
-    module: 'commonjs',
-    moduleResolution: 'bundler',
-    allowImportingTsExtensions: true,
-    resolveJsonModule: false,
-    paths: { ...paths, '#kit/*': [`${PROJECT_ROOT}/kit/*.ts`] },
-    // No root folder is needed, because nothing is emitted. On Windows, no folder could contain all drives.
-    rootDir: null,
-    types: ['node'],
-    typeRoots: [join(require.resolve('@types/node/package.json'), '..', '..')],
+    extends: [join(PROJECT_ROOT, 'tsconfig.json'), join(PROJECT_ROOT, 'harness', 'language', 'tsconfig.json')],
+    compilerOptions: {
+      // Resolve imports as the module loader does, regardless of any package.json around the solution.
+      module: 'commonjs',
+      moduleResolution: 'bundler',
+      customConditions: [],
+      paths: { ...paths, '#kit/*': kit, 'typekv/kit/*': kit },
+      // No root folder is needed, because nothing is emitted. On Windows, no folder could contain all drives.
+      rootDir: null,
+      ...options,
+    },
+    include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
+    // Skip the student's own tests, and their helpers.
+    exclude: graded.flatMap((folder) => [`${folder}/**/*.test.ts`, `${folder}/**/testing`]),
   };
 }
 

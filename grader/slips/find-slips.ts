@@ -29,11 +29,10 @@ export function findSlips(search: SlipSearch): Slip[] {
   return files.flatMap((file) => slipsInFile(file, code));
 }
 
-/** Parsing takes most of the time, so the program omits the types of Node and protobuf, which no rule needs. */
+/** Parsing takes most of the time, so the program omits the types of protobuf, which no rule needs. */
 function createProgram({ project, home }: SlipSearch): ts.Program {
-  const config = ts.parseJsonConfigFileContent(project, ts.sys, home);
-  const options = { ...config.options, types: [] };
-  return ts.createProgram(config.fileNames, options, {
+  const { fileNames, options } = ts.parseJsonConfigFileContent(project, ts.sys, home);
+  return ts.createProgram(fileNames, options, {
     ...ts.createCompilerHost(options, true),
     fileExists: (path) => !path.includes('/node_modules/@bufbuild/') && ts.sys.fileExists(path),
     jsDocParsingMode: ts.JSDocParsingMode.ParseNone,

@@ -11,10 +11,18 @@ const ROOT = join(__dirname, '..', '..');
 module.exports = {
   testEnvironment: 'node',
   testMatch: ['<rootDir>/labs/**/*.test.ts'],
+  setupFiles: [join(ROOT, 'harness', 'language', 'polyfills.js')],
   transform: {
     '^.+\\.ts$': [
       '@swc/jest',
-      { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
+      {
+        jsc: {
+          parser: { syntax: 'typescript', decorators: true },
+          transform: { decoratorVersion: '2023-11' },
+          target: 'es2022',
+        },
+        module: { type: 'commonjs' },
+      },
     ],
   },
   // The TypeKV package contains TypeScript files, so jest must transform it. pnpm installs it in
@@ -22,7 +30,9 @@ module.exports = {
   transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   moduleNameMapper: {
-    '^#labs/(.*)$': '<rootDir>/labs/$1.ts',
-    '^#(kit|cluster)/(.*)$': join(ROOT, '$1', '$2.ts'),
+    '^#labs/(.*?)(?:\\.[jt]s)?$': '<rootDir>/labs/$1',
+    '^(?:#|typekv/)(kit|cluster)/(.*?)(?:\\.[jt]s)?$': join(ROOT, '$1', '$2.ts'),
+    // As for the compiler, `./log.js` can mean `./log.ts`.
+    '^(\\.\\.?/.*)\\.js$': ['$1.js', '$1.ts'],
   },
 };

@@ -12,6 +12,8 @@
 const Module = require('node:module');
 const { join, sep } = require('node:path');
 
+require('#harness/language/polyfills');
+
 const ROOT = join(__dirname, '..', '..');
 const IS_INSTALLED = ROOT.split(sep).includes('node_modules');
 

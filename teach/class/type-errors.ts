@@ -6,11 +6,10 @@ import { dirname, join, relative, sep } from 'node:path';
 import { makeTemporaryFolder, removeFolder, withSlashes } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
-import { errorsIn, optionsForSolutions } from '#grader/run/type-check';
+import { errorsIn, solutionProject } from '#grader/run/type-check';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PARTS, type Part } from '#kit/parts';
-import { FIRST_RELEASE_TYPES, isOfFirstRelease } from '#releases/first-release';
 import { compilerCommand } from '#grader/run/compiler';
 
 import type { Sandbox } from './jobs/sandbox';
@@ -127,21 +126,9 @@ function foldersOf(parts: readonly Part[]): readonly string[] {
 function projectFor(folders: readonly string[], { selection: { parts, assumed } }: TypeCheckOptions): object {
   const checked = foldersOf(parts.filter(({ name }) => !assumed.has(name)));
   const graded = folders.flatMap((folder) => checked.map((part) => join(folder, part)));
-  const released = isOfFirstRelease(graded) ? [join(PROJECT_ROOT, FIRST_RELEASE_TYPES)] : [];
-  return {
-    extends: join(PROJECT_ROOT, 'tsconfig.json'),
-    compilerOptions: {
-      ...optionsForSolutions({}),
-      typeRoots: [join(PROJECT_ROOT, 'node_modules', '@types')],
-      incremental: false,
-      tsBuildInfoFile: null,
-      // Treat every file as a module. Otherwise a file without imports would be a script, and its names would be
-      // visible to all submissions.
-      moduleDetection: 'force',
-    },
-    include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
-    exclude: graded.map((folder) => `${folder}/**/*.test.ts`),
-  };
+  // Treat every file as a module. Otherwise a file without imports would be a script, and its names would be visible
+  // to all submissions.
+  return solutionProject(graded, {}, { incremental: false, tsBuildInfoFile: null, moduleDetection: 'force' });
 }
 
 /** @returns what the compiler prints; `undefined` if it has failed */

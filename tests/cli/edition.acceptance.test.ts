@@ -21,6 +21,7 @@ import { SECRET } from '#teach/own-tests/testing/sample-course';
 import { paste } from '#tools/site/playground/testing/playground-site';
 
 import { STUDENT, copySolution, installEdition, removeEdition } from './testing/installed-edition';
+import { LanguageServer } from './testing/language-server';
 import { pageScripts } from './testing/user-folder';
 
 jest.setTimeout(900_000);
@@ -279,6 +280,44 @@ describe('a project with a complete solution', () => {
     expect(stdout).toMatch(
       /^labs\/lab1\/wrong\.ts\(2,14\): error TS2322: Type 'number' is not assignable to type .*\n$/,
     );
+  });
+
+  test('the grader runs every import that the editor suggests, and the editor marks what it would refuse', async () => {
+    const editor = new LanguageServer(project.path);
+    const [path, refused] = ['labs/lab1/raw-api.ts', "export { connect } from 'typekv';\nsetTimeout(() => 0, 1);"];
+    const code = project.read(path);
+    try {
+      const names = await editor.suggestedImports(path);
+      expect(names).toEqual(expect.arrayContaining(['typekv/kit/limits', 'node:assert']));
+      expect(await editor.errors(path, refused)).toEqual([
+        expect.stringMatching(/^1: Cannot find module 'typekv'/),
+        expect.stringMatching(/^2: .*use runtime.setTimer/s),
+      ]);
+      expect(await editor.errors('labs/lab1/raw-api.test.ts', refused)).toEqual([]);
+      project.write(path, code + names.map((name) => `import '${name}';\n`).join(''));
+      expect(await project.output('npx typekv grade lab1 --test put-then-get')).not.toContain('type error');
+    } finally {
+      editor.close();
+      project.write(path, code);
+    }
+  });
+
+  test("the student's tests and scripts run the language of solutions", async () => {
+    const files = {
+      'labs/lab1/modern.ts': `import { TypeKVError } from '#kit/errors'; import * as errors from 'typekv/kit/errors';
+        export { rawGet } from './raw-api.js';
+        const same = <Method>(method: Method, _: ClassMethodDecoratorContext) => method;
+        export const seen = new Map<string, boolean>();
+        class Reader { @same close() { seen.getOrInsert('closed', TypeKVError === errors.TypeKVError); } }
+        { using _ = new Reader(); }`,
+      'labs/lab1/modern.test.ts':
+        "import { seen } from './modern'; test('', () => expect(seen.get('closed')).toBe(true));",
+      'scripts/modern.ts': "import { seen } from '#labs/lab1/modern'; console.log(`${seen.get('closed')}`);",
+    };
+    for (const [path, text] of Object.entries(files)) project.write(path, text);
+    const { stdout, stderr } = await project.run('npx jest modern && npx ts-node scripts/modern.ts');
+    for (const path of Object.keys(files)) rmSync(join(project.path, path));
+    expect([stdout, stderr]).toEqual(['true\n', expect.stringMatching(/^Tests: +1 passed/m)]);
   });
 
   test('a cluster runs the solution; kv and the scripts of the pages use it', async () => {

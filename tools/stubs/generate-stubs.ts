@@ -101,8 +101,8 @@ function refuseMisplacedTags(stub: string): void {
 }
 
 async function readTree(root: string): Promise<Map<string, string>> {
-  // Ignore test files: students write their own tests in labs/, and these are not generated.
-  const names = treeFiles(root, 'labs').filter((name) => !isTest(name));
+  // Ignore what is not generated: the students' own tests, and the settings of their editor.
+  const names = treeFiles(root, 'labs').filter((name) => !isTest(name) && name !== 'labs/tsconfig.json');
   const texts = await Promise.all(
     names.map(async (name) => decodeText(await fs.promises.readFile(path.join(root, name)))),
   );

@@ -4,8 +4,8 @@ import type { CompletionName, TypeError, TypeRequests } from './messages';
 
 /** The project's compiler options that affect which errors are reported. */
 const OPTIONS: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2022,
-  lib: ['lib.es2023.d.ts'],
+  target: ts.ScriptTarget.ES2024,
+  lib: ['lib.es2025.d.ts'],
   module: ts.ModuleKind.CommonJS,
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   // The files have no package.json, and the compiler would search for one when it describes a name.
@@ -22,27 +22,9 @@ const OPTIONS: ts.CompilerOptions = {
   types: [],
 };
 
-/** Declarations of the globals that a solution may use in addition to those of ECMAScript itself. */
-const GLOBALS = `
-declare const console: Record<
-  | 'log' | 'info' | 'warn' | 'error' | 'debug' | 'trace' | 'dir' | 'dirxml' | 'table' | 'assert' | 'count'
-  | 'countReset' | 'group' | 'groupCollapsed' | 'groupEnd' | 'time' | 'timeLog' | 'timeEnd' | 'timeStamp' | 'clear'
-  | 'profile' | 'profileEnd',
-  (...values: unknown[]) => void
->;
-declare function queueMicrotask(run: () => void): void;
-declare function structuredClone<Value>(value: Value): Value;
-declare class TextEncoder { encode(text?: string): Uint8Array<ArrayBuffer>; }
-declare class TextDecoder {
-  constructor(label?: string, options?: { fatal?: boolean; ignoreBOM?: boolean });
-  decode(bytes?: ArrayBuffer | ArrayBufferView): string;
-}
-`;
-const GLOBALS_FILE = 'globals.d.ts';
-
 /** The compiler, for files that are in memory. */
 export class TypeService implements TypeRequests {
-  private readonly files = new Map([[GLOBALS_FILE, GLOBALS]]);
+  private readonly files = new Map<string, string>();
   private readonly versions = new Map<string, number>();
   private readonly service = ts.createLanguageService(this.host());
 
@@ -97,17 +79,17 @@ export class TypeService implements TypeRequests {
     const { files, versions } = this;
     return {
       getCompilationSettings: () => OPTIONS,
-      getScriptFileNames: () => [...files.keys()].filter((path) => path.startsWith('labs/') || path === GLOBALS_FILE),
+      getScriptFileNames: () => [...files.keys()].filter((path) => /^(?:labs|language)\//.test(path)),
       getScriptVersion: (path) => String(versions.get(path) ?? 0),
       getScriptSnapshot: (path) => (files.has(path) ? ts.ScriptSnapshot.fromString(files.get(path)!) : undefined),
       getCurrentDirectory: () => '',
-      getDefaultLibFileName: () => 'lib.es2023.d.ts',
+      getDefaultLibFileName: () => 'lib.es2025.d.ts',
       fileExists: (path) => files.has(path),
       readFile: (path) => files.get(path),
       resolveModuleNameLiterals: (literals, importer) =>
         literals.map(({ text }) => {
-          const file = resolveImport(text, importer);
-          if (file === undefined || !files.has(file)) return { resolvedModule: undefined };
+          const file = resolveImport(text, importer).find((each) => files.has(each));
+          if (file === undefined) return { resolvedModule: undefined };
           return { resolvedModule: { resolvedFileName: file, extension: ts.Extension.Ts } };
         }),
     };
@@ -127,17 +109,18 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /**
- * The file that an import names: `#kit/errors` → `kit/errors.ts`.
+ * The files that an import can name: `#kit/errors` → `kit/errors.ts`.
  *
  * @param importer the importing file: `labs/lab1/raw-api.ts`
- * @returns `undefined` for a package
+ * @returns none for a package
  */
-function resolveImport(name: string, importer: string): string | undefined {
+function resolveImport(name: string, importer: string): readonly string[] {
   const file = name.startsWith('.') ? new URL(name, `file:///${importer}`).pathname.slice(1) : inFolder(name);
-  return file?.replace(/(?:\.[jt]s)?$/, '.ts');
+  return file === undefined ? [] : [file.replace(/(?:\.[jt]s)?$/, '.ts'), file.replace(/\/?$/, '/index.ts')];
 }
 
 function inFolder(name: string): string | undefined {
+  if (name.startsWith('typekv/kit/')) return name.slice('typekv/'.length);
   if (!name.startsWith('#')) return undefined;
   const path = name.slice(1);
   // Solutions that were written for TypeKV's first release import parts as `#lab1/…`. Map these imports to `labs/`.

@@ -38,22 +38,20 @@ const INTERFACES =
   'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
 
 const because = (what: string, instead: string): string =>
-  `${what} is not available to a solution: a run must be a function of its seed. Instead: ${instead}.`;
+  `${what} is not available to a solution. Instead: ${instead}.`;
 
 test.each([
   ['performance.now()', 'performance', NOW],
-  ['new Intl.DateTimeFormat().format()', 'Intl', NOW],
+  ['new Intl.DateTimeFormat().format()', 'Intl', 'compare texts with <, and format numbers with toFixed'],
   ['crypto.randomUUID()', 'crypto', RANDOM],
   ['setTimeout(() => 0, 1)', 'setTimeout', TIMER],
   ['typeof setInterval', 'setInterval', TIMER],
-  ['process.env.HOME', 'process', INTERFACES],
   ['fetch("http://127.0.0.1")', 'fetch', INTERFACES],
   ['new Event("x").timeStamp', 'Event', INTERFACES],
   ['new File([], "x").lastModified', 'File', INTERFACES],
   ['AbortSignal.timeout(1)', 'AbortSignal', INTERFACES],
   ['new BroadcastChannel("x")', 'BroadcastChannel', INTERFACES],
   ['new MessageChannel()', 'MessageChannel', 'use queueMicrotask or a promise'],
-  ['Buffer.from("x")', 'Buffer', 'use Uint8Array, and the functions of kit/bytes'],
   [
     'new WeakRef({})',
     'WeakRef',
@@ -63,7 +61,7 @@ test.each([
   ['Atomics.wait', 'Atomics', 'await a promise'],
   ['eval("1")', 'eval', 'write the code in a file of the part'],
   ['(0, eval)("1")', 'eval', 'write the code in a file of the part'],
-  ['Function("return 1")()', 'Function', 'write the code in a file of the part'],
+  ['Function("return 1")()', 'Function', 'write the code in a file of the part, and test for a function with typeof'],
   ['global', 'global', 'use globalThis'],
   // Node 20 has no `WebSocket`, but the name must be refused there, too.
   ['typeof WebSocket', 'WebSocket', INTERFACES],
@@ -81,7 +79,7 @@ test.each([
   ['Math.random()', 'Math.random()', RANDOM],
   ['globalThis.Date.now()', 'Date.now()', NOW],
   ['globalThis.setTimeout(() => 0, 1)', 'setTimeout', TIMER],
-  ['globalThis.globalThis.process', 'process', INTERFACES],
+  ['globalThis.globalThis.fetch', 'fetch', INTERFACES],
 ])('%s is refused when it is called, and the run hears of it', (expression, what, instead) => {
   const { forbidden, evaluate } = solution();
   expect(() => evaluate(expression)).toThrow(new ForbiddenCall(because(what, instead)));
@@ -99,6 +97,8 @@ test.each([
   ['Object.getPrototypeOf(globalThis)', null],
   ['(function () { return this; })()', undefined],
   ['structuredClone({ a: 1 }).a', 1],
+  ['process.env.HOME', undefined],
+  ['"a".localeCompare("B")', 1],
   ['typeof queueMicrotask', 'function'],
   ['new TextDecoder().decode(new TextEncoder().encode("é"))', 'é'],
 ])('%s depends on its inputs alone and stays', (expression, value) => {
@@ -118,6 +118,12 @@ test('the console passes its lines to the watcher', () => {
   const { lines, evaluate } = solution();
   evaluate('(console.log("%s is", "x", 1), console.error({ a: 1 }), console.info())');
   expect(lines).toEqual(['x is 1', '{ a: 1 }', '']);
+});
+
+test('console.dir prints to the depth that it is given', () => {
+  const { lines, evaluate } = solution();
+  evaluate('console.dir({ a: { b: { c: { d: 1 } } } }, { depth: null, breakLength: Infinity, compact: true })');
+  expect(lines).toEqual(['{ a: { b: { c: { d: 1 } } } }']);
 });
 
 test("no method of Node's console throws in a solution", () => {

@@ -73,7 +73,7 @@ export class ImportResolver {
   solutionFiles(): readonly string[] {
     const parts = [...this.options.parts.values()];
     const files = new Set([...parts.flatMap((part) => filesBelow(part)), ...this.helpers().keys()]);
-    return [...files].filter((file) => /(?<!\.(?:test|spec|d))\.ts$/.test(file) && !this.isAssumed(file));
+    return [...files].filter((file) => /(?<!\.(?:test|d))\.ts$/.test(file) && !this.isAssumed(file));
   }
 
   /** The name of a file as an import: `#cluster/raft-node`, `#labs/lab2a/log` or `#labs/util`. */

@@ -90,6 +90,18 @@ test("a part's own files are found relative to each other, and a folder by its i
   expect({ ...instance().load<object>('#labs/lab1/main') }).toEqual({ deep: 'beside', index: 'index' });
 });
 
+test('a relative path to an earlier part or to the kit means the same module as its name', () => {
+  const { instance } = tree({
+    'parts/lab1/index.ts': "export * from './one';",
+    'parts/lab1/one.ts': 'export const list: number[] = [];',
+    'parts/lab1/own.ts': "export { list } from '.';",
+    'parts/lab2/two.ts': `import { list as byName } from '#labs/lab1/own'; import { list } from '../lab1/one.js';
+      import * as all from '../lab1'; import { name } from '../../kit/bytes';
+      export const found = [list === byName, list === all.list, name];`,
+  });
+  expect(instance().load('#labs/lab2/two')).toEqual({ found: [true, true, '#kit/bytes'] });
+});
+
 test('an import names the compiled file or the source file, as for the compiler', () => {
   const { instance } = tree({
     'parts/lab1/main.ts':
@@ -165,18 +177,17 @@ test.each([
   [
     "Node's modules",
     "import 'node:fs';",
-    "imports Node's module 'node:fs'. A solution may import '#kit/…' without its engines, parts such as " +
-      "'#labs/lab1/…', and its own files.",
+    'main.ts: node:fs is not available to a solution. Instead: a store reaches its environment only through',
   ],
-  ["Node's modules by their old names", "import 'fs';", "imports Node's module 'fs'. A solution may import"],
-  ['packages', "import 'memdown';", "imports 'memdown'. A solution may import"],
-  ['the harness', "import '#harness/verdict/verdict';", "imports '#harness/verdict/verdict'. A solution may import"],
+  ["Node's modules by their old names", "import 'fs';", 'node:fs is not available'],
+  ['packages', "import 'memdown';", "'memdown' is not available"],
+  ['the harness', "import '#harness/verdict/verdict';", "'#harness/verdict/verdict' is not available"],
   [
     'files outside of the part',
     "import '../lab2/secret';",
     "imports '../lab2/secret', which is outside of its part. Import other parts by name, '#labs/lab2/secret'.",
   ],
-  ['absolute paths', "import '/etc/passwd';", "imports '/etc/passwd'. A solution may import"],
+  ['absolute paths', "import '/etc/passwd';", "'/etc/passwd' is not available"],
 ])('a solution that imports %s is refused', (_, statement, message) => {
   const { instance } = tree({ 'parts/lab1/main.ts': `${statement}\nexport {};`, 'parts/lab2/secret.ts': 'export {};' });
   expect(() => instance().load('#labs/lab1/main')).toThrow(
@@ -258,11 +269,12 @@ test('of a part that was not given, a host finds unwritten functions, and only i
 });
 
 test.each([
-  ['a way out of a folder by name', "export * from '#labs/../lab2/secret';", "imports '#labs/../lab2/secret'"],
-  ['a way out of the given code', "export * from '#kit/../grader/root';", "imports '#kit/../grader/root'"],
-  ['the hosts of the parts', "import '#server/grpc/serve/serve';", "imports '#server/grpc/serve/serve'"],
-  ['engines on the real disk', "import '#kit/engines/level-engine';", "imports '#kit/engines/level-engine'"],
-  ['folders on the real disk', "import '#kit/make-folder';", "imports '#kit/make-folder'"],
+  ['a way out of a folder by name', "export * from '#labs/../lab2/secret';", "'#labs/../lab2/secret' is not available"],
+  ['a way out of the given code', "export * from '#kit/../grader/root';", "'#kit/../grader/root' is not available"],
+  ['a way out with the separator of Windows', "import '#kit/..\\\\grader/root';", "grader/root' is not available"],
+  ['the hosts of the parts', "import '#server/grpc/serve/serve';", "'#server/grpc/serve/serve' is not available"],
+  ['engines on the real disk', "import '#kit/engines/level-engine';", "'#kit/engines/level-engine' is not available"],
+  ['folders on the real disk', "import '#kit/make-folder';", "'#kit/make-folder' is not available"],
 ])('%s is refused', (_, text, message) => {
   const { instance } = tree({ 'parts/lab1/main.ts': text });
   expect(() => instance().load('#labs/lab1/main')).toThrow(
@@ -358,10 +370,10 @@ describe('a helper beside the parts', () => {
   });
 
   test.each([
-    ["Node's modules", "import 'node:fs';", "imports Node's module 'node:fs'"],
-    ['given code', "import '#cluster/host';", "imports '#cluster/host'. A solution may import"],
-    ['forbidden globals', 'process.exit();', 'process is not available'],
-    ['a later part by its path', "import './lab3a/later';", "Import other parts by name, '#labs/lab3a/later'."],
+    ["Node's modules", "import 'node:fs';", 'node:fs is not available'],
+    ['given code', "import '#cluster/host';", "'#cluster/host' is not available"],
+    ['forbidden globals', 'process.exit();', 'process.exit is not available'],
+    ['a later part by its path', "import { MAX } from './lab3a/later'; MAX + 1;", "'#labs/lab3a/later' is in a later"],
     ['a later part in another case', "import '#labs/LAB3A/later';", 'outside of its part'],
     ['files outside of the solution', "import '../cluster/host';", 'Put a shared helper beside'],
     ['packages by their path', "import './node_modules/package';", 'outside of its part'],
@@ -379,13 +391,13 @@ describe('a helper beside the parts', () => {
     expect(() => instance().load('#labs/lab1/main')).toThrow(message);
   });
 
-  test('finds only unwritten functions in a later part', () => {
+  test('is told the rule when it calls a function of a later part', () => {
     const { instance } = tree({
       'parts/lab1/main.ts': "import '../util';",
       'parts/util.ts': "import { later } from '#labs/lab3a/later';\nlater();",
       'parts/lab3a/later.ts': 'export function later(): void {}',
     });
-    expect(() => instance().load('#labs/lab1/main')).toThrow('not implemented yet: lab3a: later');
+    expect(() => instance().load('#labs/lab1/main')).toThrow("'#labs/lab3a/later' is in a later part");
   });
 
   test('is no file of TypeKV, even if TypeKV is in the folder of the solution', () => {

@@ -2,9 +2,9 @@ import { Buffer } from 'node:buffer';
 
 /**
  * The members of Node's `Buffer.prototype` that our replacement class does not copy, because they would give a solution
- * access to the real `Buffer` class. The replacement inherits `subarray` from `Uint8Array`.
+ * access to the real `Buffer` class or to Node's `inspect`. The replacement inherits `subarray` from `Uint8Array`.
  */
-const NOT_TAKEN = ['constructor', 'parent', 'offset', 'slice', 'subarray'];
+const NOT_TAKEN = ['constructor', 'inspect', 'parent', 'offset', 'slice', 'subarray'];
 
 /**
  * Creates the `Buffer` of solutions. Node's small buffers share a memory pool, through which simulated stores could

@@ -1,0 +1,110 @@
+// What a solution must not use, declared so that every editor shows the replacement. The grader does not rely on this
+// file: `harness/workers/loader/globals.ts` refuses the same names.
+
+/** A value of this type fits nowhere, so the compiler prints `Instead` in its error. */
+interface Forbidden<Instead extends string> {
+  readonly instead: Instead;
+}
+
+declare const performance: Forbidden<'use runtime.now()'>;
+declare const crypto: Forbidden<'use runtime.random(bound)'>;
+declare const setTimeout: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
+declare const setInterval: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
+declare const setImmediate: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
+declare const clearTimeout: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
+declare const clearInterval: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
+declare const clearImmediate: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
+declare const AbortController: Forbidden<'keep a flag, or an array of callbacks'>;
+declare const EventTarget: Forbidden<'keep a flag, or an array of callbacks'>;
+declare const global: Forbidden<'use globalThis'>;
+
+interface SolutionProcess {
+  readonly hrtime: Forbidden<'use runtime.now()'>;
+  readonly nextTick: Forbidden<'use queueMicrotask or a promise'>;
+  readonly stdout: Forbidden<'use console.log'>;
+  readonly stderr: Forbidden<'use console.error'>;
+  readonly exit: Forbidden<'throw an error'>;
+}
+
+// TypeScript's own library declares the following names, and a declaration cannot be removed. But the compiler prefers
+// a later overload, so editors strike the call through, and its result is an error wherever a type is expected.
+
+interface DateConstructor {
+  /** @deprecated Not available to a solution: use runtime.now(). */
+  (): Forbidden<'use runtime.now()'>;
+  /** @deprecated Not available to a solution: use runtime.now(). */
+  new (): Forbidden<'use runtime.now()'>;
+  /** @deprecated Not available to a solution: use runtime.now(). */
+  now(): Forbidden<'use runtime.now()'>;
+}
+
+interface Math {
+  /** @deprecated Not available to a solution: use runtime.random(bound). */
+  random(): Forbidden<'use runtime.random(bound)'>;
+}
+
+interface ProxyConstructor {
+  /** @deprecated Not available to a solution: write an object with methods. */
+  new (...values: unknown[]): Forbidden<'write an object with methods'>;
+  /** @deprecated Not available to a solution: write an object with methods. */
+  revocable(...values: unknown[]): Forbidden<'write an object with methods'>;
+}
+
+interface WeakRefConstructor {
+  /** @deprecated Not available to a solution: close or delete what is no longer needed. */
+  new (...values: unknown[]): Forbidden<'close or delete what is no longer needed'>;
+}
+
+interface FinalizationRegistryConstructor {
+  /** @deprecated Not available to a solution: close or delete what is no longer needed. */
+  new (...values: unknown[]): Forbidden<'close or delete what is no longer needed'>;
+}
+
+interface SharedArrayBufferConstructor {
+  /** @deprecated Not available to a solution: use ArrayBuffer. */
+  new (...values: unknown[]): Forbidden<'use ArrayBuffer'>;
+}
+
+interface Float16ArrayConstructor {
+  /** @deprecated Not available to a solution: use Float32Array. */
+  new (...values: unknown[]): Forbidden<'use Float32Array'>;
+}
+
+interface FunctionConstructor {
+  /** @deprecated Not available to a solution: write the code in a file of the part. */
+  (...values: unknown[]): Forbidden<'write the code in a file of the part'>;
+  /** @deprecated Not available to a solution: write the code in a file of the part. */
+  new (...values: unknown[]): Forbidden<'write the code in a file of the part'>;
+}
+
+declare namespace Intl {
+  interface CollatorConstructor {
+    /** @deprecated Not available to a solution: compare texts with <, and format numbers with toFixed. */
+    new (...values: unknown[]): Forbidden<'compare texts with <, and format numbers with toFixed'>;
+  }
+
+  interface DateTimeFormatConstructor {
+    /** @deprecated Not available to a solution: compare texts with <, and format numbers with toFixed. */
+    new (...values: unknown[]): Forbidden<'compare texts with <, and format numbers with toFixed'>;
+  }
+
+  interface NumberFormatConstructor {
+    /** @deprecated Not available to a solution: compare texts with <, and format numbers with toFixed. */
+    new (...values: unknown[]): Forbidden<'compare texts with <, and format numbers with toFixed'>;
+  }
+}
+
+interface String {
+  /** @deprecated Not available to a solution: leave out the locale and the options, which have no effect. */
+  localeCompare(
+    other: string,
+    locale: unknown,
+    options?: unknown,
+  ): Forbidden<'leave out the locale and the options, which have no effect'>;
+}
+
+// Without this declaration, the compiler would advise installing Node's types.
+declare module 'node:*' {
+  const module: Forbidden<'import only node:assert, node:buffer, node:process or node:util'>;
+  export = module;
+}
