@@ -6,6 +6,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BothHosts } from './testing/both-hosts';
+import { STATEMENT_LINE, richSolution } from './testing/rich-solution';
 
 /** Only every n-th graded test is compared here; this constant is n. The nightly test compares all of them. */
 const SAMPLE = 8;
@@ -28,6 +29,17 @@ describeInBrowser('the grader', () => {
   test('a disk error that nothing handles crashes its server at the same event', async () => {
     const tests = [{ id: 'lab7b/crashes', firstSeed: 1, seeds: 3 }];
     const { node, browser } = await hosts.grade(join(PROJECT_ROOT, 'reference'), tests);
+    expect(browser).toEqual(node);
+  });
+
+  test.each([
+    ['passes with the same events', '', { verdict: 'pass' }],
+    ['fails at the same line', "throw new Error('mistake');", { place: `lab1/steps.ts:${STATEMENT_LINE}` }],
+  ])('a solution with namespaces, decorators, using and an import cycle %s', async (_, statement, expected) => {
+    const solution = richSolution(statement);
+    const { node, browser } = await hosts.grade(solution.folder, [{ id: 'lab1/delete', firstSeed: 1, seeds: 2 }]);
+    solution.discard();
+    expect(node[0]).toMatchObject(expected);
     expect(browser).toEqual(node);
   });
 

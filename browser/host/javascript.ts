@@ -1,10 +1,14 @@
 /** The browser's replacement for `harness/workers/loader/javascript.ts`. */
 import { transform } from 'sucrase';
 
+import { type Precompiled, precompiledPath } from '#cli/debug/precompiled';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { showPath } from '#harness/workers/loader/show-path';
 import { SolutionError } from '#harness/workers/loader/solution-error';
+import { decodeText } from '#kit/decode-text';
 
+import { readFileSync, statSync } from './file-system';
+import { SOURCE_START, onSourceLines } from './source-layout';
 import { withRounds } from './watch-loops';
 
 const compiledSources = new Map<string, string>();
@@ -30,31 +34,35 @@ export function evaluate(file: string, expression: string): unknown {
 
 /** The compiled code. Each line of the source stays on its line. */
 export function toJavaScript(file: string, source: string): string {
-  let code = compiledSources.get(source);
-  if (code === undefined) {
-    code = compile(file, source);
-    compiledSources.set(source, code);
-  }
-  return code;
+  const precompiled = readPrecompiled(file);
+  if (precompiled === null) return compileOnce(file, source, compileOurs);
+  if ('error' in precompiled) throw new SolutionError(precompiled.error);
+  return compileOnce(file, precompiled.code, onSourceLines);
 }
 
-function compile(file: string, source: string): string {
+function readPrecompiled(file: string): Precompiled {
+  const path = precompiledPath(file);
+  return statSync(path).isFile() ? (JSON.parse(decodeText(readFileSync(path))) as Precompiled) : null;
+}
+
+function compileOnce(file: string, text: string, compile: (text: string) => string): string {
   try {
-    const { code } = transform(source.replace(/^#!/, '//'), {
-      transforms: ['typescript', 'imports'],
-      // Without this option, class fields that have no initializer would be dropped.
-      disableESTransforms: true,
-      preserveDynamicImport: true,
-    });
-    return withPlainCalls(code);
+    if (!compiledSources.has(text)) compiledSources.set(text, compile(text));
+    return compiledSources.get(text)!;
   } catch (error) {
-    // The compiler appends the position as `(12:5)`. Rewrite it into the usual form, which the page turns into a link.
+    // The parser appends the position as `(12:5)`. Rewrite it into the usual form, which the page turns into a link.
     const message = (error as Error).message.replace(
       /^(.*) \((\d+:\d+)\)$/s,
       (_, what: string, at: string) => `${showPath(file)}:${at}: ${what}`,
     );
     throw new SolutionError(`${showPath(file)} does not compile:\n${message}`);
   }
+}
+
+/** Compiles given code, a stub or the reference. sucrase is small and fast, but knows only a part of TypeScript. */
+function compileOurs(source: string): string {
+  // Without `disableESTransforms`, class fields that have no initializer would be dropped.
+  return withPlainCalls(transform(source, { transforms: ['typescript', 'imports'], disableESTransforms: true }).code);
 }
 
 /**
@@ -67,14 +75,15 @@ function withPlainCalls(code: string): string {
 
 /**
  * Maps a position in the compiled code to the source. No source map is needed, because compilation preserves line
- * numbers.
+ * numbers. The compiler's helpers have no place in the source.
  */
-export function originalPlaces(): (place: CodePlace) => CodePlace | undefined {
-  return (place) => place;
+export function originalPlaces(code: string): (place: CodePlace) => CodePlace | undefined {
+  const start = code.indexOf(SOURCE_START);
+  return (place) => (place.line === 1 && place.column < start ? undefined : place);
 }
 
-export function originalLine(_code: string, line: number): number | undefined {
-  return line;
+export function originalLine(code: string, line: number, column: number): number | undefined {
+  return originalPlaces(code)({ line, column })?.line;
 }
 
 /** Does nothing in a browser: the compiled code has the same line numbers as the source. */

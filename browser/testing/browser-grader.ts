@@ -6,6 +6,8 @@ import { pathToFileURL } from 'node:url';
 import { type Page, chromium } from 'playwright-core';
 
 import { bundle } from '#browser/build/bundle';
+import { precompile } from '#browser/playground/types/precompile';
+import { precompiledFiles } from '#cli/debug/precompiled';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM } from '#harness/report/testing/chromium';
@@ -59,7 +61,13 @@ function gradeIn(tab: Page, request: GradingRequest): Promise<readonly GradingRe
   );
 }
 
+/** As in the playground, a solution is precompiled, and the reference itself is not. */
 function solutionIn(folder: string): Pick<GradingRequest, 'files' | 'folders'> {
-  const files = { ...below(HOME, givenSources(PROJECT_ROOT)), ...below(`${HOME}/labs`, sourcesIn(folder)) };
+  const sources = below('labs', sourcesIn(folder));
+  const written = folder === join(PROJECT_ROOT, 'reference') ? [] : Object.entries(sources);
+  const files = {
+    ...below(HOME, { ...givenSources(PROJECT_ROOT), ...sources }),
+    ...precompiledFiles(HOME, Object.fromEntries(written.map(([path, text]) => [path, precompile(path, text)]))),
+  };
   return { files, folders: Object.fromEntries(PART_FOLDERS.map((part) => [part, `${HOME}/labs/${part}`])) };
 }

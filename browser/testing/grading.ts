@@ -24,8 +24,9 @@ export function resultOf(run: TestRun): object {
   const { explanation } = run;
   const { verdict, property, message } = run.smallestFailure?.failure ?? { verdict: 'pass', property: '', message: '' };
   const [loop = ''] = /[\w-]+\.ts:\d+ does not end/.exec(message) ?? [];
+  const [place = ''] = /lab\d\w*\/[\w-]+\.ts:\d+/.exec(message) ?? [];
   const shrunk = explanation && { ...explanation, message: '', part: explanation.part.events.map(withoutStacks) };
-  return { id: run.test.id, verdict, property, loop, ...run.summary(), shrunk };
+  return { id: run.test.id, verdict, property, loop, place, ...run.summary(), shrunk };
 }
 
 /**

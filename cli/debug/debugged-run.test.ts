@@ -5,6 +5,7 @@ import { select } from '#grader/run/plan/plan';
 import { atImport } from '#grader/run/testing/broken-solution';
 
 import { debuggedRun } from './debugged-run';
+import { precompiledPath } from './precompiled';
 import { withFreeRun } from './with-free-run';
 
 test('the page gets the run of a seed, and the code of the solution and of the given files', () => {
@@ -36,4 +37,13 @@ test('the page gets the helpers of the solution', () => {
   const { files } = debuggedRun(select({ parts: ['lab2b'], test: 'crashes' }), solution.folder);
   solution.discard();
   expect(files['/typekv/labs/util.ts']).toBe('// a helper');
+});
+
+test('the page gets each file of the solution compiled, or the reason why it does not compile', () => {
+  const solution = atImport('const size = ;');
+  const { files } = debuggedRun(select({ parts: ['lab2b'], test: 'crashes' }), solution.folder);
+  solution.discard();
+  const read = (name: string): unknown => JSON.parse(files[precompiledPath(`/typekv/labs/lab1/${name}`)]!);
+  expect(read('standalone-storage.ts')).toEqual({ code: expect.stringContaining('require("#kit/errors")') });
+  expect(read('raw-api.ts')).toEqual({ error: expect.stringMatching(/^labs.lab1.raw-api\.ts does not compile/) });
 });

@@ -7,10 +7,13 @@ import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { findHelpers } from '#harness/workers/loader/helper-files';
+import { toJavaScript } from '#harness/workers/loader/javascript';
+import { SolutionError } from '#harness/workers/loader/solution-error';
 import { decodeText } from '#kit/decode-text';
 
 import { below, givenSources, sourcesIn } from './solution-files';
 import type { DebuggedRun } from './messages';
+import { type Precompiled, precompiledFiles } from './precompiled';
 
 /** The root of the page's virtual file system. */
 const HOME = '/typekv';
@@ -28,19 +31,29 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
     );
   const folders = foldersFor(findSolution(solutionName), selection.parts, selection.assumed);
   const parts = Object.entries(folders).filter(([, folder]) => existsSync(folder));
-  const files = parts.map(([part, folder]) => below(`${HOME}/labs/${part}`, sourcesIn(folder)));
+  const sources = parts.flatMap(([part, folder]) => Object.entries(below(`labs/${part}`, sourcesIn(folder))));
   for (const [path, file] of findHelpers(Object.values(folders)))
-    files.push({ [`${HOME}/labs/${path}`]: decodeText(readFileSync(file)) });
+    sources.push([`labs/${path}`, decodeText(readFileSync(file))]);
   return {
     testId: test.id,
     seed: firstSeed,
     variation,
     folders: Object.fromEntries(Object.keys(folders).map((part) => [part, `${HOME}/labs/${part}`])),
-    files: Object.assign(
-      below(HOME, givenSources(PROJECT_ROOT, isWithoutPoints(test.part))),
-      ...files,
-    ) as DebuggedRun['files'],
+    files: {
+      ...below(HOME, givenSources(PROJECT_ROOT, isWithoutPoints(test.part))),
+      ...below(HOME, Object.fromEntries(sources)),
+      ...precompiledFiles(HOME, Object.fromEntries(sources.map(([path, text]) => [path, precompile(path, text)]))),
+    },
   };
+}
+
+function precompile(path: string, source: string): Precompiled {
+  try {
+    return { code: toJavaScript(path, source) };
+  } catch (error) {
+    if (error instanceof SolutionError) return { error: error.message };
+    throw error;
+  }
 }
 
 function onlyTest({ tests }: Selection): PlannedTest {

@@ -16,7 +16,7 @@ export interface DebuggedRun {
   readonly variation: RunVariation;
   /** The folder of each part. */
   readonly folders: Readonly<Record<string, string>>;
-  /** The student's code and the given code, by path. */
+  /** The student's code, also precompiled, and the given code, by path. */
   readonly files: Readonly<Record<string, string>>;
 }
 

@@ -10,6 +10,7 @@ import { loadReference } from './assumed-parts';
 import { SavedFiles } from './files/saved-files';
 import { VersionStorage, openStorage } from './files/version-storage';
 import { debuggedRun, whenReady } from './open-debugger';
+import { TypeChecker } from './type-checker';
 
 const SEED = 1;
 
@@ -45,7 +46,9 @@ async function main(): Promise<void> {
     ready,
   ]);
   const assumed = { parts: parts.map((each) => each.name), files };
-  frame.contentWindow!.postMessage(debuggedRun({ testId, seed: SEED, variation: {} }, saved.all(), assumed), '*');
+  const compiler = (): Promise<TypeChecker> => TypeChecker.load(() => ({}));
+  const run = await debuggedRun({ testId, seed: SEED, variation: {} }, saved.all(), assumed, compiler);
+  frame.contentWindow!.postMessage(run, '*');
   frame.focus();
 }
 

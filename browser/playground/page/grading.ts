@@ -8,11 +8,14 @@ import type { AssumedParts } from './assumed-parts';
 import { ClickGuard } from './click-guard';
 import type { Place } from './linked-text';
 import { openDebugger } from './open-debugger';
+import { precompileSolution } from './precompile-solution';
 import { ReportPane } from './report-pane';
 import { ResultView } from './result-view';
+import type { TypeChecker } from './type-checker';
 
 export interface GradingOptions {
   readonly grader: Promise<PlaygroundGrader>;
+  readonly compiler: () => Promise<TypeChecker>;
   readonly assumed: AssumedParts;
   /** The solution as it is now. */
   readonly files: () => Files;
@@ -95,12 +98,17 @@ export class PlaygroundGrading {
   }
 
   private async run(attempt: Attempt, part: Part, tests: readonly string[] | undefined): Promise<void> {
-    const [grader, assumed] = await Promise.all([this.options.grader, this.options.assumed.of(part)]);
+    const [grader, assumed, precompiled] = await Promise.all([
+      this.options.grader,
+      this.options.assumed.of(part),
+      precompileSolution(attempt.files, this.options.compiler),
+    ]);
     if (this.attempt !== attempt) return;
     const request = {
       part: part.name,
       tests,
       solution: attempt.files,
+      precompiled,
       reference: assumed.files,
       assumed: assumed.parts,
     };
@@ -139,7 +147,9 @@ export class PlaygroundGrading {
   }
 
   private debug(run: FailedRun): void {
-    const { files, assumed } = this.options;
-    openDebugger(run, files(), assumed.of(this.part!)).catch((error: Error) => this.results.say(error.message));
+    const { files, assumed, compiler } = this.options;
+    openDebugger(run, files(), assumed.of(this.part!), compiler).catch((error: Error) =>
+      this.results.say(error.message),
+    );
   }
 }

@@ -1,8 +1,11 @@
 import type { DebuggedRun } from '#cli/debug/messages';
+import { precompiledFiles } from '#cli/debug/precompiled';
 import { PARTS } from '#kit/parts';
 
 import type { FailedRun, Files } from '../program/interface';
 import type { Assumed } from './assumed-parts';
+import { precompileSolution } from './precompile-solution';
+import type { TypeChecker } from './type-checker';
 
 /** The root of the debugger's virtual file system. */
 const HOME = '/typekv';
@@ -12,13 +15,24 @@ const HOME = '/typekv';
  * the new page.
  * @param assumed the parts that are taken from the reference
  */
-export async function openDebugger(failed: FailedRun, solution: Files, assumed: Promise<Assumed>): Promise<void> {
+export async function openDebugger(
+  failed: FailedRun,
+  solution: Files,
+  assumed: Promise<Assumed>,
+  compiler: () => Promise<TypeChecker>,
+): Promise<void> {
   const page = open('assets/playground/debugger.html');
   if (page === null) throw new Error('The browser did not open the debugger. Allow this page to open others.');
   const ready = whenReady(page);
-  const run = debuggedRun(failed, solution, await assumed);
-  await ready;
-  page.postMessage(run, '*');
+  try {
+    const run = await debuggedRun(failed, solution, await assumed, compiler);
+    await ready;
+    page.postMessage(run, '*');
+  } catch (error) {
+    // The empty debugger would hide the playground, which shows the error.
+    page.close();
+    throw error;
+  }
 }
 
 /** Completes when the debugger in this window asks for its run. */
@@ -33,16 +47,23 @@ export function whenReady(page: Window): Promise<void> {
   });
 }
 
-export function debuggedRun(failed: FailedRun, solution: Files, { parts, files }: Assumed): DebuggedRun {
+export async function debuggedRun(
+  failed: FailedRun,
+  solution: Files,
+  { parts, files }: Assumed,
+  compiler: () => Promise<TypeChecker>,
+): Promise<DebuggedRun> {
   const isAssumed = (folder: string): boolean =>
     PARTS.some((part) => part.folder === folder && parts.includes(part.name));
   const own = Object.entries(solution).filter(([path]) => !isAssumed(path.split('/')[0]!));
   const others = Object.entries(files).filter(([path]) => isAssumed(path.split('/')[0]!));
+  const precompiled = await precompileSolution(Object.fromEntries(own), compiler);
   return {
     ...failed,
     folders: Object.fromEntries(PARTS.map(({ folder }) => [folder, `${HOME}/labs/${folder}`])),
     files: Object.fromEntries([
       ...[...own, ...others].map(([path, text]) => [`${HOME}/labs/${path}`, text]),
+      ...Object.entries(precompiledFiles(`${HOME}/labs`, precompiled)),
       ...Object.entries(TYPEKV_GRADER.given).map(([path, text]) => [`${HOME}/${path}`, text]),
     ]) as Files,
   };

@@ -45,14 +45,16 @@ export class Playground {
   });
   private readonly editor: Editor;
   private readonly grading: PlaygroundGrading;
-  private readonly types: Promise<TypeChecker | undefined>;
+  private readonly types: Promise<TypeChecker>;
   private loadedTypes: TypeChecker | undefined;
 
   constructor() {
     const grader = loadGrader();
     this.types = this.loadTypes(grader);
+    this.types.catch((error: Error) => this.say(`Type errors are not shown: ${error.message}`));
     this.grading = new PlaygroundGrading({
       grader,
+      compiler: () => this.types,
       assumed: this.assumed,
       files: () => this.files.all(),
       typeErrors: (part) => this.typeErrors(part),
@@ -129,19 +131,15 @@ export class Playground {
     this.warn();
   }
 
-  private async loadTypes(grader: Promise<unknown>): Promise<TypeChecker | undefined> {
-    try {
-      await grader;
-      this.loadedTypes = await TypeChecker.load(() => this.files.all());
-      this.editor.useTypes(this.loadedTypes);
-    } catch (error) {
-      this.say(`Type errors are not shown: ${(error as Error).message}`);
-    }
+  private async loadTypes(grader: Promise<unknown>): Promise<TypeChecker> {
+    await grader;
+    this.loadedTypes = await TypeChecker.load(() => this.files.all());
+    this.editor.useTypes(this.loadedTypes);
     return this.loadedTypes;
   }
 
   private async typeErrors(part: Part): Promise<readonly TypeError[]> {
-    const types = await this.types;
+    const types = await this.types.catch(() => undefined);
     return types === undefined
       ? []
       : (await Promise.all(this.pathsOf(part).map((path) => types.ask('errors', path)))).flat();

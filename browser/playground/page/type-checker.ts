@@ -1,6 +1,7 @@
 import { loadScript } from '#browser/host/load-script';
+import type { Precompiled } from '#cli/debug/precompiled';
 import type { Files } from '../program/interface';
-import type { FromTypes, ToTypes, TypeRequests } from '../types/messages';
+import type { CompileRequest, FromTypes, ToTypes, TypeQuestion, TypeRequests } from '../types/messages';
 
 declare global {
   /** Set by `types.js`: the program of the worker, the compiler, and the files that the compiler needs. */
@@ -10,7 +11,11 @@ declare global {
 /** The TypeScript compiler, in a worker of its own. */
 export class TypeChecker {
   private readonly worker: Worker;
-  private readonly waiting = new Map<number, (answer: unknown) => void>();
+  private readonly waiting = new Map<number, (reply: FromTypes) => void>();
+  /** The latest compilation of each file. */
+  private readonly compiled = new Map<string, { readonly text: string; readonly result: Promise<Precompiled> }>();
+  /** Why the worker did not start. */
+  private failure: string | undefined;
   private requests = 0;
   private changed: Record<string, string | undefined>;
 
@@ -19,8 +24,12 @@ export class TypeChecker {
     const script = [TYPEKV_TYPES.compiler, '\n;((require) => {\n', TYPEKV_TYPES.program, '\n})(() => ts);'];
     this.worker = new Worker(URL.createObjectURL(new Blob(script, { type: 'text/javascript' })));
     this.worker.onmessage = ({ data }: MessageEvent<FromTypes>) => {
-      this.waiting.get(data.id)?.(data.answer);
+      this.waiting.get(data.id)?.(data);
       this.waiting.delete(data.id);
+    };
+    this.worker.onerror = ({ message }) => {
+      this.failure = message || 'Its worker did not start.';
+      for (const [id, reply] of this.waiting) reply({ id, failure: this.failure });
     };
     this.worker.postMessage(TYPEKV_TYPES.files);
     this.changed = inLabs(solution);
@@ -39,11 +48,25 @@ export class TypeChecker {
 
   /** @param path the file, relative to `labs/`: `lab1/raw-api.ts` */
   ask<Ask extends keyof TypeRequests>(ask: Ask, path: string, position = 0): Promise<ReturnType<TypeRequests[Ask]>> {
-    const id = ++this.requests;
-    const request: ToTypes = { id, changed: this.changed, ask, path: `labs/${path}`, position };
-    this.worker.postMessage(request);
+    const { changed } = this;
     this.changed = {};
-    return new Promise((resolve) => this.waiting.set(id, resolve as (answer: unknown) => void));
+    return this.send({ changed, ask, path: `labs/${path}`, position });
+  }
+
+  /** @param path the file, relative to `labs/` */
+  compile(path: string, text: string): Promise<Precompiled> {
+    if (this.compiled.get(path)?.text !== text)
+      this.compiled.set(path, { text, result: this.send({ ask: 'compile', path: `labs/${path}`, text }) });
+    return this.compiled.get(path)!.result;
+  }
+
+  private async send<Answer>(request: TypeQuestion | CompileRequest): Promise<Answer> {
+    if (this.failure !== undefined) throw new Error(this.failure);
+    const id = ++this.requests;
+    this.worker.postMessage({ id, ...request } satisfies ToTypes);
+    const { answer, failure } = await new Promise<FromTypes>((resolve) => this.waiting.set(id, resolve));
+    if (failure !== undefined) throw new Error(failure);
+    return answer as Answer;
   }
 }
 

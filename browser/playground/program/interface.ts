@@ -1,4 +1,5 @@
 import type { DebuggedRun } from '#cli/debug/messages';
+import type { Precompiled } from '#cli/debug/precompiled';
 import type { PartResult, TestResult } from '#grader/run/results';
 import type { FailureReport } from '#harness/report/report-data';
 import type { Story } from '#harness/story/story';
@@ -22,6 +23,8 @@ export interface GradeRequest {
   readonly tests: readonly string[] | undefined;
   /** The solution: `lab1/raw-api.ts` → text. */
   readonly solution: Files;
+  /** An entry for each file of `solution`. */
+  readonly precompiled: Readonly<Record<string, Precompiled>>;
   /** The files of the reference solution for the parts that are listed in `assumed`. */
   readonly reference: Files;
   /** Names of the parts that are taken from the reference. */

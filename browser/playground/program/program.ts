@@ -2,6 +2,7 @@
  * The grader of the playground, and the program of its workers. They share nearly all of their code, so they are one
  * script.
  */
+import { precompiledFiles } from '#cli/debug/precompiled';
 import { describeDeath } from '#grader/run/explain/describe-death';
 import type { GradePool } from '#grader/run/make-pool';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
@@ -51,7 +52,11 @@ class Grader implements PlaygroundGrader {
   }
 
   grade(request: GradeRequest, events: GradeEvents): RunningGrade {
-    const files = { ...below(`${HOME}/labs`, request.solution), ...below(`${HOME}/reference`, request.reference) };
+    const files = {
+      ...below(`${HOME}/labs`, request.solution),
+      ...precompiledFiles(`${HOME}/labs`, request.precompiled),
+      ...below(`${HOME}/reference`, request.reference),
+    };
     writeFiles(files);
     const onLoop = (stack: readonly StackFrame[]): void => {
       const place = placeOfLoop(stack);

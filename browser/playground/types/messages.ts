@@ -28,8 +28,16 @@ export interface CompletionName {
   readonly type: string;
 }
 
-export interface ToTypes {
-  readonly id: number;
+export type ToTypes = { readonly id: number } & (TypeQuestion | CompileRequest);
+
+/** It has its own text, because the student may have edited the file since pressing Run. */
+export interface CompileRequest {
+  readonly ask: 'compile';
+  readonly path: string;
+  readonly text: string;
+}
+
+export interface TypeQuestion {
   /** The files that have changed since the last request: `labs/lab1/raw-api.ts` → text, or none if deleted. */
   readonly changed: Partial<Files>;
   readonly ask: keyof TypeRequests;
@@ -39,5 +47,7 @@ export interface ToTypes {
 
 export interface FromTypes {
   readonly id: number;
-  readonly answer: unknown;
+  readonly answer?: unknown;
+  /** Set instead of `answer` if the compiler threw. */
+  readonly failure?: string;
 }

@@ -17,9 +17,6 @@ import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles } from '.
 
 const MISTAKE = "throw new Error('a <b>mistake</b>');";
 
-/** An empty script in the place of the compiler, which takes long to load. A missing one is an error in the console. */
-const NO_TYPES = ['assets/playground/types.js', ''] as const;
-
 /** Clicks in one step. A grade that ends replaces the buttons of its results, so it can lose a click of the mouse. */
 function clickDuringGrade(button: Locator): Promise<void> {
   return button.dispatchEvent('click');
@@ -30,9 +27,7 @@ describeInBrowser('the playground', () => {
   let page: Page;
 
   beforeAll(async () => {
-    site = await PlaygroundSite.start(
-      new Map([...(await playgroundFiles({ hasReference: true, hasTypes: false })), NO_TYPES]),
-    );
+    site = await PlaygroundSite.start(await playgroundFiles({ hasReference: true }));
     page = await site.openTab();
   });
   afterAll(() => site.close());

@@ -2,13 +2,21 @@
  * Goal: the playground's results belong to the code and the part that are currently shown, and name the cause of a
  * failure. Method: alternate between editing the code and running tests.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import type { Locator, Page } from 'playwright-core';
 
+import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles } from './testing/playground-site';
 
 const OUTDATED = 'These results are about older code';
+
+const BREAK_COMPILER = `Object.defineProperty(globalThis, 'TYPEKV_TYPES', {
+  get: () => ({ compiler: 'throw new Error()', program: '', files: {} }),
+});`;
 
 describeInBrowser('the results in the playground', () => {
   let site: PlaygroundSite;
@@ -18,15 +26,13 @@ describeInBrowser('the results in the playground', () => {
   const results = (): Locator => page.getByRole('region', { name: 'Results' });
   const points = (): Locator => page.getByText(/^\d+ of \d+ points/);
 
-  beforeAll(
-    async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false, hasTypes: true }))),
-  );
+  beforeAll(async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false }))));
   afterEach(() => site.reset());
   afterAll(() => site.close());
 
   /** Grades the stubs, which is the fastest way to get a failing grade. */
-  async function gradeStubs(): Promise<void> {
-    page = await site.openTab({ without: ['types.js'] });
+  async function gradeStubs(without = ['types.js']): Promise<void> {
+    page = await site.openTab({ without });
     await press('Run');
     await page.getByText('0 of 96 points').waitFor();
   }
@@ -56,7 +62,7 @@ describeInBrowser('the results in the playground', () => {
   });
 
   test('a test that runs alone is not added to the results of older code', async () => {
-    await gradeStubs();
+    await gradeStubs([]);
     for (const [name, text] of Object.entries(SOLUTION)) await paste(page, name, text);
     await page.getByRole('button', { name: GRADED_TEST }).click();
     await press('Run only this test');
@@ -99,7 +105,7 @@ describeInBrowser('the results in the playground', () => {
   });
 
   test('an endless loop is named with its line during the grade, which does not go on under another part', async () => {
-    page = await site.openTab({ without: ['types.js'] });
+    page = await site.openTab();
     await paste(page, 'standalone-storage.ts', `\n\nwhile (true) {}\n${SOLUTION['standalone-storage.ts']!}`);
     await press('Run');
     const place = results().getByRole('button', { name: 'labs/lab1/standalone-storage.ts:3' }).first();
@@ -115,6 +121,34 @@ describeInBrowser('the results in the playground', () => {
     await page.getByRole('tab', { name: 'election.ts' }).waitFor();
     expect(await crosses.count()).toBe(0);
     expect(await page.getByRole('button', { name: 'Stop' }).isVisible()).toBe(false);
+  });
+
+  test('each run compiles the code as it is now, with all of TypeScript, also after an edit is undone', async () => {
+    page = await site.openTab();
+    const card = page.getByRole('region', { name: 'Test', exact: true });
+    const stub = readFileSync(join(PROJECT_ROOT, 'labs', 'lab1', 'standalone-storage.ts'), 'utf8');
+    const throwing = (text: string): string => `namespace Own {\n\n  throw new Error('${text}');\n}`;
+    for (const [code, shown] of [
+      [throwing('first'), /Error: first.*storage\.ts:3/s],
+      [throwing('second'), /Error: second/],
+      [stub, /StandaloneStorage\.constructor/],
+    ] as const) {
+      await paste(page, 'standalone-storage.ts', code);
+      await press('Run');
+      await points().waitFor();
+      expect(await card.textContent()).toMatch(shown);
+    }
+  });
+
+  test.each([
+    ['is missing', { without: ['types.js'] }],
+    ['does not start', { prepare: BREAK_COMPILER }],
+  ])('if the compiler %s, the page says why written code cannot run', async (_, options) => {
+    page = await site.openTab(options);
+    await paste(page, 'raw-api.ts', '// changed');
+    await press('Run');
+    await page.getByText('The tests cannot run').or(points()).waitFor();
+    expect(await results().textContent()).toContain('needs the TypeScript compiler, which failed. Reload the page.');
   });
 
   test('a syntax error is named as the reason for 0 points, with its line', async () => {

@@ -77,9 +77,7 @@ describeInBrowser('written code in the playground', () => {
   const openTab = (options: TabOptions = {}): Promise<Page> => site.openTab({ without: ['grader.js'], ...options });
   const showRequests = (tab: Page): Promise<void> => tab.getByRole('tab', { name: 'raw-api.ts' }).click();
 
-  beforeAll(
-    async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false, hasTypes: false }))),
-  );
+  beforeAll(async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false }))));
   afterEach(() => site.reset());
   afterAll(() => site.close());
 

@@ -53,16 +53,9 @@ export interface TabOptions {
   readonly prepare?: string;
 }
 
-/**
- * The files of the playground besides its page.
- * Without `hasTypes` they lack the compiler, so the playground starts faster but shows no type errors.
- */
-export async function playgroundFiles(options: {
-  hasReference: boolean;
-  hasTypes: boolean;
-}): Promise<ReadonlyMap<string, string>> {
-  const programs = [...(await playgroundAssets())].filter(([path]) => options.hasTypes || !path.endsWith('/types.js'));
-  return withPlaygroundData(new Map(programs), new Set(options.hasReference ? PART_FOLDERS : []));
+/** The files of the playground besides its page. */
+export async function playgroundFiles(options: { hasReference: boolean }): Promise<ReadonlyMap<string, string>> {
+  return withPlaygroundData(await playgroundAssets(), new Set(options.hasReference ? PART_FOLDERS : []));
 }
 
 /** A site that has only the playground, and a Chromium that opens it. */

@@ -1,0 +1,96 @@
+/**
+ * A browser does not apply source maps to stack traces. So compiled code is laid out again, with each token on the line
+ * of the source from which it came.
+ */
+import { type SourceMapMappings, decode } from '@jridgewell/sourcemap-codec';
+import { type Token, parse, tokTypes } from 'acorn';
+
+import type { CodePlace } from '#harness/workers/loader/code-place';
+
+/** Precedes the first token that is from the source. The code before it has the helpers of the compiler. */
+export const SOURCE_START = '/* typekv: source */';
+
+/** A line break at these tokens changes the meaning: ECMAScript's "no LineTerminator here". */
+const NO_BREAK_AFTER: ReadonlySet<string> = new Set(['return', 'throw', 'break', 'continue', 'yield', 'async']);
+const NO_BREAK_BEFORE: ReadonlySet<string> = new Set(['=>', '++', '--']);
+
+/** A token, and its line in the source. */
+type Anchor = readonly [token: Token, line: number];
+
+/**
+ * @param code the output of a compiler, which ends each statement with a semicolon, with its source map inline
+ * @throws SyntaxError whose message ends with the position in the source: `(12:5)`
+ */
+export function onSourceLines(code: string): string {
+  const map = JSON.parse(atob(code.slice(code.lastIndexOf(',') + 1))) as { readonly mappings: string };
+  const mappings = decode(map.mappings);
+  const tokens = tokenize(code, mappings);
+  const anchors = longestInOrder(findAnchors(tokens, mappings));
+  const lines = new Map(anchors);
+  let [result, line, wanted] = ['', 1, 1];
+  for (const [i, token] of tokens.entries()) {
+    const previous = tokens[i - 1];
+    wanted = lines.get(token) ?? wanted;
+    if (token === anchors[0]?.[0]) result += SOURCE_START;
+    if (wanted > line && (previous === undefined || canBreak(code, previous, token))) {
+      result += '\n'.repeat(wanted - line);
+      line = wanted;
+    } else if (previous?.end !== token.start) result += ' ';
+    result += code.slice(token.start, token.end);
+    line += token.loc!.end.line - token.loc!.start.line;
+  }
+  return result;
+}
+
+function tokenize(code: string, mappings: SourceMapMappings): readonly Token[] {
+  const tokens: Token[] = [];
+  try {
+    parse(code, { ecmaVersion: 'latest', locations: true, onToken: tokens });
+  } catch (error) {
+    // TypeScript leaves some syntax errors to its type check, such as a variable that is declared twice.
+    const { message, loc } = error as SyntaxError & { readonly loc: CodePlace };
+    const [, , line = 0, column = 0] = mappings[loc.line - 1]?.findLast(([start]) => start <= loc.column) ?? [];
+    throw new SyntaxError(message.replace(/\(\d+:\d+\)$/, `(${line + 1}:${column + 1})`), { cause: error });
+  }
+  return tokens;
+}
+
+/**
+ * The tokens that the source map names. Each position of the source counts once: a parameter property, for example,
+ * becomes so many tokens that they would outweigh the code around them.
+ */
+function findAnchors(tokens: readonly Token[], mappings: SourceMapMappings): readonly Anchor[] {
+  const anchors = new Map<string, Anchor>();
+  for (const token of tokens) {
+    const { start } = token.loc!;
+    const [, , line, column] = mappings[start.line - 1]?.findLast(([at]) => at === start.column) ?? [];
+    const position = `${line}:${column}`;
+    if (line !== undefined && !anchors.has(position)) anchors.set(position, [token, line + 1]);
+  }
+  return [...anchors.values()];
+}
+
+/**
+ * A longest subsequence whose lines do not decrease. It leaves out code that the compiler has moved, such as the list
+ * of exports, which would push all code after it too far down.
+ */
+function longestInOrder(anchors: readonly Anchor[]): readonly Anchor[] {
+  // `ends[n]` is the anchor with the smallest line that ends a subsequence of n + 1 anchors.
+  const ends: Anchor[] = [];
+  const predecessors = new Map<Anchor, Anchor | undefined>();
+  for (const anchor of anchors) {
+    const last = ends.findLastIndex(([, line]) => line <= anchor[1]);
+    predecessors.set(anchor, ends[last]);
+    ends[last + 1] = anchor;
+  }
+  const longest: Anchor[] = [];
+  for (let anchor = ends.at(-1); anchor !== undefined; anchor = predecessors.get(anchor)) longest.push(anchor);
+  return longest.reverse();
+}
+
+function canBreak(code: string, left: Token, right: Token): boolean {
+  if ([left, right].some(({ type }) => type === tokTypes.template || type === tokTypes.invalidTemplate)) return false;
+  return (
+    !NO_BREAK_AFTER.has(code.slice(left.start, left.end)) && !NO_BREAK_BEFORE.has(code.slice(right.start, right.end))
+  );
+}
