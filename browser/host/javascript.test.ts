@@ -59,9 +59,9 @@ describe.each<[string, Compiler]>([
   ['the playground', precompile],
   ['typekv debug', (path, source) => ({ code: commandLine.toJavaScript(path, source) })],
 ])('code from %s', (_, compile) => {
-  test('has each call on the line of its source', () => {
+  test('has each call and function on the line of its source', () => {
     const lines = inBrowser(compile, 'main', NUMBERED).split('\n');
-    const calls = (text: string): unknown => text.match(/line\(\d+/g);
+    const calls = (text: string): unknown => text.match(/line\(\d+|function last\(/g);
     expect(lines.map(calls)).toEqual(NUMBERED.split('\n').map(calls));
   });
 

@@ -14,8 +14,8 @@ export const SOURCE_START = '/* typekv: source */';
 const NO_BREAK_AFTER: ReadonlySet<string> = new Set(['return', 'throw', 'break', 'continue', 'yield', 'async']);
 const NO_BREAK_BEFORE: ReadonlySet<string> = new Set(['=>', '++', '--']);
 
-/** A token, and its line in the source. */
-type Anchor = readonly [token: Token, line: number];
+/** A token, and its position in the source. */
+type Anchor = readonly [token: Token, line: number, column: number];
 
 /**
  * @param code the output of a compiler, which ends each statement with a semicolon, with its source map inline
@@ -25,8 +25,8 @@ export function onSourceLines(code: string): string {
   const map = JSON.parse(atob(code.slice(code.lastIndexOf(',') + 1))) as { readonly mappings: string };
   const mappings = decode(map.mappings);
   const tokens = tokenize(code, mappings);
-  const anchors = longestInOrder(findAnchors(tokens, mappings));
-  const lines = new Map(anchors);
+  const anchors = inOrder(findAnchors(tokens, mappings));
+  const lines = new Map(anchors.map(([token, line]) => [token, line]));
   let [result, line, wanted] = ['', 1, 1];
   for (const [i, token] of tokens.entries()) {
     const previous = tokens[i - 1];
@@ -55,25 +55,32 @@ function tokenize(code: string, mappings: SourceMapMappings): readonly Token[] {
   return tokens;
 }
 
-/**
- * The tokens that the source map names. Each position of the source counts once: a parameter property, for example,
- * becomes so many tokens that they would outweigh the code around them.
- */
+/** The tokens that the source map names. */
 function findAnchors(tokens: readonly Token[], mappings: SourceMapMappings): readonly Anchor[] {
-  const anchors = new Map<string, Anchor>();
-  for (const token of tokens) {
+  return tokens.flatMap((token): Anchor[] => {
     const { start } = token.loc!;
     const [, , line, column] = mappings[start.line - 1]?.findLast(([at]) => at === start.column) ?? [];
-    const position = `${line}:${column}`;
-    if (line !== undefined && !anchors.has(position)) anchors.set(position, [token, line + 1]);
-  }
-  return [...anchors.values()];
+    return line === undefined ? [] : [[token, line + 1, column!]];
+  });
 }
 
-/**
- * A longest subsequence whose lines do not decrease. It leaves out code that the compiler has moved, such as the list
- * of exports, which would push all code after it too far down.
- */
+/** Leaves out code that the compiler has moved up, such as exports, which would push all code after it too far down. */
+function inOrder(anchors: readonly Anchor[]): readonly Anchor[] {
+  // A parameter property becomes so many tokens that they would outweigh a call of `super`. So each position of the
+  // source counts once, and its other tokens stay only if they fit in.
+  const seen = new Set<string>();
+  const fixed = longestInOrder(
+    anchors.filter(([, line, column]) => !seen.has(`${line}:${column}`) && seen.add(`${line}:${column}`)),
+  );
+  let next = 0;
+  return anchors.filter((anchor) => {
+    const lineMax = fixed[next]?.[1] ?? Infinity;
+    if (anchor === fixed[next]) next++;
+    return anchor[1] <= lineMax;
+  });
+}
+
+/** A longest subsequence whose lines do not decrease. */
 function longestInOrder(anchors: readonly Anchor[]): readonly Anchor[] {
   // `ends[n]` is the anchor with the smallest line that ends a subsequence of n + 1 anchors.
   const ends: Anchor[] = [];

@@ -18,8 +18,8 @@ export async function precompileSolution(
     const loaded = await compiler();
     await Promise.all(written.map(async ([path, text]) => (compiled[path] = await loaded.compile(path, text))));
   } catch (error) {
-    const message = `Your code needs the TypeScript compiler, which failed. Reload the page. ${(error as Error).message}`;
-    throw new Error(message, { cause: error });
+    const advice = 'Your code needs the TypeScript compiler, which failed. Reload the page.';
+    throw new Error(`${advice} ${(error as Error).message}`, { cause: error });
   }
   return compiled;
 }
