@@ -35,5 +35,5 @@ function findOwnFile(name, importer) {
 function nameInFolder(name) {
   const end = name.indexOf('/') + 1;
   const folder = folders.get(name.slice(0, end));
-  return folder === undefined || name.includes('..') ? undefined : folder + name.slice(end);
+  return folder === undefined || name.includes('..') ? undefined : path.join(folder, name.slice(end));
 }

@@ -1,5 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, win32 } from 'node:path';
+import { runInNewContext } from 'node:vm';
 
 const ROOT = join(__dirname, '..', '..');
 
@@ -28,3 +31,22 @@ console.log(own);
 test('an import means the file that Node finds for it', () => {
   expect(Number(execFileSync(process.execPath, ['-e', COMPARE], { cwd: ROOT }))).toBeGreaterThan(300);
 });
+
+// Node identifies a module by its file name. With two spellings, it would load the module and its state twice.
+test.each(['#grader/catalogue/extra-tests', './extra-tests', '../catalogue/extra-tests'])(
+  'on Windows, the file of %s has only backslashes',
+  (name) => {
+    const Module = { _resolveFilename: (_name: string, _importer: object) => 'left to Node' };
+    const windows: Record<string, unknown> = {
+      'node:fs': { existsSync: () => true },
+      'node:module': Module,
+      'node:path': win32,
+    };
+    runInNewContext(readFileSync(join(__dirname, 'find-own-file.js'), 'utf8'), {
+      require: (module: string): unknown => windows[module] ?? createRequire(__filename)(module),
+      __dirname: 'C:\\kv\\harness\\typescript',
+    });
+    const file = Module._resolveFilename(name, { filename: 'C:\\kv\\grader\\catalogue\\suites.ts' });
+    expect(file).toBe('C:\\kv\\grader\\catalogue\\extra-tests.ts');
+  },
+);
