@@ -1,9 +1,10 @@
-import { accessSync, constants, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { makeFolder } from '#kit/engines/make-folder';
 import { PROJECT_ROOT } from '#grader/root';
+import { discardFiles, makeTemporaryFolder, replaceFile } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
 
 let temporary: string | undefined;
 
@@ -30,6 +31,29 @@ export function cacheFolder(name: string): string {
   return replacement;
 }
 
+/** Reads a file of `cacheFolder(folder)`. It is empty if it cannot be read. */
+export function readCache(folder: string, name: string): Buffer {
+  try {
+    return readFileSync(join(cacheFolder(folder), name));
+  } catch {
+    return Buffer.alloc(0);
+  }
+}
+
+/** Writes a file of `cacheFolder(folder)`, if that is possible. Other processes never see an incomplete file. */
+export function writeCache(folder: string, name: string, content: string | Uint8Array): void {
+  let unfinished: string | undefined;
+  try {
+    const path = cacheFolder(folder);
+    unfinished = join(path, unfinishedName('entry'));
+    writeFileSync(unfinished, content);
+    replaceFile(unfinished, join(path, name));
+  } catch {
+    // Without the file, the next command repeats the work.
+    if (unfinished !== undefined) discardFiles(unfinished);
+  }
+}
+
 /**
  * Returns the name of a temporary file in a cache folder. Only this process uses the file, and later removes or renames
  * it.
@@ -39,9 +63,9 @@ export function unfinishedName(name: string): string {
 }
 
 function removeLeftovers(folder: string): void {
-  for (const name of readdirSync(folder)) {
+  for (const name of listNames(folder)) {
     const owner = /^process-(\d+)-/.exec(name)?.[1];
-    if (owner !== undefined && !isRunning(Number(owner))) rmSync(join(folder, name), { recursive: true, force: true });
+    if (owner !== undefined && !isRunning(Number(owner))) discardFiles(join(folder, name));
   }
 }
 
@@ -66,7 +90,7 @@ function isWritable(folder: string): boolean {
 }
 
 function makeTemporary(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-cache-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const folder = makeTemporaryFolder('typekv-cache-');
+  process.once('exit', () => discardFiles(folder));
   return folder;
 }

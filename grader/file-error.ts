@@ -22,6 +22,11 @@ const REASONS: Readonly<Record<string, string>> = {
   ENOTDIR: 'a folder of the path is a file',
   EEXIST: 'a file has this name',
   EBUSY: 'another program uses it',
+  ENOTEMPTY: 'the folder still has files',
+  ENAMETOOLONG: 'the path is too long',
+  ELOOP: 'a link of the path leads to itself',
+  // Node has no code for some errors of Windows, such as those of a folder that is synced with a cloud.
+  UNKNOWN: 'the system refused the access',
 };
 
 const SYSCALLS = [
@@ -33,7 +38,8 @@ const SYSCALLS = [
   'rename',
   'unlink',
   'rmdir',
-  'rm',
+  'stat',
+  'lstat',
   'scandir',
   'access',
 ];

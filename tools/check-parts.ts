@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Finding } from '#cli/checkout';
@@ -9,6 +9,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { decodeText } from '#kit/decode-text';
 import { type Part, countedAs } from '#kit/parts';
+import { treeFiles } from '#server/system/list-files';
 
 import { checkCopiedFacts, readPage } from './copied-facts';
 import { checkManualLength } from './manual-length';
@@ -170,6 +171,5 @@ function checkPoints(total: string, parts: readonly Part[]): Finding[] {
 
 /** The names of the files in a folder, and in the folders inside; none if it does not exist. */
 function filesIn(folder: string): readonly string[] {
-  const path = join(PROJECT_ROOT, folder);
-  return existsSync(path) ? readdirSync(path, { recursive: true, encoding: 'utf8' }) : [];
+  return treeFiles(join(PROJECT_ROOT, folder));
 }

@@ -3,14 +3,14 @@
  * as all these states are the same.
  */
 import { createHash } from 'node:crypto';
-import { type Stats, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 
-import { cacheFolder, unfinishedName } from '#grader/cache-folder';
+import { readCache, writeCache } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
-import { replaceFile } from '#server/system/files';
+import { listEntries, listNames } from '#server/system/list-files';
 
 /** Every result depends on these files. npm writes the last one whenever it changes the installed packages. */
 const COMMON = ['package.json', 'node_modules/.package-lock.json'].map((file) => join(PROJECT_ROOT, file));
@@ -47,8 +47,7 @@ export class BuildInputs {
   addTree(folder: string): void {
     this.add(folder);
     if (statsOf(folder)?.isDirectory() !== true) return;
-    for (const entry of readdirSync(folder, { withFileTypes: true }))
-      if (entry.isDirectory()) this.addTree(join(folder, entry.name));
+    for (const entry of listEntries(folder)) if (entry.isDirectory()) this.addTree(join(folder, entry.name));
   }
 
   /** For inputs that were added after they were read: whether one may have changed since `timeMs`. */
@@ -68,21 +67,11 @@ export class BuildInputs {
 }
 
 function readEntry(name: string): Buffer {
-  try {
-    return readFileSync(join(cacheFolder(FOLDER), encodeURIComponent(name)));
-  } catch {
-    return Buffer.alloc(0);
-  }
+  return readCache(FOLDER, encodeURIComponent(name));
 }
 
 function writeEntry(name: string, bytes: Uint8Array): void {
-  try {
-    const unfinished = join(cacheFolder(FOLDER), unfinishedName('entry'));
-    writeFileSync(unfinished, bytes);
-    replaceFile(unfinished, join(cacheFolder(FOLDER), encodeURIComponent(name)));
-  } catch {
-    // Without the entry, the next build repeats the work.
-  }
+  writeCache(FOLDER, encodeURIComponent(name), bytes);
 }
 
 /** An entry is not valid for another version of Node, or in a copy of the checkout. */
@@ -97,8 +86,8 @@ function stateOf(path: string): string {
   const stats = statsOf(path);
   if (stats === undefined) return MISSING;
   if (!stats.isDirectory()) return `${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
-  const names = readdirSync(path).filter((name) => !name.startsWith('.'));
-  return createHash('sha256').update(names.sort().join('/')).digest('base64');
+  const names = listNames(path).filter((name) => !name.startsWith('.'));
+  return createHash('sha256').update(names.join('/')).digest('base64');
 }
 
 function statsOf(path: string): Stats | undefined {

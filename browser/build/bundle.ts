@@ -1,8 +1,7 @@
-import { readdirSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { PROJECT_ROOT } from '#grader/root';
-import { withSlashes } from '#server/system/files';
+import { treeFiles } from '#server/system/list-files';
 import { type BundleKind, cachedBundles } from './cached-bundles';
 import { HOST_FILES, NODE_MODULES } from './host-files';
 
@@ -69,9 +68,7 @@ const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy', 're2
  * share. A bundle cannot load a module by a name that is known only at run time.
  */
 function sharedModules(root: string): string {
-  const files = readdirSync(join(root, 'kit'), { recursive: true, encoding: 'utf8' })
-    .map((file) => withSlashes(file))
-    .sort();
+  const files = treeFiles(join(root, 'kit'));
   const kit = files
     .filter((file) => file.endsWith('.ts') && !NODE_ONLY.test(file))
     .map((file) => `#kit/${file.slice(0, -3)}`);

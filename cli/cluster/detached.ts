@@ -1,14 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import {
-  appendFileSync,
-  closeSync,
-  existsSync,
-  fchmodSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  statSync,
-} from 'node:fs';
+import { appendFileSync, closeSync, existsSync, fchmodSync, openSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
@@ -22,6 +13,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { waitUntil } from '#cli/progress/waits';
 import { PROJECT_ROOT } from '#grader/root';
+import { replaceFile } from '#server/system/files';
 
 import { pendingStart } from './cluster-waits';
 
@@ -86,7 +78,7 @@ function appendLineEnd(file: string): void {
 function openOutput(directory: string, file: string): number {
   makeFolder(directory);
   // Rotate the file, because a solution can print a lot.
-  if (existsSync(file) && statSync(file).size > OUTPUT_BYTES_MAX) renameSync(file, `${file}.1`);
+  if (existsSync(file) && statSync(file).size > OUTPUT_BYTES_MAX) replaceFile(file, `${file}.1`);
   const output = openSync(file, 'a', 0o600);
   // An earlier version of TypeKV may have created the file with wider permissions.
   fchmodSync(output, 0o600);

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
 import type { Command } from 'commander';
@@ -19,10 +19,11 @@ import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { findHelpers } from '#harness/workers/loader/helper-files';
-import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PART_FOLDERS } from '#kit/parts';
+import { copyFiles, overwriteFile } from '#server/system/files';
+import { isForeign, listNames } from '#server/system/list-files';
 
 interface InitFlags {
   readonly from?: string;
@@ -51,7 +52,7 @@ export const optionRules: OptionRules<InitFlags> = always('from', 'guided', 'ins
 /** Makes a small project: the stubs, settings, and TypeKV as a package. */
 async function init(name: string, { from, guided: flag, install }: InitFlags): Promise<ExitCode> {
   const project = resolve(name);
-  if (existsSync(project) && readdirSync(project).length > 0)
+  if (existsSync(project) && listNames(project).length > 0)
     throw new UsageError(`${name} already has files. Nothing was changed. Choose a new folder.`);
   const work = from === undefined ? undefined : findSolution(resolve(from)).folder;
   const guided = chooseGuidance(project, flag);
@@ -94,9 +95,8 @@ function copyWork(from: string, to: string): void {
   const parts = PART_FOLDERS.filter((part) => existsSync(join(from, part)));
   const helpers = findHelpers(parts.map((part) => join(from, part))).keys();
   // Everything in labs/ is the student's work. Another folder may also contain unrelated files.
-  const names =
-    basename(from) === 'labs' ? readdirSync(from).filter((name) => !isForeign(name)) : [...parts, ...helpers];
-  for (const name of names) cpSync(join(from, name), join(to, name), { recursive: true });
+  const names = basename(from) === 'labs' ? listNames(from).filter((name) => !isForeign(name)) : [...parts, ...helpers];
+  for (const name of names) copyFiles(join(from, name), join(to, name));
 }
 
 /** Gives copied work the comments of this project's stubs. The work may have begun with those of an earlier release. */
@@ -104,6 +104,6 @@ async function updateComments(project: string, files: ReadonlyMap<string, string
   for (const [path, base] of await stubTexts()) {
     const own = decodeText(readFileSync(join(project, path)));
     const { text = own } = mergeFile(path, { base, own, given: files.get(path)! });
-    if (text !== own) writeFileSync(join(project, path), text);
+    if (text !== own) overwriteFile(join(project, path), text);
   }
 }

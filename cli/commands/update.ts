@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 
@@ -25,6 +24,8 @@ import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { copyFiles, discardFiles, makeTemporaryFolder, overwriteFile } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
 
 interface UpdateFlags {
   readonly guided?: boolean;
@@ -53,9 +54,9 @@ export const optionRules: OptionRules<UpdateFlags> = always('guided', 'install')
 function updateTo(file: string, { guided, install }: UpdateFlags): ExitCode {
   readBase(resolve('.'));
   if (!existsSync(file)) throw new UsageError(noSuchFile(file, existsSync(join('..', basename(file)))));
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-update-'));
+  const folder = makeTemporaryFolder('typekv-update-');
   try {
-    copyFileSync(file, join(folder, 'typekv.tgz'));
+    copyFiles(file, join(folder, 'typekv.tgz'));
     writeFileSync(
       join(folder, 'package.json'),
       JSON.stringify({ private: true, dependencies: { typekv: 'file:typekv.tgz' } }),
@@ -69,7 +70,7 @@ function updateTo(file: string, { guided, install }: UpdateFlags): ExitCode {
     return (spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
   } finally {
     showInTerminal('Removing the unpacked files');
-    rmSync(folder, { recursive: true, force: true });
+    discardFiles(folder);
   }
 }
 
@@ -115,7 +116,7 @@ function read(file: string): string | undefined {
 
 function write(path: string, text: string): void {
   makeFolder(dirname(resolve(path)));
-  writeFileSync(path, text);
+  overwriteFile(path, text);
   print(`updated: ${path}`);
 }
 
@@ -136,7 +137,7 @@ async function offer(path: string, conflicts: readonly Conflict[], given: string
     terminal.close();
     if (/^n/i.test(answer.trim())) return { path, places, beside: undefined };
   }
-  writeFileSync(beside, given);
+  overwriteFile(beside, given);
   print(`${about} The new file is ${beside}: compare, then delete it.`);
   return { path, places, beside };
 }
@@ -151,8 +152,8 @@ function differenceOf({ before, now }: Conflict): string {
 }
 
 function removeOtherPackages(project: string, dependency: string): void {
-  const others = readdirSync(join(project, OWN_FOLDER)).filter(
+  const others = listNames(join(project, OWN_FOLDER)).filter(
     (name) => name.endsWith('.tgz') && !dependency.endsWith(`/${name}`),
   );
-  for (const name of others) rmSync(join(project, OWN_FOLDER, name));
+  for (const name of others) discardFiles(join(project, OWN_FOLDER, name));
 }

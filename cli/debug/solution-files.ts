@@ -1,7 +1,8 @@
-import { readFileSync, readdirSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
+import { treeFiles } from '#server/system/list-files';
 
 /** The entries of `sql/` that a simulated SQL node loads. */
 const SQL_NODE_SOURCES = [
@@ -24,10 +25,7 @@ const TEST = /\.(?:test|bench)\.ts$/;
  * and use `/`.
  */
 export function sourcesIn(folder: string): Readonly<Record<string, string>> {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
-  const sources = paths
-    .map((path) => path.split(sep).join('/'))
-    .filter((path) => path.endsWith('.ts') && !TEST.test(path));
+  const sources = treeFiles(folder).filter((path) => path.endsWith('.ts') && !TEST.test(path));
   return Object.fromEntries(sources.map((path) => [path, decodeText(readFileSync(join(folder, path)))]));
 }
 

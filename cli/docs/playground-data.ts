@@ -5,7 +5,7 @@
  *
  * The results are scripts, because a page that was opened from disk can load nothing else.
  */
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deflateSync } from 'node:zlib';
 
@@ -15,6 +15,7 @@ import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
+import { listNames } from '#server/system/list-files';
 
 import { pageFor } from './edition-page';
 
@@ -73,7 +74,7 @@ const LANGUAGE = /^lib\.(?:es(?:\d+|next)(?:\..+)?|decorators(?:\.legacy)?)\.d\.
  */
 export function typeFiles(): Readonly<Record<string, string>> {
   const folder = dirname(require.resolve('typescript'));
-  const library = readdirSync(folder).filter((name) => LANGUAGE.test(name));
+  const library = listNames(folder).filter((name) => LANGUAGE.test(name));
   return {
     ...Object.fromEntries(library.map((name) => [name, read(join(folder, name))])),
     ...below('language', sourcesIn(join(PROJECT_ROOT, 'harness', 'language'))),

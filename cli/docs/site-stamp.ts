@@ -4,12 +4,12 @@
  * and of each file of the site, and the time of its last change, which no program can set.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { cacheFolder } from '#grader/cache-folder';
+import { readCache, writeCache } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
+import { listEntries } from '#server/system/list-files';
 
 import { filesOfSite } from './write-site';
 
@@ -35,17 +35,17 @@ export class SiteStamp {
   ) {
     const files = [...sourceFiles(root), resolve(root, INSTALLED_PACKAGES)];
     this.sources = hash([JSON.stringify(options), ...files.map(describe)]);
-    this.file = join(cacheFolder('site'), hash([resolve(output)]));
+    this.file = hash([resolve(output)]);
   }
 
   /** Whether `output` has the site that these sources give, with no file changed or missing. */
   isCurrent(): boolean {
-    return existsSync(this.file) && decodeText(readFileSync(this.file)) === this.stamp();
+    return readCache('site', this.file).toString() === this.stamp();
   }
 
   /** Call it after the site was written. */
   save(): void {
-    writeFileSync(this.file, this.stamp());
+    writeCache('site', this.file, this.stamp());
   }
 
   private stamp(): string {
@@ -57,7 +57,7 @@ function sourceFiles(root: string): string[] {
   const files: string[] = [];
   // The option `recursive` and `join` would take a fifth of the time of a command that finds no change.
   const visit = (folder: string, isTop: boolean): void => {
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    for (const entry of listEntries(folder)) {
       const path = `${folder}/${entry.name}`;
       if (isTop ? SOURCES.includes(entry.name) : entry.isDirectory()) visit(path, false);
       else if (!entry.isDirectory()) files.push(path);

@@ -1,8 +1,9 @@
-import { accessSync, constants, existsSync, readFileSync, rmSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { overwriteFile, removeIfEmpty, removeIfExists } from '#server/system/files';
 
 /** Lists the written files, so that the next build can remove outdated pages and nothing else. */
 const MANIFEST = 'typekv-site.json';
@@ -18,14 +19,14 @@ export function checkWritable(folder: string): void {
   const existed = existsSync(path);
   makeFolder(path);
   accessSync(path, constants.W_OK);
-  if (!existed) rmdirSync(path);
+  if (!existed) removeIfEmpty(path);
 }
 
 /**
  * Writes the site's files into `folder`. Removes outdated files of an earlier build, and does not touch any other file.
  */
 export function writeSite(folder: string, files: ReadonlyMap<string, string>): void {
-  for (const path of filesOfSite(folder)) if (!files.has(path)) rmSync(join(folder, path), { force: true });
+  for (const path of filesOfSite(folder)) if (!files.has(path)) removeIfExists(join(folder, path));
   writeFiles(folder, files, [...files.keys()]);
 }
 
@@ -40,7 +41,7 @@ function writeFiles(folder: string, files: ReadonlyMap<string, string>, listed: 
     const [file, bytes] = [resolve(folder, path), Buffer.from(text)];
     if (statSync(file, { throwIfNoEntry: false })?.size === bytes.length && readFileSync(file).equals(bytes)) continue;
     makeFolder(dirname(file));
-    writeFileSync(file, bytes);
+    overwriteFile(file, bytes);
   }
 }
 

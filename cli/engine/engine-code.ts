@@ -1,5 +1,5 @@
 /** Chooses the engine of a store, and loads its code. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { loadModules } from '#cli/solution-code';
@@ -11,6 +11,7 @@ import type { CreateEngine } from '#kit/design/files';
 import { type EngineName, engineOf, engineTitle } from '#kit/engines/level-files/format-file';
 import { type DiskEngine, LEVEL_DB } from '#server/engines/disk-engine';
 import { labEngine } from '#server/engines/lab-engine';
+import { listNames } from '#server/system/list-files';
 
 const PART = 'lab7a';
 
@@ -78,7 +79,7 @@ const ADVICE = {
 /** A directory that cannot be read is reported when the cluster starts. */
 function namesIn(directory: string): string[] {
   try {
-    return readdirSync(directory);
+    return listNames(directory);
   } catch {
     return [];
   }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
@@ -7,6 +7,7 @@ import { SolutionError } from '#harness/workers/loader/solution-error';
 import { bytesOf, equalBytes } from '#kit/bytes';
 import type { Engine, EngineSnapshot, PutOperation } from '#kit/engine';
 import type { DiskEngine } from '#server/engines/disk-engine';
+import { listEntries } from '#server/system/list-files';
 
 export const VALUE_BYTES = 100;
 const BATCH_KEYS = 100;
@@ -174,7 +175,7 @@ function noise(seed: number): Uint8Array {
 }
 
 function bytesIn(folder: string): number {
-  const sizes = readdirSync(folder, { withFileTypes: true }).map((entry) =>
+  const sizes = listEntries(folder).map((entry) =>
     entry.isDirectory() ? bytesIn(join(folder, entry.name)) : statSync(join(folder, entry.name)).size,
   );
   return sizes.reduce((sum, size) => sum + size, 0);

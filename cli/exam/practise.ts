@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { openInBrowser } from '#cli/debug/open-in-browser';
@@ -19,7 +19,8 @@ import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { makeFolder } from '#kit/engines/make-folder';
-import { treeFiles } from '#server/system/tree-files';
+import { removeFolder } from '#server/system/files';
+import { treeFiles } from '#server/system/list-files';
 
 import type { ExamFlags } from './exam-flags';
 
@@ -64,7 +65,7 @@ function write(content: SheetContent, code: ExaminedCode): void {
   const runs = join(FOLDER, '.runs');
   try {
     makeFolder(resolve(FOLDER));
-    rmSync(runs, { recursive: true, force: true });
+    removeFolder(runs);
     const commands = content.kind === 'none' ? [] : writeKeyRuns(runs, content, code);
     const link = 'When you have answered, open <a href="key.html">the key</a>.';
     writeFileSync(SHEET, paperDocument('Exam: practice', [renderSheet(addressee, content)], link));

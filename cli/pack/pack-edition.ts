@@ -1,6 +1,5 @@
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { fromCheckout } from '#cli/checkout';
@@ -12,6 +11,8 @@ import { type Edition, thisEdition } from '#grader/edition';
 import { areGuessesOn } from '#grader/guess/setting';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { makeFolder } from '#kit/engines/make-folder';
+import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { isLitter, listNames, treeFiles } from '#server/system/list-files';
 
 import { stubTexts } from './stub-texts';
 
@@ -39,7 +40,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
   showProgress('Making the stubs');
   const edition = { isCheckout: false, reference };
   const stubs = await stubTexts();
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-pack-'));
+  const folder = makeTemporaryFolder('typekv-pack-');
   try {
     showProgress('Copying the files of the package');
     const files = IS_INSTALLED ? installedFiles() : checkoutFiles();
@@ -49,11 +50,10 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     for (const [path, text] of stubs) write(join(folder, path), text);
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
     writeFileSync(join(folder, 'package.json'), packageFile(guided));
-    makeFolder(dirname(resolve(file)));
     showProgress('Compressing the package');
-    copyFileSync(packFolder(folder), file);
+    copyFiles(packFolder(folder), file);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    discardFiles(folder);
   }
 }
 
@@ -68,9 +68,7 @@ function writeExtraTests(folder: string, files: ExtraTestFiles): void {
 
 /** All files of the installed package, except files that TypeKV has written there since the installation. */
 function installedFiles(): readonly string[] {
-  const entries = readdirSync(PROJECT_ROOT, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const names = entries.map((entry) => relative(PROJECT_ROOT, join(entry.parentPath, entry.name)).split(sep).join('/'));
-  return names.filter((name) => !/^(?:\.cache|node_modules)\//.test(name));
+  return treeFiles(PROJECT_ROOT, '.', { isSkipped: (name) => name === '.cache' || name === 'node_modules' });
 }
 
 /**
@@ -79,7 +77,7 @@ function installedFiles(): readonly string[] {
  */
 function checkoutFiles(): readonly string[] {
   const output = runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']);
-  return listedFiles(output).filter((name) => !/^(?:dist|labs)\//.test(name));
+  return listedFiles(output).filter((name) => !/^(?:dist|labs)\//.test(name) && !name.split('/').some(isLitter));
 }
 
 /**
@@ -125,8 +123,7 @@ function copy(path: string, folder: string, edition: Edition): void {
   const target = join(folder, path);
   if (path === 'README.md') return write(target, readProjectFile('cli/pack/package-readme.md'));
   if (/^docs\/.*\.md$/.test(path)) return write(target, withLinksToProject(pageFor(edition, readProjectFile(path))));
-  makeFolder(dirname(target));
-  copyFileSync(join(PROJECT_ROOT, path), target);
+  copyFiles(join(PROJECT_ROOT, path), target);
 }
 
 /**
@@ -147,6 +144,6 @@ function packFolder(folder: string): string {
   runNpm(folder, ['pack', '--ignore-scripts']);
   return join(
     folder,
-    readdirSync(folder).find((name) => name.endsWith('.tgz'))!,
+    listNames(folder).find((name) => name.endsWith('.tgz'))!,
   );
 }

@@ -1,5 +1,5 @@
 /** What an instructor has put into the edition of a project, so that `update` can say what a new edition lacks. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, readExtraTests } from '#grader/catalogue/extra-tests';
@@ -7,6 +7,7 @@ import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { PART_FOLDERS } from '#kit/parts';
+import { overwriteFile } from '#server/system/files';
 
 import { OWN_FOLDER } from './saved-base';
 
@@ -46,7 +47,7 @@ function testsIn(root: string): readonly string[] {
 }
 
 export function saveContents(project: string, contents: EditionContents): void {
-  writeFileSync(join(project, RECORD), `${JSON.stringify(contents, null, 2)}\n`);
+  overwriteFile(join(project, RECORD), `${JSON.stringify(contents, null, 2)}\n`);
 }
 
 /** The edition that a project has. Released versions did not record it, so their installed package is read. */

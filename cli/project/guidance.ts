@@ -1,10 +1,11 @@
 /** Whether the stubs of a project are guided: their comments have hints in addition to the contract. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
+import { overwriteFile } from '#server/system/files';
 
 import { OWN_FOLDER } from './saved-base';
 
@@ -21,7 +22,7 @@ export function chooseGuidance(project: string, flag: boolean | undefined): bool
 }
 
 export function saveGuidance(project: string, guided: boolean | undefined): void {
-  if (guided !== undefined) writeFileSync(join(project, SETTINGS), `${JSON.stringify({ guided }, null, 2)}\n`);
+  if (guided !== undefined) overwriteFile(join(project, SETTINGS), `${JSON.stringify({ guided }, null, 2)}\n`);
 }
 
 function savedGuidance(project: string): boolean | undefined {

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, renameSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { packEdition } from '#cli/pack/pack-edition';
 import { VERSION } from '#grader/version';
+import { replaceFile } from '#server/system/files';
 
 import { OWN_FOLDER } from './saved-base';
 
@@ -20,7 +21,7 @@ export async function addOwnPackage(project: string): Promise<string> {
   // Put a hash into the file name: npm would mistake a new archive with the same name for the one in its cache.
   const hash = createHash('sha256').update(readFileSync(unnamed)).digest('hex').slice(0, 8);
   const name = `typekv-${VERSION}-${hash}.tgz`;
-  renameSync(unnamed, join(project, OWN_FOLDER, name));
+  replaceFile(unnamed, join(project, OWN_FOLDER, name));
   return `file:${OWN_FOLDER}/${name}`;
 }
 

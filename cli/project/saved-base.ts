@@ -1,9 +1,10 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { overwriteFile } from '#server/system/files';
 
 /**
  * The folder in which TypeKV keeps its own files inside a student's project: its package archive, and the original
@@ -19,7 +20,7 @@ const NAME = 'given-files.json';
  */
 export function saveBase(project: string, files: ReadonlyMap<string, string>): void {
   makeFolder(join(project, OWN_FOLDER));
-  writeFileSync(join(project, OWN_FOLDER, NAME), `${JSON.stringify(Object.fromEntries(files), null, 1)}\n`);
+  overwriteFile(join(project, OWN_FOLDER, NAME), `${JSON.stringify(Object.fromEntries(files), null, 1)}\n`);
 }
 
 /**

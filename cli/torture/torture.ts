@@ -1,13 +1,11 @@
 /** Runs a cluster of processes under load and faults, and checks what its clients have seen. */
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { EngineKind } from '#cli/engine/engine-code';
 import { showInTerminal } from '#cli/progress/progress';
 import type { ClusterClient } from '#server/connect/cluster-client';
-import { removeFolder } from '#server/system/files';
+import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { THIS_SYSTEM } from '#server/system/system';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
@@ -82,7 +80,7 @@ const WATCH_MS = 1_000;
 const RECOVERY_MS_MAX = 60_000;
 
 export class Torture {
-  private readonly directory = mkdtempSync(join(tmpdir(), 'typekv-torture-'));
+  private readonly directory = makeTemporaryFolder('typekv-torture-');
   private readonly evidence = new Evidence(this.directory);
   private readonly startedAt = performance.now();
   private readonly findings = new Findings((line) => this.report(line));

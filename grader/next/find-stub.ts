@@ -1,8 +1,8 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { sourceText } from '#harness/workers/loader/helper-files';
-import { isForeign } from '#harness/workers/loader/similar-names';
+import { isForeign, listNames } from '#server/system/list-files';
 
 /** A stub in a file of a solution. */
 export interface StubPlace {
@@ -58,8 +58,8 @@ export function isStub(text: string): boolean {
 }
 
 function filesIn(folder: string): string[] {
-  const names = readdirSync(folder).filter((name) => name.endsWith('.ts') && !isForeign(name));
-  return names.sort().map((name) => join(folder, name));
+  const names = listNames(folder).filter((name) => name.endsWith('.ts') && !isForeign(name));
+  return names.map((name) => join(folder, name));
 }
 
 function linesOf(file: string): string[] {

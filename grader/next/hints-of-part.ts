@@ -1,9 +1,10 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part } from '#kit/parts';
+import { listNames } from '#server/system/list-files';
 
 import { type CommentHint, hintsIn } from './hint-tag';
 
@@ -29,6 +30,6 @@ export function hintsOfPart(part: Part): readonly CommentHint[] {
 function sourcesOf(folder: string): readonly (readonly [path: string, text: string])[] {
   if (IS_INSTALLED) return [...packedGuidedStubs()].filter(([path]) => path.startsWith(`labs/${folder}/`));
   const reference = join(PROJECT_ROOT, 'reference', folder);
-  const names = existsSync(reference) ? readdirSync(reference).filter((name) => /^\w.*\.ts$/.test(name)) : [];
-  return names.sort().map((name) => [name, decodeText(readFileSync(join(reference, name)))]);
+  const names = existsSync(reference) ? listNames(reference).filter((name) => /^\w.*\.ts$/.test(name)) : [];
+  return names.map((name) => [name, decodeText(readFileSync(join(reference, name)))]);
 }

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type * as Esbuild from 'esbuild';
 
-import { replaceFile } from '#server/system/files';
 import { decodeText } from '#kit/decode-text';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
-import { cacheFolder, unfinishedName } from '#grader/cache-folder';
+import { readCache, writeCache } from '#grader/cache-folder';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { treeFiles } from '#server/system/list-files';
 
 /** The script of a page, in several source files. */
 export interface PageScript {
@@ -32,20 +32,11 @@ const REPORT_PAGE: PageScript = {
  */
 export function htmlBundle(script = REPORT_PAGE): string {
   if (IS_INSTALLED) return decodeText(readFileSync(join(PROJECT_ROOT, 'dist', `${script.name}.js`)));
-  const folder = cacheFolder(script.name);
   const name = `${sourceHash(script)}.js`;
-  return readCached(join(folder, name)) ?? build(script, folder, name);
+  return decodeText(readCache(script.name, name)) || build(script, name);
 }
 
-function readCached(path: string): string | undefined {
-  try {
-    return decodeText(readFileSync(path));
-  } catch {
-    return undefined;
-  }
-}
-
-function build({ entryPoint }: PageScript, folder: string, name: string): string {
+function build({ entryPoint, name: folder }: PageScript, name: string): string {
   // Loaded here, because it is rarely needed and takes time.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { buildSync } = require('esbuild') as typeof Esbuild;
@@ -56,10 +47,7 @@ function build({ entryPoint }: PageScript, folder: string, name: string): string
     write: false,
   });
   const bundle = outputFiles[0]!.text;
-  // Write under a temporary name first, so that another process never reads an incomplete file.
-  const unfinished = join(folder, unfinishedName(name));
-  writeFileSync(unfinished, bundle);
-  replaceFile(unfinished, join(folder, name));
+  writeCache(folder, name, bundle);
   return bundle;
 }
 
@@ -67,7 +55,7 @@ function build({ entryPoint }: PageScript, folder: string, name: string): string
 function sourceHash({ sources }: PageScript): string {
   const hash = createHash('sha256').update(readFileSync(join(PROJECT_ROOT, 'package-lock.json')));
   for (const folder of sources) {
-    for (const name of readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: 'utf8' }).sort()) {
+    for (const name of treeFiles(join(PROJECT_ROOT, folder))) {
       if (name.endsWith('.ts') && !name.endsWith('.test.ts'))
         hash.update(`${folder}/${name}\n`).update(readFileSync(join(PROJECT_ROOT, folder, name)));
     }

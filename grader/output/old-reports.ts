@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-import { isFileError } from '#grader/file-error';
 import { SolutionCache } from '#grader/remembered/solution-cache';
 import type { TestResult } from '#grader/run/results';
 import type { Solution } from '#grader/run/plan/solution';
+import { discardFiles } from '#server/system/files';
 
 import { REPORT_ENDINGS } from './write-report';
 
 /** The hashes of the report files that were written for one test, keyed by file path. */
-type Written = Readonly<Record<string, string>>;
+type Written = Readonly<Record<string, string | undefined>>;
 
 /**
  * Removes the reports of a test that passes now. A file is removed only if a grade of the same solution wrote it, and
@@ -38,7 +38,8 @@ export class OldReports {
       const key = [id, ...[...this.assumed].sort()].join(' ');
       if (failure?.report != null) written.set(key, { ...written.get(key), ...hashesOf(failure.report) });
       if (verdict !== 'pass') continue;
-      for (const [file, hash] of Object.entries(written.get(key) ?? {})) removeUnchanged(file, hash);
+      for (const [file, hash] of Object.entries(written.get(key) ?? {}))
+        if (hash !== undefined && hashOf(file) === hash) discardFiles(file);
       written.delete(key);
     }
     this.cache.write(Object.fromEntries(written));
@@ -48,19 +49,15 @@ export class OldReports {
 /** @param page the path of the report's page */
 function hashesOf(page: string): Written {
   const base = resolve(page.replace(/\.html$/, ''));
-  const files = REPORT_ENDINGS.map((ending) => `${base}${ending}`).filter(existsSync);
+  const files = REPORT_ENDINGS.map((ending) => `${base}${ending}`);
   return Object.fromEntries(files.map((file) => [file, hashOf(file)]));
 }
 
-function hashOf(file: string): string {
-  return createHash('sha256').update(readFileSync(file)).digest('hex');
-}
-
-/** Removes a file if it still has this hash. Errors are ignored, because a leftover report does no harm. */
-function removeUnchanged(file: string, hash: string): void {
+/** `undefined` if the file is missing or cannot be read. */
+function hashOf(file: string): string | undefined {
   try {
-    if (existsSync(file) && hashOf(file) === hash) rmSync(file);
-  } catch (error) {
-    if (!isFileError(error)) throw error;
+    return createHash('sha256').update(readFileSync(file)).digest('hex');
+  } catch {
+    return undefined;
   }
 }

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
-import { type Stats, lstatSync, readFileSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { type Stats, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
 import { folded } from '#harness/workers/loader/find-file';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { decodeText } from '#kit/decode-text';
+import { listEntries } from '#server/system/list-files';
 
 /** A fingerprint of a set of files at one moment. */
 export interface FilesState {
@@ -137,7 +138,7 @@ interface Entry {
 
 /** @param prefix empty, or the name of a folder below `folder`, with a separator */
 function entriesBelow(folder: string, prefix: string): readonly Entry[] {
-  return readdirSync(folder + sep + prefix, { withFileTypes: true }).flatMap((entry) => {
+  return listEntries(folder + sep + prefix).flatMap((entry) => {
     const name = prefix + entry.name;
     return entry.isDirectory() ? entriesBelow(folder, name + sep) : [{ name, isLink: entry.isSymbolicLink() }];
   });

@@ -1,8 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-
-import { cacheFolder, unfinishedName } from '#grader/cache-folder';
-import { isFileError } from '#grader/file-error';
+import { readCache, writeCache } from '#grader/cache-folder';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { decodeText } from '#kit/decode-text';
 
@@ -18,7 +14,7 @@ const SETTLED_MS = 2_000;
 /** Reads the fingerprint of TypeKV's own files from the last grade, so that this grade need not read them all. */
 export function readLastState(): FilesState | undefined {
   try {
-    const state = JSON.parse(decodeText(readFileSync(join(cacheFolder('results'), NAME)))) as unknown;
+    const state = JSON.parse(decodeText(readCache('results', NAME))) as unknown;
     return isRecord(state) && [state['hash'], state['stamp']].every((text) => typeof text === 'string')
       ? (state as unknown as FilesState)
       : undefined;
@@ -29,12 +25,5 @@ export function readLastState(): FilesState | undefined {
 
 export function writeLastState(state: FilesState): void {
   if (Date.now() - state.changedMs < SETTLED_MS) return;
-  try {
-    const folder = cacheFolder('results');
-    const made = join(folder, unfinishedName(NAME));
-    writeFileSync(made, JSON.stringify(state));
-    renameSync(made, join(folder, NAME));
-  } catch (error) {
-    if (!isFileError(error)) throw error;
-  }
+  writeCache('results', NAME, JSON.stringify(state));
 }

@@ -1,12 +1,14 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, readdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { cacheFolder, unfinishedName } from '#grader/cache-folder';
+import { cacheFolder, readCache, writeCache } from '#grader/cache-folder';
 import { isFileError } from '#grader/file-error';
 import type { Solution } from '#grader/run/plan/solution';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { decodeText } from '#kit/decode-text';
+import { discardFiles, realPath } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
 
 /** The maximum number of cache files of one kind. Many folders, such as submissions, are graded only once. */
 const MAX_FILES = 500;
@@ -19,13 +21,13 @@ export class SolutionCache<Entry> {
     private readonly name: string,
     solution: Solution,
   ) {
-    this.file = `${createHash('sha256').update(realpathSync(solution.folder)).digest('hex').slice(0, 16)}.json`;
+    this.file = `${createHash('sha256').update(realPath(solution.folder)).digest('hex').slice(0, 16)}.json`;
   }
 
   /** Reads the entries. Empty if the file is missing or is not a valid cache file. */
   read(): Record<string, Entry> {
     try {
-      const content = JSON.parse(decodeText(readFileSync(join(cacheFolder(this.name), this.file)))) as unknown;
+      const content = JSON.parse(decodeText(readCache(this.name, this.file))) as unknown;
       return isRecord(content) && content['schema'] === 1 ? { ...(content[this.name] as Record<string, Entry>) } : {};
     } catch {
       return {};
@@ -34,12 +36,9 @@ export class SolutionCache<Entry> {
 
   /** Writes the entries. Write errors are ignored, because the grade must not fail for lack of a cache. */
   write(entries: Readonly<Record<string, Entry>>): void {
+    writeCache(this.name, this.file, `${JSON.stringify({ schema: 1, [this.name]: entries })}\n`);
     try {
-      const folder = cacheFolder(this.name);
-      const made = join(folder, unfinishedName(this.file));
-      writeFileSync(made, `${JSON.stringify({ schema: 1, [this.name]: entries })}\n`);
-      renameSync(made, join(folder, this.file));
-      removeOldest(folder, MAX_FILES);
+      removeOldest(cacheFolder(this.name), MAX_FILES);
     } catch (error) {
       if (!isFileError(error)) throw error;
     }
@@ -48,11 +47,11 @@ export class SolutionCache<Entry> {
 
 /** Removes the oldest files until `max` are left. */
 export function removeOldest(folder: string, max: number): void {
-  const files = readdirSync(folder).filter((name) => /^[0-9a-f]{16}\.json$/.test(name));
+  const files = listNames(folder).filter((name) => /^[0-9a-f]{16}\.json$/.test(name));
   if (files.length <= max) return;
   const written = new Map(
     files.map((name) => [name, statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0]),
   );
   const oldestFirst = files.sort((left, right) => written.get(left)! - written.get(right)!);
-  for (const name of oldestFirst.slice(0, files.length - max)) rmSync(join(folder, name), { force: true });
+  for (const name of oldestFirst.slice(0, files.length - max)) discardFiles(join(folder, name));
 }

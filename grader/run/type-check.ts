@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
 
@@ -12,6 +12,7 @@ import { showPath } from '#harness/workers/loader/show-path';
 import { workerEnvironment } from '#harness/workers/pool/worker-environment';
 import type { Part } from '#kit/parts';
 import { FIRST_RELEASE_TYPES, isOfFirstRelease } from '#releases/first-release';
+import { discardFiles } from '#server/system/files';
 
 import { compilerCommand } from './compiler';
 
@@ -60,7 +61,7 @@ function projectFor(folders: PartFolders, graded: readonly string[]): Project {
   const file = writeProject(folders, graded, unfinishedName('outside'));
   return {
     file,
-    discard: () => [file, file.replace(/json$/, 'tsbuildinfo')].forEach((made) => rmSync(made, { force: true })),
+    discard: () => [file, file.replace(/json$/, 'tsbuildinfo')].forEach(discardFiles),
   };
 }
 

@@ -1,8 +1,8 @@
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
+import { isForeign, listNames } from '#server/system/list-files';
 
 /** Matches declared names: `export async function rawGet(`, `export const x =`, and the methods of classes. */
 const DECLARED =
@@ -34,7 +34,7 @@ export function similarName(message: string, folders: readonly string[]): string
 
 function filesOf(folder: string): readonly string[] {
   try {
-    const names = readdirSync(folder).sort();
+    const names = listNames(folder);
     return names
       .filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !isForeign(name))
       .map((name) => join(folder, name));

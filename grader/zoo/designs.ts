@@ -2,12 +2,12 @@
  * A design is a complete solution of a part in which students choose the design. It has nothing in common with the
  * reference, so it is kept as files, not as edits.
  */
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import { treeFiles } from '#server/system/tree-files';
+import { listEntries, treeFiles } from '#server/system/list-files';
 
 import type { Files } from './files';
 
@@ -18,7 +18,7 @@ export const DESIGNS_FOLDER = 'tests/grader/designs';
 export function designsOf(part: string): readonly string[] {
   const folder = join(PROJECT_ROOT, DESIGNS_FOLDER, part);
   if (!existsSync(folder)) return [];
-  const names = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const names = listEntries(folder).filter((entry) => entry.isDirectory());
   return names.map(({ name }) => `${part}/${name}`).sort();
 }
 

@@ -1,7 +1,5 @@
-import { readdirSync } from 'node:fs';
-import { join, sep } from 'node:path';
-
 import { PROJECT_ROOT } from '#grader/root';
+import { treeFiles } from '#server/system/list-files';
 
 import { designFiles, designWith, inPlaceOfReference } from './designs';
 import { EditRefused, applyEdits, editedPaths } from './edits';
@@ -59,6 +57,5 @@ export function referenceFiles(): Files {
 }
 
 function sourceFiles(): readonly string[] {
-  const entries = readdirSync(join(PROJECT_ROOT, 'reference'), { recursive: true, encoding: 'utf8' });
-  return entries.filter((path) => path.endsWith('.ts')).map((path) => `reference/${path.replaceAll(sep, '/')}`);
+  return treeFiles(PROJECT_ROOT, 'reference').filter((path) => path.endsWith('.ts'));
 }

@@ -14,13 +14,14 @@
  *
  * The first line names the source. Each edit begins with `@`, followed by a path if it changes another file.
  */
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
+import { removeIfExists } from '#server/system/files';
+import { isForeign, listNames } from '#server/system/list-files';
 
 import { DESIGNS_FOLDER } from './designs';
 import type { Edit } from './edits';
@@ -59,7 +60,7 @@ const HEADING = /^## (\S+)(?: +killed by (\S+)(?: seed (\d+))?)? *$/;
  * @throws UsageError if a file is malformed, or a name occurs twice
  */
 export function readMutantsFolder(folder: string): readonly Mutant[] {
-  const names = existsSync(folder) ? readdirSync(folder).filter((name) => !isForeign(name)) : [];
+  const names = existsSync(folder) ? listNames(folder).filter((name) => !isForeign(name)) : [];
   const patch = names.find((name) => name.endsWith('.patch'));
   if (patch !== undefined)
     throw new UsageError(
@@ -179,7 +180,7 @@ export function saveMutant(mutant: Mutant): string {
     const others = existsSync(each) ? readMutantsFile(each).filter(({ name }) => name !== mutant.name) : [];
     const mutants = each === file ? [mutant, ...others] : others;
     if (mutants.length > 0) writeFileSync(each, formatMutants(mutants));
-    else rmSync(each, { force: true });
+    else removeIfExists(each);
   }
   return file;
 }

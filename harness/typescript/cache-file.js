@@ -3,7 +3,7 @@
  * Reads and writes the files in `.cache/`. They are only an optimization: if one cannot be read or written, the work is
  * repeated.
  */
-const { mkdirSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
+const { mkdirSync, readFileSync, renameSync, unlinkSync, writeFileSync } = require('node:fs');
 const path = require('node:path');
 
 /** Returns an empty buffer if the file cannot be read. */
@@ -15,15 +15,20 @@ function readCacheFile(file) {
   }
 }
 
-/** Writes a cache file, or does nothing if the folder is not writable. */
+/** Writes a cache file, if that is possible. It does not wait for a busy file, because compiling again is faster. */
 function writeCacheFile(file, content) {
+  const unfinished = `${file}.${process.pid}`;
   try {
     mkdirSync(path.dirname(file), { recursive: true });
     // Write to a temporary file and rename it, so that concurrent processes do not mix their contents.
-    writeFileSync(`${file}.${process.pid}`, content);
-    renameSync(`${file}.${process.pid}`, file);
+    writeFileSync(unfinished, content);
+    renameSync(unfinished, file);
   } catch {
-    // The cache is optional, so a failed write is ignored.
+    try {
+      unlinkSync(unfinished);
+    } catch {
+      // The cache is optional, so neither failure matters.
+    }
   }
 }
 

@@ -1,14 +1,25 @@
-import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
-import { type FileCalls, makeTemporaryFolder, removeFolder, replaceFile, withSlashes } from './files';
+import {
+  type FileCalls,
+  copyFiles,
+  discardFiles,
+  makeTemporaryFolder,
+  removeFolder,
+  replaceFile,
+  withSlashes,
+} from './files';
+import { listNames, treeFiles } from './list-files';
+import { watchFiles } from './watch-files';
 
-/** Fake file calls whose first `refusals` renames or removals fail with `code`. */
+/** Fake file calls whose first `refusals` calls fail with `code`. */
 function refusing(platform: NodeJS.Platform, code: string, refusals: number): FileCalls & { tries: number } {
   const change = (): void => {
     if (++calls.tries <= refusals) throw Object.assign(new Error(code), { code });
   };
-  const calls = { platform, tries: 0, sleep: () => undefined, rename: change, remove: change };
+  const calls = { platform, tries: 0, sleep: () => undefined, rename: change, copy: change, remove: change };
   return calls;
 }
 
@@ -48,4 +59,60 @@ test('a backslash becomes a slash only if it separates names', () => {
     'reports/a.html',
     'reports/a\\b',
   ]);
+});
+
+describe('in a folder that editors and systems have used', () => {
+  const LITTER = ['._a.ts', '.DS_Store', '__MACOSX/a.ts', 'Thumbs.db', 'Desktop.ini', '.a.ts.swp', '.#a.ts', 'a.ts~'];
+  let home: string;
+  const write = (path: string, text = ''): void => {
+    mkdirSync(dirname(join(home, path)), { recursive: true });
+    writeFileSync(join(home, path), text);
+  };
+  beforeEach(() => {
+    home = makeTemporaryFolder('typekv-José (1)-');
+    for (const path of ['a.ts', '.hidden', 'inner/b.ts', ...LITTER]) write(`labs/${path}`);
+  });
+  afterEach(() => removeFolder(home));
+
+  test('a list has no litter, and a tree has no hidden files either', () => {
+    expect(listNames(join(home, 'labs'))).toEqual(['.hidden', 'a.ts', 'inner']);
+    expect(treeFiles(join(home, 'labs'))).toEqual(['a.ts', 'inner/b.ts']);
+  });
+
+  test('a copy has everything but the litter', () => {
+    copyFiles(join(home, 'labs'), join(home, 'new', 'labs'));
+    const copied = readdirSync(join(home, 'new', 'labs'), { recursive: true }).sort();
+    expect(copied).toEqual(['.hidden', 'a.ts', 'inner', join('inner', 'b.ts')]);
+  });
+
+  test('on Windows, a file is copied when a virus scanner has closed it', () => {
+    const calls = refusing('win32', 'EBUSY', 3);
+    copyFiles(join(home, 'labs', 'inner'), join(home, 'new'), calls);
+    expect(calls.tries).toBe(4);
+  });
+
+  test('a folder is removed with its litter, but without the targets of its links', () => {
+    write('other/c.ts');
+    symlinkSync(join(home, 'other'), join(home, 'labs', 'link'), 'junction');
+    removeFolder(join(home, 'labs'));
+    expect(['labs', 'other/c.ts'].filter((path) => existsSync(join(home, path)))).toEqual(['other/c.ts']);
+  });
+
+  test('a temporary file that cannot be removed is no error', () => {
+    expect(() => discardFiles(join(home, 'labs', 'a.ts', 'below-a-file'))).not.toThrow();
+  });
+
+  test('a watcher ignores litter and reports, and notices a saved source', async () => {
+    const change = watchFiles(home, /\.ts$/)().then(() => 'changed');
+    for (const path of [...LITTER, 'report.html']) write(`labs/${path}`, 'new');
+    expect(await Promise.race([change, sleep(500, 'quiet')])).toBe('quiet');
+    write('labs/inner/b.ts', 'new');
+    expect(await change).toBe('changed');
+  });
+
+  test('a watcher notices a removal that happened before anyone waited', async () => {
+    const changed = watchFiles(home, /\.ts$/);
+    removeFolder(join(home, 'labs'));
+    await expect(changed()).resolves.toBeUndefined();
+  });
 });

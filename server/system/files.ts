@@ -1,8 +1,29 @@
-/** File operations that hide the differences between Linux, macOS and Windows. */
-import { closeSync, fsyncSync, mkdtempSync, openSync, realpathSync, renameSync, rmSync, unlinkSync } from 'node:fs';
+/**
+ * File operations that hide the differences between Linux, macOS and Windows. They avoid `cpSync` and `rmSync`: on
+ * Windows, some versions of Node crash in them, or do nothing, if a path is not ASCII.
+ */
+import {
+  closeSync,
+  copyFileSync,
+  existsSync,
+  fsyncSync,
+  lstatSync,
+  mkdtempSync,
+  openSync,
+  realpathSync,
+  renameSync,
+  rmdirSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, sep } from 'node:path';
+import { dirname, join, sep } from 'node:path';
+
+import { makeFolder } from '#kit/engines/make-folder';
+
+import { isLitter, listNames, listWithLitter, treeFiles } from './list-files';
 
 /**
  * Windows refuses to replace or remove a file while a reader or a virus scanner has it open. We try again for about two
@@ -15,10 +36,11 @@ const IN_USE = ['EPERM', 'EACCES', 'EBUSY', 'ENOTEMPTY'];
 /** The errors with which Windows and some network file systems refuse to sync a directory: they do not support it. */
 const NO_DIRECTORY_SYNC = ['EPERM', 'EISDIR', 'EINVAL'];
 
-/** The system calls that `replaceFile` and `removeFolder` use. Tests replace them. */
+/** The system calls that are retried while a file is in use. Tests replace them. */
 export interface FileCalls {
   readonly platform: NodeJS.Platform;
   rename(from: string, to: string): void;
+  copy(from: string, to: string): void;
   remove(folder: string): void;
   sleep(durationMs: number): void;
 }
@@ -26,7 +48,8 @@ export interface FileCalls {
 const FILE_CALLS: FileCalls = {
   platform: process.platform,
   rename: (from, to) => renameSync(from, to),
-  remove: (folder) => rmSync(folder, { recursive: true, force: true }),
+  copy: (from, to) => copyFileSync(from, to),
+  remove: removeTree,
   sleep: (durationMs) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs),
 };
 
@@ -40,7 +63,7 @@ export function replaceFile(from: string, to: string, calls: FileCalls = FILE_CA
 
 /**
  * Removes a folder with its content, if it exists. On Windows, a process that was just killed still holds its working
- * directory. The option `maxRetries` of Node 20 does not cover this case.
+ * directory.
  *
  * @throws Error of the file system
  */
@@ -51,6 +74,65 @@ export function removeFolder(folder: string, calls: FileCalls = FILE_CALLS): voi
 /** @throws Error of the file system, also if there is no such file */
 export function removeFile(file: string): void {
   retryWhileInUse(() => unlinkSync(file), FILE_CALLS);
+}
+
+/** Removes a file, but never a folder. */
+export function removeIfExists(file: string): void {
+  unlessMissing(() => removeFile(file));
+}
+
+/** Removes a folder that has nothing but litter. Returns whether it did. */
+export function removeIfEmpty(folder: string): boolean {
+  if (!existsSync(folder) || listNames(folder).length > 0) return false;
+  removeFolder(folder);
+  return true;
+}
+
+/** Removes a temporary file or folder, if that is possible. Never throws. */
+export function discardFiles(path: string): void {
+  try {
+    removeFolder(path);
+  } catch {
+    // A leftover does no harm, but an error would hide the result of the command.
+  }
+}
+
+/**
+ * Copies a file, or a folder without its litter. It creates missing folders, and replaces existing files. A link
+ * becomes a copy of its target.
+ *
+ * @throws Error of the file system
+ */
+export function copyFiles(from: string, to: string, calls: FileCalls = FILE_CALLS): void {
+  const isFolder = statSync(from).isDirectory();
+  makeFolder(isFolder ? to : dirname(to));
+  if (!isFolder) return retryWhileInUse(() => calls.copy(from, to), calls);
+  for (const path of treeFiles(from, '.', { isSkipped: isLitter }))
+    if (existsSync(join(from, path))) copyFiles(join(from, path), join(to, path), calls);
+}
+
+/**
+ * Writes a file in place, which another program may have open.
+ * @throws Error of the file system
+ */
+export function overwriteFile(file: string, content: string | Uint8Array): void {
+  retryWhileInUse(() => writeFileSync(file, content), FILE_CALLS);
+}
+
+function removeTree(path: string): void {
+  unlessMissing(() => {
+    if (!lstatSync(path).isDirectory()) return unlinkSync(path);
+    for (const { name } of listWithLitter(path)) removeTree(join(path, name));
+    rmdirSync(path);
+  });
+}
+
+function unlessMissing(remove: () => void): void {
+  try {
+    remove();
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+  }
 }
 
 function retryWhileInUse(change: () => void, calls: FileCalls): void {
@@ -88,12 +170,24 @@ export async function syncFolderInBackground(folder: string): Promise<void> {
   }
 }
 
-/**
- * Creates a temporary folder, and returns the path that a process in it sees as its working directory. On macOS, `/tmp`
- * and `/var` are symbolic links into `/private`.
- */
+/** Creates a temporary folder, and returns its real path, so that all programs call it by the same name. */
 export function makeTemporaryFolder(prefix: string, parent: string = tmpdir()): string {
-  return realpathSync(mkdtempSync(join(parent, prefix)));
+  return realPath(mkdtempSync(join(parent, prefix)));
+}
+
+/**
+ * The path of an existing file as the disk spells it: in its case, without links such as `/tmp` of macOS, and without
+ * short names such as `JOSMLL~1` of Windows.
+ */
+export function realPath(path: string): string {
+  try {
+    const real = realpathSync.native(path);
+    // Keep the letter of a network drive, because the shell of Windows cannot work in `\\server\share`.
+    if (!real.startsWith('\\\\')) return real;
+  } catch {
+    // Some virtual drives of Windows do not support this call.
+  }
+  return realpathSync(path);
 }
 
 /** A path with `/`, which every system accepts: for results that must be equal everywhere, and for links. */

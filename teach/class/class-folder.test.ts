@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { treeFiles } from '#server/system/tree-files';
+import { treeFiles } from '#server/system/list-files';
 
 import { ClassFolder } from './class-folder';
 import type { SubmissionHead } from './submission-result';

@@ -1,7 +1,7 @@
-import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { replaceFile } from '#server/system/files';
+import { removeIfExists, replaceFile } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { ReportSource } from '#grader/output/report-source';
 import { reportFiles, writeReport } from '#grader/output/write-report';
@@ -11,6 +11,7 @@ import { isRecord } from '#harness/workers/pool/protocol';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
+import { listNames } from '#server/system/list-files';
 
 import { filesOfRelease, moveAside, removeFiles } from './own-files';
 import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
@@ -39,7 +40,7 @@ export class ClassFolder {
   /** @throws UsageError if the folder contains other files, which ours could overwrite */
   constructor(readonly path: string) {
     makeFolder(path);
-    if (readdirSync(path).length > 0 && !existsSync(join(path, FINISHED)))
+    if (listNames(path).length > 0 && !existsSync(join(path, FINISHED)))
       throw new UsageError(`--out ${path}: this folder has other files. Name a new folder.`);
     makeFolder(join(path, FINISHED));
   }
@@ -115,7 +116,7 @@ export class ClassFolder {
     const keys = new Set(results.submissions.map(({ key }) => key));
     const before = (readJson(join(this.path, CLASS_FILE)) as Partial<ClassResults> | undefined)?.submissions ?? [];
     makeFolder(join(this.path, 'submissions'));
-    for (const name of readdirSync(join(this.path, 'submissions')))
+    for (const name of listNames(join(this.path, 'submissions')))
       if (!keys.has(name) && before.some(({ key }) => key === name)) this.remove(name);
     writeWhole(join(this.path, CLASS_FILE), asJson(results));
     const times = this.readTimes();
@@ -132,7 +133,7 @@ export class ClassFolder {
   /** Removes the record first, so that it never describes a folder with other files. */
   private remove(key: string): void {
     const home = join(this.path, 'submissions', key);
-    rmSync(this.recordOf(key), { force: true });
+    removeIfExists(this.recordOf(key));
     removeFiles(home, [...(writtenFiles(this.path, key)?.names ?? filesOfRelease(home)), 'index.html']);
     this.writeRecord(`${key}.files`, { filesHash: null, names: [] } satisfies WrittenFiles);
   }

@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, renameSync, rmSync, rmdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { treeFiles } from '#server/system/tree-files';
+import { removeIfEmpty, removeIfExists, replaceFile } from '#server/system/files';
+import { treeFiles } from '#server/system/list-files';
 
 /** Matches the files that released versions, which kept no list, have written into the folder of a submission. */
 const WRITTEN_BY_RELEASES = /^(?:results\.json|labs\/.*\.ts|reports\/lab\w+-[\w-]+-\d+\.(?:html|txt|replay\.json))$/;
@@ -13,15 +14,9 @@ export function filesOfRelease(home: string): readonly string[] {
 /** Removes files of a folder, and then the folders that this leaves empty. */
 export function removeFiles(home: string, names: readonly string[]): void {
   for (const name of names) {
-    rmSync(join(home, name), { force: true });
+    removeIfExists(join(home, name));
     for (let folder = dirname(name); removeIfEmpty(join(home, folder)) && folder !== '.';) folder = dirname(folder);
   }
-}
-
-function removeIfEmpty(folder: string): boolean {
-  if (!existsSync(folder) || readdirSync(folder).length > 0) return false;
-  rmdirSync(folder);
-  return true;
 }
 
 /** Frees a name that a file of the staff has: `results.json` becomes `results.json.yours`. */
@@ -29,5 +24,5 @@ export function moveAside(file: string): void {
   if (!existsSync(file)) return;
   let aside = `${file}.yours`;
   for (let n = 2; existsSync(aside); n++) aside = `${file}.yours-${n}`;
-  renameSync(file, aside);
+  replaceFile(file, aside);
 }

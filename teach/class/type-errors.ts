@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
-import { makeTemporaryFolder, removeFolder, withSlashes } from '#server/system/files';
+import { copyFiles, discardFiles, makeTemporaryFolder, withSlashes } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, solutionProject } from '#grader/run/type-check';
@@ -98,7 +98,7 @@ async function checkTogether(
       return [key, lines] as const;
     });
   } finally {
-    removeFolder(home);
+    discardFiles(home);
   }
 }
 
@@ -110,7 +110,7 @@ function writeSubmission(folder: string, files: Files, { assumed }: TypeCheckOpt
     writeFileSync(join(folder, name), bytes);
   }
   for (const part of foldersOf(PARTS.filter(({ name }) => assumed.has(name))))
-    cpSync(join(PROJECT_ROOT, 'reference', part), join(folder, part), { recursive: true });
+    copyFiles(join(PROJECT_ROOT, 'reference', part), join(folder, part));
   const released = PARTS.map((part) => [`#${part.folder}/*`, `./${part.folder}/*.ts`]);
   writeFileSync(
     join(folder, 'package.json'),

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { renderKey } from '#grader/exam/sheets/key';
@@ -11,7 +11,8 @@ import { UsageError } from '#grader/usage-error';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
-import { replaceFile } from '#server/system/files';
+import { removeFolder, replaceFile } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
 
 import type { Examinee } from './examinees';
 
@@ -59,7 +60,7 @@ export class ExamFolder {
     };
     makeFolder(path);
     const stored = this.read(SETTINGS_FILE);
-    if (!Number.isSafeInteger(stored?.['seed']) && readdirSync(path).length > 0) refuse('other files');
+    if (!Number.isSafeInteger(stored?.['seed']) && listNames(path).length > 0) refuse('other files');
     this.seed = (stored?.['seed'] as number | undefined) ?? seed ?? randomInt(SEEDS);
     if (seed !== undefined && seed !== this.seed) refuse(`an exam with the seed ${this.seed}`);
     if (stored !== undefined && String(stored['parts']) !== String(parts))
@@ -85,7 +86,7 @@ export class ExamFolder {
   /** Removes the record first, so that it never describes missing files. */
   remove({ key }: Examinee): void {
     for (const name of [`${RECORDS}/${key}.json`, `sheets/${key}.html`, `keys/${key}.html`, `runs/${key}`])
-      rmSync(join(this.path, name), { recursive: true, force: true });
+      removeFolder(join(this.path, name));
   }
 
   /** Writes the pages of each person, and those of all in one file for printing. */

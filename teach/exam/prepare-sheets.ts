@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { ExaminedCode } from '#grader/exam/sheets/key-runs';
 import type { SheetContent } from '#grader/exam/sheets/sheet';
 import type { Selection } from '#grader/run/plan/plan';
-import { treeFiles } from '#server/system/tree-files';
+import { treeFiles } from '#server/system/list-files';
 import { type JobQueue, encodeFiles } from '#teach/class/jobs/job';
 import type { ClassOptions, SubmissionResult } from '#teach/class/results';
 import { hashOfFiles } from '#teach/hand-in/part-files';

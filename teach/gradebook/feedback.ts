@@ -2,12 +2,13 @@
  * The archive that gives each student their results in one upload. A platform finds the student by the name of an
  * entry, which its reader in `downloads/platforms/` has made. Blackboard and Gradescope have no such upload.
  */
-import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Zip, ZipPassThrough, zipSync } from 'fflate';
 
 import { quantity } from '#kit/quantity';
+import { removeIfExists } from '#server/system/files';
 import { writtenFiles } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
 import { filesOfRelease } from '#teach/class/own-files';
@@ -41,7 +42,7 @@ export function writeFeedback(out: string, rows: readonly FeedbackRow[]): string
   const settled = rows.filter(({ result }) => result.state === 'graded' || result.state === 'unreadable');
   return Object.entries(HOW_TO_UPLOAD).flatMap(([platform, howToUpload]) => {
     const file = join(out, `feedback-${platform}.zip`);
-    rmSync(file, { force: true });
+    removeIfExists(file);
     const own = settled.filter(({ student }) => student.platform === platform);
     const paths = own.map(({ student }) => student.attempts.findLast((each) => each.feedbackPath)?.feedbackPath);
     const isSent = ({ result }: FeedbackRow, i: number): boolean =>

@@ -1,11 +1,12 @@
 /** Writes grades for the gradebook of a learning platform, with the identities of the roster or of the download. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { stringify } from 'csv-stringify/sync';
 
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
+import { removeIfExists } from '#server/system/files';
 import type { Student } from '#teach/class/downloads/student';
 
 import { type GradeColumn, chooseColumn, gradeColumns, headersOf, numberIn, worksheetColumn } from './grade-column';
@@ -100,7 +101,7 @@ export class Gradebook {
    */
   write(out: string, grades: readonly (number | undefined)[], possible: number): WrittenGradebook {
     for (const platform of ['canvas', 'moodle', 'blackboard', 'brightspace'])
-      rmSync(join(out, `import-${platform}.csv`), { force: true });
+      removeIfExists(join(out, `import-${platform}.csv`));
     if (this.target === undefined) return { lines: this.describe(possible), isComplete: true };
     const { column } = this.target;
     const max = column.possible || possible;

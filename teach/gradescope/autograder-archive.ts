@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type Zippable, strToU8, zipSync } from 'fflate';
@@ -9,6 +8,7 @@ import { packEdition } from '#cli/pack/pack-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { shellCommand } from '#grader/shell-command';
 import { decodeText } from '#kit/decode-text';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import type { GradescopePolicy } from '#teach/course/gradescope-score';
 
 import { bundleStep } from './bundle-step';
@@ -65,13 +65,13 @@ function template(name: string, values: Readonly<Record<string, string>>): strin
 }
 
 async function packedEdition(reference: ReadonlySet<string>): Promise<Uint8Array> {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-autograder-'));
+  const folder = makeTemporaryFolder('typekv-autograder-');
   try {
     const file = join(folder, 'typekv.tgz');
     // Hidden tests are included: students cannot download an autograder.
     await packEdition(file, { reference, extraTests: extraTestFiles() });
     return readFileSync(file);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    discardFiles(folder);
   }
 }

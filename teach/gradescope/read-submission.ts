@@ -2,15 +2,16 @@
  * The first step of the autograder: `node read-submission.js SUBMISSION RESULTS PART...`. It writes the files to grade
  * into `labs/`, and the notes for the student into `notes`. If there is nothing to grade, it writes the results.
  */
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { listWithLitter } from '#server/system/list-files';
 import { standardFiles } from '#teach/hand-in/part-files';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
 async function readSubmission(submission: string, results: string, parts: readonly string[]): Promise<void> {
   // Neither of these is the student's fault, so they end without results.
-  if (readdirSync(submission).length === 0) throw new Error(`${submission} is empty.`);
+  if (listWithLitter(submission).length === 0) throw new Error(`${submission} is empty.`);
   if (parts.some((part) => standardFiles(part).length === 0)) throw new Error('TypeKV is not installed.');
   const item = { kind: 'path', path: submission, name: 'submission', source: 'submission' } as const;
   const { files, notes, problem } = await readHandIn([item], { parts, audience: 'student' });

@@ -1,6 +1,8 @@
 /** One view of folders on disk, archives and commits. Nothing is read before it is needed. */
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+
+import { listWithLitter } from '#server/system/list-files';
 
 import type { ArchiveEntry } from './archives/entry';
 
@@ -38,7 +40,7 @@ export function diskNode(diskPath: string, name: string, path: string): TreeNode
 function diskFolder(diskPath: string, name: string, path: string): TreeFolder {
   let children: readonly TreeNode[] | undefined;
   const list = (): TreeNode[] =>
-    readdirSync(diskPath, { withFileTypes: true }).map((entry) => {
+    listWithLitter(diskPath).map((entry) => {
       const about = [join(diskPath, entry.name), entry.name.normalize('NFC')] as const;
       if (entry.isDirectory()) return diskFolder(...about, below(path, about[1]));
       return diskFile(...about, below(path, about[1]), entry.isFile() ? 'file' : 'link');

@@ -1,7 +1,7 @@
 /** What the history of a repository says about the commit that is graded. */
 import { isStub } from '#grader/next/find-stub';
-import { isForeign } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS, type Part } from '#kit/parts';
+import { isForeign } from '#server/system/list-files';
 
 import type { TreeNode } from './file-tree';
 import type { LastChange, RepositoryCommit } from './hand-in';

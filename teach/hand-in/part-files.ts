@@ -1,14 +1,14 @@
 /** What is known about the files of the parts: their names, and whether a file is still a stub. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
-import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
+import { isSimilar } from '#harness/workers/loader/similar-names';
 import { NotText, decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
-import { treeFiles } from '#server/system/tree-files';
+import { isForeign, listNames, treeFiles } from '#server/system/list-files';
 
 /** The maximum size of a source file. The loader has the same limit. */
 export const FILE_BYTES_MAX = 1_000_000;
@@ -23,7 +23,7 @@ let standard: ReadonlyMap<string, readonly string[]> | undefined;
 
 /** The names of the **standard files** of a part: the files that a new project has in the part's folder. */
 export function standardFiles(part: string): readonly string[] {
-  const namesIn = (folder: string): string[] => (existsSync(folder) ? readdirSync(folder).filter(isSource).sort() : []);
+  const namesIn = (folder: string): string[] => (existsSync(folder) ? listNames(folder).filter(isSource) : []);
   standard ??= new Map(PART_FOLDERS.map((each) => [each, namesIn(join(PROJECT_ROOT, 'labs', each))]));
   return standard.get(part) ?? [];
 }
@@ -57,7 +57,7 @@ export function decodeSource(bytes: Uint8Array): string | undefined {
  * @param part the name of the part's folder, such as `lab1`. The returned paths begin with it
  */
 export function filesOfPart(folder: string, part: string): ReadonlyMap<string, Uint8Array> {
-  const names = treeFiles(folder, '.').filter((name) => isSource(name) && !name.split('/').some(isForeign));
+  const names = treeFiles(folder, '.').filter(isSource);
   return new Map(names.map((name) => [`${part}/${name}`, readFileSync(join(folder, name))]));
 }
 

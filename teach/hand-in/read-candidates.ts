@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { isStub } from '#grader/next/find-stub';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { importedPaths, isHelperPath } from '#harness/workers/loader/helper-files';
-import { isForeign } from '#harness/workers/loader/similar-names';
+import { isForeign } from '#server/system/list-files';
 
 import { type TreeFile, type TreeFolder, type TreeNode, below, filesOf, foldersOf } from './file-tree';
 import type { Candidate, HandInFindings, SourceFile } from './findings';

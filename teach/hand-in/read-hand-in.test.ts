@@ -7,7 +7,7 @@ import { isStub } from '#grader/next/find-stub';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import { decodeText } from '#kit/decode-text';
-import { treeFiles } from '#server/system/tree-files';
+import { treeFiles } from '#server/system/list-files';
 
 import { readHandIn } from './read-hand-in';
 import {

@@ -6,8 +6,9 @@ import { constants, gunzipSync } from 'node:zlib';
 
 import { homeIn } from '#grader/run/plan/parts-home';
 import { findName, folded } from '#harness/workers/loader/find-file';
-import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
+import { isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
+import { isForeign } from '#server/system/list-files';
 
 import { formatOf, hasArchiveEnding } from './archives/formats';
 import { ARCHIVE_BYTES_MAX, listArchive } from './archives/list-archive';

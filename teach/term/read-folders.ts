@@ -1,9 +1,10 @@
 /** Reads the folders that `class` has written, and finds the assignment of each. */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
+import { listNames } from '#server/system/list-files';
 import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults } from '#teach/class/results';
 import { ownTestsHash } from '#teach/course/class-scores';
@@ -39,7 +40,7 @@ function classFoldersIn(path: string): string[] {
     throw new UsageError(`${path}: there is no such folder. Name the folders that you gave to --out of class.`);
   const isClass = (folder: string): boolean => existsSync(join(folder, 'class.json'));
   if (isClass(path)) return [path];
-  const inside = readdirSync(path).map((name) => join(path, name));
+  const inside = listNames(path).map((name) => join(path, name));
   if (inside.some(isClass)) return inside.filter(isClass).sort();
   throw new UsageError(`${path}: it has no class.json. Name the folders that you gave to --out of class.`);
 }

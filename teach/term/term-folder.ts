@@ -1,10 +1,12 @@
 /** The output folder of `npx typekv term`. */
-import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { removeIfExists } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
 import { studentKeys } from '#teach/class/downloads/student-keys';
 import type { ProblemGroup } from '#teach/class/problems';
 import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';
@@ -27,10 +29,10 @@ export interface Term {
 export function writeTerm(out: string, { table, groups, gradebooks }: Term): WrittenGradebook[] {
   makeFolder(out);
   const list = join(out, WRITTEN);
-  if (!existsSync(list) && readdirSync(out).length > 0)
+  if (!existsSync(list) && listNames(out).length > 0)
     throw new UsageError(`--out ${out}: this folder has other files. Name a new folder.`);
   const earlier = existsSync(list) ? decodeText(readFileSync(list)).match(WRITTEN_PATH) : [];
-  for (const path of earlier ?? []) rmSync(join(out, path), { force: true });
+  for (const path of earlier ?? []) removeIfExists(join(out, path));
   const write = (path: string, content: string): void => {
     makeFolder(dirname(join(out, path)));
     writeFileSync(join(out, path), content);
@@ -48,7 +50,7 @@ export function writeTerm(out: string, { table, groups, gradebooks }: Term): Wri
     // Who is not certain gets no grade on the platform.
     const scores = table.rows.map(({ cells, person }) => (person.problem === undefined ? cells[i]!.score : undefined));
     const result = gradebooks[i]!.write(folder, scores, possible);
-    paths.push(...readdirSync(folder).map((name) => `import/${keys[i]}/${name}`));
+    paths.push(...listNames(folder).map((name) => `import/${keys[i]}/${name}`));
     return [result];
   });
   write(WRITTEN, paths.join('\n'));

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
@@ -21,6 +19,7 @@ import { readKnownKills } from '#grader/zoo/known-kills';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { saveMutant } from '#grader/zoo/mutants-file';
 import { COURSE_PARTS } from '#kit/parts';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import {
   HALVES,
   type Half,
@@ -236,8 +235,8 @@ async function printAll<Result>(
   print: (result: Result) => string,
   run: (pool: GradePool, folder: string) => AsyncIterable<Result>,
 ): Promise<readonly Result[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-zoo-'));
-  const tidy = (): void => rmSync(folder, { recursive: true, force: true });
+  const folder = makeTemporaryFolder('typekv-zoo-');
+  const tidy = (): void => discardFiles(folder);
   const interrupt = (): void => void endCommand(EXIT.interrupted);
   process.once('exit', tidy).once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const pool = makePool(workers);

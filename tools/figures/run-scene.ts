@@ -1,4 +1,3 @@
-import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
 
@@ -8,6 +7,7 @@ import type { Figure } from '#harness/story/figure';
 import type { Story } from '#harness/story/story';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { PART_FOLDERS } from '#kit/parts';
+import { treeFiles } from '#server/system/list-files';
 
 import { checkFigure } from './check-figure';
 import { drawStill } from './draw-still';
@@ -15,9 +15,8 @@ import { type Scene, Stage } from './stage';
 
 /** The file of each scene, by the name of its figure. */
 export const SCENE_FILES: ReadonlyMap<string, string> = new Map(
-  readdirSync(join(__dirname, 'scenes'), { recursive: true, encoding: 'utf8' })
+  treeFiles(join(__dirname, 'scenes'))
     .filter((file) => file.endsWith('.ts'))
-    .sort()
     .map((file) => [basename(file, '.ts'), join(__dirname, 'scenes', file)]),
 );
 

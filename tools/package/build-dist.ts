@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
@@ -7,6 +7,7 @@ import { guidedStubs } from '#cli/pack/stub-texts';
 import { showProgress } from '#cli/progress/progress';
 import { GUIDED_STUBS } from '#grader/next/hints-of-part';
 import type { Edition } from '#grader/edition';
+import { removeFolder } from '#server/system/files';
 import { buildSite } from '#tools/site/build-site';
 import { withCachedGenerators } from '#tools/site/cache/generators';
 import { playgroundAssets } from '#tools/site/playground/playground-assets';
@@ -21,7 +22,7 @@ import { compilePrograms } from './build';
  * @param dist the folder, as an absolute path. Its files are replaced.
  */
 export async function buildDist(dist: string, edition: Edition): Promise<void> {
-  rmSync(dist, { recursive: true, force: true });
+  removeFolder(dist);
   showProgress('Compiling the programs of the package');
   compilePrograms(dist);
   // The bundler works in another process, so start it now. Its error is reported when its result is needed.

@@ -10,7 +10,7 @@
  * checkout.
  */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type BuildOptions, buildSync } from 'esbuild';
@@ -18,6 +18,7 @@ import { type BuildOptions, buildSync } from 'esbuild';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { bundleProgram } from '#harness/typescript/bundled-program';
 import { compilerCommand } from '#grader/run/compiler';
+import { treeFiles } from '#server/system/list-files';
 
 /** The scripts of pages, by the names that `htmlBundle` uses. */
 const PAGES = {
@@ -42,7 +43,7 @@ export const FOR_NODE = {
 } satisfies BuildOptions;
 
 function compileKit(output: string): void {
-  const names = readdirSync(join(ROOT, 'kit'), { recursive: true, encoding: 'utf8' });
+  const names = treeFiles(join(ROOT, 'kit'));
   const sources = names.filter(
     (name) => /\.(?:ts|json)$/.test(name) && !/(?:\.test|conformance(?:.lifecycle|.model)?)\.ts$/.test(name),
   );

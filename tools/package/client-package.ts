@@ -2,8 +2,7 @@
  * Builds the package `typekv-client`: the client library of `server/connect/`, without the database and the course.
  * It has one CommonJS file, which ES modules can import too, so a program never has two copies of the error classes.
  */
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 
 import { buildSync } from 'esbuild';
@@ -11,6 +10,7 @@ import { buildSync } from 'esbuild';
 import { runNpm } from '#cli/package-manager';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
+import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 
 import { CLIENT_MODULE, FOR_NODE, writeTypes } from './build';
 
@@ -38,7 +38,7 @@ interface Manifest {
  * @returns the path of the archive
  */
 export function packClient(destination: string): string {
-  const temporary = mkdtempSync(join(tmpdir(), 'typekv-client-'));
+  const temporary = makeTemporaryFolder('typekv-client-');
   const [folder, allTypes] = [join(temporary, 'package'), join(temporary, 'types')];
   try {
     const manifest = clientManifest();
@@ -46,13 +46,13 @@ export function packClient(destination: string): string {
     writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
     writeTypes(allTypes);
     copyTypes(allTypes, join(folder, 'types'));
-    copyFileSync(join(__dirname, 'client-readme.md'), join(folder, 'README.md'));
+    copyFiles(join(__dirname, 'client-readme.md'), join(folder, 'README.md'));
     runNpm(folder, ['pack']);
     const archive = `${NAME}-${manifest.version}.tgz`;
-    copyFileSync(join(folder, archive), join(destination, archive));
+    copyFiles(join(folder, archive), join(destination, archive));
     return join(destination, archive);
   } finally {
-    rmSync(temporary, { recursive: true, force: true });
+    discardFiles(temporary);
   }
 }
 
@@ -73,10 +73,10 @@ function bundleClient(outfile: string): ReadonlySet<string> {
 
 /** Copies the licence of TypeKV, and those of the bundled packages. */
 function copyLicenses(bundled: ReadonlySet<string>, target: string): void {
-  copyFileSync(join(PROJECT_ROOT, 'LICENSE'), join(target, 'LICENSE'));
+  copyFiles(join(PROJECT_ROOT, 'LICENSE'), join(target, 'LICENSE'));
   mkdirSync(join(target, 'licenses'));
   for (const folder of bundled)
-    copyFileSync(join(PROJECT_ROOT, folder, 'LICENSE'), join(target, 'licenses', `${posix.basename(folder)}.txt`));
+    copyFiles(join(PROJECT_ROOT, folder, 'LICENSE'), join(target, 'licenses', `${posix.basename(folder)}.txt`));
 }
 
 function clientManifest(): Manifest & Readonly<Record<string, unknown>> {

@@ -1,11 +1,11 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { pageFor } from '#cli/docs/edition-page';
 import { CHECKED_ONLY, type NavigationGroup } from '#cli/docs/navigation';
 import type { Edition } from '#grader/edition';
-import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
+import { treeFiles } from '#server/system/list-files';
 
 import type { Problem } from './broken-docs';
 import { type Generators, UNCACHED } from './cache/generators';
@@ -84,7 +84,7 @@ interface FoundDocuments {
 function findDocuments(root: string, navigation: readonly NavigationGroup[], { isCheckout }: Edition): FoundDocuments {
   const named = navigation.flatMap(({ files }) => files);
   const missing = named.filter((file) => !existsSync(join(root, file)));
-  const forgotten = filesBelow(root, 'docs').filter(
+  const forgotten = treeFiles(root, 'docs').filter(
     (file) => isCheckout && file.endsWith('.md') && !named.includes(file),
   );
   const problem = (file: string, message: string): Problem => ({ file, line: 1, message });
@@ -97,14 +97,4 @@ function findDocuments(root: string, navigation: readonly NavigationGroup[], { i
       ...forgotten.map((file) => problem(file, 'this page is not in the navigation: add it to cli/docs/navigation.ts')),
     ],
   };
-}
-
-/** All files below a folder, sorted, relative to `root`. */
-function filesBelow(root: string, folder: string): string[] {
-  const entries = readdirSync(join(root, folder), { withFileTypes: true })
-    .filter(({ name }) => !isForeign(name))
-    .sort((left, right) => (left.name < right.name ? -1 : 1));
-  return entries.flatMap((entry) =>
-    entry.isDirectory() ? filesBelow(root, `${folder}/${entry.name}`) : [`${folder}/${entry.name}`],
-  );
 }

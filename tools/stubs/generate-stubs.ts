@@ -1,11 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import * as fs from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import * as path from 'node:path';
 import { withoutHints } from '#grader/next/hint-tag';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
-import { treeFiles } from '#server/system/tree-files';
+import { removeFile } from '#server/system/files';
+import { treeFiles } from '#server/system/list-files';
 import { checkStub } from './check-stub';
 import { UnsavedWork, UnstubbableReference } from './errors';
 import { laidOut } from './layout';
@@ -71,7 +73,7 @@ function isTest(name: string): boolean {
 function stubOf(root: string, name: string): string {
   const part = name.split('/')[1]!;
   try {
-    const stub = stubFile(part, decodeText(fs.readFileSync(path.join(root, name))));
+    const stub = stubFile(part, decodeText(readFileSync(path.join(root, name))));
     refuseMisplacedTags(stub);
     refuseImportsWithoutStub(name, stub);
     const complaints = checkStub(stub);
@@ -103,9 +105,7 @@ function refuseMisplacedTags(stub: string): void {
 async function readTree(root: string): Promise<Map<string, string>> {
   // Ignore what is not generated: the students' own tests, and the settings of their editor.
   const names = treeFiles(root, 'labs').filter((name) => !isTest(name) && name !== 'labs/tsconfig.json');
-  const texts = await Promise.all(
-    names.map(async (name) => decodeText(await fs.promises.readFile(path.join(root, name)))),
-  );
+  const texts = await Promise.all(names.map(async (name) => decodeText(await readFile(path.join(root, name)))));
   return new Map(names.map((name, index) => [name, texts[index]!]));
 }
 
@@ -123,9 +123,9 @@ function refuseToLose(unsaved: readonly string[]): void {
  * old content.
  */
 function replace(file: string, text: string | undefined): void {
-  if (text === undefined) return fs.rmSync(file);
-  fs.mkdirSync(path.dirname(file), { recursive: true });
-  fs.writeFileSync(file, text);
+  if (text === undefined) return removeFile(file);
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, text);
 }
 
 function difference(name: string, wanted: string | undefined, present: string | undefined): string {

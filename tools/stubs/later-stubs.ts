@@ -1,5 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import type { MadeFolders } from '#cli/checkout';
@@ -7,6 +6,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { PARTS, type Part } from '#kit/parts';
+import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 
 import { generateStubs } from './generate-stubs';
 
@@ -21,10 +21,10 @@ export async function withLaterStubs(
   assumed: ReadonlySet<string> = new Set(),
 ): Promise<MadeFolders> {
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
-  const home = mkdtempSync(join(tmpdir(), 'typekv-later-stubs-'));
+  const home = makeTemporaryFolder('typekv-later-stubs-');
   const folders = foldersFor(solution, parts, assumed);
   for (const [name, path] of [...Object.entries(folders), ...findHelpers(Object.values(folders))]) {
-    cpSync(path, join(home, name), { recursive: true });
+    copyFiles(path, join(home, name));
   }
   const { files } = await generateStubs({ root: PROJECT_ROOT, check: true });
   for (const [name, text] of files) {
@@ -36,7 +36,7 @@ export async function withLaterStubs(
   }
   return {
     folders: foldersFor({ name: solution.name, folder: home }, PARTS, new Set()),
-    discard: () => rmSync(home, { recursive: true, force: true }),
+    discard: () => discardFiles(home),
   };
 }
 

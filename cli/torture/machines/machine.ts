@@ -1,4 +1,4 @@
-import { renameSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -6,6 +6,7 @@ import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
+import { replaceFile } from '#server/system/files';
 import { THIS_SYSTEM } from '#server/system/system';
 
 import { type Commands, PATIENCE_MS, type RunningCommand, StepFailed, until } from './commands';
@@ -106,7 +107,7 @@ export class Machine {
   /** Sets the wall clock of all processes of this machine, relative to the real one. */
   setClock(offsetMs: number): void {
     writeFileSync(`${this.clockFile}.new`, String(offsetMs));
-    renameSync(`${this.clockFile}.new`, this.clockFile);
+    replaceFile(`${this.clockFile}.new`, this.clockFile);
   }
 
   /** Returns the supervisor, and expects from now on that it and its stores end. */

@@ -1,5 +1,5 @@
 /** The files behind the commands of a key: for each question, a copy of the code with the change, and a replay file. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
 import type { ExamWithQuestions, LineChange } from '#grader/exam/exam';
@@ -7,6 +7,7 @@ import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { shellCommand } from '#grader/shell-command';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { removeFolder } from '#server/system/files';
 
 import { inSheetOrder } from './sheet';
 
@@ -24,7 +25,7 @@ const REPLAY_FILE = 'run.json';
  * @returns the commands that repeat the runs from the current directory, in the order of the sheet
  */
 export function writeKeyRuns(folder: string, exam: ExamWithQuestions, { files, assumed }: ExaminedCode): string[] {
-  rmSync(folder, { recursive: true, force: true });
+  removeFolder(folder);
   return inSheetOrder(exam).map(({ part, key: { run } }, i) => {
     const home = join(folder, String(i + 1));
     for (const [name, bytes] of files) {

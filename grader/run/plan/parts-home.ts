@@ -1,10 +1,11 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { findFile, findName, folded, namesIn } from '#harness/workers/loader/find-file';
-import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
+import { isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
+import { isForeign, listEntries, listNames } from '#server/system/list-files';
 
 /**
  * Finds the folder that contains the parts' folders. It tries `path/labs` and `path`. If `path` has exactly one
@@ -72,12 +73,12 @@ export function renameFolder(similar: string, part: string): string {
 /** Whether a file of `part` lies directly in `path`, instead of in a subfolder for that part. */
 export function hasFilesOf(path: string, part: string): boolean {
   const folder = join(PROJECT_ROOT, 'labs', part);
-  return existsSync(folder) && readdirSync(folder).some((file) => findFile(path, join(path, file)) !== undefined);
+  return existsSync(folder) && listNames(folder).some((file) => findFile(path, join(path, file)) !== undefined);
 }
 
 /** The names of the folders in a folder, without those that systems and package managers add. */
 function foldersIn(path: string): readonly string[] {
-  const entries = readdirSync(path, { withFileTypes: true });
+  const entries = listEntries(path);
   const folders = entries.filter((entry) => entry.isDirectory() && !isForeign(entry.name));
-  return folders.map(({ name }) => name).sort();
+  return folders.map(({ name }) => name);
 }

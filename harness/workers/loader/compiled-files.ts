@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { readCacheFile, writeCacheFile } from '#harness/typescript/cache-file';
 import type { TextStore } from '#harness/workers/loader/source-cache';
 import { decodeText } from '#kit/decode-text';
 
@@ -24,25 +25,13 @@ export class CompiledFiles implements TextStore {
     .digest('hex');
 
   read(name: string): string | undefined {
-    try {
-      const content = decodeText(readFileSync(join(FOLDER, name)));
-      const { mark } = this;
-      return content.startsWith(mark) && content.endsWith(mark) ? content.slice(mark.length, -mark.length) : undefined;
-    } catch {
-      return undefined;
-    }
+    const content = readCacheFile(join(FOLDER, name)).toString();
+    const { mark } = this;
+    return content.startsWith(mark) && content.endsWith(mark) ? content.slice(mark.length, -mark.length) : undefined;
   }
 
   /** Stores a text, or does nothing if the checkout is not writable. */
   write(name: string, text: string): void {
-    try {
-      mkdirSync(FOLDER, { recursive: true });
-      // Write to a temporary file and rename it, so that concurrent processes do not mix their texts.
-      const own = join(FOLDER, `${name}.${process.pid}`);
-      writeFileSync(own, this.mark + text + this.mark);
-      renameSync(own, join(FOLDER, name));
-    } catch {
-      // The cache is optional: without it, each process computes the values itself.
-    }
+    writeCacheFile(join(FOLDER, name), this.mark + text + this.mark);
   }
 }

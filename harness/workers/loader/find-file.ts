@@ -1,5 +1,6 @@
-import { readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
+
+import { listNames } from '#server/system/list-files';
 
 /**
  * Finds a file or folder by its path. As on Windows and macOS, names may differ in upper and lower case, and in the
@@ -35,7 +36,7 @@ export function folded(name: string): string {
 /** The sorted names in a folder; none if there is no such folder. */
 export function namesIn(folder: string): readonly string[] {
   try {
-    return readdirSync(folder).sort();
+    return listNames(folder);
   } catch {
     // There is no such folder, or it is a file.
     return [];

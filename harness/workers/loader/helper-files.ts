@@ -6,10 +6,11 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, posix, relative, sep } from 'node:path';
 
 import { findFile, folded } from '#harness/workers/loader/find-file';
-import { filesBelow, isForeign } from '#harness/workers/loader/similar-names';
+import { filesBelow } from '#harness/workers/loader/similar-names';
 import { MAX_SOURCE_BYTES } from '#harness/workers/loader/solution-files';
 import { decodeText } from '#kit/decode-text';
 import { PART_FOLDERS } from '#kit/parts';
+import { isForeign } from '#server/system/list-files';
 
 const IMPORT = /\b(?:from|import|require)[\s(]*['"`]((?:\.\.?|#labs)(?:\/[^'"`\n]*)?)['"`]/g;
 

@@ -1,7 +1,7 @@
-import { type Dirent, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { folded } from '#harness/workers/loader/find-file';
+import { treeFiles } from '#server/system/list-files';
 
 /**
  * Whether the file name `name` is probably a misspelling of `wanted`: a copy, or a name with another extension or other
@@ -22,14 +22,6 @@ function essence(name: string): string {
 }
 
 /**
- * Whether a file or folder was made by a system or a package manager: `.DS_Store`, `._raw-api.ts`, `__MACOSX`,
- * `node_modules`.
- */
-export function isForeign(name: string): boolean {
-  return name.startsWith('.') || name === '__MACOSX' || name === 'node_modules';
-}
-
-/**
  * The files below `folders` whose names are similar to that of the missing file `path`, in whatever subfolder they are.
  */
 export function similarFiles(path: string, folders: readonly string[]): readonly string[] {
@@ -38,18 +30,5 @@ export function similarFiles(path: string, folders: readonly string[]): readonly
 
 /** The files below a folder, except foreign ones; none if the folder does not exist. */
 export function filesBelow(folder: string): readonly string[] {
-  return entriesOf(folder).flatMap((entry) => {
-    if (isForeign(entry.name)) return [];
-    const path = join(folder, entry.name);
-    return entry.isDirectory() ? filesBelow(path) : [path];
-  });
-}
-
-/** The entries of a folder; empty if the folder does not exist. */
-function entriesOf(folder: string): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).sort((left, right) => (left.name < right.name ? -1 : 1));
-  } catch {
-    return [];
-  }
+  return treeFiles(folder, '.', { skipsUnreadable: true }).map((path) => join(folder, path));
 }

@@ -1,10 +1,10 @@
 /** The files and folders of a download, and what can be said about them without opening a hand-in. */
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { hasFilesOf } from '#grader/run/plan/parts-home';
-import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
+import { isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
+import { isForeign, listWithLitter } from '#server/system/list-files';
 import { hasArchiveEnding } from '#teach/hand-in/archives/formats';
 import type { HandedItem } from '#teach/hand-in/hand-in';
 import { isBareRepository } from '#teach/hand-in/repository';
@@ -21,15 +21,13 @@ export interface Entry {
 /** The entries of a folder, sorted by name. A folder that cannot be listed has none: its hand-in reports the error. */
 export function entriesIn({ path, source }: Entry): readonly Entry[] {
   try {
-    return readdirSync(path, { withFileTypes: true })
-      .sort((left, right) => (left.name < right.name ? -1 : 1))
-      .map((entry) => ({
-        // macOS stores letters with accents decomposed, and rosters have them composed.
-        name: entry.name.normalize('NFC'),
-        path: join(path, entry.name),
-        source: `${source}/${entry.name}`,
-        kind: entry.isDirectory() ? 'folder' : entry.isFile() ? 'file' : 'other',
-      }));
+    return listWithLitter(path).map((entry) => ({
+      // macOS stores letters with accents decomposed, and rosters have them composed.
+      name: entry.name.normalize('NFC'),
+      path: join(path, entry.name),
+      source: `${source}/${entry.name}`,
+      kind: entry.isDirectory() ? 'folder' : entry.isFile() ? 'file' : 'other',
+    }));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === undefined) throw error;
     return [];

@@ -2,10 +2,9 @@
  * Decides what a folder or an archive is: a download of a platform, a folder of submissions, or one submission. The
  * decision rests on all entries of a folder, never on one name.
  */
-import { mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
 
-import { isForeign } from '#harness/workers/loader/similar-names';
+import { makeTemporaryFolder } from '#server/system/files';
+import { isForeign } from '#server/system/list-files';
 import { unpackDownload } from '#teach/hand-in/archives/unpack-download';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 import { Unreadable } from '#teach/hand-in/unreadable';
@@ -82,7 +81,7 @@ async function contentOf(entry: Entry, place: Place): Promise<Content> {
   if (entry.kind === 'folder') return contentOfFolder(entry, place);
   if (entry.kind !== 'file' || place.depth === ARCHIVES_IN_ARCHIVES_MAX) return { student };
   if (place.isAmongOthers && !mayBeDownload(entry)) return { student };
-  const path = mkdtempSync(join(place.scratch, 'archive-'));
+  const path = makeTemporaryFolder('archive-', place.scratch);
   let skipped: readonly FileAccount[];
   try {
     skipped = await unpackDownload(entry.path, path);
@@ -141,8 +140,7 @@ function findingsOf(entry: Entry, content: Content): Findings {
 /** Accounts for an entry of a download that no platform has named, and that cannot hold a project. */
 function accountOf(entry: Entry): FileAccount {
   const ignored = (reason: string): FileAccount => ({ path: entry.source, use: 'ignored', reason });
-  if (isForeign(entry.name) || /^(?:thumbs\.db|desktop\.ini)$/i.test(entry.name))
-    return ignored('A system or a package manager has made it.');
+  if (isForeign(entry.name)) return ignored('A system or a package manager has made it.');
   if (isPackage(entry)) return ignored("It is TypeKV's package.");
   if (/\.(?:csv|tsv|xlsx?|ods|ya?ml)$|^(?:readme(?:\.\w+)?|index\.html)$/i.test(entry.name))
     return ignored('It is a list or a description, and not a hand-in.');

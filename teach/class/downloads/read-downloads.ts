@@ -1,9 +1,9 @@
 /** The first step of `class`: who has handed in what. No hand-in is opened for this, and no repository is cloned. */
-import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join, posix, resolve, sep } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { basename, posix, resolve, sep } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 
 import { attemptAt } from './addresses';
@@ -20,8 +20,8 @@ import type { Download, Student } from './student';
 export async function readDownloads(paths: readonly string[]): Promise<Download> {
   const entries = entriesOf(paths.filter((path) => !isRepositoryAddress(path)));
   const repositories = groupsOf(paths.filter(isRepositoryAddress).map(attemptAt), ({ owner }) => owner);
-  const scratch = mkdtempSync(join(tmpdir(), 'typekv-class-'));
-  const discard = (): void => rmSync(scratch, { recursive: true, force: true });
+  const scratch = makeTemporaryFolder('typekv-class-');
+  const discard = (): void => discardFiles(scratch);
   try {
     const { attempts, account } = await findAttempts(entries, scratch);
     const found = groupsOf([...attempts, ...repositories.map(([first]) => first)], ({ owner }) => owner);

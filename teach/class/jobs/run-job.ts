@@ -2,7 +2,7 @@ import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
 import { EXTRA_TESTS_FILE } from '#grader/catalogue/extra-tests';
-import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { assert } from '#kit/assert';
@@ -49,7 +49,7 @@ export class RunningJob {
 
   private tidy(): void {
     try {
-      removeFolder(this.folder);
+      discardFiles(this.folder);
     } catch {
       // Ignore the error: a temporary folder that is still in use must not stop the grading of the class.
     }

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, normalize } from 'node:path';
 
 import { type System, THIS_SYSTEM } from '#server/system/system';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { FIRST_RELEASE_TYPES } from '#releases/first-release';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 
 /** Starts a program so that it can access only its own folder. */
 export interface Sandbox {
@@ -134,12 +134,12 @@ export function chooseSandbox(
 export function findSandbox(system: System = THIS_SYSTEM): FoundSandbox {
   const reason = system.whyNot('sandbox');
   if (reason !== undefined) return { problem: `${reason}.` };
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-sandbox-'));
+  const folder = makeTemporaryFolder('typekv-sandbox-');
   mkdirSync(join(folder, 'labs'));
   const sandbox = bubblewrap();
   const [program, ...words] = sandbox.wrap(folder, [process.execPath, '--version']);
   const { error, status, stderr } = spawnSync(program!, words, { encoding: 'utf8' });
-  rmSync(folder, { recursive: true });
+  discardFiles(folder);
   if (error !== undefined) return { problem: 'bubblewrap is not installed.' };
   return status === 0
     ? { sandbox }

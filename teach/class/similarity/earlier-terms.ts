@@ -1,12 +1,13 @@
 /** Reads the code that `--compare-with` names. It is only compared: it is never run, and gets no row. */
-import { existsSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import type { Selection } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { quantity } from '#kit/quantity';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
 import { CLASS_FILE } from '#teach/class/class-folder';
 import { nameWithId } from '#teach/class/describe';
 import { readClass } from '#teach/class/read-class';
@@ -85,15 +86,14 @@ function resultFolders(path: string): readonly string[] {
     [CLASS_FILE, 'submissions'].every((name) => existsSync(join(folder, name)));
   return hasResults(path)
     ? [path]
-    : readdirSync(path)
-        .sort()
+    : listNames(path)
         .map((name) => join(path, name))
         .filter(hasResults);
 }
 
 /** `readCode` follows imports on disk, so it needs the files in a folder. */
 function codeOf({ files }: Submission, parts: readonly string[]): CodeFiles {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-compare-'));
+  const folder = makeTemporaryFolder('typekv-compare-');
   try {
     for (const [name, bytes] of files) {
       makeFolder(dirname(join(folder, name)));
@@ -101,6 +101,6 @@ function codeOf({ files }: Submission, parts: readonly string[]): CodeFiles {
     }
     return readCode(folder, parts);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    discardFiles(folder);
   }
 }

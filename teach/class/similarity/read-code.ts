@@ -5,7 +5,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { NotText, decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
-import { treeFiles } from '#server/system/tree-files';
+import { treeFiles } from '#server/system/list-files';
 
 import type { CodeFiles } from './normalize';
 

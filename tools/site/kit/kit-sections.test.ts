@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { isForSolutions } from '#harness/workers/loader/import-rules';
 import { PARTS } from '#kit/parts';
-import { treeFiles } from '#server/system/tree-files';
+import { treeFiles } from '#server/system/list-files';
 
 import { kitImports, kitSections } from './kit-sections';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PART_FOLDERS } from '#kit/parts';
-import { treeFiles } from '#server/system/tree-files';
+import { treeFiles } from '#server/system/list-files';
 
 import { type Declaration, readModule } from './declarations';
 
