@@ -11,6 +11,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
 import { PARTS, type Part } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
+import { withSlashes } from '#server/system/paths';
 
 export interface WhatNextOptions extends GradedCode {
   readonly folders: PartFolders;
@@ -50,7 +51,9 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
 function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions): string[] {
   const stub = findStub(failure!.message, Object.values(options.folders));
   const task =
-    stub === undefined ? failure!.message : `Write ${stub.name} in ${relative(process.cwd(), stub.file)}:${stub.line}.`;
+    stub === undefined
+      ? failure!.message
+      : `Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`;
   const passing = `npx typekv grade ${part.name} --solution reference`;
   const showsPassing = isUntouched(part, options) && hasReferenceOf(Object.keys(options.folders));
   return [

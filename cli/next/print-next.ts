@@ -11,6 +11,7 @@ import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 import type { Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
+import { withSlashes } from '#server/system/paths';
 
 /** Everything that `next` shows about a failing test. */
 export interface NextTest extends NextStep {
@@ -28,7 +29,9 @@ export function printNext(next: NextTest): string {
   const { id, name, points, failure } = test;
   const title = [name, `(${id}, ${quantity(points, 'point')})`];
   return [
-    ...(stub === undefined ? [] : [`Write ${stub.name} in ${relative(process.cwd(), stub.file)}:${stub.line}.`, '']),
+    ...(stub === undefined
+      ? []
+      : [`Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`, '']),
     ...paragraph(stub === undefined ? 'Next test' : 'Test', title.join('  '), columns),
     ...(stub === undefined ? message(failure!.rule, failure!.message, columns) : []),
     ...about(page, docs, section, columns),

@@ -1,5 +1,5 @@
 /** The files of a part, and their functions. */
-import { basename, dirname, relative, sep } from 'node:path';
+import { basename, dirname, relative } from 'node:path';
 
 import ts from 'typescript';
 
@@ -8,6 +8,7 @@ import { findHelpers, sourceText } from '#harness/workers/loader/helper-files';
 import { showPath } from '#harness/workers/loader/show-path';
 import { filesBelow } from '#harness/workers/loader/similar-names';
 import { PARTS, type Part } from '#kit/parts';
+import { withSlashes } from '#server/system/paths';
 
 export interface Source {
   /** The absolute path. */
@@ -40,8 +41,8 @@ export function sourcesOf(part: Part, folders: PartFolders): readonly Source[] {
   );
   return [...own.toSorted(), ...[...findHelpers([folder]).values()].sort()].map((path) => ({
     path,
-    file: relative(dirname(folder), path).split(sep).join('/'),
-    shownPath: showPath(path).split(sep).join('/'),
+    file: withSlashes(relative(dirname(folder), path)),
+    shownPath: showPath(path),
     text: sourceText(path).replace(/\r\n?/g, '\n'),
   }));
 }

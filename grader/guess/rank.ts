@@ -4,6 +4,7 @@
  */
 import { basename } from 'node:path';
 
+import { stackFramesIn } from '#harness/trace/stack-frame';
 import type { Part } from '#kit/parts';
 
 import type { SwitchEffect } from './evidence';
@@ -83,7 +84,9 @@ function probeFeatures({ part, probes, failing, message, others, effects }: Evid
   const runs = [failing, ...others];
   const failed = runs.filter(({ outcome }) => outcome === 'failed');
   const [checkAges, subjectAges] = [ages(failed, 'lastCheck'), ages(failed, 'lastSubject')];
-  const stack = [...message.matchAll(/^\s+at (?:async |new )?(?:\S+\.)?(\S+) \(/gm)].map(([, name]) => name);
+  const stack = stackFramesIn(message)
+    .map(({ method }) => method)
+    .filter((method) => method !== '');
   const ochiai = (failures: number, all: number): number => failures / Math.sqrt(failed.length * all);
   const features = new Map<number, Features>();
   for (const id of failing.hits.keys()) {

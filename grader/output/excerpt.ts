@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 
 import { isFileError } from '#grader/file-error';
 import { type Clue, isDocComment } from '#harness/story/clue';
 import { decodeText } from '#kit/decode-text';
+import { isBelow } from '#server/system/paths';
 
 const LINES_AROUND = 5;
 const LINE_LENGTH_MAX = 200;
@@ -15,7 +16,7 @@ const LINE_LENGTH_MAX = 200;
 export function withExcerpt(clue: Clue, folder: string): Clue {
   const { file, line } = clue.place;
   const path = resolve(file);
-  if (!path.startsWith(resolve(folder) + sep) || !/\.ts$/i.test(path)) return clue;
+  if (!isBelow(folder, path) || !/\.ts$/i.test(path)) return clue;
   try {
     const lines = decodeText(readFileSync(path)).split(/\r?\n/);
     if (lines[line - 1] === undefined) return clue;

@@ -1,6 +1,7 @@
 import type { FailureKind } from '#grader/run/explain/basic-first';
 import { groupByReason } from '#grader/run/explain/reasons';
 import type { GradeResults, TestResult } from '#grader/run/results';
+import { isGivenFile, stackFramesIn } from '#harness/trace/stack-frame';
 
 export function failedTests({ parts }: GradeResults): readonly TestResult[] {
   return parts.flatMap(({ tests }) => tests).filter(({ failure }) => failure !== undefined);
@@ -31,6 +32,8 @@ export function commonFunction(first: TestResult, others: readonly TestResult[])
  * because it appears in every stack.
  */
 function functionsOf({ failure }: TestResult): readonly string[] {
-  const frames = [...failure!.message.matchAll(/^\s+at (?:async )?([\w$.]+) \((.+?)(?::\d+)+\)$/gm)];
-  return frames.map(([, name, file]) => `${name} ${file}`).filter((place) => !/ cluster[\\/]/.test(place));
+  const frames = stackFramesIn(failure!.message).filter(
+    ({ name, file }) => /^[\w$.]+$/.test(name) && !isGivenFile(file),
+  );
+  return frames.map(({ name, file }) => `${name} ${file}`);
 }

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 
-import { withSlashes } from '#server/system/files';
 import type { FailureReport } from '#harness/report/report-data';
 import { type GradedCode, replayCommand } from '#grader/run/explain/replay-command';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import type { TestRun } from '#grader/run/test-run';
+import { withSlashes } from '#server/system/paths';
 
 import { reportData } from './report-data';
 

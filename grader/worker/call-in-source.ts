@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { MemberExpression, Node, CallExpression } from 'acorn';
 
 import { findLoop, nodesAround, parseCode } from '#grader/run/explain/find-loop';
+import { parseStackFrame } from '#harness/trace/stack-frame';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { originalPlaces, toJavaScript } from '#harness/workers/loader/javascript';
 import { decodeText } from '#kit/decode-text';
@@ -17,24 +18,21 @@ export interface CallInSource {
   readonly loopLine: number | undefined;
 }
 
-/** Matches the file, line and column of a stack frame: `at rawPut (/course/labs/lab1/raw-api.ts:61:13)`. */
-const FRAME = /\(?((?:\/|[A-Za-z]:\\)[^()]*\.ts):(\d+):(\d+)\)?$/;
-
 /**
  * Finds the call that a frame of a stack names in the code of a solution.
  *
  * @returns `undefined` if the frame names no call of the file
  */
 export function callInSource(frame: string): CallInSource | undefined {
-  const [, file, line, column] = FRAME.exec(frame) ?? [];
-  if (file === undefined || !existsSync(file)) return undefined;
+  const { file, line, column } = parseStackFrame(frame) ?? {};
+  if (file === undefined || column === undefined || !/\.ts$/i.test(file) || !existsSync(file)) return undefined;
   const code = toJavaScript(file, decodeText(readFileSync(file)));
   const original = originalPlaces(code);
   const place = callsIn(parseCode(code))
     .map(placeOf)
     .find((candidate) => {
       const found = original(candidate);
-      return found?.line === Number(line) && found.column === Number(column) - 1;
+      return found !== undefined && found.line === line && found.column === column - 1;
     });
   if (place === undefined) return undefined;
   const loop = findLoop(code, place);

@@ -4,6 +4,7 @@ import type { EarlyAnswer } from '#harness/simulation/early-answers';
 import type { RefusedCall } from '#harness/simulation/refused-calls';
 import { FLOOD_SENTENCE } from '#harness/trace/traffic';
 import { showPath } from '#harness/workers/loader/show-path';
+import { withSlashes } from '#server/system/paths';
 
 import { callInSource } from './call-in-source';
 import { similarName } from './similar-name';
@@ -46,10 +47,12 @@ export function studentView(message: string, options: StudentViewOptions): strin
   const isThrown = similar === undefined && lines.some(isFrame);
   const place = frames.length > 0 ? frames : [...given, ...(isThrown ? nearestPlace(options) : [])];
   const withShortPaths = solution.reduce(
-    (all, path) => all.replaceAll(prefix(path), () => prefix(showPath(path))),
+    (all, path) => all.replaceAll(prefix(path), () => withSlashes(prefix(showPath(path)))),
     [...text, ...place].join('\n'),
   );
-  return withShortPaths.replaceAll(root + sep, () => relativePrefix(root));
+  return withShortPaths
+    .replaceAll(root + sep, () => withSlashes(relativePrefix(root)))
+    .replace(/^\s+at .*/gm, (frame) => withSlashes(frame));
 }
 
 /**
@@ -95,7 +98,7 @@ function endlessLoop(message: string, calls: readonly string[], solution: readon
 function loopsAround(frames: readonly string[]): string[] {
   return frames.toReversed().flatMap((frame) => {
     const { file, loopLine } = callInSource(frame) ?? {};
-    return loopLine === undefined ? [] : [`${file}:${loopLine}`];
+    return loopLine === undefined ? [] : [`${showPath(file!)}:${loopLine}`];
   });
 }
 

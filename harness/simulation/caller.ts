@@ -1,13 +1,14 @@
 import type { CodeSource, Frame, SourceLine } from '#harness/simulation/code-source';
 import { describeThrown } from '#harness/simulation/failure-from';
 import { milestones } from '#harness/simulation/milestones';
+import { stackFramesIn } from '#harness/trace/stack-frame';
 import type { LineFields } from '#harness/trace/vocabulary';
 
 /** The maximum number of stack frames in the description of a caller. */
 const NAMED_MAX = 2;
 
-/** Matches the paths of the harness and the grader, whose stack frames are skipped. */
-const OURS = /[\\/](harness|grader)[\\/]/;
+/** The folders of TypeKV whose stack frames are skipped. */
+const OURS = ['harness', 'grader'];
 
 /**
  * Describes the code that called the currently running method of a simulated interface, such as the engine: `applyRead
@@ -15,17 +16,13 @@ const OURS = /[\\/](harness|grader)[\\/]/;
  */
 export function callerOfInterface(): string {
   milestones.stacks++;
-  const frames = describeThrown(new Error('to see the stack')).split('\n').slice(1);
+  const frames = stackFramesIn(describeThrown(new Error('to see the stack')).replaceAll('\\', '/'));
+  // The first frame is in this file, so it shows where TypeKV is.
+  const root = frames[0]?.file.replace(/harness\/simulation\/caller\.ts$/, '');
   const named = frames
-    .filter((frame) => !OURS.test(frame))
-    .map(nameOf)
-    .filter((name) => name !== '');
+    .filter(({ file }) => file.endsWith('.ts') && !OURS.some((folder) => file.startsWith(`${root}${folder}/`)))
+    .map(({ name, file, line }) => `${name || 'a function'} (${file.split('/').at(-1)}:${line})`);
   return named.slice(0, NAMED_MAX).join(', called by ');
-}
-
-function nameOf(frame: string): string {
-  const [, name = 'a function', place = ''] = /at (?:async )?(?:(.*?) \()?.*?([^\\/(]+\.ts:\d+)/.exec(frame) ?? [];
-  return place === '' ? '' : `${name} (${place})`;
 }
 
 /** The innermost line of the solution on the current stack, and its caller. Empty if the stack has no such line. */
@@ -84,7 +81,7 @@ function currentFrames(): readonly Frame[] {
 
 /** Parses a frame of Firefox (`write@/labs/lab1/raw.ts:54:7`) or of V8 (`at write (/labs/lab1/raw.ts:54:7)`). */
 function parseFrame(text: string): Frame[] {
-  const [, file, line, column] = /[@( ](\/[^@()]+):(\d+):(\d+)\)?$/.exec(text) ?? [];
+  const [, file, line, column] = /[@( ](\/.+):(\d+):(\d+)\)?$/.exec(text) ?? [];
   if (file === undefined) return [];
   return [
     { getScriptNameOrSourceURL: () => file, getLineNumber: () => Number(line), getColumnNumber: () => Number(column) },

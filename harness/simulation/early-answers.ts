@@ -1,5 +1,6 @@
 import { describeThrown } from '#harness/simulation/failure-from';
 import type { NodeCall } from '#harness/simulation/node-call';
+import { stackFramesIn } from '#harness/trace/stack-frame';
 
 /** A request that was answered while a write that it had started was still in progress: an `await` is missing. */
 export interface EarlyAnswer {
@@ -64,7 +65,5 @@ export class EarlyAnswers {
  * Whether the request's handler started the write. A store may also write in the background while it handles a request.
  */
 function isMadeBy({ method }: Request, site: Error): boolean {
-  return describeThrown(site)
-    .split('\n')
-    .some((frame) => new RegExp(`^\\s+at .*\\b${method}\\b.* \\(`).test(frame));
+  return stackFramesIn(describeThrown(site)).some(({ name }) => name.split(/\W+/).includes(method));
 }

@@ -2,15 +2,7 @@ import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFil
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import {
-  type FileCalls,
-  copyFiles,
-  discardFiles,
-  makeTemporaryFolder,
-  removeFolder,
-  replaceFile,
-  withSlashes,
-} from './files';
+import { type FileCalls, copyFiles, discardFiles, makeTemporaryFolder, removeFolder, replaceFile } from './files';
 import { listNames, treeFiles } from './list-files';
 import { watchFiles } from './watch-files';
 
@@ -52,13 +44,6 @@ test('a temporary folder has its real path, also below a link such as /tmp of ma
   const [folder, real] = [makeTemporaryFolder('x-', join(home, 'tmp')), realpathSync(join(home, 'private'))];
   removeFolder(home);
   expect(dirname(folder)).toBe(real);
-});
-
-test('a backslash becomes a slash only if it separates names', () => {
-  expect([withSlashes('reports\\a.html', '\\'), withSlashes('reports/a\\b', '/')]).toEqual([
-    'reports/a.html',
-    'reports/a\\b',
-  ]);
 });
 
 describe('in a folder that editors and systems have used', () => {

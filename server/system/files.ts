@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { makeFolder } from '#kit/engines/make-folder';
 
@@ -188,11 +188,6 @@ export function realPath(path: string): string {
     // Some virtual drives of Windows do not support this call.
   }
   return realpathSync(path);
-}
-
-/** A path with `/`, which every system accepts: for results that must be equal everywhere, and for links. */
-export function withSlashes(path: string, separator: string = sep): string {
-  return path.replaceAll(separator, '/');
 }
 
 function codeOf(error: unknown): string {

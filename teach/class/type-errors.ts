@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
-import { copyFiles, discardFiles, makeTemporaryFolder, withSlashes } from '#server/system/files';
+import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, solutionProject } from '#grader/run/type-check';
@@ -11,6 +11,7 @@ import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PARTS, type Part } from '#kit/parts';
 import { compilerCommand } from '#grader/run/compiler';
+import { withSlashes } from '#server/system/paths';
 
 import type { Sandbox } from './jobs/sandbox';
 

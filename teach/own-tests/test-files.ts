@@ -1,5 +1,5 @@
-import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { readFileSync, statSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 
 import { preProcessFile } from 'typescript';
 
@@ -8,7 +8,8 @@ import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
-import { withSlashes } from '#server/system/files';
+import { realPath } from '#server/system/files';
+import { isBelow, withSlashes } from '#server/system/paths';
 
 /** The test files that a course file lists. The paths are absolute, and the files exist. */
 export type ListedTests = Pick<ExtraTestFiles, 'public' | 'hidden'>;
@@ -111,7 +112,7 @@ function sourcesOf(files: SourceFiles): ExtraTestFiles['sources'] {
 }
 
 function realFile(folder: string, path: string): string {
-  return realpathSync.native(join(folder, path));
+  return realPath(join(folder, path));
 }
 
 function isFile(file: string): boolean {
@@ -120,9 +121,4 @@ function isFile(file: string): boolean {
   } catch {
     return false;
   }
-}
-
-function isBelow(folder: string, file: string): boolean {
-  const path = relative(folder, file);
-  return path.split(sep)[0] !== '..' && !isAbsolute(path);
 }

@@ -1,5 +1,5 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, relative } from 'node:path';
 
 import type { LoadedParts, Suite } from '#grader/catalogue/suite-list';
 import { hasReferenceOf, thisEdition } from '#grader/edition';
@@ -9,6 +9,7 @@ import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
 import { UsageError } from '#grader/usage-error';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
+import { spelledLike } from '#server/system/paths';
 
 import { adviceFor, partsHome, renameFolder, similarFolder } from './parts-home';
 
@@ -31,7 +32,7 @@ export function findSolution(name: string): Solution {
   if (name === 'labs' && !IS_INSTALLED) return { name, folder: join(PROJECT_ROOT, name) };
   if (name === 'reference')
     return { name, folder: referenceFolder('--solution reference', 'For your own code, use --solution labs.') };
-  const path = resolve(name);
+  const path = spelledLike(PROJECT_ROOT, name);
   if (!existsSync(path)) {
     if (name === 'labs')
       throw new UsageError(

@@ -4,6 +4,7 @@
  */
 import type { ReportEventData } from '#harness/report/report-data';
 import type { Clue, Place } from '#harness/story/clue';
+import { isGivenFile, parseStackFrame } from '#harness/trace/stack-frame';
 
 import { type Episode, type IndexedEvent, eventsOfKind } from './episodes';
 import type { FailedRun } from './failed-run';
@@ -76,19 +77,17 @@ function placeAt(line: unknown, name: unknown): Place {
   };
 }
 
-/** A stack frame: its function without the class, and its file and line. */
-const FRAME = /^\s+at (?:async )?(?:(?:\S*\.)?([^\s.]+)(?: \[as \w+\])? \()?(.+?\.ts:\d+)(?::\d+)?\)?$/;
-const GIVEN_CODE = /[(\\/ ](?:cluster|sql)[\\/]/;
-
 /** The message of an exception, a missing `await`, a leaked reader or an endless loop has a stack. */
 function factInStack({ verdict, message }: FailedRun): Clue | undefined {
   const lines = message.split('\n');
-  const first = lines.findIndex((line) => FRAME.test(line) && !GIVEN_CODE.test(line));
-  if (first < 0) return undefined;
-  const [place, caller] = lines.slice(first, first + 2).map((line) => {
-    const [, name = '', at] = FRAME.exec(line) ?? [];
-    return at === undefined ? undefined : placeAt(at, name === '<anonymous>' ? '' : name);
+  const places = lines.map((text): Place | undefined => {
+    const frame = parseStackFrame(text);
+    if (frame?.file.endsWith('.ts') !== true) return undefined;
+    return { file: frame.file, line: frame.line, function: frame.method === '<anonymous>' ? '' : frame.method };
   });
+  const first = places.findIndex((place) => place !== undefined && !isGivenFile(place.file));
+  if (first < 0) return undefined;
+  const [place, caller] = places.slice(first);
   const isThrown = verdict === 'crash' && !lines[first - 1]?.endsWith(':');
   const claim = isThrown ? 'The error came from this line.' : 'This is the call that the message names.';
   return { kind: 'fact', claim, place: place!, ...(caller !== undefined && { caller }) };

@@ -1,7 +1,8 @@
-import { relative, sep } from 'node:path';
+import { relative } from 'node:path';
 
-/** A path as the user would type it: relative if it is in the current folder, otherwise absolute. */
+import { isBelow, withSlashes } from '#server/system/paths';
+
+/** A path for messages, with `/` on every system: relative if it is in the current folder, otherwise absolute. */
 export function showPath(file: string): string {
-  const path = relative(process.cwd(), file);
-  return path.startsWith(`..${sep}`) ? file : path;
+  return withSlashes(isBelow(process.cwd(), file) ? relative(process.cwd(), file) : file);
 }

@@ -20,8 +20,9 @@ test('the results of Windows name files as those of other systems do, and keep o
   const json = JSON.stringify([
     'Error\nC:\\Temp\\g\\labs\\lab1\\raw-api.ts:1:1',
     'at D:\\kv\\cluster\\store.ts:2',
+    'D:/kv/sql/a.ts',
     'key a\\xff',
   ]);
-  const expected = ['Error\nlabs/lab1/raw-api.ts:1:1', 'at cluster/store.ts:2', 'key a\\xff'];
+  const expected = ['Error\nlabs/lab1/raw-api.ts:1:1', 'at cluster/store.ts:2', 'sql/a.ts', 'key a\\xff'];
   expect(JSON.parse(withoutMachinePaths(json, 'C:\\Temp\\g', 'D:\\kv', win32))).toEqual(expected);
 });

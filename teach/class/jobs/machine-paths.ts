@@ -1,5 +1,7 @@
 import path, { type PlatformPath } from 'node:path';
 
+import { withSlashes } from '#server/system/paths';
+
 /** A path of a source file on Windows, in JSON. */
 const WINDOWS_SOURCE = /(?<![\w.-])(?:[\w.-]+\\\\)+[\w.-]+\.[jt]s\b/g;
 
@@ -18,7 +20,10 @@ export function withoutMachinePaths(
   { relative, sep }: PlatformPath = path,
 ): string {
   // Replace the relative path first, because it may end with the absolute one.
-  const places = [relative(folder, root), root, folder];
-  const shortened = places.reduce((text, place) => text.replaceAll(JSON.stringify(place + sep).slice(1, -1), ''), json);
+  const places = [relative(folder, root), root, folder].flatMap((place) => [
+    place + sep,
+    withSlashes(place + sep, sep),
+  ]);
+  const shortened = places.reduce((text, place) => text.replaceAll(JSON.stringify(place).slice(1, -1), ''), json);
   return sep === '/' ? shortened : shortened.replaceAll(WINDOWS_SOURCE, (source) => source.replaceAll('\\\\', '/'));
 }

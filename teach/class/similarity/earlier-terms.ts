@@ -1,12 +1,12 @@
 /** Reads the code that `--compare-with` names. It is only compared: it is never run, and gets no row. */
-import { existsSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import type { Selection } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { quantity } from '#kit/quantity';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { discardFiles, makeTemporaryFolder, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 import { CLASS_FILE } from '#teach/class/class-folder';
 import { nameWithId } from '#teach/class/describe';
@@ -69,8 +69,8 @@ async function studentsIn(path: string, parts: readonly string[], options: ReadO
     const { submissions } = await readClass([path], { selection: options.selection, skipsRemote: options.skipsRemote });
     return submissions.map((submission) => [nameWithId(submission), codeOf(submission, parts)]);
   }
-  const own = options.out !== undefined && existsSync(options.out) ? realpathSync(options.out) : undefined;
-  if (folders.some((folder) => realpathSync(folder) === own))
+  const own = options.out !== undefined && existsSync(options.out) ? realPath(options.out) : undefined;
+  if (folders.some((folder) => realPath(folder) === own))
     throw new UsageError(`--compare-with ${path}: it has the results of this class. Name those of an earlier term.`);
   return folders.flatMap((folder) =>
     readClassResults('--compare-with', join(folder, CLASS_FILE))

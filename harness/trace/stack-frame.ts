@@ -1,0 +1,37 @@
+/** Reads the lines of a stack. A path in them may have any character, and folders with any name. */
+import { PART_FOLDERS } from '#kit/parts';
+
+export interface PrintedFrame {
+  /** With its class, as in `Storage.write`. Empty for a function without a name. */
+  readonly name: string;
+  /** The name without its class. */
+  readonly method: string;
+  readonly file: string;
+  readonly line: number;
+  readonly column: number | undefined;
+}
+
+/** Only a frame with a name ends with a parenthesis. So a parenthesis in the path is never taken for its beginning. */
+const NAMED = /^\s+at (?:async |new )?(?<name>.+?) \((?<file>.+?):(?<line>\d+)(?::(?<column>\d+))?\)$/;
+const UNNAMED = /^\s+at (?:async )?(?<file>.+?):(?<line>\d+)(?::(?<column>\d+))?$/;
+
+/** Parses a line such as `    at rawPut (C:\my kv (1)\labs\lab1\raw-api.ts:61:13)`. `undefined` for any other line. */
+export function parseStackFrame(text: string): PrintedFrame | undefined {
+  const { name = '', file, line, column } = (NAMED.exec(text) ?? UNNAMED.exec(text))?.groups ?? {};
+  if (file === undefined) return undefined;
+  const method = name.replace(/ \[as .*\]$/, '').replace(/^.*\./, '');
+  return { name, method, file, line: Number(line), column: column === undefined ? undefined : Number(column) };
+}
+
+/** The frames in a stack or a message, innermost first. */
+export function stackFramesIn(text: string): PrintedFrame[] {
+  return text.split('\n').flatMap((line) => parseStackFrame(line) ?? []);
+}
+
+const GIVEN_FOLDERS = ['cluster', 'sql'];
+
+/** Whether a file is given code. The innermost known folder decides, because a solution may be in `/cluster/home`. */
+export function isGivenFile(file: string): boolean {
+  const known = [...GIVEN_FOLDERS, 'labs', ...PART_FOLDERS];
+  return GIVEN_FOLDERS.includes(file.split(/[\\/]/).findLast((name) => known.includes(name)) ?? '');
+}
