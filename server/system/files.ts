@@ -23,7 +23,7 @@ import { dirname, join } from 'node:path';
 
 import { makeFolder } from '#kit/engines/make-folder';
 
-import { isLitter, listNames, listWithLitter, treeFiles } from './list-files';
+import { isLitter, listWithLitter, treeFiles } from './list-files';
 
 /**
  * Windows refuses to replace or remove a file while a reader or a virus scanner has it open. We try again for about two
@@ -81,10 +81,10 @@ export function removeIfExists(file: string): void {
   unlessMissing(() => removeFile(file));
 }
 
-/** Removes a folder that has nothing but litter. Returns whether it did. */
+/** Removes a folder if it is empty. Returns whether it did. */
 export function removeIfEmpty(folder: string): boolean {
-  if (!existsSync(folder) || listNames(folder).length > 0) return false;
-  removeFolder(folder);
+  if (!existsSync(folder) || listWithLitter(folder).length > 0) return false;
+  retryWhileInUse(() => rmdirSync(folder), FILE_CALLS);
   return true;
 }
 

@@ -1,6 +1,5 @@
 /** Finds every version of the needed parts in a hand-in: at any depth, in archives and in repositories. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { constants, gunzipSync } from 'node:zlib';
 
@@ -8,6 +7,7 @@ import { homeIn } from '#grader/run/plan/parts-home';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isForeign } from '#server/system/list-files';
 
 import { formatOf, hasArchiveEnding } from './archives/formats';
@@ -69,7 +69,7 @@ export class HandInSearch {
 
   /** Deletes the temporary files. */
   discard(): void {
-    if (this.temporary !== undefined) rmSync(this.temporary, { recursive: true, force: true });
+    if (this.temporary !== undefined) discardFiles(this.temporary);
   }
 
   private async searchFolder(folder: TreeFolder, outer: Scope): Promise<void> {
@@ -275,8 +275,8 @@ export class HandInSearch {
   }
 
   private newPath(): string {
-    this.temporary ??= mkdtempSync(join(tmpdir(), 'typekv-hand-in-'));
-    return join(mkdtempSync(join(this.temporary, 'git-')), 'repository');
+    this.temporary ??= makeTemporaryFolder('typekv-hand-in-');
+    return join(makeTemporaryFolder('git-', this.temporary), 'repository');
   }
 }
 
