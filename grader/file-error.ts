@@ -2,6 +2,8 @@
 export interface FileError extends Error {
   readonly code: string;
   readonly path?: string;
+  /** The target of a copy or a rename. */
+  readonly dest?: string;
 }
 
 /**
@@ -62,6 +64,12 @@ export function isFileError(error: unknown): error is FileError {
 export function isWriteError(error: unknown): error is FileError {
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   return error instanceof Error && code !== undefined && code in REASONS;
+}
+
+/** A sentence about the error. It names both files of a copy, because the system does not say which one failed. */
+export function describeFileError(error: FileError): string {
+  const { path = 'a file', dest } = error;
+  return `Cannot ${dest === undefined ? `use ${path}` : `write ${path} to ${dest}`}: ${reasonOf(error)}.`;
 }
 
 export function reasonOf(error: FileError): string {

@@ -8,21 +8,23 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, packageManagerOf } from '#cli/package-manager';
 import { stubTexts } from '#cli/pack/stub-texts';
-import { print } from '#cli/print';
+import { print, printError } from '#cli/print';
 import { contentsOf, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import { addOwnPackage } from '#cli/project/own-package';
 import { projectFiles } from '#cli/project/project-files';
-import { saveBase } from '#cli/project/saved-base';
+import { OWN_FOLDER, saveBase } from '#cli/project/saved-base';
+import { describeFileError, isFileError } from '#grader/file-error';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
+import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { findHelpers } from '#harness/workers/loader/helper-files';
-import { decodeText } from '#kit/decode-text';
+import { NotText, decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PART_FOLDERS } from '#kit/parts';
-import { copyFiles, overwriteFile } from '#server/system/files';
+import { copyFiles, discardFiles, overwriteFile } from '#server/system/files';
 import { isForeign, listNames } from '#server/system/list-files';
 
 interface InitFlags {
@@ -50,15 +52,47 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<InitFlags> = always('from', 'guided', 'install');
 
 /** Makes a small project: the stubs, settings, and TypeKV as a package. */
-async function init(name: string, { from, guided: flag, install }: InitFlags): Promise<ExitCode> {
+async function init(name: string, { from, guided, install }: InitFlags): Promise<ExitCode> {
   const project = resolve(name);
-  if (existsSync(project) && listNames(project).length > 0)
-    throw new UsageError(`${name} already has files. Nothing was changed. Choose a new folder.`);
+  const existed = existsSync(project);
+  if (existed && listNames(project).length > 0) throw new UsageError(whyOccupied(name));
   const work = from === undefined ? undefined : findSolution(resolve(from)).folder;
-  const guided = chooseGuidance(project, flag);
+  const made = new Set([OWN_FOLDER, 'node_modules', 'package-lock.json', 'pnpm-lock.yaml']);
+  try {
+    await writeProject(project, work, chooseGuidance(project, guided), made);
+    if (install) installPackages(project);
+  } catch (error) {
+    // The folder must be empty for the next attempt. Files that someone else has saved there meanwhile stay.
+    for (const entry of made) discardFiles(join(project, entry));
+    if (!existed && existsSync(project) && listNames(project).length === 0) discardFiles(project);
+    throw withCure(error);
+  }
+  printFirstSteps(project, install);
+  const warning = warningAboutPath(project);
+  if (warning !== undefined) printError(`\n${warning}`);
+  return EXIT.pass;
+}
+
+function whyOccupied(folder: string): string {
+  if (!existsSync(join(folder, OWN_FOLDER)))
+    return `${folder} already has files. Nothing was changed. Choose a new folder.`;
+  const cure = existsSync(join(folder, 'package.json'))
+    ? `run ${packageManagerOf(folder)} install in that folder`
+    : `delete its folder ${OWN_FOLDER}, and run this command again`;
+  return `${folder} already has a project. Nothing was changed. If init was interrupted, ${cure}.`;
+}
+
+/** @param made receives the names of the files and folders that are written directly into `project` */
+async function writeProject(
+  project: string,
+  work: string | undefined,
+  guided: boolean | undefined,
+  made: Set<string>,
+): Promise<void> {
   const dependency = await addOwnPackage(project);
   const files = await projectFiles(packageName(project), dependency, guided);
   for (const [path, text] of files) {
+    made.add(path.split('/')[0]!);
     makeFolder(dirname(join(project, path)));
     writeFileSync(join(project, path), text);
   }
@@ -69,14 +103,31 @@ async function init(name: string, { from, guided: flag, install }: InitFlags): P
     copyWork(work, join(project, 'labs'));
     await updateComments(project, files);
   }
-  if (install) installPackages(project);
+}
+
+/** Adds the next step to an error that the user can correct. */
+function withCure(error: unknown): unknown {
+  const cure = 'No project was made: correct this problem, and run the same command again.';
+  if (isFileError(error)) return new UsageError(`${describeFileError(error)}\n${cure}`);
+  return error instanceof UsageError ? new UsageError(`${error.message}\n${cure}`) : error;
+}
+
+/** On Windows, npm starts the commands of packages with batch files, which cut their own path at `&`. */
+export function warningAboutPath(project: string, system = process.platform): string | undefined {
+  if (system !== 'win32' || !project.includes('&')) return undefined;
+  return (
+    `Warning: on Windows, npm and npx cannot run TypeKV in ${project}, because this path contains "&". ` +
+    'Move the project to a path without it, such as C:\\my-kv.'
+  );
+}
+
+function printFirstSteps(project: string, isInstalled: boolean): void {
   const folder = relative('', project);
   print(`Your project is in ${folder === '' ? 'this folder' : folder}. Your code is in its folder labs/. Begin:\n`);
-  if (folder !== '') print(`  cd ${/^[\w./\\-]+$/.test(folder) ? folder : `"${folder}"`}`);
-  if (!install) print(`  ${packageManagerOf(project)} install`);
+  if (folder !== '') print(`  ${shellCommand(['cd', folder])}`);
+  if (!isInstalled) print(`  ${packageManagerOf(project)} install`);
   print('  npm run docs');
   print('  npx typekv next lab1');
-  return EXIT.pass;
 }
 
 /** npm's limit for the length of a package name. */
@@ -102,8 +153,16 @@ function copyWork(from: string, to: string): void {
 /** Gives copied work the comments of this project's stubs. The work may have begun with those of an earlier release. */
 async function updateComments(project: string, files: ReadonlyMap<string, string>): Promise<void> {
   for (const [path, base] of await stubTexts()) {
-    const own = decodeText(readFileSync(join(project, path)));
+    const own = readWork(project, path);
     const { text = own } = mergeFile(path, { base, own, given: files.get(path)! });
     if (text !== own) overwriteFile(join(project, path), text);
+  }
+}
+
+function readWork(project: string, path: string): string {
+  try {
+    return decodeText(readFileSync(join(project, path)));
+  } catch (error) {
+    throw error instanceof NotText ? new UsageError(`--from: ${path} cannot be read: ${error.message}.`) : error;
   }
 }

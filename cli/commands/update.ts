@@ -9,7 +9,7 @@ import { structuredPatch } from 'diff';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { installPackages, runNpm } from '#cli/package-manager';
+import { installPackages, packageManagerOf, runNpm } from '#cli/package-manager';
 import { print, printError, printUnwrapped } from '#cli/print';
 import { contentsOf, contentsOfProject, describeLosses, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
@@ -103,11 +103,22 @@ async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode>
   saveBase(project, withoutDeclined(files, base, declined));
   saveGuidance(project, guided);
   removeOtherPackages(project, dependency);
-  if (install && changes > 0) installPackages(project);
+  if (install && changes > 0) installUpdate(project);
   print(changes === 0 ? 'Your project is up to date.' : summary(unmerged));
   if (losses.length > 0) print(`\n${losses.join('\n')}`);
   saveContents(project, contents);
   return EXIT.pass;
+}
+
+/** A second `update` would find no change and install nothing, so a failure names the step that is left. */
+function installUpdate(project: string): void {
+  try {
+    installPackages(project);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const cure = `Your files were updated: correct this problem, and run ${packageManagerOf(project)} install.`;
+    throw new UsageError(`${error.message}\n${cure}`);
+  }
 }
 
 function read(file: string): string | undefined {
