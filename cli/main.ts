@@ -3,6 +3,7 @@ import { type Command, CommanderError } from 'commander';
 import { guardOutput } from '#server/store-process/process-output';
 import { isFileError, reasonOf } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
+import { describeInstallationError } from '#harness/typescript/installation';
 import { currentWords } from '#releases/renamed';
 
 import { COMMANDS, loadCommand, whyNotInProject } from './commands';
@@ -61,7 +62,8 @@ const SOLUTION_ERRORS = new Set(['NotImplemented', 'SolutionError', 'ForbiddenCa
 
 function report(error: unknown): ExitCode {
   if (error instanceof UsageError) return complain(error.message, EXIT.usage);
-  if (error instanceof Error && error.name === 'NoCompilerFolder') return complain(error.message, EXIT.internalError);
+  const ofInstallation = describeInstallationError(error);
+  if (ofInstallation !== undefined) return complain(ofInstallation, EXIT.internalError);
   if (isFileError(error)) return complain(`Cannot use ${error.path ?? 'a file'}: ${reasonOf(error)}.`, EXIT.usage);
   if (error instanceof Error && SOLUTION_ERRORS.has(error.name)) return complain(error.message, EXIT.failed);
   return complain(

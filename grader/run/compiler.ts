@@ -1,3 +1,4 @@
+import { accessSync, constants } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
@@ -7,7 +8,10 @@ import { dirname, join } from 'node:path';
 export function compilerCommand(): [string, ...string[]] {
   try {
     const native = dirname(require.resolve(`@typescript/typescript-${process.platform}-${process.arch}/package.json`));
-    return [join(native, 'lib', process.platform === 'win32' ? 'tsc.exe' : 'tsc')];
+    const program = join(native, 'lib', process.platform === 'win32' ? 'tsc.exe' : 'tsc');
+    // A virus scanner may have removed the program, and a copied folder may have lost its file modes.
+    accessSync(program, constants.X_OK);
+    return [program];
   } catch {
     return [process.execPath, require.resolve('typescript/bin/tsc')];
   }

@@ -5,6 +5,8 @@
  */
 const path = require('node:path');
 
+const { missingBinary } = require('./installation.js');
+
 const OWN_FOLDER = path.join(__dirname, '..', '..', '.cache', 'compiler');
 
 /** The machine has no folder for the compiler. Callers compare the name, because some of them also run in a browser. */
@@ -14,20 +16,20 @@ class NoCompilerFolder extends Error {
 
 /**
  * Returns `@swc/core`. If the usual folders fail, it is unpacked into the cache of TypeKV.
- * @throws NoCompilerFolder
+ * @throws NoCompilerFolder, or the error of `missingBinary`
  */
 function loadCompiler() {
   try {
     return require('@swc/core');
   } catch (error) {
-    if (folderProblem(error) === undefined) throw error;
+    if (folderProblem(error) === undefined) throw missingBinary('@swc/core');
   }
   process.env.SWC_NATIVE_BINDING_CACHE = OWN_FOLDER;
   try {
     return require('@swc/core');
   } catch (error) {
     const problem = folderProblem(error);
-    if (problem === undefined) throw error;
+    if (problem === undefined) throw missingBinary('@swc/core');
     throw new NoCompilerFolder(
       'The compiler needs a folder that it can write, and has found none. Your code is not the cause. ' +
         `Free some space in your home folder, or set XDG_CACHE_HOME to another folder.\n${problem.message}`,

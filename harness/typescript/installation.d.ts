@@ -1,0 +1,1 @@
+export function describeInstallationError(error: unknown): string | undefined;

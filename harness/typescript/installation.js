@@ -1,0 +1,69 @@
+'use strict';
+/** Finds and explains faults of `node_modules`. This file needs no package, because each of them may be missing. */
+const { existsSync, readFileSync, realpathSync } = require('node:fs');
+const { createRequire } = require('node:module');
+const path = require('node:path');
+
+const SYSTEM = `${process.platform}-${process.arch}`;
+
+/**
+ * Checks that a package has its dependencies, and that they have theirs. Many are loaded only by workers and stores,
+ * where a missing one would look like a crash.
+ *
+ * @param {string} folder the folder of the package
+ * @param {Set<string>} checked the folders to skip
+ * @throws an error with the code `MODULE_NOT_FOUND`
+ */
+function checkPackages(folder, checked = new Set()) {
+  if (checked.has(folder)) return;
+  checked.add(folder);
+  const file = path.join(folder, 'package.json');
+  const { name, dependencies = {}, optionalDependencies = {} } = JSON.parse(readFileSync(file, 'utf8'));
+  // `require.resolve` would fail for packages that have only types, or that do not export their package.json.
+  const places = createRequire(file).resolve.paths('any-package');
+  const find = (wanted) =>
+    places.map((place) => path.join(place, wanted)).find((each) => existsSync(path.join(each, 'package.json')));
+  for (const wanted of Object.keys(dependencies).filter((each) => !(each in optionalDependencies))) {
+    const found = find(wanted);
+    if (found === undefined) throw notFound(`the package ${wanted} is missing`);
+    // pnpm links each package, and puts its dependencies beside the target of the link.
+    checkPackages(realpathSync(found), checked);
+  }
+  if (name !== '@swc/core') return;
+  // npm installs the compiler's binary only for the system on which it runs.
+  const binaries = Object.keys(optionalDependencies).filter((each) => each.includes(SYSTEM));
+  if (!binaries.some(find)) throw missingBinary(name);
+}
+
+/** @param {string} name a package with native code */
+function missingBinary(name) {
+  return notFound(`${name} has no working binary for ${SYSTEM}`);
+}
+
+/** The code is Node's own for a missing module. The loader of solutions knows that it must not cost points. */
+function notFound(message) {
+  return Object.assign(new Error(message), { code: 'MODULE_NOT_FOUND' });
+}
+
+/** How other packages say that their binary is missing or does not start. These errors have no code of their own. */
+const BINARY_ERRORS = {
+  'classic-level': /^No native build was found|classic-level[.\w]*\.node/,
+  esbuild: /installed esbuild for another platform|is needed by esbuild|^The service (?:was stopped|is no longer)/,
+};
+
+/** @returns {string | undefined} the cause and its cure; `undefined` if the installation is not the cause */
+function describeInstallationError(error) {
+  if (!(error instanceof Error)) return undefined;
+  if (error.name === 'NoCompilerFolder') return error.message;
+  if (error.message.startsWith('No native build was found for platform=win32 arch=arm64'))
+    return 'This command needs LevelDB, which has no binary for Windows on Arm: use WSL, or the x64 build of Node.';
+  const name = Object.keys(BINARY_ERRORS).find((each) => BINARY_ERRORS[each].test(error.message));
+  const { code, message } = name === undefined ? error : missingBinary(name);
+  if (code !== 'MODULE_NOT_FOUND') return undefined;
+  return (
+    `The installed packages are incomplete or for another system (${message.split('\n', 1)[0]}): ` +
+    'delete the folder node_modules, and run npm install.'
+  );
+}
+
+module.exports = { checkPackages, describeInstallationError, missingBinary };
