@@ -48,7 +48,7 @@ function hasStoresAt(directory: string, addresses: string): boolean {
   const cluster = clusterIn(directory);
   const numeric = (address: string): string => address.replace(/^localhost:/, '127.0.0.1:');
   const known = cluster === undefined ? [] : [...allAddresses(cluster).values()].map(numeric);
-  return addresses.split(',').every((address) => known.includes(numeric(address)));
+  return addresses.split(/[, ]+/).every((address) => known.includes(numeric(address)));
 }
 
 /** A damaged directory is reported when the command connects. */

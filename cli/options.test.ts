@@ -32,6 +32,12 @@ test('one --test is a text, as in the first release, and several are a list', ()
 test('lists of parts are joined', () =>
   expect(parse('--assume lab1 --assume lab2,lab3')).toEqual({ flags: { assume: 'lab1,lab2,lab3' }, warnings: [] }));
 
+test('a list may have the spaces that PowerShell makes of its commas', () => {
+  const command = new Command().addOption(listOption('--assume <parts>', 'parts'));
+  const words = ['--assume', 'lab1 lab2a', '--assume', 'lab2b, lab2c'];
+  expect(command.parse(words, { from: 'user' }).opts()).toEqual({ assume: 'lab1,lab2a,lab2b,lab2c' });
+});
+
 test('of any other option, the last value counts, and a warning names the one before', () => {
   expect(parse('--seed 1 --seed 12')).toEqual({
     flags: { seed: 12 },

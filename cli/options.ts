@@ -73,9 +73,16 @@ export function testOption(): Option {
   );
 }
 
+/** Parses a comma-separated list whose items have no spaces. PowerShell can pass `a,b` as the one word `a b`. */
+export function commaList(text: string): string {
+  return text.trim().replaceAll(/\s*,\s*|\s+/g, ',');
+}
+
 /** An option with a comma-separated list. */
 export function listOption(flags: string, description: string): Option {
-  return repeatable<string>(flags, description, (list, before) => (before === undefined ? list : `${before},${list}`));
+  return repeatable<string>(flags, description, (list, before) =>
+    commaList(before === undefined ? list : `${before},${list}`),
+  );
 }
 
 export function assumeOption(): Option {

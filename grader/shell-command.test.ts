@@ -20,6 +20,9 @@ test('a shell reads the lines of a broken command as the same words', () => {
   expect(printed.trimEnd().split('\n')).toEqual(WORDS.slice(2));
 });
 
+test('on Windows, the words that PowerShell would change are quoted', () =>
+  expect(shellCommand(['lab1', 'a,b', 'my kv (1)', "Ann's $5"], 'win32')).toBe(`lab1 "a,b" "my kv (1)" 'Ann''s $5'`));
+
 test('on Windows a command stays on one line', () => {
   const command = shellCommand(WORDS, 'win32');
   expect(breakCommand(command, 44, 'win32')).toEqual([command]);

@@ -5,9 +5,13 @@ export function shellCommand(words: readonly string[], system: NodeJS.Platform =
   return words.map(system === 'win32' ? quoteForWindows : quote).join(' ');
 }
 
-/** Quotes a word for Windows shells. No escaping is needed, because file names there cannot contain double quotes. */
+/**
+ * Quotes a word for Windows. cmd and PowerShell both understand double quotes, and PowerShell needs them around a
+ * comma. If PowerShell would change the word even inside of them, it gets single quotes, which cmd does not know.
+ */
 function quoteForWindows(word: string): string {
-  return /^[\w./,=-]+$/.test(word) ? word : `"${word}"`;
+  if (/[$`"]/.test(word)) return `'${word.replaceAll("'", "''")}'`;
+  return /^[\w./=-]+$/.test(word) ? word : `"${word}"`;
 }
 
 /** Quotes a word for a shell. */

@@ -17,6 +17,7 @@ import type { RaftKind } from '#cluster/profiles';
 import { type EngineCode, type EngineKind, engineOfCluster } from '#cli/engine/engine-code';
 import { engineTitle } from '#kit/engines/level-files/format-file';
 import { storeProgram } from '#cli/store-program';
+import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printUnwrapped } from '#cli/print';
@@ -260,7 +261,8 @@ export class ClusterSession {
     if (this.state === 'up') return print(`store ${storeId} is leader in term ${term}.`);
     this.state = 'up';
     this.later(NEWS_MS, () => this.printNews());
-    const directory = this.flags.directory === DEFAULT_DIRECTORY ? '' : `--directory ${this.flags.directory} `;
+    const directory =
+      this.flags.directory === DEFAULT_DIRECTORY ? '' : `--directory ${shellCommand([this.flags.directory])} `;
     print(
       `Up: store ${storeId} is leader in term ${term}. Press Ctrl-C to stop. The next start continues with the data.\n`,
     );

@@ -6,6 +6,7 @@ import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { NO_WINDOW } from '#server/system/system';
 import { GaveUp, type Pending } from '#server/system/waiting';
+import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { withRemedy } from '#kit/engines/level-error';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -58,7 +59,7 @@ export async function startDetached(directory: string, rest: readonly string[]):
   for (const { id, address, process: pid } of status.stores)
     if (pid !== null) print(`store ${id}  ${address}  process ${pid}`);
   print(`Up, in the background. Its output goes to ${file}.\n`);
-  const option = directory === '.cluster' ? '' : ` --directory ${directory}`;
+  const option = directory === '.cluster' ? '' : ` --directory ${shellCommand([directory])}`;
   print(
     `  npx typekv cluster open${option}\n  npx typekv cluster status${option}\n` +
       `  npx typekv cluster stop${option}\n`,
@@ -98,6 +99,6 @@ function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatu
   };
   const advice =
     `The cluster continues to wait in the background, as process ${cluster.pid}. Its output is in ${file}. ` +
-    `To stop it: npx typekv cluster stop --directory ${directory}`;
+    `To stop it: npx typekv cluster stop --directory ${shellCommand([directory])}`;
   return waitUntil(look, { say: printError, advice, intervalMs: POLL_MS });
 }

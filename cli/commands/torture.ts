@@ -5,7 +5,7 @@ import type { Action } from '#cli/commands';
 import { ENGINE_KINDS, type EngineKind, findEngine } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { assumeOption, integer, positiveInteger, workingSolutionOption } from '#cli/options';
+import { assumeOption, commaList, integer, positiveInteger, workingSolutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { findParts } from '#cli/solution-code';
 import { sqlParts } from '#cli/sql/sql-code';
@@ -71,7 +71,7 @@ export const optionRules: OptionRules<TortureFlags> = always(
 );
 
 function faultKinds(text: string): FaultKind[] {
-  const names = text.split(',');
+  const names = commaList(text).split(',');
   const unknown = names.find((name) => !FAULT_KINDS.includes(name as FaultKind));
   if (unknown !== undefined)
     throw new InvalidArgumentError(`There is no fault "${unknown}". Faults: ${FAULT_KINDS.join(', ')}.`);

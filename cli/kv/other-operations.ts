@@ -14,6 +14,7 @@ import type { KvFlags } from './flags';
 import { type ImportInput, importData } from './import';
 import { announced, complain } from './raw-operations';
 import { Shell } from './shell';
+import { decodeStream } from './text-lines';
 import { runLines } from './txn';
 
 /**
@@ -32,7 +33,7 @@ export async function transaction(
   return explained(async () => {
     const client = cluster.transactions({ ...times, lockWaitMs: timeoutMs, usesOnePhaseCommit: true });
     if (words.length === 0 && process.stdin.isTTY) printError('Type one operation per line. Press Ctrl-D to end.');
-    const lines = words.length > 0 ? words : (await text(process.stdin)).split(/\r?\n/);
+    const lines = words.length > 0 ? words : (await text(decodeStream(process.stdin))).split(/\r?\n/);
     process.stdout.write(await announced(runLines(client, lines, { limit, hex, timeoutMs }), 'the transaction to end'));
     return EXIT.pass;
   });

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 
 import { ByteNotation } from '#cli/byte-notation';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
@@ -17,6 +18,7 @@ import { DATA_OPERATIONS } from './data-operations';
 import { LineReader } from './line-reader';
 import { announced } from './raw-operations';
 import { type StatementOptions, parseStatement, statementUsage } from './statement';
+import { decodeStream } from './text-lines';
 
 export interface ShellOptions extends StatementOptions {
   /** The directory of the history file. */
@@ -54,7 +56,7 @@ export class Shell {
   async run(): Promise<ExitCode> {
     const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
     const reader = new LineReader({
-      input: process.stdin,
+      input: isTerminal ? process.stdin : Readable.from(decodeStream(process.stdin)),
       terminal: isTerminal ? process.stdout : undefined,
       history: this.readHistory(),
       historyChanged: (history) => this.writeHistory(history),

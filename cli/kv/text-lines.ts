@@ -65,6 +65,17 @@ function encodingOf([first, second]: Uint8Array): Encoding {
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
+/** The text of a stream, in the encodings of `decodeText`. Each piece is passed on as soon as it arrives. */
+export async function* decodeStream(source: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  for await (const chunk of source) {
+    // A chunk may have only one byte. That is enough, because UTF-8 never has the bytes of the marks of UTF-16.
+    decoder ??= new TextDecoder({ 0xff: 'utf-16le', 0xfe: 'utf-16be' }[chunk[0]!] ?? 'utf-8');
+    yield decoder.decode(chunk, { stream: true });
+  }
+  if (decoder !== undefined) yield decoder.decode();
+}
+
 const decoders = new Map<Encoding, InstanceType<typeof TextDecoder>>();
 
 /**

@@ -90,7 +90,7 @@ test('a scan prints one row per entry, for any bytes, and accepts the keys that 
 });
 
 /** Runs an operation that reads its standard input. */
-function kvWithInput(input: string, ...words: string[]): Promise<Ended> {
+function kvWithInput(input: string | Uint8Array, ...words: string[]): Promise<Ended> {
   const child = startTypekv('kv', '--directory', directory, '--timeout', '60', ...words);
   child.stdin!.end(input);
   return ended(child);
@@ -112,6 +112,14 @@ test('operations in one transaction take effect together or not at all, and do n
     stderr: 'The transaction was not committed: nothing of it was written.\n',
   });
   expect(await shown('get', 'account')).toBe('outside\n');
+});
+
+test.each(['shell', 'txn'])('%s reads a script in UTF-16, as Windows PowerShell writes it', async (operation) => {
+  const script = Buffer.from('\uFEFFput drink café\r\nget drink\r\n', 'utf16le');
+  for (const bytes of [script, Buffer.from(script).swap16()]) {
+    const { status, stdout } = await kvWithInput(bytes, operation);
+    expect([status, stdout]).toEqual([EXIT.pass, expect.stringContaining('drink\tcafé\n')]);
+  }
 });
 
 test('an export that was interrupted continues, and its import restores all data', async () => {
