@@ -35,6 +35,8 @@ export function searchIndexScript(entries: readonly SearchEntry[]): string {
 }
 
 function fieldOf(entry: SearchEntry, field: string): string | number {
+  // The last digits of a computed weight differ between versions of Node, and the pages must not.
+  if (field === 'weight') return Number(entry.weight.toPrecision(6));
   if (field !== 'excerpt') return entry[field as keyof SearchEntry];
   return entry.text.length <= EXCERPT_CHARACTERS ? entry.text : `${entry.text.slice(0, EXCERPT_CHARACTERS)}…`;
 }
