@@ -46,6 +46,20 @@ jobs:
           path: reports/
           if-no-files-found: ignore
 
+  wine:
+    name: Node for Windows, under Wine
+    runs-on: ubuntu-latest
+    # The job is written for the Wine of Debian 12.
+    container: node:24-bookworm
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - name: Let the container's user read the repository
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: bash .ci/run windows
+
   other-node:
     name: Tests and grade, Node ${{ matrix.node }}
     runs-on: ubuntu-latest
@@ -99,9 +113,11 @@ jobs:
       - name: Make a project with a complete solution
         working-directory: ${{ github.workspace }}/..
         run: npx --yes ./typekv.tgz init my-kv --from "${{ github.workspace }}/reference"
-      - run: npm run grade lab1
-        working-directory: ${{ env.PROJECT }}
       - run: npm run grade lab2b
+        working-directory: ${{ env.PROJECT }}
+      - name: Grade all parts, including the optional ones
+        run: npx typekv parts --json | jq --join-output 'join(" ")' | xargs npx typekv grade
+        shell: bash
         working-directory: ${{ env.PROJECT }}
       - run: npx typekv cluster --detach
         working-directory: ${{ env.PROJECT }}
