@@ -1,6 +1,6 @@
 'use strict';
 /** Finds and explains faults of `node_modules`. This file needs no package, because each of them may be missing. */
-const { existsSync, readFileSync, realpathSync } = require('node:fs');
+const { existsSync, readFileSync, readdirSync, realpathSync } = require('node:fs');
 const { createRequire } = require('node:module');
 const path = require('node:path');
 
@@ -30,9 +30,10 @@ function checkPackages(folder, checked = new Set()) {
     checkPackages(realpathSync(found), checked);
   }
   if (name !== '@swc/core') return;
-  // npm installs the compiler's binary only for the system on which it runs.
+  // npm installs the compiler's binary only for the system on which it runs, and a virus scanner may remove it.
   const binaries = Object.keys(optionalDependencies).filter((each) => each.includes(SYSTEM));
-  if (!binaries.some(find)) throw missingBinary(name);
+  const hasBinary = (found) => found !== undefined && readdirSync(found).some((each) => each.endsWith('.node'));
+  if (!binaries.map(find).some(hasBinary)) throw missingBinary(name);
 }
 
 /** @param {string} name a package with native code */
