@@ -21,7 +21,7 @@ export type Input =
 
 export interface GroupCode {
   readonly members: readonly number[];
-  /** Returns a separate instance of the solution's code for each node. */
+  /** Returns a new instance of the solution's code. It is called whenever a node starts, in every replay. */
   readonly code: (node: number) => RaftNodeClass;
   readonly replicates: boolean;
   /** Returns the configuration of a node. The default configuration enables only the features of lab2a. */

@@ -4,7 +4,7 @@ import { MANY_KEYS } from '#grader/scenarios/mvcc/records';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { ModuleScope } from '#harness/simulation/code-source';
+import type { NodeCode } from '#harness/scenario/node-code';
 import { bytesOf, copyBytes } from '#kit/bytes';
 import type { Change, ChangedTransaction } from '#kit/changes/change';
 
@@ -76,7 +76,7 @@ export function longHistory(count: number): readonly ChangedTransaction[] {
 }
 
 /** Loads the solution's modules, without a disk. */
-export async function loadCode(context: ScenarioContext): Promise<ModuleScope> {
+export async function loadCode(context: ScenarioContext): Promise<NodeCode> {
   const store = context.store((_, code) => Promise.resolve(code));
   await store.start();
   return store.service!;

@@ -1,4 +1,3 @@
-import type { RaftNode } from '#cluster/raft-node';
 import { printPath, recordPath } from '#harness/exploration/exploration-path';
 import { type RaftBounds, exploreRaft } from '#harness/exploration/explore-raft';
 import type { GroupCode } from '#harness/exploration/local-run';
@@ -37,10 +36,12 @@ export async function explore(
   context: ScenarioContext,
   { replicates, led, bounds, config, changes }: ExploredGroup,
 ): Promise<void> {
-  const code = await loadCode(context);
+  const stores = MEMBERS.map(() => context.store(async (_, code) => code));
+  for (const store of stores) await store.start();
+  const code: GroupCode['code'] = (node) => stores[node - 1]!.service!.fresh().load('#cluster/raft-node').RaftNode;
   const { simulation } = context;
   const pause = (): Promise<void> => simulation.sleep(1);
-  const group = { members: MEMBERS, replicates, config, changes, code: (node: number) => code[node - 1]! };
+  const group = { members: MEMBERS, replicates, config, changes, code };
   const { failure, states, complete, led: withLeader, committed } = await exploreRaft({ group, led, bounds, pause });
   simulation.record('world', 'explored', { states, complete });
   if (complete) context.cover(allStates(states));
@@ -54,11 +55,4 @@ export async function explore(
     ...found,
     message: `${found.message}\nThe shortest sequence of steps that leads to it:\n${printPath(failure.path)}`,
   });
-}
-
-/** Loads a separate instance of the solution's code for each node, each in its own simulated store. */
-async function loadCode(context: ScenarioContext): Promise<readonly (typeof RaftNode)[]> {
-  const stores = MEMBERS.map(() => context.store(async (_, scope) => scope.load('#cluster/raft-node')));
-  for (const store of stores) await store.start();
-  return stores.map((store) => store.service!.RaftNode);
 }

@@ -1,4 +1,5 @@
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { ModuleScope } from '#harness/simulation/code-source';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import type { RaftMember } from '#harness/scenario/raft/raft-group';
@@ -13,7 +14,7 @@ export type MemberConfig = Omit<RaftConfig, 'random'> & Partial<Pick<RaftConfig,
 export class ScriptedMember implements RaftMember {
   private constructor(
     readonly config: MemberConfig,
-    private readonly store: SimulatedNode<RaftDriver>,
+    private readonly store: SimulatedNode<{ readonly driver: RaftDriver; readonly code: ModuleScope }>,
   ) {}
 
   static async start(
@@ -24,7 +25,7 @@ export class ScriptedMember implements RaftMember {
     const disk = new RaftDisk(storage);
     const store = context.store(async ({ runtime }, code) => {
       const { RaftNode } = code.load('#cluster/raft-node');
-      return new RaftDriver(RaftNode, { random: (bound) => runtime.random(bound), ...config }, disk);
+      return { driver: new RaftDriver(RaftNode, { random: (bound) => runtime.random(bound), ...config }, disk), code };
     });
     await store.start();
     return new ScriptedMember(config, store);
@@ -40,7 +41,12 @@ export class ScriptedMember implements RaftMember {
   }
 
   get driver(): RaftDriver {
-    return this.store.service!;
+    return this.store.service!.driver;
+  }
+
+  /** The modules of the running node. A test must use them if it passes the node's state to a function directly. */
+  get code(): ModuleScope {
+    return this.store.service!.code;
   }
 
   /** Persists the node's whole state, crashes the node, and restarts it from its disk. */

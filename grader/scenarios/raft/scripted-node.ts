@@ -1,7 +1,7 @@
 import type { Property } from '#harness/verdict/property';
 import type { RaftNode } from '#cluster/raft-node';
 import { check } from '#harness/scenario/check';
-import type { ModuleScope } from '#harness/simulation/code-source';
+import type { NodeCode } from '#harness/scenario/node-code';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeHardState, describeInput, describeReady } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
@@ -10,7 +10,6 @@ import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
-import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { Simulation } from '#harness/simulation/simulation';
 import type { StoreStatus } from '#harness/trace/vocabulary';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
@@ -27,22 +26,25 @@ import { ELECTION_TICKS } from './scripted-group';
  * The solution's code, loaded in its own simulated store. Reports show each object that the test creates with this code
  * as a separate participant.
  */
-export class ScriptedCode implements ModuleScope {
-  private subjects = 0;
-
+export class ScriptedCode implements NodeCode {
   private constructor(
     private readonly simulation: Simulation,
-    private readonly store: SimulatedNode<ModuleScope>,
+    private readonly store: { readonly actor: string; subjects: number },
+    private readonly code: NodeCode,
   ) {}
 
   static async start(context: ScenarioContext): Promise<ScriptedCode> {
     const store = context.store(async (_, code) => code);
     await store.start();
-    return new ScriptedCode(context.simulation, store);
+    return new ScriptedCode(context.simulation, { actor: store.actor, subjects: 0 }, store.service!);
   }
 
   load<Name extends ModuleName>(name: Name): Modules[Name] {
-    return this.store.service!.load(name);
+    return this.code.load(name);
+  }
+
+  fresh(): ScriptedCode {
+    return new ScriptedCode(this.simulation, this.store, this.code.fresh());
   }
 
   /**
@@ -50,7 +52,7 @@ export class ScriptedCode implements ModuleScope {
    * identifies the object in messages.
    */
   subject(name: string): SubjectNotes {
-    return new SubjectNotes(this.simulation, `${this.store.actor}, subject ${++this.subjects}`, name);
+    return new SubjectNotes(this.simulation, `${this.store.actor}, subject ${++this.store.subjects}`, name);
   }
 }
 
@@ -78,7 +80,7 @@ export class ScriptedNode extends RaftDriver {
     code: ScriptedCode,
     { members = [1, 2, 3], storage, property = 'ready', changesMembers = false }: ScriptedNodeOptions = {},
   ) {
-    const { RaftNode: Node } = code.load('#cluster/raft-node');
+    const { RaftNode: Node } = code.fresh().load('#cluster/raft-node');
     const config = {
       id: 1,
       members,

@@ -17,6 +17,7 @@ export class RecordedEngine implements Engine {
   /** The open readers, each with the call site that opened it: `replaceData (install-snapshot.ts:34)`. */
   private readonly readers = new Map<EngineSnapshot, string>();
   private failing: { readonly error: Error; readonly which: (write: RecordedWrite) => boolean } | undefined;
+  private restricted: Engine | undefined;
 
   constructor(private readonly engine: Engine) {}
 
@@ -58,14 +59,14 @@ export class RecordedEngine implements Engine {
     return `${this.readers.size}, opened by ${[...new Set(this.readers.values())].join(' and ')}`;
   }
 
-  /** Returns the object that is passed to the solution. It exposes only the methods of `Engine`. */
+  /** Returns the object that is passed to the solution, always the same one. It exposes only the methods of `Engine`. */
   view(): Engine {
-    return Object.freeze<Engine>({
+    return (this.restricted ??= Object.freeze<Engine>({
       open: () => this.open(),
       close: () => this.close(),
       write: (batch, options) => this.write(batch, options),
       snapshot: () => this.snapshot(),
-    });
+    }));
   }
 
   /** From now on every write that `which` selects fails. */

@@ -1,10 +1,11 @@
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
-import type { ModuleScope } from '#harness/simulation/code-source';
+import type { NodeCode } from '#harness/scenario/node-code';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { Simulation } from '#harness/simulation/simulation';
 import { frozen, share } from '#harness/simulation/own-data';
+import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { FakeCallback } from './fake-callback';
@@ -18,10 +19,13 @@ export class ScriptedStore {
   readonly notes: ScriptedStoreNotes;
   private readonly simulation: Simulation;
   private readonly actor: string;
+  private readonly codeBySubject = new WeakMap<FakePeer | Region, NodeCode>();
+  /** The ids of the regions that `code` has served. */
+  private readonly regionIds = new Set<number>();
 
   private constructor(
-    /** The modules of the solution. */
-    readonly code: ModuleScope,
+    /** The modules of the solution in the latest case; see `codeFor`. */
+    public code: NodeCode,
     readonly engine: RecordedEngine,
     { simulation, actor, disk }: { simulation: Simulation; actor: string; disk: SimulatedDisk },
   ) {
@@ -43,6 +47,23 @@ export class ScriptedStore {
   }
 
   /**
+   * The modules that serve a peer, or a region that a test passes without a peer. A store has each region only once.
+   * So another object for the same region begins a new case, with fresh modules.
+   */
+  codeFor(subject: FakePeer | Region): NodeCode {
+    const known = this.codeBySubject.get(subject);
+    if (known !== undefined) return known;
+    const regionId = 'regionId' in subject ? subject.regionId : subject.id;
+    if (this.regionIds.has(regionId)) {
+      this.code = this.code.fresh();
+      this.regionIds.clear();
+    }
+    this.regionIds.add(regionId);
+    this.codeBySubject.set(subject, this.code);
+    return this.code;
+  }
+
+  /**
    * @param what names the command in messages
    * @param property the property that a wrong answer violates
    */
@@ -55,19 +76,20 @@ export class ScriptedStore {
   proposeFor(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback): void {
     this.notes.proposes(peer, command, callback);
     const checkBytes = share({ 'peer.region': peer.region, command });
-    this.code.load('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
+    this.codeFor(peer).load('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
     checkBytes('proposeCommand');
     this.notes.returned([peer], 'proposeCommand');
   }
 
   /** Calls `handleReadies` with the peers that have a ready. */
   async handle(...peers: readonly FakePeer[]): Promise<void> {
+    const code = peers.map((peer) => this.codeFor(peer)).at(-1) ?? this.code;
     const busy = peers.filter(({ raft }) => raft.hasReady());
     this.notes.handles(busy);
     for (const { region } of busy) frozen(region);
     const ended = this.simulation.earlyAnswers?.handle(this.actor, { name: 'handleReadies', method: 'handleReadies' });
     try {
-      await this.code.load('#labs/lab2b/handle-readies').handleReadies(
+      await code.load('#labs/lab2b/handle-readies').handleReadies(
         this.engine.view(),
         busy.map(({ view }) => view),
       );

@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { loadPerSubject } from '#harness/scenario/node-code';
 import { check } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
 import type { Modules } from '#harness/simulation/modules';
@@ -20,7 +21,7 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
   references: '',
   docsAnchor: 'errors',
   async run(context) {
-    const store = context.store(async (_, code) => code.load('#labs/lab1/raw-api'));
+    const store = context.store(async (_, code) => loadPerSubject(code, '#labs/lab1/raw-api'));
     await store.start();
     for (const failure of failures(store.service!)) {
       await expectThrown(failure, new RangeError('injected by the test'));

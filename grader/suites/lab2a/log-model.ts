@@ -1,4 +1,5 @@
 import type { ScenarioContext } from '#harness/scenario/context';
+import { loadPerSubject } from '#harness/scenario/node-code';
 import type { Modules } from '#harness/simulation/modules';
 import { makeEntry } from '#kit/raft/message';
 import type { Entry } from '#kit/wire/raft';
@@ -7,9 +8,9 @@ import { printEntry } from './read-log';
 
 export type LogModule = Modules['#labs/lab2a/log'];
 
-/** Loads the solution's log.ts, in a store of its own. */
+/** Loads the solution's log.ts, in a store of its own. Each log gets its own instance. */
 export async function loadLogModule(context: ScenarioContext): Promise<LogModule> {
-  const store = context.store((_, code) => Promise.resolve(code.load('#labs/lab2a/log')));
+  const store = context.store((_, code) => Promise.resolve(loadPerSubject(code, '#labs/lab2a/log')));
   await store.start();
   return store.service!;
 }

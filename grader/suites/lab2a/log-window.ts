@@ -1,6 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { loadPerSubject } from '#harness/scenario/node-code';
 import { check, checkEqual } from '#harness/scenario/check';
 import { describeIndexes } from '#harness/trace/describe-ready';
 import { describeLog } from '#harness/trace/describe-state';
@@ -33,7 +34,7 @@ export const logWindow = gradedTest('lab2ab', 'log-window', {
 });
 
 function tracedLog(code: ScriptedCode, which: string): LogModule {
-  return code.subject(which).traced(code.load('#labs/lab2a/log'), LOG_CALLS);
+  return code.subject(which).traced(loadPerSubject(code, '#labs/lab2a/log'), LOG_CALLS);
 }
 
 const LOG_CALLS: MethodTexts<LogModule> = {

@@ -30,7 +30,7 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
   async run(context) {
     const code = await loadCode(context);
     const start = (state: RaftState): [ReadyFunctions, RaftState] => {
-      const functions = code.load('#labs/lab2a/ready');
+      const functions = code.fresh().load('#labs/lab2a/ready');
       return [code.subject('ready.ts').traced(functions, CALLS, () => describeLogState(state)), state];
     };
     alone(...start(stateAfterSnapshot()));

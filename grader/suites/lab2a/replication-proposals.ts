@@ -119,7 +119,9 @@ async function transfers(context: ScenarioContext): Promise<void> {
  * Makes the leader a follower, as a failed quorum check does. Real ticks would need part 3a, because of the transfer.
  */
 async function stepDown(context: ScenarioContext, group: ScriptedGroup): Promise<void> {
-  const { becomeFollower } = (await loadCode(context)).load('#labs/lab2a/election');
+  // This store stays idle. Its start is part of the trace, which replay files depend on.
+  await loadCode(context);
+  const { becomeFollower } = group.member(1).code.load('#labs/lab2a/election');
   group.act(1, (node) => becomeFollower(node.inspect() as RaftState, node.status().term, 0));
 }
 

@@ -42,9 +42,9 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
     await log.compact(5, { kept: '6@2 7@2 8@2 9@3 10@3', truncated: '5@2' });
     await log.compact(9, { kept: '10@3', truncated: '9@3' });
     await log.restart();
-    await wholeLog(code);
+    await wholeLog(code.fresh());
     await longHistory(code);
-    await manyEntries(code);
+    await manyEntries(code.fresh());
     await compactsEverywhere(context, group);
   },
 });
@@ -64,7 +64,7 @@ async function wholeLog(code: ScriptedCode): Promise<void> {
  * stale.
  */
 async function longHistory(code: ScriptedCode): Promise<void> {
-  for (const compactIndex of [505, 500, 400]) await costsLittle(code, compactIndex);
+  for (const compactIndex of [505, 500, 400]) await costsLittle(code.fresh(), compactIndex);
 }
 
 async function costsLittle(code: ScriptedCode, compactIndex: number): Promise<void> {
@@ -117,7 +117,7 @@ class CompactedLog {
   private readonly notes: SubjectNotes;
 
   private constructor(
-    private readonly code: ScriptedCode,
+    private code: ScriptedCode,
     private readonly engine: RecordedEngine,
     private peer: Peer,
   ) {
@@ -180,6 +180,7 @@ class CompactedLog {
   /** Loads the peer from its disk, as a restarting store does. */
   async restart(): Promise<void> {
     const before = this.inMemory();
+    this.code = this.code.fresh();
     this.peer = await loadPeer(this.code, this.engine.view());
     this.steps.push('then the store restarts');
     this.expectSame(this.inMemory(), before, 'the entries in memory');

@@ -12,7 +12,7 @@ import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { check, checkBytes } from '#harness/scenario/check';
 import { contains } from '#kit/store/key-range';
 import { putRegion } from '#kit/store/records';
-import type { ModuleScope } from '#harness/simulation/code-source';
+import type { NodeCode } from '#harness/scenario/node-code';
 import { share } from '#harness/simulation/own-data';
 import { EMPTY_BYTES, bytesOf, compareBytes, concatBytes, equalBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
@@ -94,7 +94,7 @@ const NEW_DATA = DATA_COLUMN_FAMILIES.flatMap((cf) =>
     .sort((left, right) => compareBytes(left.key, right.key)),
 );
 
-async function replacesSimilarKeys(code: ModuleScope): Promise<void> {
+async function replacesSimilarKeys(code: NodeCode): Promise<void> {
   const old = [
     ...PAIRS.flatMap(([key]) => inAll(key, OLD_VALUE)),
     ...inAll(SAME_KEY, OLD_VALUE),
@@ -132,7 +132,7 @@ type Bounds = readonly [startKey: Uint8Array, endKey: Uint8Array];
 /**
  * The store has keys on both sides of each bound, in all families. The snapshot has only the start key of the region.
  */
-async function staysInRange(code: ModuleScope, [startKey, endKey]: Bounds, neighbour: Bounds): Promise<void> {
+async function staysInRange(code: NodeCode, [startKey, endKey]: Bounds, neighbour: Bounds): Promise<void> {
   const region = { ...NEW_REGION, startKey, endKey };
   const old = awkwardKeys().flatMap((key) => inAll(key, bytesOf('old')));
   const engine = await engineWith([
@@ -169,14 +169,15 @@ function snapshotBytes(): Uint8Array {
 
 /** @param installOn provides the engine that is passed to the solution */
 async function install(
-  code: ModuleScope,
+  code: NodeCode,
   engine: RecordedEngine,
   batch: WriteOperation[],
   installOn = engine.view(),
   data = snapshotBytes(),
 ): Promise<void> {
-  const peer = await loadPeer(code, engine.view());
-  const part = code.load('#labs/lab2c/install-snapshot');
+  const fresh = code.fresh();
+  const peer = await loadPeer(fresh, engine.view());
+  const part = fresh.load('#labs/lab2c/install-snapshot');
   const snapshot = snapshotAt({ index: 20, term: 4, data });
   const checkBytes = share({ 'peer.region': peer.region, snapshot });
   await part.installSnapshot(installOn, peer, snapshot, batch);
@@ -184,7 +185,7 @@ async function install(
 }
 
 /** Checks that the installation closes its reader if a disk read fails. */
-async function closesReader(code: ModuleScope): Promise<void> {
+async function closesReader(code: NodeCode): Promise<void> {
   for (const readsBefore of [0, 1, 2]) {
     const engine = await engineWith(diskBefore());
     const error = new TypeKVError('DiskError', 'injected by the test');
@@ -207,7 +208,7 @@ async function closesReader(code: ModuleScope): Promise<void> {
 }
 
 /** Checks that the installation closes its reader if the snapshot's data is truncated. */
-async function closesReaderOfBadData(code: ModuleScope): Promise<void> {
+async function closesReaderOfBadData(code: NodeCode): Promise<void> {
   const engine = await engineWith(diskBefore());
   await install(code, engine, [], engine.view(), snapshotBytes().subarray(0, -1)).catch(() => undefined);
   check(

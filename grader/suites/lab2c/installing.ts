@@ -36,9 +36,9 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
   docsAnchor: 'installing',
   async run(context) {
     const code = await loadCode(context);
-    for (const fields of SNAPSHOTS) await replaces(code, fields, NEW_DATA);
-    await replaces(code, SNAPSHOTS[0]!, []);
-    await replaces(code, SNAPSHOT_AFTER_LONG_LOG, NEW_DATA, diskWithLongLog());
+    for (const fields of SNAPSHOTS) await replaces(code.fresh(), fields, NEW_DATA);
+    await replaces(code.fresh(), SNAPSHOTS[0]!, []);
+    await replaces(code.fresh(), SNAPSHOT_AFTER_LONG_LOG, NEW_DATA, diskWithLongLog());
   },
 });
 
@@ -61,7 +61,7 @@ async function replaces(
   expectRecords(tree, peer, fields, what);
   expectNeighbour(before, tree, what);
   proposals.expectAnswers(what);
-  await restart(code, engine, fields, what);
+  await restart(code.fresh(), engine, fields, what);
 }
 
 async function install(

@@ -55,18 +55,22 @@ export class RegionStore {
 
   /** Connects a peer to the functions of the solution. */
   host(peer: FakeRegionPeer): FakeRegionPeer {
-    peer.onCheck = (command) => this.callCheckEpoch(frozen(peer.region), command);
+    peer.onCheck = (command) => this.callCheckEpoch(peer, frozen(peer.region), command);
     peer.onAdmin = (entry, command, batch) => this.applyAdmin(peer, entry, command, batch);
     return peer;
   }
 
   /** Calls the solution's `checkEpoch` with frozen arguments. */
   checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
-    return this.callCheckEpoch(frozen(copyRegion(region)), frozen(command));
+    return this.callCheckEpoch(region, frozen(copyRegion(region)), frozen(command));
   }
 
-  private callCheckEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
-    return this.scripted.code.load('#labs/lab3b/epoch').checkEpoch(region, command);
+  private callCheckEpoch(
+    subject: FakeRegionPeer | Region,
+    region: Region,
+    command: RaftCmdRequest,
+  ): RegionError | undefined {
+    return this.scripted.codeFor(subject).load('#labs/lab3b/epoch').checkEpoch(region, command);
   }
 
   proposeChangePeer(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
@@ -84,7 +88,7 @@ export class RegionStore {
   /** Sends a command to the peer, which must be the leader. */
   request(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
     const callback = new FakeCallback(what, property);
-    const refused = this.callCheckEpoch(frozen(peer.region), frozen(command));
+    const refused = this.callCheckEpoch(peer, frozen(peer.region), frozen(command));
     if (refused !== undefined) {
       callback.answer(refusal(peer.raft.term, refused));
       return callback;
@@ -105,10 +109,11 @@ export class RegionStore {
   ): FakeCallback {
     const { notes } = this.scripted;
     notes.proposes(peer, command, callback, name);
+    const code = this.scripted.codeFor(peer);
     const functions: Readonly<Record<typeof name, () => Propose>> = {
-      proposeChangePeer: () => this.scripted.code.load('#labs/lab3b/change-peer').proposeChangePeer,
-      proposeSplit: () => this.scripted.code.load('#labs/lab3b/split').proposeSplit,
-      transferLeader: () => this.scripted.code.load('#labs/lab3b/transfer-leader').transferLeader,
+      proposeChangePeer: () => code.load('#labs/lab3b/change-peer').proposeChangePeer,
+      proposeSplit: () => code.load('#labs/lab3b/split').proposeSplit,
+      transferLeader: () => code.load('#labs/lab3b/transfer-leader').transferLeader,
     };
     const { term } = peer.raft;
     const checkBytes = share({ 'peer.region': peer.region, command });
@@ -158,12 +163,11 @@ export class RegionStore {
     { adminRequest }: RaftCmdRequest,
     batch: WriteOperation[],
   ): AppliedAdmin {
+    const code = this.scripted.codeFor(peer);
     if (adminRequest?.changePeer !== undefined)
-      return this.scripted.code
-        .load('#labs/lab3b/change-peer')
-        .applyChangePeer(peer.view, entry, adminRequest.changePeer, batch);
+      return code.load('#labs/lab3b/change-peer').applyChangePeer(peer.view, entry, adminRequest.changePeer, batch);
     if (adminRequest?.split !== undefined)
-      return this.scripted.code.load('#labs/lab3b/split').applySplit(peer.view, adminRequest.split, batch);
+      return code.load('#labs/lab3b/split').applySplit(peer.view, adminRequest.split, batch);
     return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
   }
 

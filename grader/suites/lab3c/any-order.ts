@@ -55,23 +55,14 @@ const TWO_SPLITS: History = {
   ],
 };
 
-/**
- * The start of the failure message for wrong counters after the first heartbeat. Earlier tests have checked single
- * heartbeats, so the cause must be module-level state left over from another scheduler instance.
- */
-const NEW = 'A scheduler has started with nothing in its `cluster`, after others that are loaded from the same files';
-
 function everyOrder(code: ScriptedCode, { old, newest }: History): void {
   const heartbeats = [...old, ...newest].map((options) => sampleInfo(options));
   const expected = newest.map((options) => sampleInfo(options));
   for (const order of permutations(heartbeats)) {
-    const cluster = new ReportedCluster(code);
+    const cluster = new ReportedCluster(code.fresh());
     // Deliver the first heartbeat again. It must not restore outdated information.
     cluster.report(order[0]!);
-    cluster.expectCounters(
-      'region heartbeats',
-      `${NEW}. Its first heartbeat was:\n${indented(describeInfos([order[0]!]))}\n`,
-    );
+    cluster.expectCounters('region heartbeats', `The first heartbeat was:\n${indented(describeInfos([order[0]!]))}\n`);
     for (const info of [...order.slice(1), order[0]!]) cluster.report(info);
     const when =
       'These heartbeats arrived in this order, and the first one again at the end:\n' +
@@ -79,6 +70,21 @@ function everyOrder(code: ScriptedCode, { old, newest }: History): void {
     cluster.expectRegions(expected, PROPERTY, when);
     cluster.expectCounters('store counters', when);
   }
+  leadsAgain(code.fresh(), newest);
+}
+
+/** A replicated scheduler begins each term as leader with an empty `cluster`, in a process that keeps running. */
+function leadsAgain(code: ScriptedCode, heartbeats: readonly SampleOptions[]): void {
+  const before = new ReportedCluster(code);
+  for (const options of heartbeats) before.report(sampleInfo(options));
+  const again = new ReportedCluster(code);
+  const infos = heartbeats.map((options) => sampleInfo(options));
+  for (const info of infos) again.report(info);
+  const when =
+    'A scheduler has become the leader again. Its `cluster` is new and empty, but the variables of your modules have ' +
+    `kept their values. Then these heartbeats arrived:\n${indented(describeInfos(infos))}\n`;
+  again.expectRegions(infos, 'region heartbeats', when);
+  again.expectCounters('region heartbeats', when);
 }
 
 function permutations<Item>(items: readonly Item[]): Item[][] {

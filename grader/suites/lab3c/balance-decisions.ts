@@ -1,7 +1,7 @@
-import type { balanceRegion } from '#labs/lab3c/balance-region';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { NodeCode } from '#harness/scenario/node-code';
 import type { Property } from '#harness/verdict/property';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
@@ -11,27 +11,29 @@ import { whyForbidden } from './balance-model';
 import { describeInput, describeMove, indented } from '#grader/scenarios/describe';
 import { share } from '#harness/simulation/own-data';
 
-interface BalanceModule {
-  readonly balanceRegion: typeof balanceRegion;
-}
-
 /** Calls the solution's balancer with test inputs, and checks its decisions. */
 export class BalanceDecisions {
   private constructor(
-    private readonly solution: BalanceModule,
+    private code: NodeCode,
     private readonly notes: SubjectNotes,
   ) {}
 
   static async start(context: ScenarioContext): Promise<BalanceDecisions> {
     const code = await loadCode(context);
-    return new BalanceDecisions(code.load('#labs/lab3c/balance-region'), code.subject('scheduler'));
+    return new BalanceDecisions(code, code.subject('scheduler'));
   }
 
-  /** Returns the solution's move, and checks that the solution has not modified the input. */
+  /** Returns the solution's move for a new cluster, and checks that the solution has not modified the input. */
   decide(input: BalanceInput): RegionMove | undefined {
+    this.code = this.code.fresh();
+    return this.decideNext(input);
+  }
+
+  /** Like `decide`, but for a later state of the same cluster, so the modules keep their variables. */
+  decideNext(input: BalanceInput): RegionMove | undefined {
     this.notes.call(() => `balanceRegion of ${describeInput(input)}`);
     const checkBytes = share({ input });
-    const move = this.solution.balanceRegion(input) ?? undefined;
+    const move = this.code.load('#labs/lab3c/balance-region').balanceRegion(input) ?? undefined;
     this.notes.result(() => `returns ${describeMove(move)}`);
     checkBytes('balanceRegion');
     return move;

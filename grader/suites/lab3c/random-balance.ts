@@ -58,7 +58,7 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
     let last: RegionMove | undefined;
     for (let moves = 0; ; moves++) {
       const input = inputFor(regions);
-      const next = decisions.decide(input);
+      const next = decisions.decideNext(input);
       if (next === undefined) return expectBalanced(input);
       expectUseful(input, next, last);
       check(

@@ -10,13 +10,15 @@ import { MemTree } from '#kit/engines/mem-tree';
 
 /**
  * Returns a function that runs one request of an exploration: it loads the region's data into a store, and calls the
- * solution's handler.
+ * solution's handler. The search merges all histories that lead to the same data, so the handler must not remember any
+ * of them: it gets fresh modules, as on a store that has just become the leader.
  */
 export async function regionRunner(context: ScenarioContext): Promise<RunRequest> {
   const region = await MvccRegion.start(context);
   const { disk } = region.store;
   return async (data, { method, request }) => {
     if (disk.tree !== data) await region.write([...deletesOf(disk.tree), ...putsOf(data)]);
+    region.reloadCode();
     const response: unknown = await region.requests[method as RequestName](request as never);
     return { response, data: disk.tree };
   };

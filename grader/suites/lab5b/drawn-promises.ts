@@ -38,7 +38,8 @@ const OTHER_MESSAGES = [
  */
 export function checkDrawnPromises(context: ScenarioContext, property: Property): Promise<void> {
   return drawnRuns(context, PROMISES, RUNS, async (draws) => {
-    const { ignoresForPromise } = (await loadCode(context)).load('#labs/lab5b/lease');
+    // This store stays idle. Its start is part of the trace, which replay files depend on.
+    await loadCode(context);
     const clock = new DrawnClock(draws);
     const follower = await DrawnFollower.start(context, draws, property, {
       electionTicks: clock.electionTicks,
@@ -69,7 +70,7 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
       const message = drawMessage(follower, draws);
       const isRequest = REQUESTS.includes(message.msgType) && message.context !== TRANSFER_CONTEXT;
       const expected = isRequest && clock.ms < promisedAt + clock.promiseMs;
-      const found = ignoresForPromise(node.state, message);
+      const found = node.member(node.id).code.load('#labs/lab5b/lease').ignoresForPromise(node.state, message);
       check(found === expected, property, () => {
         const { role, term, vote: voted, members } = node.state;
         const elapsedMs = clock.ms - promisedAt;

@@ -99,7 +99,8 @@ async function withoutVoters(context: ScenarioContext): Promise<void> {
 
 /** A node receives a sequence of random snapshots, whose `nodes` are in any order. */
 async function drawnSnapshots(context: ScenarioContext, draws: Draws): Promise<void> {
-  const { saveConfState } = (await loadCode(context)).load('#labs/lab5c/joint-consensus');
+  // This store stays idle. Its start is part of the trace, which replay files depend on.
+  await loadCode(context);
   const node = await NodeAmongFakes.of(context, {
     ...JOINT_CONFIG,
     id: 3,
@@ -124,7 +125,7 @@ async function drawnSnapshots(context: ScenarioContext, draws: Draws): Promise<v
     const restored = describeWithMembers(node.state.confState, node.state.members);
     checkEqual(restored, expected, PROPERTY, `${what}. Expected:`, '; found:');
     node.processReady();
-    const { nodes, v2 } = saveConfState(node.state);
+    const { nodes, v2 } = node.member(node.id).code.load('#labs/lab5c/joint-consensus').saveConfState(node.state);
     const saved = describeWithMembers(v2 ?? newConfState(nodes), ascending(nodes));
     checkEqual(saved, expected, PROPERTY, `${what}. Expected from saveConfState:`, '; found:');
   }

@@ -4,6 +4,7 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
+import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -14,7 +15,7 @@ import type { Value } from '#kit/sql/value';
 
 import { drawTable } from './drawn-table';
 import { printKey, printRow, printType } from './print-values';
-import { type RowCode, loadRowCode, storedRow } from './row-code';
+import { type RowCode, loadRowCode, rowCodeOf, storedRow } from './row-code';
 import { sampleTable } from './sample-table';
 import { SIMILAR_TABLES } from './several-tables';
 import { TableModel } from './table-model';
@@ -104,8 +105,9 @@ export const columnsInKeys = gradedTest('lab6a', 'columns-in-keys', {
     const pairs = Array.from({ length: 30 }, () => [drawPlaces(draws), drawPlaces(draws)] as const);
     for (const pair of pairs) await context.part((part) => expectOrder(part, ...pair));
     await context.part(async (part) => {
-      const code = await loadRowCode(part);
-      for (let i = 0; i < 5; i++) expectConcatenation(code, draws);
+      const code = await loadCode(part);
+      const notes = code.subject('rows');
+      for (let i = 0; i < 5; i++) expectConcatenation(rowCodeOf(code.fresh(), notes), draws);
     });
   },
 });

@@ -1,6 +1,7 @@
 import { frozen } from '#harness/simulation/own-data';
 import { check } from '#harness/scenario/check';
-import type { ModuleScope } from '#harness/simulation/code-source';
+import { type NodeCode, loadPerSubject } from '#harness/scenario/node-code';
+import type { Modules } from '#harness/simulation/modules';
 import { numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
 import { type Schema, type SchemaJob, findJob, replaceJob } from '#kit/sql/schema';
 import type { SchemaHost } from '#kit/sql/schema-host';
@@ -49,11 +50,14 @@ class Adoption {
   isOwnerBack = false;
   /** As in the server, a node has one host for all of its calls. */
   private readonly hosts = new Map<string, Partial<SchemaHost>>();
+  private readonly solution: Modules['#labs/lab6b/index-jobs'];
 
   constructor(
-    private readonly code: ModuleScope,
+    code: NodeCode,
     public schema = SCHEMA,
-  ) {}
+  ) {
+    this.solution = loadPerSubject(code, '#labs/lab6b/index-jobs');
+  }
 
   adopt(id: string, job: SchemaJob): Promise<SchemaJob | undefined> {
     const host: Partial<SchemaHost> = this.hosts.get(id) ?? {
@@ -72,7 +76,7 @@ class Adoption {
       },
     };
     this.hosts.set(id, host);
-    return this.code.load('#labs/lab6b/index-jobs').adoptJob(host as SchemaHost, frozen({ ...job }));
+    return this.solution.adoptJob(host as SchemaHost, frozen({ ...job }));
   }
 
   expectSchema(expected: Schema, what: string): void {
@@ -99,7 +103,7 @@ function printJob(job: SchemaJob | undefined): string {
 }
 
 /** Checks that exactly one of two nodes adopts each kind of job, and that none does after a conflicting change. */
-export async function checkAdoption(code: ModuleScope): Promise<void> {
+export async function checkAdoption(code: NodeCode): Promise<void> {
   for (const job of JOBS) {
     await takenOnce(code, job);
     await notTaken(code, job);
@@ -110,7 +114,7 @@ export async function checkAdoption(code: ModuleScope): Promise<void> {
 }
 
 /** One node tries to take each job in turn, while the owner's lease expires and is renewed again and again. */
-async function ownerComesAndGoes(code: ModuleScope): Promise<void> {
+async function ownerComesAndGoes(code: NodeCode): Promise<void> {
   const adoption = new Adoption(code);
   let expected = SCHEMA;
   for (const job of JOBS) {
@@ -125,14 +129,14 @@ async function ownerComesAndGoes(code: ModuleScope): Promise<void> {
   }
 }
 
-async function allTaken(code: ModuleScope): Promise<void> {
+async function allTaken(code: NodeCode): Promise<void> {
   const adoption = new Adoption(code);
   for (const job of JOBS) await adoption.adopt(FIRST, job);
   const jobs = JOBS.map((job) => ({ ...job, owner: FIRST }));
   adoption.expectSchema({ ...SCHEMA, jobs }, `${FIRST} takes all jobs of a dead node, one after the other.`);
 }
 
-async function takenOnce(code: ModuleScope, job: SchemaJob): Promise<void> {
+async function takenOnce(code: NodeCode, job: SchemaJob): Promise<void> {
   const adoption = new Adoption(code);
   const withDatabase: Edit = (schema) => ({ ...schema, databases: ['test', 'other'] });
   adoption.meanwhile = withDatabase;
@@ -154,7 +158,7 @@ async function takenOnce(code: ModuleScope, job: SchemaJob): Promise<void> {
   adoption.expectSchema(withDatabase(replaceJob(SCHEMA, job, stored)), what);
 }
 
-async function notTaken(code: ModuleScope, job: SchemaJob): Promise<void> {
+async function notTaken(code: NodeCode, job: SchemaJob): Promise<void> {
   const expectRefusal = async (adoption: Adoption, given: SchemaJob, expected: Schema, why: string): Promise<void> => {
     const found = await adoption.adopt(FIRST, given);
     const what = `${FIRST} tries to take the job ${printJob(given)}. ${why}`;
@@ -173,7 +177,7 @@ async function notTaken(code: ModuleScope, job: SchemaJob): Promise<void> {
   }
 }
 
-async function notStored(code: ModuleScope, job: SchemaJob): Promise<void> {
+async function notStored(code: NodeCode, job: SchemaJob): Promise<void> {
   const adoption = new Adoption(code);
   const failure = new Unavailable('the cluster does not answer');
   adoption.meanwhile = () => {

@@ -52,10 +52,12 @@ export const entryChanges = gradedTest('lab6b', 'entry-changes', {
   async run(context) {
     const code = await loadCode(context);
     const notes = code.subject('entries');
-    const { entryChange } = code.load('#labs/lab6b/index-states');
-    const { entryOf } = code.load('#labs/lab6a/index-entries');
     for (const isUnique of [false, true]) {
       for (const state of STATES) {
+        // The cases define the same version of a table in different ways, which no single node could see.
+        const fresh = code.fresh();
+        const { entryChange } = fresh.load('#labs/lab6b/index-states');
+        const { entryOf } = fresh.load('#labs/lab6a/index-entries');
         for (const { table, index, what, old, next } of [
           ...numberWrites(state, isUnique),
           ...similarWrites(state, isUnique),

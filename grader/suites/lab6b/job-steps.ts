@@ -121,7 +121,7 @@ async function disturbEachCall(
   failure?: BackfillFailure,
 ): Promise<void> {
   for (let at = 1, isOver = false; !isOver; at++) {
-    const schema = await complete(code, job, { ...disturbance, at }, failure);
+    const schema = await complete(code.fresh(), job, { ...disturbance, at }, failure);
     isOver = !schema.isDisturbed;
   }
 }

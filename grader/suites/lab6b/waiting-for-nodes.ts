@@ -46,6 +46,8 @@ const CASES: readonly (readonly [what: string, lease: Partial<SchemaLease>, nowM
   ['had an open transaction as of version 4. Its lease expired 301 ms ago', { older: { 7: 4 } }, 1_301, false],
 ];
 
+type NodesBehind = Modules['#labs/lab6b/nodes-behind']['nodesBehind'];
+
 export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
   title: 'A table waits for the nodes that can still write it with an older definition, and for no others',
   points: 8,
@@ -56,7 +58,12 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
   async run(context) {
     const code = await loadCode(context);
     const notes = code.subject('leases');
-    const { nodesBehind } = code.load('#labs/lab6b/nodes-behind');
+    // Each call is a case of its own, with other nodes and another clock.
+    const nodesBehind: NodesBehind = (...args) =>
+      code
+        .fresh()
+        .load('#labs/lab6b/nodes-behind')
+        .nodesBehind(...args);
     const find = (leases: readonly SchemaLease[], nowMs: number): string => {
       notes.call(
         () => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${JSON.stringify(leases)}, ${nowMs} ms)`,
@@ -87,7 +94,7 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
 /**
  * Checks random cases: several nodes with different leases, realistic clock times, and versions of one and two digits.
  */
-function checkDrawn(nodesBehind: Modules['#labs/lab6b/nodes-behind']['nodesBehind'], draws: Draws): void {
+function checkDrawn(nodesBehind: NodesBehind, draws: Draws): void {
   const table = { id: draws.oneOf([1, 10, 300]), version: draws.between(9, 11) };
   const times = { nowMs: 1_700_000_000_000 + draws.below(1_000), commitMs: draws.oneOf([0, 50, 30_000]) };
   const leases = Array.from({ length: draws.below(5) }, (_, i): SchemaLease => {

@@ -89,7 +89,7 @@ async function longFeed(context: ScenarioContext): Promise<void> {
 /** Copies all transactions. After each fault a new copier starts, at or before the target's position. */
 async function copyAll(context: ScenarioContext, faultOf: (transaction: number) => TargetFault): Promise<void> {
   const { simulation } = context;
-  const { copyChanges: copy } = (await loadCode(context)).load('#labs/lab6c/copy-changes');
+  let code = await loadCode(context);
   const first = drawFirstTimestamp(context);
   const { history } = randomHistory(context, TRANSACTIONS, first);
   const target = new ModelTarget(history, faultOf);
@@ -105,9 +105,11 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
     const what =
       `copyChanges: ${transactions.length} transactions after ${printTimestamp(from < 0n ? 0n : from)}; ` +
       `resolved ${printTimestamp(resolved)}`;
+    const { copyChanges: copy } = code.load('#labs/lab6c/copy-changes');
     const isDone = await tracedCall({ simulation, actor: 'copier' }, { call: () => what }, () =>
       copied(target, () => copy(target, { transactions, resolved })),
     );
+    if (!isDone) code = code.fresh();
     const expected = [position, target.copiedByOthers].reduce((max, other) => (other > max ? other : max), resolved);
     check(
       !isDone || target.position === expected,

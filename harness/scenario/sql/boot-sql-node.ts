@@ -1,6 +1,6 @@
 import { regionsOf } from '#cluster/client/region-cache';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import type { ModuleScope } from '#harness/simulation/code-source';
+import type { NodeCode } from '#harness/scenario/node-code';
 import type { SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
 import { connectionOf } from '#harness/scenario/store/simulated-connection';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
@@ -24,13 +24,13 @@ export interface SqlNodeService {
   readonly schema: SchemaNode;
   readonly upkeep: SchemaUpkeep;
   readonly host: NodeHost;
-  readonly code: ModuleScope;
+  readonly code: NodeCode;
 }
 
 /** Starts a SQL node without parser and sessions: the code of `sql/catalogue` and `sql/rows`, as a server runs it. */
 export async function bootSqlNode(
   interfaces: NodeInterfaces,
-  code: ModuleScope,
+  code: NodeCode,
   options: SqlNodeOptions,
 ): Promise<SqlNodeService> {
   const { runtime } = interfaces;
@@ -43,7 +43,7 @@ export async function bootSqlNode(
   return { schema, upkeep, host: new Host(schema), code };
 }
 
-function clientOf(interfaces: NodeInterfaces, code: ModuleScope, scheduler: SchedulerClients): TransactionClient {
+function clientOf(interfaces: NodeInterfaces, code: NodeCode, scheduler: SchedulerClients): TransactionClient {
   const { runtime } = interfaces;
   const { RegionRequests } = code.load('#cluster/client/region-requests');
   const { TransactionClient: Client } = code.load('#cluster/client/transactions/transaction-client');
