@@ -1,3 +1,5 @@
+import type { ScenarioContext } from '#harness/scenario/context';
+import { runScenario } from '#harness/scenario/run-scenario';
 import { runStores } from '#harness/simulation/testing/run-stores';
 import { violation } from '#harness/verdict/verdict';
 import { NotImplemented } from '#kit/errors';
@@ -22,4 +24,18 @@ test('a stub that was called explains a failure, also if the error of the stub h
 
 test('a stub whose error is expected is no failure', async () => {
   expect((await runStores(() => callStub().catch(() => undefined))).failure).toBeUndefined();
+});
+
+test('fresh modules leave the trace unchanged, and count as progress for the watchdog', async () => {
+  const reloading = async (times: number): Promise<{ traceHash: string; beats: number }> => {
+    const run = async (context: ScenarioContext): Promise<void> => {
+      await context.store(async (_, code) => Array.from({ length: times }, () => code.fresh())).start();
+    };
+    const code = { instance: () => ({ load: () => undefined as never }) };
+    const beats = [0];
+    const result = await runScenario({ id: 'reloads', faults: [], run }, { seed: 1, code, keepEvents: false, beats });
+    return { traceHash: result.traceHash, beats: beats[0]! };
+  };
+  const { traceHash, beats } = await reloading(0);
+  expect(await reloading(3)).toEqual({ traceHash, beats: beats + 3 });
 });

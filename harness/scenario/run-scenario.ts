@@ -133,7 +133,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     kinds: scenario.faults,
     furtherKinds: furtherKindsOf(scenario, options.seed),
     network: scenario.network ?? DEFAULT_NETWORK,
-    loadCode: (actor) => instanceOf(options.code, simulation, actor),
+    loadCode: (actor) => instanceOf(options, simulation, actor),
     hasPart: (folder) => options.code.hasPart?.(folder) ?? true,
     variation: options.variation ?? {},
     decided,
@@ -170,7 +170,9 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   };
 }
 
-function instanceOf(code: CodeSource, simulation: Simulation, actor: string): ModuleScope {
+function instanceOf({ code, beats }: RunOptions, simulation: Simulation, actor: string): ModuleScope {
+  // An exploration loads the code thousands of times between two events. The watchdog must not take that for a loop.
+  if (beats !== undefined) beats[0]!++;
   const { changes } = simulation;
   return code.instance({
     replaceModule: changes && ((name, exports) => changes.replaceModule(actor, name, exports)),
