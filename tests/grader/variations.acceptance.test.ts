@@ -4,11 +4,12 @@
  * Raft host with each variation of lab5b.
  */
 import type { RaftNode } from '#cluster/raft-node';
+import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
-import { LABS } from '#kit/parts';
+import { LABS, PART_FOLDERS } from '#kit/parts';
 import { makeMessage } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChangeTransition, ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
@@ -31,6 +32,23 @@ for (const design of DESIGNS) {
     expect(await failuresOf(pool, [design], { parts: [design.folder], seedsMax: 1 })).toEqual([]);
   });
 }
+
+describe('a solution with caches and true assertions in the variables of its modules', () => {
+  const variations = named(...PART_FOLDERS.map((folder) => `${folder}/module-state`));
+
+  test('passes every scripted test', async () => {
+    const isGraded = (id: string): boolean => {
+      const graded = testById(id);
+      return graded.kind !== 'real' && graded.method === 'scripted';
+    };
+    expect(await failuresOf(pool, variations, { parts: LABS, isGraded, seedsMax: 1 })).toEqual([]);
+  });
+
+  test('passes an exploration of Raft, and that of transactions', async () => {
+    const isGraded = (id: string): boolean => ['lab5a/explored-pre-votes', 'lab4c/explored'].includes(id);
+    expect(await failuresOf(pool, variations, { parts: LABS, isGraded })).toEqual([]);
+  });
+});
 
 test('a store that commits a change of peers and applies it in one event keeps its points in lab3b', async () => {
   const grade = { parts: ['lab3b'], isGraded: (id: string) => id === 'lab3b/moving-peers' };

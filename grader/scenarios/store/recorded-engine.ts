@@ -59,7 +59,7 @@ export class RecordedEngine implements Engine {
     return `${this.readers.size}, opened by ${[...new Set(this.readers.values())].join(' and ')}`;
   }
 
-  /** Returns the object that is passed to the solution, always the same one. It exposes only the methods of `Engine`. */
+  /** Returns the one object that is passed to the solution. It exposes only the methods of `Engine`. */
   view(): Engine {
     return (this.restricted ??= Object.freeze<Engine>({
       open: () => this.open(),
