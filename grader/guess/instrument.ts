@@ -26,8 +26,8 @@ const ORDERS: ReadonlySet<string> = new Set(['<', '<=', '>', '>=']);
 const EQUALITIES: ReadonlySet<string> = new Set(['===', '!==', '==', '!=']);
 const CONTROL_FLOW = /^(?:Return|Throw|Break|Continue|For|ForOf|ForIn|While|DoWhile|Switch|Try)Statement$/;
 
-/** Matches the names of the functions that the compiler adds for imports and exports. */
-const OF_COMPILER = /^_(?:export|interop_|getRequireWildcardCache)/;
+/** Matches the names of the functions that the compiler adds for imports, exports, decorators and `using`. */
+const OF_COMPILER = /^_(?:_|export|interop_|getRequireWildcardCache)/;
 
 /**
  * Inserts probes into the named functions of a compiled file. Every line keeps its number.
@@ -39,7 +39,8 @@ export function instrument(code: string, lines: SourceLines, probes: Probe[]): s
   const instrumenter = new Instrumenter(code, lines, probes);
   const program = parse(code, { ecmaVersion: 'latest', locations: true });
   for (const node of program.body) {
-    const isOfCompiler = node.type === 'FunctionDeclaration' && OF_COMPILER.test(node.id.name);
+    const declared = node.type === 'VariableDeclaration' ? node.declarations[0]! : node;
+    const isOfCompiler = 'id' in declared && declared.id?.type === 'Identifier' && OF_COMPILER.test(declared.id.name);
     if (node.type.endsWith('Declaration') && !isOfCompiler) instrumenter.visit(node, program, false);
   }
   return instrumenter.result();

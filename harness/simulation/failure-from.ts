@@ -78,7 +78,7 @@ function fieldOf(error: Error, name: 'name' | 'message' | 'stack'): string | und
 /** Removes compiler artifacts from a message: compiled code calls an imported function as `(0, _rawapi.rawScan)`. */
 function withoutCompiledNames(text: string): string {
   return text.replace(
-    /\(0 , _\w+\.(\w+)\) is not a function/g,
+    /\(0 , (?:_\w+|\w+_\d+)\.(\w+)\) is not a function/g,
     '$1 is not a function: the file from which it is imported does not export it',
   );
 }

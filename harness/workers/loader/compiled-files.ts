@@ -14,7 +14,9 @@ const FOLDER = join(__dirname, '..', '..', '..', '.cache', 'solution-code');
  */
 const MAKERS = [
   ...['@swc/core', 'acorn', 'eslint-scope', 'typescript'].map((name) => require.resolve(`${name}/package.json`)),
-  ...['javascript.ts', 'dependencies.ts', 'findings.ts', 'shared/module-state.ts'].map((name) => join(__dirname, name)),
+  ...['javascript.ts', 'dependencies.ts', 'findings.ts', 'transpile.ts', 'shared/module-state.ts'].map((name) =>
+    join(__dirname, name),
+  ),
 ];
 
 /** Stores cached texts as files in `.cache/solution-code`. */

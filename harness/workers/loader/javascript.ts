@@ -3,7 +3,6 @@ import { stripVTControlCharacters } from 'node:util';
 import { Script } from 'node:vm';
 
 import { install } from '@cspotcode/source-map-support';
-import type TypeScript from 'typescript';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { CompiledFiles } from '#harness/workers/loader/compiled-files';
@@ -12,6 +11,7 @@ import { loadTool } from '#harness/workers/loader/load-tool';
 import { showPath } from '#harness/workers/loader/show-path';
 import { SolutionError } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
+import type * as TranspileFile from '#harness/workers/loader/transpile';
 
 /**
  * Compiles TypeScript in Node, runs the result, and maps positions in the compiled code back to the source.
@@ -83,11 +83,10 @@ function toCommonJs(file: string, source: string): CompiledSource {
   const compiled = transform(file, source, 'commonjs');
   if (!UNRELIABLE_HELPER.test(compiled.code)) return compiled;
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const ts = loadTool(() => require('typescript') as typeof TypeScript);
-  const compilerOptions = { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS, sourceMap: true };
-  const { outputText, sourceMapText } = ts.transpileModule(withoutShebang(source), { compilerOptions });
+  const { transpile } = loadTool(() => require('#harness/workers/loader/transpile') as typeof TranspileFile);
+  const { outputText, sourceMapText } = transpile(withoutShebang(source), { sourceMap: true, inlineSources: true });
   const code = outputText.slice(0, outputText.lastIndexOf('//# sourceMappingURL='));
-  return { code, map: { ...(JSON.parse(sourceMapText!) as SourceMapPayload), sourcesContent: [source] } };
+  return { code, map: JSON.parse(sourceMapText!) as SourceMapPayload };
 }
 
 /** Turns a shebang line into a comment instead of removing it, so that the line numbers stay correct. */
