@@ -1,5 +1,5 @@
 import type { CodeWatcher } from '#harness/simulation/code-source';
-import { deepFreeze } from '#harness/workers/loader/deep-freeze';
+import { deepFreeze } from '#harness/workers/deep-freeze';
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import {
   ALLOWED_GLOBALS,

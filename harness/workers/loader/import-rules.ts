@@ -16,7 +16,7 @@ export function standardName(written: string): string {
  * Whether a solution may import this shared module. Engines and `make-folder` are excluded because they reach the real
  * disk, and names with `..` because they could lead anywhere. The interface that lab7a implements is not an engine.
  */
-function isForSolutions(name: string): boolean {
+export function isForSolutions(name: string): boolean {
   if (name === '#kit/engines/engine-backend' || isOfferedNodeModule(name)) return true;
   const [folder, ...path] = name.split(/[\\/]/);
   if (path.length === 0 || path.some((step) => step === '..' || step === '.' || step === '')) return false;

@@ -1,5 +1,5 @@
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
-import { deepFreeze } from '#harness/workers/loader/deep-freeze';
+import { deepFreeze } from '#harness/workers/deep-freeze';
 import { forbiddenMessage } from '#harness/workers/loader/globals';
 
 import { isDeepStrictEqual, makeAssert } from './assert';
