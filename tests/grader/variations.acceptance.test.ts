@@ -44,6 +44,11 @@ describe('a solution with caches and true assertions in the variables of its mod
     expect(await failuresOf(pool, variations, { parts: LABS, isGraded, seedsMax: 1 })).toEqual([]);
   });
 
+  test('sees a new epoch of a region after each move', async () => {
+    const grade = { parts: ['lab3c'], isGraded: (id: string) => id === 'lab3c/no-back-and-forth' };
+    expect(await failuresOf(pool, variations, grade)).toEqual([]);
+  });
+
   test('passes an exploration of Raft, and that of transactions', async () => {
     const isGraded = (id: string): boolean => ['lab5a/explored-pre-votes', 'lab4c/explored'].includes(id);
     expect(await failuresOf(pool, variations, { parts: LABS, isGraded })).toEqual([]);

@@ -134,6 +134,8 @@ function expectBalanced(input: BalanceInput): void {
 function moved(info: RegionInfo, { fromStore, toStore }: RegionMove): RegionInfo {
   const replace = <P extends { readonly id: number; readonly storeId: number }>(peer: P): P =>
     peer.storeId === fromStore ? { ...peer, storeId: toStore } : peer;
-  const region = { ...info.region, peers: info.region.peers.map(replace) };
+  // A move is two changes of peers.
+  const regionEpoch = { ...info.region.regionEpoch!, confVer: info.region.regionEpoch!.confVer + 2 };
+  const region = { ...info.region, regionEpoch, peers: info.region.peers.map(replace) };
   return { ...info, region, leader: replace(info.leader), pendingPeers: info.pendingPeers.map(replace) };
 }
