@@ -31,6 +31,8 @@ export interface ResolvedImport {
   readonly name: string;
   /** `undefined` for a module that the host loads, and for a part without a folder. */
   readonly file: string | undefined;
+  /** Whether the importer is a file of the solution. */
+  readonly isBySolution: boolean;
 }
 
 /**
@@ -41,8 +43,8 @@ const OF_STORES = ['cluster', 'sql'];
 
 /** Finds the module that an import means, and refuses the imports that a solution may not have. */
 export class ImportResolver {
-  /** Keyed by importer and name. */
-  private readonly resolved = new Map<string, ResolvedImport>();
+  /** Keyed by importer, then by name. An exploration looks up millions of imports. */
+  private readonly resolved = new Map<string | undefined, Map<string, ResolvedImport>>();
   private foundHelpers: ReadonlyMap<string, string> | undefined;
 
   constructor(private readonly options: ResolverOptions) {}
@@ -52,13 +54,17 @@ export class ImportResolver {
    * @throws ForbiddenCall, or SolutionError for a missing file of the solution
    */
   resolve(written: string, importer: string | undefined): ResolvedImport {
-    const key = `${importer ?? ''}\n${written}`;
-    if (!this.resolved.has(key)) {
-      const name = this.nameFor(currentImport(written), importer);
-      const file = this.findFile(name, importer);
-      this.resolved.set(key, { name: file === undefined ? name : this.importName(file), file });
-    }
-    return this.resolved.get(key)!;
+    const known = this.resolved.get(importer)?.get(written);
+    if (known !== undefined) return known;
+    const name = this.nameFor(currentImport(written), importer);
+    const file = this.findFile(name, importer);
+    const found = {
+      name: file === undefined ? name : this.importName(file),
+      file,
+      isBySolution: this.isOfSolution(importer),
+    };
+    this.resolved.set(importer, (this.resolved.get(importer) ?? new Map<string, ResolvedImport>()).set(written, found));
+    return found;
   }
 
   /** Why a file of the solution may not have this import; `undefined` if it may. */
