@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 import type { Command } from 'commander';
@@ -22,6 +21,8 @@ import { seedRule } from '#cli/grade/seed-rule';
 import { assumeOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { overwriteFile } from '#server/system/files';
+import { withSlashes } from '#server/system/paths';
 
 interface DebugFlags {
   readonly solution: string;
@@ -71,7 +72,7 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
   const file = output ?? join('reports', `debug-${run.testId.replace('/', '-')}-${run.seed}.html`);
   showProgress('Building the debugger');
   write(file, renderDebugger({ run, ...(await loadPrograms()) }));
-  print(`Wrote ${file}. Open it in a browser.`);
+  print(`Wrote ${withSlashes(file)}. Open it in a browser.`);
   if (open && process.stdout.isTTY) openInBrowser(resolve(file));
   return EXIT.pass;
 }
@@ -88,7 +89,7 @@ function selectRun(part: string | undefined, flags: DebugFlags): Selection | Pro
 function write(file: string, page: string): void {
   try {
     makeFolder(dirname(resolve(file)));
-    writeFileSync(file, page);
+    overwriteFile(file, page);
   } catch (error) {
     if (!isWriteError(error)) throw error;
     throw new UsageError(`${file}: the page was not written (${reasonOf(error)}).`);
