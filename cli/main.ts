@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 
 import { guardOutput } from '#server/store-process/process-output';
-import { isFileError, reasonOf } from '#grader/file-error';
+import { describeFileError, isFileError } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
 import { describeInstallationError } from '#harness/typescript/installation';
 import { currentWords } from '#releases/renamed';
@@ -64,7 +64,7 @@ function report(error: unknown): ExitCode {
   if (error instanceof UsageError) return complain(error.message, EXIT.usage);
   const ofInstallation = describeInstallationError(error);
   if (ofInstallation !== undefined) return complain(ofInstallation, EXIT.internalError);
-  if (isFileError(error)) return complain(`Cannot use ${error.path ?? 'a file'}: ${reasonOf(error)}.`, EXIT.usage);
+  if (isFileError(error)) return complain(describeFileError(error), EXIT.usage);
   if (error instanceof Error && SOLUTION_ERRORS.has(error.name)) return complain(error.message, EXIT.failed);
   return complain(
     `Internal error: TypeKV itself failed. ${error instanceof Error ? error.stack : String(error)}`,
