@@ -84,7 +84,7 @@ const SHARED_WITH_TOOLS = ['@swc/core', '@types/node', 'typescript'];
  * Packages that have an install script. None of the scripts is needed: the packages ship binaries for all common
  * systems.
  */
-const WITH_INSTALL_SCRIPT = ['@parcel/watcher', '@swc/core', 'classic-level', 'protobufjs', 'unrs-resolver'];
+const WITH_INSTALL_SCRIPT = ['@parcel/watcher', '@swc/core', 'classic-level', 'core-js', 'protobufjs', 'unrs-resolver'];
 
 /** pnpm fails unless each install script is explicitly allowed or denied. */
 const PNPM_SETTINGS = `# Settings for pnpm. npm does not read this file.

@@ -84,7 +84,7 @@ export function projectConfig(folders: PartFolders, graded: readonly string[], o
     Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*`]])),
   );
   for (const [path, file] of findHelpers(Object.values(folders)))
-    paths[`#labs/${path.replace(/(?:\.d)?\.ts$/, '')}`] = [file];
+    for (const ending of ['', '.js', '.ts']) paths[`#labs/${path.replace(/(?:\.d)?\.ts$/, ending)}`] = [file];
   return solutionProject(graded, paths, options);
 }
 

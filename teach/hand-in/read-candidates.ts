@@ -90,7 +90,7 @@ export async function readLooseFiles(folder: TreeFolder, origin: Origin, finding
     const wanted = standardFiles(part).find((name) => standsFor(file.name, name));
     if (wanted === undefined) continue;
     // A project can have other programs with a name such as `get.ts`.
-    if (origin.shadowedBy !== undefined && !(await textIn(file)).includes('#kit/')) continue;
+    if (origin.shadowedBy !== undefined && !/(?:#|typekv\/)kit\//.test(await textIn(file))) continue;
     const sources = new Map([[file, wanted]]);
     for (const [importer, name] of sources)
       for (const path of await importsOf(importer, name)) {

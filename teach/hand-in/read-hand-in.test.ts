@@ -186,7 +186,7 @@ test('a link is not followed', async () => {
 test('every stub is recognized, but no solution, and no stub with one written function', () => {
   const wrong = (name: string, expected: boolean): string[] =>
     treeFiles(PROJECT_ROOT, name).filter(
-      (file) => isStub(decodeText(readFileSync(join(PROJECT_ROOT, file)))) !== expected,
+      (file) => file.endsWith('.ts') && isStub(decodeText(readFileSync(join(PROJECT_ROOT, file)))) !== expected,
     );
   expect([...wrong('labs', true), ...wrong('reference', false)]).toEqual([]);
   for (const body of ['', 'engine.open();', 'return {};'])

@@ -2,7 +2,7 @@
  * Goal: what the editor accepts, the grader runs. Method: add code to a correct lab1, and grade it in a real worker.
  * CI runs this file with the oldest and with the recommended Node, and both must meet the same expectations.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import ts from 'typescript';
@@ -103,6 +103,9 @@ test('nothing that the library or a module of Node gives a solution can keep sta
       ...['assert', 'assert/strict', 'buffer', 'util'].map((name) => require(name)),
       ...[[].values().map(String), Iterator.from({ next() {} }), Iterator.concat(), Math].map(Object.getPrototypeOf),
     ]);
+    const failing = [() => Buffer.alloc(-1), () => Buffer.alloc(0).readUInt8(), () => atob('*'), () => RegExp.$1];
+    for (const fail of [...failing, () => structuredClone(run), () => new TextDecoder('?'), () => require('./gone')])
+      try { fail(); } catch (error) { seen.add(Object.getPrototypeOf(error)); }
     for (const value of seen) {
       if (Object(value) !== value) continue;
       if (!Object.isFrozen(value)) assert.fail(Reflect.ownKeys(value).map(String).join());
@@ -173,6 +176,11 @@ test.each<[string, string, string?]>([
     'assert.equal(process(console), new Buffer().size);',
     'const console = 1, process = (n: number) => n; class Buffer { size = 1; }',
   ],
+  [
+    'a namespace is declared twice',
+    'assert.equal(Own.b, 2);',
+    'namespace Own { export const a = 1; } namespace Own { export const b = a + 1; }',
+  ],
   ['globalThis takes a property', '(globalThis as { isVerbose?: boolean }).isVerbose = false;'],
 ])('the type check and the grader accept that %s', async (_, statements, top = '') => {
   const solution = running(statements, top);
@@ -195,6 +203,8 @@ test('one failure lists the forbidden uses of all files, and the type check find
     solution.file('more.ts'),
     "import { once } from 'node:events';\nsetTimeout(once);\nMath.random() * 2;\nArray.prototype.last = 1;",
   );
+  mkdirSync(solution.file('testing'));
+  writeFileSync(solution.file('testing/helper.ts'), "export * from 'node:fs';");
   const marked = (await typeErrors(solution)).map((error) => error.replace(/^.*?(\w+\.ts)\((\d+).*/, '$1:$2:'));
   const lines = (await grade(solution))!.split('\n');
   expect(lines).toEqual([
@@ -206,6 +216,11 @@ test('one failure lists the forbidden uses of all files, and the type check find
     expect.stringMatching(/^own.ts:3: process.nextTick .* queueMicrotask/),
   ]);
   expect(marked).toEqual(lines.map((line) => line.split(' ')[0]));
+});
+
+test('a failure that a constant of a later part has caused names the rule', async () => {
+  const solution = running('assert(TICKS > 0);', "import { TICKS } from '#labs/lab2a/log';");
+  expect(await grade(solution)).toContain("own.ts:1: '#labs/lab2a/log' is in a later part");
 });
 
 test('a call of the clock that never runs costs no points', async () => {

@@ -107,6 +107,11 @@ test('an import stays as long as the student uses it, and follows a name that ha
   expect(text).not.toContain('#kit/errors');
 });
 
+test('an import that the editor has written follows a name that has moved', () => {
+  const own = edit('#kit/errors', 'typekv/kit/errors')(WRITTEN);
+  expect(merge(STUB, own, edit('#kit/errors', '#kit/stubs')(STUB)).text).not.toContain('kit/errors');
+});
+
 test('in other files, lines are merged', () => {
   const text = 'one\ntwo\nthree\nfour\n';
   expect(

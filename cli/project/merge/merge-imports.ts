@@ -1,5 +1,7 @@
 import * as ts from 'typescript';
 
+import { standardName } from '#harness/workers/loader/import-rules';
+
 import { IMPORTS, identifiersIn } from './pieces';
 
 /** One import statement. */
@@ -42,8 +44,8 @@ export function mergeImports({ base, own, given }: ImportVersions, code: string)
     const elements = each.elements.filter((element) => {
       const name = localName(element);
       const [old, now] = [modules.before.get(name), modules.newer.get(name)];
-      const hasMoved = old === each.module && now !== undefined && now !== old;
-      const isGone = old === each.module && now === undefined && !used.has(name);
+      const hasMoved = old === standardName(each.module) && now !== undefined && now !== old;
+      const isGone = old === standardName(each.module) && now === undefined && !used.has(name);
       return !hasMoved && !isGone;
     });
     return elements.length === 0 && each.elements.length > 0 ? [] : [withElements(each, elements)];

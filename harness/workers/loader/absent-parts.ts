@@ -21,13 +21,12 @@ export function absentPart(name: string): object {
   });
 }
 
-/** For a solution: the import succeeds, but each use of an export names the rule, even if the export is a constant. */
+/** For a solution: only a call is refused, because a helper may import a later part that this test does not need. */
 export function forbiddenPart(name: string): object {
   return placeholder(`solution ${name}`, () => {
-    function refuse(): never {
+    return function refuse(): never {
       throw new ForbiddenCall(laterPartRule(name));
-    }
-    return new Proxy(refuse, { get: refuse });
+    };
   });
 }
 

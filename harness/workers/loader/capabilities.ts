@@ -1,5 +1,5 @@
 import type { CodeWatcher } from '#harness/simulation/code-source';
-import { deepFreeze } from '#harness/workers/deep-freeze';
+import { deepFreeze, hostFunction } from '#harness/workers/deep-freeze';
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import {
   ALLOWED_GLOBALS,
@@ -50,10 +50,10 @@ export function commonCapabilities(): NonNullable<typeof common> {
     Error: Error.prototype.constructor,
     Buffer: (nodeModule('node:buffer') as { Buffer: unknown }).Buffer,
     process: nodeModule('node:process'),
-    atob: Object.freeze((text: string): string => atob(text)),
-    btoa: Object.freeze((text: string): string => btoa(text)),
-    queueMicrotask: Object.freeze((callback: () => void): void => queueMicrotask(callback)),
-    structuredClone: Object.freeze((value: unknown): unknown => structuredClone(value)),
+    atob: hostFunction((text: string): string => atob(text)),
+    btoa: hostFunction((text: string): string => btoa(text)),
+    queueMicrotask: hostFunction((callback: () => void): void => queueMicrotask(callback)),
+    structuredClone: hostFunction((value: unknown): unknown => structuredClone(value)),
   });
 }
 

@@ -44,6 +44,8 @@ export interface Finding {
   readonly place: string;
   /** What is forbidden, and its replacement. */
   readonly refusal: string;
+  /** A constant of a later part has a wrong value, and nothing throws. So such an import can cause any failure. */
+  readonly isSilent: boolean;
 }
 
 /** Lists the forbidden uses in all files of a solution, so that one edit can correct them all. */
@@ -52,13 +54,16 @@ export function listFindings(resolver: ImportResolver): readonly Finding[] {
     dependenciesIfCompiled(file).flatMap((dependency) => {
       const { kind, name, line } = dependency;
       const refusal = kind === 'import' ? resolver.refusal(name, file) : refusalOfUse(dependency);
-      return refusal === undefined ? [] : [{ place: `${showPath(file)}:${line}`, refusal }];
+      const isSilent =
+        kind === 'import' && resolver.partOf(file) !== undefined && resolver.importsLaterPart(name, file);
+      return refusal === undefined ? [] : [{ place: `${showPath(file)}:${line}`, refusal, isSilent }];
     }),
   );
 }
 
 /** Adds the findings to the message of a failure. They replace the message if it only repeats one of them. */
 export function withFindings(message: string, findings: readonly Finding[]): string {
+  if (findings.length === 0) return message;
   const first = findings.some(({ refusal }) => message.endsWith(refusal)) ? [] : [message];
   return shorten([...first, ...new Set(findings.map(({ place, refusal }) => `${place}: ${refusal}`))].join('\n'));
 }

@@ -70,16 +70,22 @@ export class ImportResolver {
   /** Why a file of the solution may not have this import; `undefined` if it may. */
   refusal(written: string, importer: string): string | undefined {
     const name = this.nameFor(currentImport(written), importer);
-    const [folder, part = ''] = name.split('/');
-    if (folder === '#labs' && PART_FOLDERS.includes(part) && !this.options.parts.has(part)) return laterPartRule(name);
+    if (this.importsLaterPart(written, importer)) return laterPartRule(name);
     return name.startsWith('.') ? undefined : refusalOfImport(name);
   }
 
-  /** The source files of the parts, without tests, and the helpers that they import. */
+  importsLaterPart(written: string, importer: string): boolean {
+    const [folder, part = ''] = this.nameFor(currentImport(written), importer).split('/');
+    return folder === '#labs' && PART_FOLDERS.includes(part) && !this.options.parts.has(part);
+  }
+
+  /** The source files of the parts, without the student's tests, and the helpers that they import. */
   solutionFiles(): readonly string[] {
     const parts = [...this.options.parts.values()];
     const files = new Set([...parts.flatMap((part) => filesBelow(part)), ...this.helpers().keys()]);
-    return [...files].filter((file) => /(?<!\.(?:test|d))\.ts$/.test(file) && !this.isAssumed(file));
+    return [...files].filter(
+      (file) => /\.ts$/.test(file) && !/\.(?:test|d)$|\/testing\//.test(this.importName(file)) && !this.isAssumed(file),
+    );
   }
 
   /** The name of a file as an import: `#cluster/raft-node`, `#labs/lab2a/log` or `#labs/util`. */

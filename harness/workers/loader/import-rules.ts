@@ -48,7 +48,7 @@ export function refusalOfImport(name: string): string | undefined {
 export function laterPartRule(name: string): string {
   return (
     `'${name}' is in a later part, or in one that this part does not build on. ` +
-    'Instead: move the code to a helper beside the folders of the parts, such as labs/util.ts.'
+    'Instead: move what you import from it to a helper beside the folders of the parts, such as labs/util.ts.'
   );
 }
 

@@ -75,13 +75,15 @@ export function withoutTypes(file: string, source: string): string {
 /** The helpers that swc adds for decorators and for `using`. */
 const UNRELIABLE_HELPER = /^function (?:_apply_decs_|_ts_dispose_resources)/m;
 
+const NAMESPACE = /\bnamespace\s+\S+\s*\{/;
+
 /**
- * swc compiles most files, because it loads ten times faster than TypeScript. But its helpers throw a `ReferenceError`
- * for a decorated private accessor, and if both a block and its disposal fail.
+ * swc compiles most files, because it loads ten times faster than TypeScript. But its code throws a `ReferenceError`
+ * for a namespace that is declared twice, for a decorated private accessor, and if both a block and its disposal fail.
  */
 function toCommonJs(file: string, source: string): CompiledSource {
   const compiled = transform(file, source, 'commonjs');
-  if (!UNRELIABLE_HELPER.test(compiled.code)) return compiled;
+  if (!UNRELIABLE_HELPER.test(compiled.code) && !NAMESPACE.test(source)) return compiled;
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { transpile } = loadTool(() => require('#harness/workers/loader/transpile') as typeof TranspileFile);
   const { outputText, sourceMapText } = transpile(withoutShebang(source), { sourceMap: true, inlineSources: true });

@@ -373,7 +373,7 @@ describe('a helper beside the parts', () => {
     ["Node's modules", "import 'node:fs';", 'node:fs is not available'],
     ['given code', "import '#cluster/host';", "'#cluster/host' is not available"],
     ['forbidden globals', 'process.exit();', 'process.exit is not available'],
-    ['a later part by its path', "import { MAX } from './lab3a/later'; MAX + 1;", "'#labs/lab3a/later' is in a later"],
+    ['a later part by its path', "import { run } from './lab3a/later'; run();", "'#labs/lab3a/later' is in a later"],
     ['a later part in another case', "import '#labs/LAB3A/later';", 'outside of its part'],
     ['files outside of the solution', "import '../cluster/host';", 'Put a shared helper beside'],
     ['packages by their path', "import './node_modules/package';", 'outside of its part'],
@@ -389,6 +389,14 @@ describe('a helper beside the parts', () => {
     });
     symlinkSync(join(root, 'parts/lab3a'), join(root, 'parts/link'));
     expect(() => instance().load('#labs/lab1/main')).toThrow(message);
+  });
+
+  test('may compute with a constant of a later part, which an earlier part does not need', () => {
+    const { instance } = tree({
+      'parts/lab1/main.ts': "export { ONE } from '../util';",
+      'parts/util.ts': "import { TICKS } from '#labs/lab3a/later';\nexport const ONE = 1, TWICE = 2 * TICKS;",
+    });
+    expect(instance().load('#labs/lab1/main')).toEqual({ ONE: 1 });
   });
 
   test('is told the rule when it calls a function of a later part', () => {

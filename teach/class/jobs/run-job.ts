@@ -40,19 +40,11 @@ export class RunningJob {
     // The tests are passed in a file, because the length of an argument is limited, and other users can see it.
     if (extraTests !== undefined) writeFileSync(join(this.folder, EXTRA_TESTS_FILE), JSON.stringify(extraTests));
     this.process = new GradeProcess(this.folder, RESULTS_FILE, settings, limits, sandbox);
-    this.end = this.finish(settings.exam !== undefined).finally(() => this.tidy());
+    this.end = this.finish(settings.exam !== undefined).finally(() => discardFiles(this.folder));
   }
 
   kill(): void {
     this.process.kill();
-  }
-
-  private tidy(): void {
-    try {
-      discardFiles(this.folder);
-    } catch {
-      // Ignore the error: a temporary folder that is still in use must not stop the grading of the class.
-    }
   }
 
   private async finish(isExam: boolean): Promise<JobEnd<Job> | typeof KILLED> {

@@ -4,6 +4,7 @@
  */
 import hostAssert from 'node:assert';
 
+import { hostFunction } from '#harness/workers/deep-freeze';
 import { AssertionError } from '#kit/assert';
 
 import { inspect } from './util';
@@ -54,10 +55,10 @@ export function makeAssert(mode: 'legacy' | 'strict'): object {
   };
   const comparisons = Object.entries(RELATIONS).map(([name, relation]): [string, Compare] => [
     name,
-    (actual, expected, message) => {
+    hostFunction((actual, expected, message) => {
       if (!holds(host[name as keyof typeof RELATIONS] as Compare, actual, expected))
         fail(message ?? `Expected ${inspect(actual)} ${relation} ${inspect(expected)}`);
-    },
+    }),
   ]);
   const ifError = (value: unknown): void => {
     if (value != null) fail(`Expected no error, but got ${inspect(value)}`);

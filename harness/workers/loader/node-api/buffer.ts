@@ -1,5 +1,7 @@
 import { Buffer } from 'node:buffer';
 
+import { hostFunction } from '#harness/workers/deep-freeze';
+
 /**
  * The members of Node's `Buffer.prototype` that our replacement class does not copy, because they would give a solution
  * access to the real `Buffer` class or to Node's `inspect`. The replacement inherits `subarray` from `Uint8Array`.
@@ -16,7 +18,9 @@ export function makeBuffer(): unknown {
     ([name]) => !NOT_TAKEN.includes(name),
   );
   Object.defineProperties(OwnBuffer.prototype, {
-    ...Object.fromEntries(taken),
+    ...Object.fromEntries(
+      taken.map(([name, { value }]) => [name, { value: typeof value === 'function' ? hostFunction(value) : value }]),
+    ),
     slice: { value: Uint8Array.prototype.subarray },
   });
   const copy = (bytes: Uint8Array): OwnBuffer => new OwnBuffer(bytes);
@@ -34,6 +38,7 @@ export function makeBuffer(): unknown {
     isBuffer: (value: unknown): boolean => value instanceof OwnBuffer,
     isEncoding: (name: string): boolean => Buffer.isEncoding(name),
   };
-  for (const [name, value] of Object.entries(functions)) Object.defineProperty(OwnBuffer, name, { value });
+  for (const [name, value] of Object.entries(functions))
+    Object.defineProperty(OwnBuffer, name, { value: hostFunction<never[], unknown>(value) });
   return OwnBuffer;
 }

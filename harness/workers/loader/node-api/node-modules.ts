@@ -1,5 +1,5 @@
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
-import { deepFreeze } from '#harness/workers/deep-freeze';
+import { deepFreeze, hostFunction } from '#harness/workers/deep-freeze';
 import { forbiddenMessage } from '#harness/workers/loader/globals';
 
 import { isDeepStrictEqual, makeAssert } from './assert';
@@ -11,7 +11,13 @@ const MODULES: Readonly<Record<string, () => object>> = {
   'node:assert/strict': () => makeAssert('strict'),
   'node:buffer': () => ({ Buffer: makeBuffer() }),
   'node:process': () => ({ env: { DEBUG: process.env['DEBUG'] } }),
-  'node:util': () => ({ format, inspect, isDeepStrictEqual, TextDecoder, TextEncoder }),
+  'node:util': () => ({
+    format: hostFunction(format),
+    inspect: hostFunction(inspect),
+    isDeepStrictEqual,
+    TextDecoder,
+    TextEncoder,
+  }),
 };
 
 export function isOfferedNodeModule(name: string): boolean {
