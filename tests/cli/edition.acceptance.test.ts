@@ -312,7 +312,7 @@ describe('a project with a complete solution', () => {
         { using _ = new Reader(); }`,
       'labs/lab1/modern.test.ts':
         "import { seen } from './modern'; test('', () => expect(seen.get('closed')).toBe(true));",
-      'scripts/modern.ts': "import { seen } from '#labs/lab1/modern'; console.log(`${seen.get('closed')}`);",
+      'scripts/modern.ts': "import { seen } from '#labs/lab1/modern'; console.log(String(seen.get('closed')));",
     };
     for (const [path, text] of Object.entries(files)) project.write(path, text);
     const { stdout, stderr } = await project.run('npx jest modern && npx ts-node scripts/modern.ts');
