@@ -72,12 +72,14 @@ function installedFiles(): readonly string[] {
 }
 
 /**
- * The files that `files` in `package.json` selects, without `dist/` and `labs/`: `dist/` may be a build of another
+ * The files that `files` in `package.json` selects, without `dist/` and the stubs: `dist/` may be a build of another
  * edition, and `labs/` may have been edited.
  */
 function checkoutFiles(): readonly string[] {
   const output = runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']);
-  return listedFiles(output).filter((name) => !/^(?:dist|labs)\//.test(name) && !name.split('/').some(isLitter));
+  return listedFiles(output).filter(
+    (name) => !/^(?:dist\/|labs\/(?!tsconfig\.json$))/.test(name) && !name.split('/').some(isLitter),
+  );
 }
 
 /**

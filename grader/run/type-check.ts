@@ -111,7 +111,7 @@ export function solutionProject(
       rootDir: null,
       ...options,
     },
-    include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
+    include: [...graded.flatMap((folder) => [`${folder}/**/*.ts`, `${dirname(folder)}/*.d.ts`]), ...released],
     // Skip the student's own tests, and their helpers.
     exclude: graded.flatMap((folder) => [`${folder}/**/*.test.ts`, `${folder}/**/testing`]),
   };

@@ -14,8 +14,8 @@ declare const setImmediate: Forbidden<'use runtime.setTimer(delayMs, callback) o
 declare const clearTimeout: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
 declare const clearInterval: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
 declare const clearImmediate: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
-declare const AbortController: Forbidden<'keep a flag, or an array of callbacks'>;
-declare const EventTarget: Forbidden<'keep a flag, or an array of callbacks'>;
+declare const AbortSignal: Forbidden<'use the signal of an AbortController'>;
+declare const EventTarget: Forbidden<'use the EventEmitter of node:events'>;
 declare const global: Forbidden<'use globalThis'>;
 
 interface SolutionProcess {
@@ -105,6 +105,6 @@ interface String {
 
 // Without this declaration, the compiler would advise installing Node's types.
 declare module 'node:*' {
-  const module: Forbidden<'import only node:assert, node:buffer, node:process or node:util'>;
+  const module: Forbidden<'import only node:assert, node:buffer, node:events, node:process or node:util'>;
   export = module;
 }

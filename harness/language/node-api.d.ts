@@ -9,7 +9,7 @@ declare const console: Record<
 
 interface SolutionProcess {
   /** A solution sees only the environment variable `DEBUG`. Use it to switch your debug output on. */
-  readonly env: { readonly DEBUG: string | undefined };
+  readonly env: { readonly DEBUG: string | undefined; readonly NODE_ENV?: undefined };
 }
 declare const process: SolutionProcess;
 
@@ -34,6 +34,20 @@ interface TextDecoder {
   decode(bytes?: ArrayBufferLike | ArrayBufferView | null, options?: { stream?: boolean }): string;
 }
 declare var TextDecoder: new (encoding?: string, options?: { fatal?: boolean; ignoreBOM?: boolean }) => TextDecoder;
+
+interface AbortSignal {
+  readonly aborted: boolean;
+  readonly reason: unknown;
+  onabort: (() => void) | null;
+  addEventListener(type: 'abort', listener: () => void, options?: { once?: boolean }): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+  throwIfAborted(): void;
+}
+interface AbortController {
+  readonly signal: AbortSignal;
+  abort(reason?: unknown): void;
+}
+declare var AbortController: new () => AbortController;
 
 type BufferEncoding = 'utf8' | 'utf-8' | 'utf16le' | 'latin1' | 'binary' | 'ascii' | 'hex' | 'base64';
 
@@ -97,6 +111,30 @@ declare module 'node:buffer' {
   export import Buffer = globalThis.Buffer;
 }
 
+declare module 'node:events' {
+  // As in Node's own types, the events of an emitter without a type argument have any arguments.
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any
+  type Arguments = any[];
+  type Listener<Values extends Arguments> = (...values: Values) => void;
+  class Emitter<Events extends Record<keyof Events, Arguments> = Record<string | symbol, Arguments>> {
+    on<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this;
+    once<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this;
+    off<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this;
+    addListener<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this;
+    prependListener<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this;
+    removeListener<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this;
+    removeAllListeners(name?: keyof Events): this;
+    emit<Name extends keyof Events>(name: Name, ...values: Events[Name]): boolean;
+    listenerCount(name: keyof Events): number;
+    setMaxListeners(count: number): this;
+  }
+  namespace Emitter {
+    export { Emitter as EventEmitter };
+    export function once(emitter: { once: unknown }, name: string | symbol): Promise<Arguments>;
+  }
+  export = Emitter;
+}
+
 declare module 'node:process' {
   export = process;
 }
@@ -135,6 +173,11 @@ declare module 'assert/strict' {
 
 declare module 'buffer' {
   import same = require('node:buffer');
+  export = same;
+}
+
+declare module 'events' {
+  import same = require('node:events');
   export = same;
 }
 

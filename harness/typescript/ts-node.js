@@ -8,6 +8,7 @@
  * - In a student's project, the package's own code (such as `#cluster/raft-node`) imports the student's lab files
  *   instead of the stubs in the package. It also imports the same compiled kit as the script, so that each class exists
  *   only once.
+ * - As for the compiler, `./log.js` in a TypeScript file can mean `./log.ts`.
  */
 const Module = require('node:module');
 const { join, sep } = require('node:path');
@@ -29,5 +30,12 @@ function fileOf(name, importer) {
 const resolveFilename = Module._resolveFilename;
 
 Module._resolveFilename = function (name, importer, ...others) {
-  return fileOf(name, importer?.filename) ?? resolveFilename.call(this, name, importer, ...others);
+  const resolve = (wanted) =>
+    fileOf(wanted, importer?.filename) ?? resolveFilename.call(this, wanted, importer, ...others);
+  try {
+    return resolve(name);
+  } catch (error) {
+    if (!name.endsWith('.js') || !importer?.filename?.endsWith('.ts')) throw error;
+    return resolve(name.slice(0, -'.js'.length));
+  }
 };

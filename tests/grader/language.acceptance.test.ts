@@ -58,7 +58,7 @@ function declaredPaths() {
 }
 
 /** No prototype has these members. The `next` of `Iterator` is abstract. */
-const FIELDS_OF_INSTANCES = ['next', 'lastIndex', 'errors', 'error', 'suppressed'];
+const FIELDS_OF_INSTANCES = ['next', 'signal', 'lastIndex', 'errors', 'error', 'suppressed'];
 
 test('each global, module and method that the types declare is there, or is refused by name', async () => {
   const paths = declaredPaths();
@@ -92,15 +92,16 @@ test('each global, module and method that the types declare is there, or is refu
 
 const REFUSED = [
   ...['eval', 'Function', 'Proxy', 'Intl', 'WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer', 'Atomics'],
-  ...['Float16Array', 'performance', 'crypto', 'global', 'AbortController', 'EventTarget'],
+  ...['Float16Array', 'performance', 'crypto', 'global', 'AbortSignal', 'EventTarget'],
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'],
 ];
 
 test('nothing that the library or a module of Node gives a solution can keep state', async () => {
   const solution = running(`
     const seen = new Set([
-      ...[Iterator, DisposableStack, AsyncDisposableStack, SuppressedError, Buffer, process, Symbol, Error, atob],
-      ...['assert', 'assert/strict', 'buffer', 'util'].map((name) => require(name)),
+      ...[AbortController, Iterator, DisposableStack, AsyncDisposableStack, SuppressedError, Buffer, process],
+      ...[Symbol, Error, atob],
+      ...['assert', 'assert/strict', 'buffer', 'events', 'util'].map((name) => require(name)),
       ...[[].values().map(String), Iterator.from({ next() {} }), Iterator.concat(), Math].map(Object.getPrototypeOf),
     ]);
     const failing = [() => Buffer.alloc(-1), () => Buffer.alloc(0).readUInt8(), () => atob('*'), () => RegExp.$1];
@@ -181,6 +182,17 @@ test.each<[string, string, string?]>([
     'assert.equal(Own.b, 2);',
     'namespace Own { export const a = 1; } namespace Own { export const b = a + 1; }',
   ],
+  [
+    'an emitter aborts a signal',
+    `const [terms, controller] = [new (class extends Events<{ term: [number] }> {})(), new AbortController()];
+     const done = new EventEmitter();
+     terms.on('term', (term) => controller.abort(term + 1));
+     controller.signal.addEventListener('abort', () => done.emit('end', controller.signal.reason));
+     const ended = once(done, 'end');
+     terms.emit('term', 1);
+     assert.deepEqual([await ended, done.listenerCount('end'), process.env.NODE_ENV !== 'test'], [[2], 0, true]);`,
+    "import Events, { EventEmitter, once } from 'events';",
+  ],
   ['globalThis takes a property', '(globalThis as { isVerbose?: boolean }).isVerbose = false;'],
 ])('the type check and the grader accept that %s', async (_, statements, top = '') => {
   const solution = running(statements, top);
@@ -201,14 +213,14 @@ test('one failure lists the forbidden uses of all files, and the type check find
   const solution = running('if (Date.now() < 0)\nprocess.nextTick(run);');
   writeFileSync(
     solution.file('more.ts'),
-    "import { once } from 'node:events';\nsetTimeout(once);\nMath.random() * 2;\nArray.prototype.last = 1;",
+    "import { hash } from 'node:crypto';\nsetTimeout(hash);\nMath.random() * 2;\nArray.prototype.last = 1;",
   );
   mkdirSync(solution.file('testing'));
   writeFileSync(solution.file('testing/helper.ts'), "export * from 'node:fs';");
   const marked = (await typeErrors(solution)).map((error) => error.replace(/^.*?(\w+\.ts)\((\d+).*/, '$1:$2:'));
   const lines = (await grade(solution))!.split('\n');
   expect(lines).toEqual([
-    expect.stringMatching(/^more.ts:1: node:events .* an array of callbacks/),
+    expect.stringMatching(/^more.ts:1: node:crypto .* checksum/),
     expect.stringMatching(/^more.ts:2: setTimeout .* runtime.setTimer/),
     expect.stringMatching(/^more.ts:3: Math.random\(\) .* runtime.random/),
     expect.stringMatching(/^more.ts:4: Array.prototype cannot be changed/),
@@ -231,7 +243,7 @@ test.each(['/(?i:a)/;', '/(?<a>x)|(?<a>y)/;', 'await 1;'])(
   '%s is refused with its line on every Node',
   async (code) => {
     const solution = running('', `\n${code}`);
-    expect(await grade(solution)).toMatch(/^own.ts does not compile:\nown.ts:2: .*\nA solution cannot use/);
+    expect(await grade(solution)).toMatch(/^own.ts does not compile:\nown.ts:2: .*A solution cannot use/);
   },
 );
 

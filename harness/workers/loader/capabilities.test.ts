@@ -49,7 +49,7 @@ test.each([
   ['fetch("http://127.0.0.1")', 'fetch', INTERFACES],
   ['new Event("x").timeStamp', 'Event', INTERFACES],
   ['new File([], "x").lastModified', 'File', INTERFACES],
-  ['AbortSignal.timeout(1)', 'AbortSignal', INTERFACES],
+  ['AbortSignal.timeout(1)', 'AbortSignal', 'use the signal of an AbortController'],
   ['new BroadcastChannel("x")', 'BroadcastChannel', INTERFACES],
   ['new MessageChannel()', 'MessageChannel', 'use queueMicrotask or a promise'],
   [

@@ -9,6 +9,7 @@ import {
   isRefusedGlobal,
 } from '#harness/workers/loader/globals';
 import { makeConsole } from '#harness/workers/loader/node-api/console';
+import { AbortController } from '#harness/workers/loader/node-api/events';
 import { nodeModule } from '#harness/workers/loader/node-api/node-modules';
 
 export type CapabilityName = (typeof CAPABILITY_NAMES)[number];
@@ -48,6 +49,7 @@ export function commonCapabilities(): NonNullable<typeof common> {
     // Expose `Error.prototype.constructor`, which after `lockdown` is not the same function as the global `Error`. With
     // the global `Error`, a solution could change how all stacks are printed.
     Error: Error.prototype.constructor,
+    AbortController: deepFreeze(AbortController),
     Buffer: (nodeModule('node:buffer') as { Buffer: unknown }).Buffer,
     process: nodeModule('node:process'),
     atob: hostFunction((text: string): string => atob(text)),

@@ -25,19 +25,23 @@ export function dependenciesOf(file: string, source: string): readonly Dependenc
     try {
       return findDependencies(code).map((each) => ({ ...each, ...original(each) }));
     } catch (error) {
-      const { loc, message } = error as SyntaxError & { loc?: CodePlace };
+      const { loc, pos, message } = error as SyntaxError & { loc?: CodePlace; pos: number };
       if (loc === undefined) throw error;
       const place = `${showPath(file)}:${(original(loc) ?? loc).line}`;
-      throw new SolutionError(
-        `${showPath(file)} does not compile:\n${place}: ${message.replace(/ \(\d+:\d+\)$/, '')}.\n${MISSING_SYNTAX}`,
-      );
+      const reason = describeSyntaxError(message, code.slice(0, pos));
+      throw new SolutionError(`${showPath(file)} does not compile:\n${place}: ${reason}`);
     }
   });
 }
 
-const MISSING_SYNTAX =
-  'A solution cannot use await outside of an async function, or a regular expression with modifiers such as (?i:…) ' +
-  'or with two groups of the same name.';
+/** @param before the code up to the error */
+function describeSyntaxError(message: string, before: string): string {
+  if (before.trimEnd().endsWith('await'))
+    return 'A solution cannot use await outside of an async function. Move it into one, or use a plain import.';
+  const reason = message.replace(/ \(\d+:\d+\)$/, '.');
+  if (!message.includes('regular expression')) return reason;
+  return `${reason} A solution cannot use modifiers such as (?i:…), or two groups of the same name.`;
+}
 
 export interface Finding {
   /** `labs/lab1/raw-api.ts:12` */

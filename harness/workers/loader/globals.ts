@@ -20,7 +20,7 @@ export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
 /** The globals of which a solution gets our version; see `capabilities.ts`. */
 export const CAPABILITY_NAMES = [
   ...(['Date', 'Math', 'console', 'globalThis', 'process'] as const),
-  ...(['Error', 'Buffer', 'atob', 'btoa', 'queueMicrotask', 'structuredClone'] as const),
+  ...(['Error', 'AbortController', 'Buffer', 'atob', 'btoa', 'queueMicrotask', 'structuredClone'] as const),
 ] as const;
 
 /** What a module gets from the loader. The script of `node -e` has globals with these names. */
@@ -53,7 +53,6 @@ const RANDOM = 'use runtime.random(bound) (kit/runtime)';
 const TIMER = 'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs) (kit/runtime)';
 const MICROTASK = 'use queueMicrotask or a promise';
 const COLLECTOR = 'close or delete what is no longer needed; the machine decides when the collector runs';
-const CALLBACKS = 'keep a flag, or an array of callbacks';
 const EVAL = 'write the code in a file of the part';
 /** The advice for a forbidden global that has no specific advice below. */
 const INTERFACES =
@@ -71,8 +70,8 @@ const INSTEAD: Readonly<Record<string, string>> = {
   clearInterval: TIMER,
   clearImmediate: TIMER,
   Float16Array: 'use Float32Array',
-  AbortController: CALLBACKS,
-  EventTarget: CALLBACKS,
+  AbortSignal: 'use the signal of an AbortController',
+  EventTarget: 'use the EventEmitter of node:events',
   MessageChannel: MICROTASK,
   WeakRef: COLLECTOR,
   FinalizationRegistry: COLLECTOR,
@@ -96,7 +95,6 @@ const INSTEAD: Readonly<Record<string, string>> = {
   'process.stderr': 'use console.error',
   'process.exit': 'throw an error',
   'node:crypto': `${RANDOM}, or the checksum of kit/design/checksum`,
-  'node:events': CALLBACKS,
   'node:perf_hooks': NOW,
   'node:timers': TIMER,
   'node:timers/promises': TIMER,

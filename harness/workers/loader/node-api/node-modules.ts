@@ -4,12 +4,14 @@ import { forbiddenMessage } from '#harness/workers/loader/globals';
 
 import { isDeepStrictEqual, makeAssert } from './assert';
 import { makeBuffer } from './buffer';
+import { makeEvents } from './events';
 import { format, inspect } from './util';
 
 const MODULES: Readonly<Record<string, () => object>> = {
   'node:assert': () => makeAssert('legacy'),
   'node:assert/strict': () => makeAssert('strict'),
   'node:buffer': () => ({ Buffer: makeBuffer() }),
+  'node:events': makeEvents,
   'node:process': () => ({ env: { DEBUG: process.env['DEBUG'] } }),
   'node:util': () => ({
     format: hostFunction(format),
@@ -33,10 +35,11 @@ export function nodeModule(name: string): object {
 }
 
 function withOnlyOwnMembers(name: string, members: object): object {
-  const exports = new Proxy(members, {
-    get(target, member): unknown {
-      // `await import(…)` looks for `then`.
-      if (member in target || typeof member === 'symbol' || member === 'then') return Reflect.get(target, member);
+  const exports: object = new Proxy(members, {
+    get(target, member, receiver): unknown {
+      // `await import(…)` looks for `then`, and a subclass of `EventEmitter` may look for its own members.
+      if (receiver !== exports || member in target || typeof member === 'symbol' || member === 'then')
+        return Reflect.get(target, member);
       const offered = `use what it has: ${Object.keys(target).join(', ')}`;
       throw new ForbiddenCall(forbiddenMessage(`${name.slice('node:'.length)}.${member}`, offered));
     },
