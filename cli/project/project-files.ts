@@ -109,7 +109,7 @@ function packageFile(name: string, dependency: string): object {
 }
 
 /** Compiler options that apply only to the folder layout of TypeKV itself. */
-const LAYOUT_OPTIONS = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
+const LAYOUT_OPTIONS = ['paths', 'incremental', 'tsBuildInfoFile'];
 
 /**
  * Matches the paths of all packages except TypeKV, which has TypeScript files. pnpm installs TypeKV in
