@@ -15,7 +15,7 @@ export const HOST_FILES: Readonly<Record<string, string>> = {
 /** The Node modules that the shared code uses, and their replacements in a browser. */
 export const NODE_MODULES: Readonly<Record<string, string>> = {
   'node:assert': 'assert',
-  'node:buffer': 'buffer',
+  'node:buffer': './browser/host/node-buffer.ts',
   'node:fs': './browser/host/file-system.ts',
   'node:path': 'path-browserify',
   'node:util': 'node-inspect-extracted',

@@ -46,12 +46,27 @@ export function doubled<This>(method: (this: This) => number, _context: ClassMet
 }
 `;
 
+/** Its output is part of the trace, so it must be the same on each host. */
+const LIBRARY = `import assert from 'node:assert/strict';
+import { EventEmitter } from 'node:events';
+import { inspect, isDeepStrictEqual } from 'node:util';
+
+const key = Buffer.concat([Buffer.from('6b', 'hex'), new Uint8Array(8)]);
+key.writeBigUInt64BE(7n, 1);
+assert.deepEqual(new Set([1]).union(new Set([2])), new Set([2, 1]));
+assert(key.equals(Uint8Array.from(key)) && key.subarray(0, 1).toString() === 'k' && key.copy(new Uint8Array(2)) === 2);
+assert(!isDeepStrictEqual([1], ['1']) && Buffer.compare(key, Uint8Array.of(1)) === 1);
+new EventEmitter().on('key', console.log).emit('key', key.toString('base64'), key.toHex(), inspect({ key }));
+`;
+
 /** A correct solution whose `rawDelete` runs `statement`, amid TypeScript that our own code does not use. */
 export function richSolution(statement: string): BrokenSolution {
   const solution = inDelete(`const { Steps } = await import('./barrel');
+    await import('./library');
     const log = await new Steps(1).run();
     if (log !== '28,Steps,Last') throw new Error(log);`);
   writeFileSync(solution.file('barrel.ts'), "export * from './limits';\nexport * from './steps';\n");
+  writeFileSync(solution.file('library.ts'), LIBRARY);
   writeFileSync(solution.file('limits.ts'), LIMITS);
   writeFileSync(solution.file('steps.ts'), steps(statement));
   return solution;
