@@ -113,7 +113,7 @@ export function solutionProject(
     },
     include: [...graded.flatMap((folder) => [`${folder}/**/*.ts`, `${dirname(folder)}/*.d.ts`]), ...released],
     // Skip the student's own tests, and their helpers.
-    exclude: graded.flatMap((folder) => [`${folder}/**/*.test.ts`, `${folder}/**/testing`]),
+    exclude: graded.flatMap((folder) => ['*.test.ts', '*.spec.ts', 'testing'].map((name) => `${folder}/**/${name}`)),
   };
 }
 

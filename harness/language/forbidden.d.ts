@@ -78,29 +78,15 @@ interface FunctionConstructor {
 }
 
 declare namespace Intl {
-  interface CollatorConstructor {
-    /** @deprecated Not available to a solution: compare texts with <, and format numbers with toFixed. */
-    new (...values: unknown[]): Forbidden<'compare texts with <, and format numbers with toFixed'>;
-  }
-
   interface DateTimeFormatConstructor {
-    /** @deprecated Not available to a solution: compare texts with <, and format numbers with toFixed. */
-    new (...values: unknown[]): Forbidden<'compare texts with <, and format numbers with toFixed'>;
+    /** @deprecated Not available to a solution: use runtime.now(). */
+    new (...values: unknown[]): Forbidden<'use runtime.now()'>;
   }
 
   interface NumberFormatConstructor {
-    /** @deprecated Not available to a solution: compare texts with <, and format numbers with toFixed. */
-    new (...values: unknown[]): Forbidden<'compare texts with <, and format numbers with toFixed'>;
+    /** @deprecated Not available to a solution: use toFixed. */
+    new (...values: unknown[]): Forbidden<'use toFixed'>;
   }
-}
-
-interface String {
-  /** @deprecated Not available to a solution: leave out the locale and the options, which have no effect. */
-  localeCompare(
-    other: string,
-    locale: unknown,
-    options?: unknown,
-  ): Forbidden<'leave out the locale and the options, which have no effect'>;
 }
 
 // Without this declaration, the compiler would advise installing Node's types.

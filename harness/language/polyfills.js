@@ -89,9 +89,10 @@ for (const dispose of [Symbol.dispose, Symbol.asyncDispose])
     },
   });
 
-// The order of texts must not depend on the machine's locale. This is also the order that `ses` sets in a grade.
+// The order of texts must not depend on the machine's locale. With one argument, it is the order that `ses` sets.
 Object.assign(String.prototype, {
-  localeCompare(other) {
+  localeCompare(other, locale, options) {
+    if ((locale ?? options) !== undefined) return new Intl.Collator(locale ?? 'en', options).compare(this, other);
     return Number(`${this}` > `${other}`) - Number(`${this}` < `${other}`);
   },
 });

@@ -81,17 +81,22 @@ test('each global, module and method that the types declare is there, or is refu
       }
       throw new Error('missing: ' + missing.join(' ') + '; refused: ' + [...refused].sort().join(' ') + ';');`),
   );
+  const ofIntl = paths
+    .map((path) => path.join('.'))
+    .filter((path) => /^Intl\.(?!Collator)/.test(path))
+    .sort();
+  const ofProcess = 'exit hrtime nextTick stderr stdout';
   const ofRegExp = "$& $' $+ $1 $2 $3 $4 $5 $6 $7 $8 $9 $_ $` input lastMatch lastParen leftContext rightContext";
   expect(/missing: (.*); refused: (.*);/.exec(report!)?.slice(1) ?? report).toEqual([
     '',
-    `${ofRegExp.replace(/\S+/g, 'RegExp.$&')} ${'exit hrtime nextTick stderr stdout'.replace(/\S+/g, 'process.$&')}`,
+    [ofIntl.join(' '), ofRegExp.replace(/\S+/g, 'RegExp.$&'), ofProcess.replace(/\S+/g, 'process.$&')].join(' '),
   ]);
   const refusals = await grade(running(REFUSED.map((name) => `${name};`).join('\n')));
   expect(refusals!.split('\n').map((line) => line.split(' ')[1])).toEqual(REFUSED);
 });
 
 const REFUSED = [
-  ...['eval', 'Function', 'Proxy', 'Intl', 'WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer', 'Atomics'],
+  ...['eval', 'Function', 'Proxy', 'WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer', 'Atomics'],
   ...['Float16Array', 'performance', 'crypto', 'global', 'AbortSignal', 'EventTarget'],
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'],
 ];
@@ -100,7 +105,7 @@ test('nothing that the library or a module of Node gives a solution can keep sta
   const solution = running(`
     const seen = new Set([
       ...[AbortController, Iterator, DisposableStack, AsyncDisposableStack, SuppressedError, Buffer, process],
-      ...[Symbol, Error, atob],
+      ...[Symbol, Error, Intl, atob],
       ...['assert', 'assert/strict', 'buffer', 'events', 'util'].map((name) => require(name)),
       ...[[].values().map(String), Iterator.from({ next() {} }), Iterator.concat(), Math].map(Object.getPrototypeOf),
     ]);

@@ -42,7 +42,6 @@ const because = (what: string, instead: string): string =>
 
 test.each([
   ['performance.now()', 'performance', NOW],
-  ['new Intl.DateTimeFormat().format()', 'Intl', 'compare texts with <, and format numbers with toFixed'],
   ['crypto.randomUUID()', 'crypto', RANDOM],
   ['setTimeout(() => 0, 1)', 'setTimeout', TIMER],
   ['typeof setInterval', 'setInterval', TIMER],
@@ -99,6 +98,8 @@ test.each([
   ['structuredClone({ a: 1 }).a', 1],
   ['process.env.HOME', undefined],
   ['"a".localeCompare("B")', 1],
+  ['"9".localeCompare("10", undefined, { numeric: true })', -1],
+  ['new Intl.Collator(undefined, { numeric: true }).compare("9", "10")', -1],
   ['typeof queueMicrotask', 'function'],
   ['new TextDecoder().decode(new TextEncoder().encode("é"))', 'é'],
 ])('%s depends on its inputs alone and stays', (expression, value) => {

@@ -10,7 +10,7 @@ import {
 } from '#harness/workers/loader/globals';
 import { makeConsole } from '#harness/workers/loader/node-api/console';
 import { AbortController } from '#harness/workers/loader/node-api/events';
-import { nodeModule } from '#harness/workers/loader/node-api/node-modules';
+import { nodeModule, withOnlyOwnMembers } from '#harness/workers/loader/node-api/node-modules';
 
 export type CapabilityName = (typeof CAPABILITY_NAMES)[number];
 
@@ -51,12 +51,22 @@ export function commonCapabilities(): NonNullable<typeof common> {
     Error: Error.prototype.constructor,
     AbortController: deepFreeze(AbortController),
     Buffer: (nodeModule('node:buffer') as { Buffer: unknown }).Buffer,
+    Intl: withOnlyOwnMembers('Intl', { Collator: englishCollator() }),
     process: nodeModule('node:process'),
     atob: hostFunction((text: string): string => atob(text)),
     btoa: hostFunction((text: string): string => btoa(text)),
     queueMicrotask: hostFunction((callback: () => void): void => queueMicrotask(callback)),
     structuredClone: hostFunction((value: unknown): unknown => structuredClone(value)),
   });
+}
+
+/** `Intl.Collator`, whose default locale is English instead of that of the machine. */
+function englishCollator(): unknown {
+  function Collator(locale: string = 'en', options?: Intl.CollatorOptions): Intl.Collator {
+    return new Intl.Collator(locale, options);
+  }
+  const { prototype, supportedLocalesOf } = Intl.Collator;
+  return Object.assign(Collator, { prototype, supportedLocalesOf });
 }
 
 type Refuse = (what: string) => never;

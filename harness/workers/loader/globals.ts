@@ -19,7 +19,7 @@ export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
 
 /** The globals of which a solution gets our version; see `capabilities.ts`. */
 export const CAPABILITY_NAMES = [
-  ...(['Date', 'Math', 'console', 'globalThis', 'process'] as const),
+  ...(['Date', 'Math', 'console', 'globalThis', 'process', 'Intl'] as const),
   ...(['Error', 'AbortController', 'Buffer', 'atob', 'btoa', 'queueMicrotask', 'structuredClone'] as const),
 ] as const;
 
@@ -60,7 +60,8 @@ const INTERFACES =
 
 const INSTEAD: Readonly<Record<string, string>> = {
   performance: NOW,
-  Intl: 'compare texts with <, and format numbers with toFixed',
+  'Intl.DateTimeFormat': NOW,
+  'Intl.NumberFormat': 'use toFixed',
   Temporal: NOW,
   crypto: RANDOM,
   setTimeout: TIMER,
@@ -111,7 +112,7 @@ export function refusalOfUse({ kind, name, use }: Dependency): string | undefine
   if (isRefusedGlobal(name)) return forbiddenMessage(name);
   if (kind === 'change' && ALLOWED_GLOBALS.has(name))
     return `${use} cannot be changed, because all stores share it. Instead: write a function of your own.`;
-  if (use.startsWith('process.') && use !== 'process.env') return forbiddenMessage(use);
+  if (/^(?:process\.(?!env$)|Intl\.(?!Collator$))/.test(use)) return forbiddenMessage(use);
   const call = [use, `${use}()`].find((each) => use !== name && Object.hasOwn(INSTEAD, each));
   return call && forbiddenMessage(call);
 }

@@ -84,7 +84,8 @@ export class ImportResolver {
     const parts = [...this.options.parts.values()];
     const files = new Set([...parts.flatMap((part) => filesBelow(part)), ...this.helpers().keys()]);
     return [...files].filter(
-      (file) => /\.ts$/.test(file) && !/\.(?:test|d)$|\/testing\//.test(this.importName(file)) && !this.isAssumed(file),
+      (file) =>
+        /\.ts$/.test(file) && !/\.(?:test|spec|d)$|\/testing\//.test(this.importName(file)) && !this.isAssumed(file),
     );
   }
 

@@ -28,20 +28,21 @@ export function isOfferedNodeModule(name: string): boolean {
 
 const made = new Map<string, object>();
 
-/** The frozen exports that a solution gets for one of Node's modules. The members that it lacks are refused by name. */
+/** The frozen exports that a solution gets for one of Node's modules. */
 export function nodeModule(name: string): object {
-  if (!made.has(name)) made.set(name, withOnlyOwnMembers(name, MODULES[name]!()));
+  if (!made.has(name)) made.set(name, withOnlyOwnMembers(name.slice('node:'.length), MODULES[name]!()));
   return made.get(name)!;
 }
 
-function withOnlyOwnMembers(name: string, members: object): object {
+/** Freezes the offered part of a module or a namespace. The members that it lacks are refused by name. */
+export function withOnlyOwnMembers(name: string, members: object): object {
   const exports: object = new Proxy(members, {
     get(target, member, receiver): unknown {
       // `await import(…)` looks for `then`, and a subclass of `EventEmitter` may look for its own members.
       if (receiver !== exports || member in target || typeof member === 'symbol' || member === 'then')
         return Reflect.get(target, member);
       const offered = `use what it has: ${Object.keys(target).join(', ')}`;
-      throw new ForbiddenCall(forbiddenMessage(`${name.slice('node:'.length)}.${member}`, offered));
+      throw new ForbiddenCall(forbiddenMessage(`${name}.${member}`, offered));
     },
   });
   Object.defineProperties(members, { __esModule: { value: true }, default: { value: exports } });
