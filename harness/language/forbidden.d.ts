@@ -94,3 +94,9 @@ declare module 'node:*' {
   const module: Forbidden<'import only node:assert, node:buffer, node:events, node:process or node:util'>;
   export = module;
 }
+
+// Without this declaration, the compiler would advise the option `resolveJsonModule`.
+declare module '*.json' {
+  const module: Forbidden<'export the data from a .ts file'>;
+  export = module;
+}

@@ -235,6 +235,12 @@ test('one failure lists the forbidden uses of all files, and the type check find
   expect(marked).toEqual(lines.map((line) => line.split(' ')[0]));
 });
 
+test('the type check names the replacement of an imported JSON file', async () => {
+  const solution = running('void data.ticks;', "import data from './data.json';");
+  writeFileSync(solution.file('data.json'), '{ "ticks": 1 }');
+  expect(await typeErrors(solution)).toEqual([expect.stringContaining('export the data from a .ts file')]);
+});
+
 test('a failure that a constant of a later part has caused names the rule', async () => {
   const solution = running('assert(TICKS > 0);', "import { TICKS } from '#labs/lab2a/log';");
   expect(await grade(solution)).toContain("own.ts:1: '#labs/lab2a/log' is in a later part");

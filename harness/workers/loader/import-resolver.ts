@@ -41,6 +41,9 @@ export interface ResolvedImport {
  */
 const OF_STORES = ['cluster', 'sql'];
 
+/** The path from a student's project to TypeKV's sources, or to their compiled copy. */
+const INSTALLED_PACKAGE = /^node_modules\/typekv\/(?:dist\/)?/;
+
 /** Finds the module that an import means, and refuses the imports that a solution may not have. */
 export class ImportResolver {
   /** Keyed by importer, then by name. An exploration looks up millions of imports. */
@@ -106,7 +109,8 @@ export class ImportResolver {
     if (!written.startsWith('.')) return standardName(written);
     const [up, folder = '', ...rest] = pathFromPart(part, resolve(dirname(importer!), written)).split('/');
     if (up !== '..') return written;
-    if (folder === '..' && rest[0] === 'kit') return standardName(`#${rest.join('/')}`);
+    const inPackage = rest.join('/').replace(INSTALLED_PACKAGE, '');
+    if (folder === '..' && inPackage.startsWith('kit/')) return standardName(`#${inPackage}`);
     return PART_FOLDERS.includes(folder) ? ['#labs', folder, ...rest].join('/') : written;
   }
 

@@ -102,6 +102,19 @@ test('a relative path to an earlier part or to the kit means the same module as 
   expect(instance().load('#labs/lab2/two')).toEqual({ found: [true, true, '#kit/bytes'] });
 });
 
+test.each(['kit/bytes', 'dist/kit/bytes.js'])(
+  'a relative path to %s in the installed package means the kit',
+  (path) => {
+    const { instance } = tree({ 'parts/lab1/one.ts': `export { name } from '../../node_modules/typekv/${path}';` });
+    expect({ ...instance().load<object>('#labs/lab1/one') }).toEqual({ name: '#kit/bytes' });
+  },
+);
+
+test('a relative path into the installed package leads to no engine', () => {
+  const { instance } = tree({ 'parts/lab1/one.ts': "import '../../node_modules/typekv/kit/engines/level-engine';" });
+  expect(() => instance().load('#labs/lab1/one')).toThrow("'#kit/engines/level-engine' is not available");
+});
+
 test('an import names the compiled file or the source file, as for the compiler', () => {
   const { instance } = tree({
     'parts/lab1/main.ts':
