@@ -77,6 +77,7 @@ export class Optimizations {
     if (config.readsWithoutLog) policies = this.withReadIndex(store, policies);
     if (isProduction) policies = this.withFastWrites(store, policies);
     if (isProduction) policies = this.withLessBackgroundWork(store, policies);
+    if (isProduction) policies = code.load('#cluster/production/assertions').withAssertions(policies);
     if (store.config.changesRegions && config.hibernateTicks > 0) policies = this.withHibernation(store, policies);
     return policies;
   };

@@ -9,6 +9,7 @@ export interface StoreModules {
   '#cluster/compatibility/legacy-pre-vote': typeof import('#cluster/compatibility/legacy-pre-vote');
   '#cluster/members/membership': typeof import('#cluster/members/membership');
   '#cluster/production/admission': typeof import('#cluster/production/admission');
+  '#cluster/production/assertions': typeof import('#cluster/production/assertions');
   '#cluster/production/early-messages': typeof import('#cluster/production/early-messages');
   '#cluster/production/elections/fast-failover': typeof import('#cluster/production/elections/fast-failover');
   '#cluster/production/elections/leader-transfers': typeof import('#cluster/production/elections/leader-transfers');

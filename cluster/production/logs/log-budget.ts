@@ -8,6 +8,7 @@ import { cover } from '#cluster/coverage';
 import type { OptimizationConfig } from '#cluster/production/optimization-config';
 import type { Peer } from '#cluster/store/peer';
 import { applyCompactLog } from '#labs/lab2c/compact-log';
+import { assert } from '#kit/assert';
 import type { WriteOperation } from '#kit/engine';
 import { putApplyState } from '#kit/store/records';
 import type { RaftMessage } from '#kit/wire/raft-server';
@@ -172,6 +173,7 @@ export class LogBudget {
     // A snapshot that waits to be installed has replaced the log in memory, and will delete the log on disk.
     if (!this.isRunning(peer) || peer.inspect().pendingSnapshot !== undefined) return false;
     if (compactIndex <= peer.applyState.truncatedIndex) return false;
+    assert(compactIndex <= peer.applyState.appliedIndex, 'a log would lose an entry that is not applied');
     applyCompactLog(peer, { compactIndex, compactTerm: peer.raft.termAt(compactIndex)! }, batch);
     batch.push(putApplyState(peer.regionId, peer.applyState));
     this.measured(peer);

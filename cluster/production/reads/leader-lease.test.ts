@@ -8,7 +8,7 @@ import { readCommand } from '#kit/store/command';
 import { MessageType } from '#kit/wire/raft';
 import { RaftMessage } from '#kit/wire/raft-server';
 
-import { VotePromises, withVotePromises } from './leader-lease';
+import { LeaderLease, VotePromises, withVotePromises } from './leader-lease';
 
 /** Store 1 leads and has leases. It reads once and is cut off. @returns whether it answers a second read */
 async function hasLeaseAfterRead(promising: readonly number[]): Promise<boolean> {
@@ -71,4 +71,11 @@ test('a peer that is removed while its vote waits for a promise never sends it',
   nowMs = 50;
   for (const timer of timers) timer();
   expect(send.mock.calls.map(([{ fromPeer }]) => fromPeer.id)).toEqual([2]);
+});
+
+test('a store stops rather than take a lease from an earlier term, or with a clock that has gone backwards', () => {
+  const lease = new LeaderLease({ promiseMs: 50, now: () => 100 });
+  lease.endRound({ term: 2, beganAt: 90, revocations: 0 });
+  expect(() => lease.endRound({ term: 1, beganAt: 95, revocations: 0 })).toThrow('earlier term');
+  expect(() => lease.endRound({ term: 2, beganAt: 101, revocations: 0 })).toThrow('gone backwards');
 });

@@ -14,6 +14,7 @@ import { cover } from '#cluster/coverage';
 import { override } from '#cluster/production/override';
 import type { RaftNode } from '#cluster/raft-node';
 import type { StorePolicies } from '#cluster/store/policies';
+import { assert } from '#kit/assert';
 import type { RaftState } from '#kit/raft/state';
 import type { Runtime } from '#kit/runtime';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -118,6 +119,8 @@ export class LeaderLease {
    */
   endRound({ term, beganAt, revocations }: LeaseRound): void {
     if (revocations !== this.revocations) return;
+    assert(term >= this.term, 'a round of an earlier term would replace a lease');
+    assert(beganAt <= this.environment.now(), 'the clock has gone backwards, so it cannot measure a lease');
     this.term = term;
     this.endsAt = beganAt + (this.environment.promiseMs * (1 - CLOCK_DRIFT_MAX)) / (1 + CLOCK_DRIFT_MAX);
   }

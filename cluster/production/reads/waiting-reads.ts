@@ -1,6 +1,7 @@
 import { cover } from '#cluster/coverage';
 import { sendEarly, type SendingPeer } from '#cluster/production/early-messages';
 import { proposeCommand } from '#labs/lab2b/propose';
+import { assert } from '#kit/assert';
 import { toHex } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import { contextOf } from '#kit/raft/context';
@@ -50,10 +51,15 @@ export class WaitingReads {
 
   /** @returns whether the read was answered at once with the data, because the leader has a lease */
   add(read: Read): boolean {
-    if (this.lease?.isValid(this.peer.raft.inspect()) !== true) {
+    const state = this.peer.raft.inspect();
+    if (this.lease?.isValid(state) !== true) {
       this.arrived.push(read);
       return false;
     }
+    assert(
+      this.peer.raft.termAt(state.log.applied) === state.term,
+      'a leader has a lease, but has applied no entry of its term',
+    );
     cover('a read was answered under a lease');
     return this.answerRead(read);
   }
