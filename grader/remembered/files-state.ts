@@ -40,8 +40,8 @@ export function partState(folder: string): FilesState | undefined {
   });
 }
 
-/** Folders of TypeKV whose files a test can load, or that decide its verdict. */
-const OWN_FOLDERS = ['kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader', 'teach'];
+/** Folders of TypeKV whose files a test can load, or that decide its verdict. `--assume` loads the reference. */
+const OWN_FOLDERS = ['kit', 'reference', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader', 'teach'];
 
 /**
  * Files that record package versions and compiler settings. npm writes the second one, which lists the installed

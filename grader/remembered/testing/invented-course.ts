@@ -14,6 +14,7 @@ export const GIVEN_FILES = [
   'sql/errors.ts',
   'kit/engine.ts',
   'kit/parts.json',
+  'reference/lab4a/mvcc.ts',
   'cluster/store/store.ts',
   'harness/workers/pool/watchdog.js',
   'releases/renamed.ts',
