@@ -33,20 +33,38 @@ export function failedTests({ tests, submissions }: ClassResults): string {
     .map((test) => ({ test, failed: failures.get(test.id) ?? [] }))
     .filter(({ failed }) => failed.length > 0)
     .sort((one, other) => other.failed.length - one.failed.length);
-  if (all.length === 0) return '<p>Every graded submission passes all tests.</p>';
+  const unfinished = unfinishedWork(graded);
+  if (all.length === 0) return unfinished || '<p>Every graded submission passes all tests.</p>';
   const items = all.map((each) => testItem(each, graded.length));
   const more = items.slice(TESTS_SHOWN);
   const folded =
     `<details class="more"><summary>${quantity(more.length, 'more test')}</summary>\n` +
     `${more.join('\n')}\n</details>`;
-  return `${items.slice(0, TESTS_SHOWN).join('\n')}${more.length === 0 ? '' : `\n${folded}`}`;
+  return `${unfinished}${items.slice(0, TESTS_SHOWN).join('\n')}${more.length === 0 ? '' : `\n${folded}`}`;
+}
+
+/** A stub fails many tests, and says nothing about any of them. */
+function isOfStub({ rule }: SubmissionFailure): boolean {
+  return rule === 'not implemented';
+}
+
+/** Names each student who has handed in a stub once. Empty if there is none. */
+function unfinishedWork(submissions: readonly SubmissionResult[]): string {
+  const students = submissions.flatMap((submission) => {
+    const failure = submission.tests.find(({ failure }) => failure !== undefined && isOfStub(failure))?.failure;
+    return failure === undefined ? [] : [{ submission, failure }];
+  });
+  if (students.length === 0) return '';
+  return `<article><h3>Unfinished work</h3>
+<ul><li><p class="reason"><strong>not implemented</strong> Tests that have called a stub are not counted below.</p>
+${studentList(students)}</li></ul></article>\n`;
 }
 
 function failuresByTest(submissions: readonly SubmissionResult[]): ReadonlyMap<string, readonly Failed[]> {
   const failures = new Map<string, Failed[]>();
   for (const submission of submissions) {
     for (const { id, failure } of submission.tests) {
-      if (failure === undefined) continue;
+      if (failure === undefined || isOfStub(failure)) continue;
       if (!failures.has(id)) failures.set(id, []);
       failures.get(id)!.push({ submission, failure });
     }
@@ -81,12 +99,16 @@ function groupsOf(failed: readonly Failed[]): Failed[][] {
 function reasonItem(group: readonly Failed[]): string {
   const [first] = group as [Failed];
   const { rule, message } = first.failure;
+  return `<li><p class="reason"><strong>${text(rule)}</strong> ${text(firstLine(message))}</p>
+${studentList(group)}</li>`;
+}
+
+function studentList(group: readonly Failed[]): string {
   const shown = group.slice(0, STUDENTS_SHOWN).map(studentLink).join(', ');
   const more = group.slice(STUDENTS_SHOWN);
   const summary = `<summary>${quantity(more.length, 'more student')}</summary>`;
   const others = `<details>${summary}${more.map(studentLink).join(', ')}</details>`;
-  return `<li><p class="reason"><strong>${text(rule)}</strong> ${text(firstLine(message))}</p>
-<p class="who">${quantity(group.length, 'student')}: ${shown}</p>${more.length === 0 ? '' : others}</li>`;
+  return `<p class="who">${quantity(group.length, 'student')}: ${shown}</p>${more.length === 0 ? '' : others}`;
 }
 
 function studentLink({ submission, failure }: Failed): string {

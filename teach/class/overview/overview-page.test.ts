@@ -3,6 +3,7 @@ import type { SubmissionResult } from '#teach/class/results';
 import type { SimilarPair } from '#teach/class/similarity/find-similar';
 import { sampleClass } from '#teach/class/testing/sample-class';
 
+import { failedTests } from './failed-tests';
 import { overviewPage } from './overview-page';
 import { similarPage } from './similar-section';
 import { studentPage } from './student-page';
@@ -78,6 +79,15 @@ test('a failed test has the reasons that students share, and each student leads 
     /An acknowledged write survives a crash 2 of 3 students fail lab1\/crash durability rawGet.* 1 student: =1\+1/,
   );
   expect(page).toContain('<a href="./submissions/ben/reports/lab1-crash-2.html"><bdi>=1+1</bdi></a>');
+});
+
+test('a student who has handed in the stubs is named once, and counts for no test', () => {
+  const [ada, ben] = sampleClass.submissions;
+  const failure = { ...ben!.tests[1]!.failure!, rule: 'not implemented' };
+  const stubs = { ...ben!, name: 'Bo', tests: ben!.tests.map((each) => ({ ...each, failure })) };
+  const section = visible(failedTests({ ...sampleClass, submissions: [ada!, ben!, stubs] }));
+  expect(section.match(/Bo\b|not implemented|\d of 3 students/g)).toEqual(['not implemented', 'Bo', '1 of 3 students']);
+  expect(failedTests({ ...sampleClass, submissions: [ada!, stubs] })).not.toContain('passes all tests');
 });
 
 test('the table has points by part and test, and no points without a verdict', () => {
