@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
 import { decodeText } from '#kit/decode-text';
 
 import type { GradedTest } from './graded-test';
@@ -30,6 +31,7 @@ interface Extra {
   readonly files: ExtraTestFiles | undefined;
   readonly tests: readonly GradedTest[];
   readonly hidden: ReadonlySet<string>;
+  readonly loader?: LoaderFile.ExtraTestLoader;
 }
 
 /** The extra tests of this process; `undefined` until they are set or first needed. */
@@ -57,7 +59,7 @@ export function readExtraTests(file: string): ExtraTestFiles | undefined {
 
 function load(files: ExtraTestFiles | undefined): Extra {
   if (files === undefined) return { files, tests: [], hidden: new Set() };
-  // Loaded only when it is needed, so that a grade without extra tests starts as fast as before.
+  // Loaded only when it is needed, so that a grade without extra tests starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const loader = new (require('./load-extra-tests') as typeof LoaderFile).ExtraTestLoader(
     files.sources,
@@ -66,7 +68,7 @@ function load(files: ExtraTestFiles | undefined): Extra {
   const testsIn = (paths: readonly string[]): GradedTest[] => paths.flatMap((path) => loader.testsIn(path));
   const [shown, hidden] = [testsIn(files.public), testsIn(files.hidden)];
   // Hidden tests come last, so that the positions of the others do not depend on them.
-  return { files, tests: [...shown, ...hidden], hidden: new Set(hidden.map(({ id }) => id)) };
+  return { files, tests: [...shown, ...hidden], hidden: new Set(hidden.map(({ id }) => id)), loader };
 }
 
 export function extraTests(): readonly GradedTest[] {
@@ -80,6 +82,11 @@ export function extraTestFiles(): ExtraTestFiles | undefined {
 
 export function isExtraTest(id: string): boolean {
   return extra().tests.some((test) => test.id === id);
+}
+
+/** The file and line of a stack frame, such as `tests/exam.ts:12`; `undefined` unless an extra test has this code. */
+export function placeInExtraTest(frame: PrintedFrame): string | undefined {
+  return extra().loader?.placeOf(frame);
 }
 
 export function isHiddenTest(id: string): boolean {

@@ -4,7 +4,9 @@ import { compileFunction } from 'node:vm';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
 import { loadCompiler } from '#harness/typescript/load-compiler';
+import { originalLine } from '#harness/workers/loader/javascript';
 import { CHANGED_MODULES } from '#releases/test-imports';
 
 import type { GradedTest } from './graded-test';
@@ -51,14 +53,25 @@ export class ExtraTestLoader {
     return [...new Set([tests, ...Object.values(others)].flat().filter(isTest))];
   }
 
+  /** The path and the source line of a stack frame; `undefined` if it is not in one of the files. */
+  placeOf({ file, line, column = 1 }: PrintedFrame): string | undefined {
+    const path = [...this.modules.keys()].find((each) => this.fileName(each) === file);
+    if (path === undefined) return undefined;
+    return `${path}:${originalLine(compile(path, this.sources[path]!, 'commonjs'), line, column - 1) ?? line}`;
+  }
+
+  /** With this file name, a failure message omits the stack frames of the test, as it does for our own tests. */
+  private fileName(path: string): string {
+    return join(PROJECT_ROOT, this.folder, path);
+  }
+
   private load(path: string): Exports {
     const known = this.modules.get(path);
     if (known !== undefined) return known.exports;
     const module = { exports: {} };
     this.modules.set(path, module);
     try {
-      // With this file name, a failure message omits the stack frames of the test, as it does for our own tests.
-      const filename = join(PROJECT_ROOT, this.folder, path);
+      const filename = this.fileName(path);
       const source = this.sources[path]!;
       const run = compileFunction(compile(path, source, 'commonjs'), ['require', 'module', 'exports'], { filename });
       this.checkImports(path, source);
@@ -117,6 +130,7 @@ function compile(path: string, source: string, type: 'commonjs' | 'es6'): string
     jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
     module: { type },
     filename: path,
+    sourceMaps: 'inline',
     swcrc: false,
     configFile: false,
   }).code;

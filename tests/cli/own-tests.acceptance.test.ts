@@ -11,7 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
 import { NO_REPLAY } from '#harness/report/report-data';
 import type { ClassResults } from '#teach/class/results';
-import { SECRET, sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
+import { SECRET, sampleCourse, testSource, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { runTypekv } from './testing/run-typekv';
 
@@ -49,6 +49,48 @@ test('grade --course shows a failure of a hidden test with a report whose comman
     status: EXIT.pointsLost,
     stdout: expect.stringContaining('violation: requests') as string,
   });
+});
+
+test("a mistake in a test's own code gives no verdict, but a failed check or an error of the solution costs points", async () => {
+  const bodies = {
+    member: 'context.gone[0];',
+    name: 'misspelled();',
+    helper: 'await answeredClient(undefined);',
+    frozen: 'Object.freeze({ term: 1 }).term = 2;',
+    unawaited: "void (async () => context.gone[0])(); await answeredClient(context, 'requests');",
+    asserted: 'equal(1, 2);',
+    thrown: "throw new Error('wrong value');",
+    solution: "await (await answeredClient(context, 'requests')).expectGet('key', undefined);",
+  };
+  const imports =
+    "import { equal } from 'node:assert'; import { answeredClient } from '#grader/suites/lab1/answered-client';";
+  const sourceOf = ([name, body]: string[]) =>
+    imports + testSource(`own-${name}`, `\n\nasync run(context) { ${body} }`);
+  const listed = Object.keys(bodies).map((name) => `{ file: ${name}.ts, hidden: false }`);
+  const home = join(folder, 'mistakes');
+  cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(home, 'lab1'), { recursive: true });
+  const file = writeCourse(home, {
+    ...Object.fromEntries(Object.entries(bodies).map((entry) => [`${entry[0]}.ts`, sourceOf(entry)])),
+    'course.yml': `timezone: UTC\nassignments: { a: { parts: lab1, tests: [${listed.join(', ')}] } }\n`,
+    'lab1/raw-api.ts': 'export const rawGet = async (storage) => storage.gone[0];',
+  });
+  const options = ['--course', file, '--solution', home, '--json', join(home, 'own.json'), '--report', home];
+  const { status } = await runTypekv(
+    'grade',
+    'lab1',
+    '--test',
+    'own-',
+    '--no-type-check',
+    '--workers',
+    '1',
+    ...options,
+  );
+  const { tests } = (JSON.parse(read('mistakes', 'own.json')) as GradeResults).parts[0]!;
+  expect(tests.map(({ verdict, failure }) => /\w+\.ts:\d+(?=: )/.exec(failure!.message)?.[0] ?? verdict)).toEqual([
+    ...['member', 'name', 'helper', 'frozen', 'unawaited'].map((name) => `${name}.ts:5`),
+    ...['crash', 'crash', 'crash'],
+  ]);
+  expect([status, tests.filter(({ verdict }) => verdict === 'unknown').length]).toEqual([EXIT.internalError, 5]);
 });
 
 test('class makes no guess if the course file switches guesses off', async () => {
