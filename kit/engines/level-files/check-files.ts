@@ -6,6 +6,7 @@ import { checkTableFile, currentManifest, fileName, MissingFile, readDatabaseFil
 import { Damage, uint32LittleEndian } from './file-reader';
 import { readLog, type UnreadableRest } from './log-file';
 import type { Manifest } from './manifest';
+import { readSyncedLog } from './synced-file';
 
 /**
  * Verifies every byte that LevelDB would use, before LevelDB opens the database. For tables that passed at the last
@@ -43,7 +44,7 @@ class FilesCheck {
       if (manifest !== undefined) this.suspect(manifest.name, manifest.rest, false);
       await this.checkTables(manifest?.tables ?? []);
       const lastSequence = manifest?.lastSequence ?? 0;
-      // The manifest also counts writes that are only in a log, so its number does not prove that they exist.
+      // The manifest also counts writes that are only in a log, so its number is used only if the logs have no writes.
       const last = (manifest && (await this.lastLoggedWrite(manifest))) ?? lastSequence;
       if (last < (this.synced ?? 0)) throw new Damage(`${this.synced! - last} of ${this.synced} writes are missing`);
       for (const [name, length] of this.holes) truncateSync(join(this.directory, name), length);
@@ -64,7 +65,11 @@ class FilesCheck {
   private async lastLoggedWrite({ logNumber, lastSequence }: Manifest): Promise<number | undefined> {
     const numbers = readdirSync(this.directory).flatMap((name) => /^(\d+)\.log$/.exec(name)?.[1] ?? []);
     const inUse = numbers.map(Number).filter((number) => number >= logNumber);
-    if (logNumber > 0 && !inUse.includes(logNumber)) throw new MissingFile(`${fileName(logNumber, 'log')} is missing`);
+    const syncedLog = readSyncedLog(this.directory);
+    const missing = [logNumber, syncedLog].find(
+      (number) => number > 0 && number >= logNumber && !inUse.includes(number),
+    );
+    if (missing !== undefined) throw new MissingFile(`${fileName(missing, 'log')} is missing`);
     let last: number | undefined;
     for (const number of inUse.sort((left, right) => left - right)) {
       const name = fileName(number, 'log');
@@ -77,6 +82,9 @@ class FilesCheck {
       }
       // The first record of a log is always synced before the second one is written.
       this.suspect(name, rest, records.length > 0);
+      // Sequence numbers do not reveal a log that has lost all of its writes, because they could be in a table. But the
+      // engine leaves a log only after a synced write, so each log up to that of the last synced write has a record.
+      if (records.length === 0 && number <= syncedLog) throw new Damage(`${name} is damaged: its writes are missing`);
     }
     return last;
   }

@@ -46,6 +46,11 @@ export class LevelLog {
     this.name = this.newestLog();
   }
 
+  /** The number of the log that is being written. */
+  get number(): number {
+    return Number.parseInt(this.name ?? '0');
+  }
+
   /** @param bytes the size of the batch's keys and values */
   async write(batch: ReturnType<Database['batch']>, bytes: number, sync: boolean): Promise<void> {
     const addedBytes = WASTE_FACTOR_MAX * (bytes + ENTRY_BYTES_MAX * batch.length);

@@ -10,17 +10,30 @@ import { crc32c } from './crc32c';
  *
  * The file itself is synced only at the start, so that it costs nothing. It survives the death of the process. After a
  * power failure it can have an older number, never a later one.
+ *
+ * A second line has the number of the log that received this write. Earlier releases neither read nor write that line.
+ * Its checksum also covers the sequence number, so the line becomes invalid when they record a later write.
  */
 const NAME = 'SYNCED';
 const DIGITS = 16;
 
 /** The recorded number; `undefined` if there is none, or if the file is damaged. */
 export function readSynced(directory: string): number | undefined {
+  const [number = '', checksum] = readFields(directory);
+  return checksum === checksumOf(number) ? Number(number) : undefined;
+}
+
+/** The number of the log that received the last synced write; 0 if it is unknown. */
+export function readSyncedLog(directory: string): number {
+  const [number = '', , log = '', checksum] = readFields(directory);
+  return checksum === checksumOf(number + log) ? Number(log) : 0;
+}
+
+function readFields(directory: string): string[] {
   try {
-    const [number = '', checksum] = readFileSync(join(directory, NAME), 'latin1').split(/\s/);
-    return checksum === checksumOf(number) ? Number(number) : undefined;
+    return readFileSync(join(directory, NAME), 'latin1').split(/\s/);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw error;
   }
 }
@@ -34,9 +47,11 @@ export class SyncedFile {
     this.descriptor = openSync(join(directory, NAME), constants.O_RDWR | constants.O_CREAT);
   }
 
-  record(last: number): void {
+  /** @param logNumber the log that has the write; 0 if it is in a table */
+  record(last: number, logNumber = 0): void {
     const number = String(last).padStart(DIGITS, '0');
-    writeSync(this.descriptor, `${number} ${checksumOf(number)}\n`, 0);
+    const log = String(logNumber).padStart(DIGITS, '0');
+    writeSync(this.descriptor, `${number} ${checksumOf(number)}\n${log} ${checksumOf(number + log)}\n`, 0);
   }
 
   sync(): Promise<void> {
