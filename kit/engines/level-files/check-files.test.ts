@@ -124,25 +124,19 @@ test('a log of an earlier version, which recorded no synced writes, is accepted 
   await expect(check()).resolves.toBe(4);
 });
 
-test('tables that passed at the last start are not read again, unless somebody has changed them', async () => {
-  await write(300, 2_000, NO_SYNC);
-  await write(1, 10);
+test('a start finds damage that has changed neither the size nor the time of a table', async () => {
+  await write(3, 10);
+  await write(3, 10);
   const [table] = files(/\.ldb$/);
-  const path = join(directory, table!);
-  // Wait for more than a second, because the file CHECKED does not list tables that have changed within the last
-  // second.
-  await new Promise((resolve) => setTimeout(resolve, 1_100));
+  // Earlier releases skipped a table that had passed a check when it was more than a second old.
+  jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 2_000);
   await check();
-  const remembered = readFileSync(join(directory, 'CHECKED'), 'latin1');
-  expect(remembered).toContain(table);
-  const read = jest.spyOn(promises, 'readFile');
-  await check();
-  const names = read.mock.calls.map(([name]) => String(name));
-  read.mockRestore();
-  expect([names.some((name) => name.includes('MANIFEST')), names.includes(path)]).toEqual([true, false]);
-  const bytes = readFileSync(path);
-  bytes[100]! ^= 1;
-  writeFileSync(path, bytes);
+  const { readFile } = promises;
+  jest.spyOn(promises, 'readFile').mockImplementation(async (path) => {
+    const bytes = await readFile(path);
+    if (path === join(directory, table!)) bytes[10]! ^= 1;
+    return bytes;
+  });
   await expect(check()).rejects.toThrow(`${table} is damaged`);
 });
 

@@ -1,7 +1,7 @@
-import { readdirSync, truncateSync } from 'node:fs';
+import { existsSync, readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { CheckedTables } from './checked-tables';
+import { checkRecordedDamage } from './damaged-file';
 import { checkTableFile, currentManifest, fileName, MissingFile, readDatabaseFile, tableName } from './database-files';
 import { Damage, uint32LittleEndian } from './file-reader';
 import { readLog, type UnreadableRest } from './log-file';
@@ -9,9 +9,9 @@ import type { Manifest } from './manifest';
 import { readSyncedLog } from './synced-file';
 
 /**
- * Verifies every byte that LevelDB would use, before LevelDB opens the database. For tables that passed at the last
- * start, it only checks that the files are unchanged. This is needed because LevelDB, as classic-level opens it,
- * silently skips damaged log records, and returns the bytes of damaged tables.
+ * Verifies every byte that LevelDB would use, before LevelDB opens the database. This is needed because LevelDB, as
+ * classic-level opens it, silently skips damaged log records, and returns the bytes of damaged tables. Every start reads
+ * all tables, because a failing disk changes neither the size nor the time of a file.
  *
  * If all files pass, it truncates those in which a power failure has left zeros. LevelDB would apply the records after
  * such a hole in a log, and would refuse such a manifest.
@@ -40,9 +40,10 @@ class FilesCheck {
 
   async run(): Promise<number> {
     try {
+      checkRecordedDamage(this.directory);
       const manifest = await currentManifest(this.directory);
       if (manifest !== undefined) this.suspect(manifest.name, manifest.rest, false);
-      await this.checkTables(manifest?.tables ?? []);
+      if (manifest !== undefined) await this.checkTables(manifest);
       const lastSequence = manifest?.lastSequence ?? 0;
       // The manifest also counts writes that are only in a log, so its number is used only if the logs have no writes.
       const last = (manifest && (await this.lastLoggedWrite(manifest))) ?? lastSequence;
@@ -54,11 +55,12 @@ class FilesCheck {
     }
   }
 
-  private async checkTables(tables: Iterable<readonly [number: number, length: number]>): Promise<void> {
-    const checked = new CheckedTables(this.directory);
-    for (const [number, length] of tables)
-      await checked.check(tableName(this.directory, number), () => checkTableFile(this.directory, number, length));
-    checked.save();
+  private async checkTables({ tables, replacedTables }: Manifest): Promise<void> {
+    for (const [number, length] of tables) await checkTableFile(this.directory, number, length);
+    // A compaction may have copied damage from a table that `CompactionGuard` had not verified yet.
+    for (const [number, length] of replacedTables)
+      if (existsSync(join(this.directory, tableName(this.directory, number))))
+        await checkTableFile(this.directory, number, length);
   }
 
   /** Checks that no write is missing, and returns the sequence number of the last one in the logs. */

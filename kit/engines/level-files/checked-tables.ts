@@ -12,8 +12,8 @@ const NAME = 'CHECKED';
 const CLOSE_NS = 1_000_000_000n;
 
 /**
- * A cache of the tables that were verified at an earlier start. LevelDB never modifies a table, so a start verifies
- * only new and modified files. `patrolTables` verifies all tables while the database is open.
+ * A cache of the tables that were verified at an earlier start.
+ * @deprecated Use `checkFiles`, which verifies all tables. This cache misses damage that leaves a file's time unchanged.
  */
 export class CheckedTables {
   private readonly before: ReadonlySet<string>;

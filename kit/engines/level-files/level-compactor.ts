@@ -48,11 +48,15 @@ export class LevelCompactor {
   private compacting: [string, Garbage] | undefined;
   private isSaved = false;
 
-  /** @param delayMs how long deletes must pause before a small amount of garbage is compacted */
+  /**
+   * @param delayMs how long deletes must pause before a small amount of garbage is compacted
+   * @param checkTables see `CompactionGuard.check`
+   */
   constructor(
     private readonly database: Database,
     private readonly writer: LevelWriter,
     private readonly delayMs: number,
+    private readonly checkTables: () => Promise<void> = () => Promise.resolve(),
   ) {
     this.file = join(database.location, GARBAGE_FILE);
     this.estimate = new GarbageEstimate((cf, key) => valueBytes(database, encodeColumnFamilyKey(cf, key)));
@@ -115,6 +119,8 @@ export class LevelCompactor {
     const [first, end] = rangeOf(cf, garbage);
     for (let start = first; compareBytes(start, end) < 0;) {
       const next = await this.endOfPiece(start, end);
+      // The guard must hold the newest tables before they are compacted.
+      await this.checkTables();
       const begun = performance.now();
       await this.writer.compactRange(start, next);
       // Leave time to LevelDB's own compactions: if they fall behind, LevelDB stalls writes. The pause has a limit,
@@ -123,6 +129,7 @@ export class LevelCompactor {
       start = next;
     }
     // LevelDB deletes a table that was still being read only after its next compaction. An empty range is enough.
+    await this.checkTables();
     await this.untilReadersEnd();
     await this.writer.compactRange(NO_KEY, NO_KEY);
     this.compacting = undefined;

@@ -8,6 +8,8 @@ export interface Manifest {
   readonly lastSequence: number;
   /** The size in bytes of each table, by its number. */
   readonly tables: ReadonlyMap<number, number>;
+  /** The same for the tables that compactions have replaced. Most of their files are deleted. */
+  readonly replacedTables: ReadonlyMap<number, number>;
   /** The level and the keys of each table, by its number. */
   readonly ranges: ReadonlyMap<number, TableRange>;
 }
@@ -23,6 +25,7 @@ interface ManifestState {
   logNumber: number;
   lastSequence: number;
   readonly tables: Map<number, number>;
+  readonly replacedTables: Map<number, number>;
   readonly ranges: Map<number, TableRange>;
 }
 
@@ -46,7 +49,13 @@ enum Tag {
  * @throws Damage
  */
 export function readManifest(records: readonly Uint8Array[]): Manifest {
-  const manifest: ManifestState = { logNumber: 0, lastSequence: 0, tables: new Map(), ranges: new Map() };
+  const manifest: ManifestState = {
+    logNumber: 0,
+    lastSequence: 0,
+    tables: new Map(),
+    replacedTables: new Map(),
+    ranges: new Map(),
+  };
   for (const record of records) {
     const fields = new FieldReader(record);
     while (!fields.isAtEnd) applyField(fields, manifest);
@@ -77,6 +86,8 @@ function applyField(fields: FieldReader, manifest: ManifestState): void {
     case Tag.DeletedTable: {
       fields.varint();
       const number = fields.varint();
+      const length = manifest.tables.get(number);
+      if (length !== undefined) manifest.replacedTables.set(number, length);
       manifest.tables.delete(number);
       manifest.ranges.delete(number);
       return;
@@ -85,6 +96,8 @@ function applyField(fields: FieldReader, manifest: ManifestState): void {
       const level = fields.varint();
       const number = fields.varint();
       manifest.tables.set(number, fields.varint());
+      // A table that moves to another level is deleted and added again.
+      manifest.replacedTables.delete(number);
       const key = (): Uint8Array => fields.lengthPrefixed().subarray(0, -KEY_SUFFIX_BYTES);
       manifest.ranges.set(number, { level, first: key(), last: key() });
       return;
