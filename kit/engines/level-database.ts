@@ -1,9 +1,26 @@
 import type { ClassicLevel } from 'classic-level';
 
+import type { MaybePromise } from './engine-backend';
+
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 export type NativeSnapshot = ReturnType<Database['snapshot']>;
 /** @deprecated Use `NativeSnapshot`. */
 export type LevelSnapshot = NativeSnapshot;
+
+export type LevelEntry = [key: Uint8Array, value: Uint8Array];
+
+export interface LevelRange {
+  readonly gte: Uint8Array;
+  readonly lt: Uint8Array;
+  readonly reverse: boolean;
+}
+
+/** The entries of a range. */
+export interface LevelEntries {
+  /** At most `size` entries; none only at the end. */
+  nextv(size: number): Promise<LevelEntry[]>;
+  close(): MaybePromise<void>;
+}
 
 /** Options for `getSync`. LevelDB's block cache stays empty, so that `LevelLog` can measure the memtable. */
 export const UNCACHED = { fillCache: false } as const;

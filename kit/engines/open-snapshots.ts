@@ -1,5 +1,6 @@
 import type { Database } from './level-database';
 import { LevelSnapshot } from './level-snapshot';
+import type { WrittenKeys } from './written-keys';
 
 export interface OpenSnapshot {
   readonly snapshot: LevelSnapshot;
@@ -11,11 +12,15 @@ export interface OpenSnapshot {
 export class OpenSnapshots {
   private readonly snapshots = new Set<LevelSnapshot>();
 
-  constructor(private readonly database: Database) {}
+  /** @param writtenKeys must hear of every write. Without it, each get of a pinned snapshot uses an iterator */
+  constructor(
+    private readonly database: Database,
+    private readonly writtenKeys?: WrittenKeys,
+  ) {}
 
   /** Opens a snapshot that contains all writes so far. */
   open(): OpenSnapshot {
-    const snapshot = new LevelSnapshot(this.database);
+    const snapshot = new LevelSnapshot(this.database, this.database.snapshot(), this.writtenKeys?.watch());
     this.snapshots.add(snapshot);
     const close = (): void => {
       this.snapshots.delete(snapshot);
