@@ -3,40 +3,45 @@
 const POLYNOMIAL = 0x82f63b78;
 
 /**
- * `TABLES[n][byte]` is the checksum of `byte` followed by `n` zero bytes, so that eight bytes need eight look-ups and
- * no loop.
+ * `TABLE[0x100 * n + byte]` is the checksum of `byte` followed by `n` zero bytes, so that eight bytes need eight
+ * look-ups and no loop.
  */
-const TABLES = makeTables();
+const TABLE = makeTable();
 
-function makeTables(): readonly Int32Array[] {
-  const first = Int32Array.from({ length: 256 }, (_, byte) => {
-    let crc = byte;
+/** Up to this length, making a `DataView` takes longer than it saves. */
+const SHORT_BYTES = 64;
+
+function makeTable(): Int32Array {
+  const table = new Int32Array(0x800);
+  for (let i = 0; i < table.length; i++) {
+    let crc = i < 0x100 ? i : table[i - 0x100]!;
     for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
-    return crc;
-  });
-  const tables = [first];
-  for (let n = 1; n < 8; n++) tables.push(tables[n - 1]!.map((crc) => (crc >>> 8) ^ first[crc & 0xff]!));
-  return tables;
+    table[i] = crc;
+  }
+  return table;
 }
 
 /** The checksum of `bytes` from `start` to `end`, exclusive. It continues the checksum `before`. */
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length, before = 0): number {
-  const [t0, t1, t2, t3, t4, t5, t6, t7] = TABLES as [Int32Array, Int32Array, Int32Array, Int32Array, ...Int32Array[]];
   let crc = ~before;
   let i = start;
-  for (; i + 8 <= end; i += 8) {
-    const word = crc ^ (bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24));
-    crc =
-      t7![word & 0xff]! ^
-      t6![(word >>> 8) & 0xff]! ^
-      t5![(word >>> 16) & 0xff]! ^
-      t4![word >>> 24]! ^
-      t3[bytes[i + 4]!]! ^
-      t2[bytes[i + 5]!]! ^
-      t1[bytes[i + 6]!]! ^
-      t0[bytes[i + 7]!]!;
+  if (end - start > SHORT_BYTES) {
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    for (; i + 8 <= end; i += 8) {
+      const low = crc ^ view.getInt32(i, true);
+      const high = view.getInt32(i + 4, true);
+      crc =
+        TABLE[0x700 + (low & 0xff)]! ^
+        TABLE[0x600 + ((low >>> 8) & 0xff)]! ^
+        TABLE[0x500 + ((low >>> 16) & 0xff)]! ^
+        TABLE[0x400 + (low >>> 24)]! ^
+        TABLE[0x300 + (high & 0xff)]! ^
+        TABLE[0x200 + ((high >>> 8) & 0xff)]! ^
+        TABLE[0x100 + ((high >>> 16) & 0xff)]! ^
+        TABLE[high >>> 24]!;
+    }
   }
-  for (; i < end; i++) crc = (crc >>> 8) ^ t0[(crc ^ bytes[i]!) & 0xff]!;
+  for (; i < end; i++) crc = (crc >>> 8) ^ TABLE[(crc ^ bytes[i]!) & 0xff]!;
   return ~crc >>> 0;
 }
 
