@@ -1,7 +1,8 @@
 /**
- * Reads a pinned snapshot through its two iterators. classic-level seeks on the event loop, and LevelDB's seek steps over
- * all tombstones up to the next key that exists. A seek to an existing key takes no such steps, and `nextv` takes them in
- * another thread. So this file seeks to keys that are known to exist whenever it can, and remembers the gaps between them.
+ * Reads a pinned snapshot through its two iterators. classic-level seeks on the event loop, and LevelDB's seek steps
+ * over all tombstones up to the next key that exists. A seek to an existing key takes no such steps, and `nextv` takes
+ * them in another thread. So this file seeks to keys that are known to exist whenever it can, and remembers the gaps
+ * between them.
  */
 import type { Iterator } from 'classic-level';
 

@@ -2,8 +2,8 @@
 const SLOTS = 2 ** 18;
 
 /**
- * Tells whether a key is certainly unchanged since some moment, in constant memory. Like a Bloom filter, it errs in only
- * one direction: keys share slots, so an unchanged key can count as changed.
+ * Tells whether a key is certainly unchanged since some moment, in constant memory. Like a Bloom filter, it errs in
+ * only one direction: keys share slots, so an unchanged key can count as changed.
  */
 export class WrittenKeys {
   /** For each hash of a key, the number of the last write that had such a key. */

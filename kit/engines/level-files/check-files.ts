@@ -10,8 +10,8 @@ import { readSyncedLog } from './synced-file';
 
 /**
  * Verifies every byte that LevelDB would use, before LevelDB opens the database. This is needed because LevelDB, as
- * classic-level opens it, silently skips damaged log records, and returns the bytes of damaged tables. Every start reads
- * all tables, because a failing disk changes neither the size nor the time of a file.
+ * classic-level opens it, silently skips damaged log records, and returns the bytes of damaged tables. Every start
+ * reads all tables, because a failing disk changes neither the size nor the time of a file.
  *
  * If all files pass, it truncates those in which a power failure has left zeros. LevelDB would apply the records after
  * such a hole in a log, and would refuse such a manifest.

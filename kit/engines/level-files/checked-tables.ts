@@ -13,7 +13,7 @@ const CLOSE_NS = 1_000_000_000n;
 
 /**
  * A cache of the tables that were verified at an earlier start.
- * @deprecated Use `checkFiles`, which verifies all tables. This cache misses damage that leaves a file's time unchanged.
+ * @deprecated Use `checkFiles`, which verifies all tables. This cache misses damage that keeps a file's time.
  */
 export class CheckedTables {
   private readonly before: ReadonlySet<string>;

@@ -1,6 +1,6 @@
 /**
- * Goal: damage is reported even if a compaction has copied it into a table with valid checksums. Method: flip a bit of a
- * table while the database is open, and compact it before the patrol comes.
+ * Goal: damage is reported even if a compaction has copied it into a table with valid checksums. Method: flip a bit of
+ * a table while the database is open, and compact it before the patrol comes.
  */
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { decodeText } from '#kit/decode-text';
+
 import { Damage } from './file-reader';
 
 /**
@@ -21,5 +23,6 @@ export function recordDamage(directory: string, { message }: Damage): void {
 export function checkRecordedDamage(directory: string): void {
   const file = join(directory, NAME);
   if (!existsSync(file)) return;
-  throw new Damage(`the file ${NAME} says that damage was found earlier: ${readFileSync(file, 'utf8').trim()}`);
+  const message = decodeText(readFileSync(file)).trim();
+  throw new Damage(`the file ${NAME} says that damage was found earlier: ${message}`);
 }
