@@ -103,12 +103,8 @@ export class ClassFolder {
 
   /** The times of submissions that are not in this run stay, until `writeClass` finds that they have no row. */
   writeTimes(times: ClassTimes): void {
-    const submissions = { ...this.readTimes()?.submissions, ...times.submissions };
+    const submissions = { ...readTimes(this.path)?.submissions, ...times.submissions };
     writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
-  }
-
-  private readTimes(): ClassTimes | undefined {
-    return readJson(join(this.path, TIMES_FILE)) as ClassTimes | undefined;
   }
 
   /** Writes `class.json`, and removes TypeKV's files of the rows that it no longer has. */
@@ -119,7 +115,7 @@ export class ClassFolder {
     for (const name of listNames(join(this.path, 'submissions')))
       if (!keys.has(name) && before.some(({ key }) => key === name)) this.remove(name);
     writeWhole(join(this.path, CLASS_FILE), asJson(results));
-    const times = this.readTimes();
+    const times = readTimes(this.path);
     if (times === undefined) return;
     const submissions = Object.fromEntries(Object.entries(times.submissions).filter(([key]) => keys.has(key)));
     writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
@@ -141,6 +137,10 @@ export class ClassFolder {
   private recordOf(key: string): string {
     return join(this.path, FINISHED, `${key}.json`);
   }
+}
+
+export function readTimes(folder: string): ClassTimes | undefined {
+  return readJson(join(folder, TIMES_FILE)) as ClassTimes | undefined;
 }
 
 /** What `writeRecord` has saved in a folder of results. Reading does not create the folder. */

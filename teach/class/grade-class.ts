@@ -45,7 +45,7 @@ export interface GradeClassOptions {
  * same folder is skipped if its files, the options and TypeKV are unchanged.
  */
 export async function gradeClass(
-  { submissions, account }: FoundClass,
+  { submissions, account, readAt }: FoundClass,
   settings: GradeClassOptions,
 ): Promise<ClassResults> {
   const begun = process.hrtime.bigint();
@@ -63,7 +63,7 @@ export async function gradeClass(
     submissions: finished.map(({ result }) => withTypeErrors(result, typeErrors)),
     account,
   };
-  const times = Object.fromEntries(finished.map((submission) => [submission.result.key, submission.times]));
+  const times = Object.fromEntries(finished.map((each) => [each.result.key, { ...each.times, readAt }]));
   settings.folder.writeTimes({ schema: 1, wallSeconds: secondsSince(begun), submissions: times });
   return results;
 }
@@ -107,11 +107,11 @@ class ClassGrading {
   }
 
   async grade(submission: Submission): Promise<FinishedSubmission> {
-    const { rivals, people, byHand, rosterProblem } = submission;
+    const { rivals, people, byHand, personal, rosterProblem } = submission;
     if (rivals === undefined || needsInstructor(submission)) return this.gradeOne(submission);
     const results = await Promise.all(rivals.attempts.map((attempt) => this.tryAttempt(attempt)));
     const best = bestAttempt(rivals, this.tests, results);
-    const { result, times } = await this.gradeOne({ ...best.submission, people, byHand, rosterProblem });
+    const { result, times } = await this.gradeOne({ ...best.submission, people, byHand, personal, rosterProblem });
     return { result: { ...result, gradedAttempts: best.gradedAttempts }, times };
   }
 

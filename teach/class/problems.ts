@@ -3,6 +3,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
 import { nameWithId } from './describe';
+import { needsScore } from './personal-grades';
 import type { SubmissionOrigin, SubmissionState } from './results';
 
 /** A row of the results. Before the grade, a row without a problem has no state. */
@@ -42,7 +43,7 @@ export function problemGroups(
 ): ProblemGroup[] {
   const inState = (state: SubmissionState): Problem[] =>
     rows
-      .filter((row) => row.state === state && (state === 'missing' || row.byHand?.score === undefined))
+      .filter((row) => row.state === state && needsScore(state === 'missing' ? { ...row, byHand: undefined } : row))
       .map((row) => ({ subject: nameWithId(row), reason: row.reason ?? '', row }));
   const withReason = (read: (row: ProblemRow) => string | undefined): Problem[] =>
     rows.flatMap((row) => {

@@ -3,7 +3,8 @@ import type { Selection } from '#grader/run/plan/plan';
 import { PARTS } from '#kit/parts';
 import { type CountingWork, type RowSettings, countingWorks, isNamedBy } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
-import { matchSettings, undatedProblems } from '#teach/course/match-settings';
+import { knownGroup } from '#teach/course/group-members';
+import { type KnownRow, matchSettings, undatedProblems } from '#teach/course/match-settings';
 import { checkedMaximum, timingOf } from '#teach/course/work-score';
 import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
@@ -16,6 +17,7 @@ import { readCommits, standIn } from './best-attempt';
 import { readDownloads } from './downloads/read-downloads';
 import type { Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
+import { personalGrades } from './personal-grades';
 import type { Regrade } from './regrade/regrade';
 import type { FoundClass, Submission } from './submission';
 
@@ -41,6 +43,7 @@ export interface ReadClassOptions {
 export async function readClass(paths: readonly string[], options: ReadClassOptions): Promise<FoundClass> {
   const tests = options.selection.tests.map(({ test }) => test);
   if (options.assignment !== undefined) checkedMaximum(options.assignment, tests);
+  const readAt = new Date(Date.now()).toISOString();
   const download = await readDownloads(paths);
   try {
     const { roster, column, regrade } = options;
@@ -50,7 +53,13 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const proposed = studentKeys([...all, ...missing]);
     const keys = regrade?.keys(proposed) ?? proposed;
     const identities = [...students.map((student) => student.identities), ...missing.map(identitiesOf)];
-    const rows = keys.map((key, i) => ({ key, identities: identities[i]!, isMissing: i >= students.length }));
+    const groups = all.map((each, i) => knownGroup(each, gradebook.match?.students[i]!.people.map(identitiesOf) ?? []));
+    const rows = keys.map((key, i): KnownRow => ({
+      key,
+      identities: identities[i]!,
+      group: groups[i],
+      isMissing: i >= students.length,
+    }));
     const course = options.assignment && matchSettings(options.assignment, rows);
     const kept = regrade?.standIns(students, keys, course?.settings);
     const submissions: Submission[] = [];
@@ -67,11 +76,18 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const known = submissions.map((submission, i) => {
       const { people, problem } = gradebook.match?.students[i] ?? { people: [missing[i - students.length]!] };
       const isUnknown = roster === undefined || (people.length === 0 && problem !== undefined);
-      const entries = isUnknown ? undefined : people.map((person) => rosterEntry(person, roster));
-      return { ...submission, people: entries, byHand: course?.settings[i]!.byHand };
+      const entries = isUnknown
+        ? undefined
+        : people.map((person) => ({
+            ...rosterEntry(person, roster),
+            isExcused: gradebook.excuses(person) || undefined,
+          }));
+      const { byHand, personal } = course?.settings[i] ?? {};
+      const members = groups[i]?.members.map(([first]) => first!) ?? [submission];
+      return { ...submission, people: entries, byHand, personal: personal && personalGrades(members, personal) };
     });
     const courseProblems = course && [...course.problems, ...undatedProblems(known)];
-    return { submissions: known, account: download.account, courseProblems, gradebook };
+    return { submissions: known, readAt, account: download.account, courseProblems, gradebook };
   } finally {
     download.discard();
   }
@@ -102,7 +118,7 @@ async function readAttempt(
   const { name, id, email, login, platform, members, attempts, ambiguity } = student;
   const { assignment } = options;
   const attempt = work?.attempt ?? attempts.at(-1)!;
-  const { files, notes, account, repository, problem } = await readHandIn(attempt.items, {
+  const { files, notes, account, repository, isUntouched, problem } = await readHandIn(attempt.items, {
     parts: neededFolders(options.selection),
     graded: options.selection.parts.filter((part) => !options.selection.assumed.has(part.name)),
     skipsRemote: options.skipsRemote,
@@ -120,7 +136,7 @@ async function readAttempt(
     .flatMap((other) => (other === attempt ? [] : other.items))
     .map((item) => ({ path: item.source, use: 'ignored' as const, reason: 'Another attempt counts.' }));
   return {
-    ...{ key, name, id, email, login, platform, members, source, repository, timing },
+    ...{ key, name, id, email, login, platform, members, source, repository, isUntouched, timing },
     attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },
     choice: work && {
       attempts: attempts.map((each) => ({

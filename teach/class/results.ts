@@ -101,8 +101,12 @@ export interface SubmissionOrigin extends Identity {
   readonly people?: readonly RosterEntry[];
   /** What decided the attempt and the commit. Only with a course file. */
   readonly choice?: WorkChoice;
-  /** The regrade that the course file has for this row. */
+  /** The regrade that the course file has for this row. In a group, it is for all members. */
   readonly byHand?: HandPoints;
+  /** The student, or each member of the group. Only if one of them does not get the score of the row. */
+  readonly personal?: readonly PersonalGrade[];
+  /** Present if the graded parts have only untouched stubs. */
+  readonly isUntouched?: true;
   /** The attempt that counts. */
   readonly attempt?: CountedAttempt;
   /** The repository and the commit from which the files are taken. */
@@ -111,6 +115,14 @@ export interface SubmissionOrigin extends Identity {
   readonly account?: readonly FileAccount[];
   /** What the instructor should know about the files, in sentences: `There is no lab2a/.` */
   readonly notes: readonly string[];
+}
+
+/** What one person gets for a hand-in. */
+export interface PersonalGrade extends Identity {
+  /** Present if the person gets no grade. */
+  readonly state?: 'excused' | 'withdrawn';
+  /** The points by hand for this member alone. Only the member's page of `npx typekv term` has their reason. */
+  readonly points?: Omit<HandPoints, 'reason'>;
 }
 
 export interface CountedAttempt {
@@ -237,6 +249,8 @@ export interface ClassTimes {
 }
 
 export interface SubmissionTimes {
+  /** When the hand-in was last read, in ISO 8601. */
+  readonly readAt?: string;
   readonly wallSeconds: number;
   /** The CPU time that the grader's workers spent on this submission's tests. */
   readonly cpuSeconds: number;

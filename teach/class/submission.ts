@@ -25,6 +25,8 @@ export function handedIn({ submissions }: FoundClass): readonly Submission[] {
 /** Everything that was found in the arguments of `class`. */
 export interface FoundClass {
   readonly submissions: readonly Submission[];
+  /** When the reading began, in ISO 8601. */
+  readonly readAt?: string;
   /** The input files that belong to no submission. */
   readonly account: readonly FileAccount[];
   /** Writes the file for the learning platform. Its students are the first of `submissions`, in the same order. */

@@ -19,8 +19,8 @@ import { type Roster, readRoster } from '#teach/gradebook/roster';
 import { matchPeople } from '#teach/term/match-people';
 import { readFolders } from '#teach/term/read-folders';
 import { writeTerm } from '#teach/term/term-folder';
-import { importRemarks, termGradebooks } from '#teach/term/term-gradebook';
-import { outdatedPages, termProblems } from '#teach/term/term-problems';
+import { chosenColumns, excuseMarks, importRemarks, termGradebooks } from '#teach/term/term-gradebook';
+import { termProblems, termRemarks } from '#teach/term/term-problems';
 import { termTable } from '#teach/term/term-table';
 import { completeness } from '#teach/term/term-views';
 
@@ -64,10 +64,11 @@ function term(paths: readonly string[], flags: TermFlags): ExitCode {
     (one, other) => assignments.indexOf(one.assignment) - assignments.indexOf(other.assignment),
   );
   const matched = matchPeople(folders, roster);
-  const table = termTable(assignments, folders, matched, shown);
+  const columns = chosenColumns(shown, flags.column ?? []);
+  const table = termTable(assignments, { folders, matched, isExcused: excuseMarks(roster, columns, matched) }, shown);
   const groups = termProblems(table, folders);
   showProgress('Writing the table and the pages');
-  const imports = writeTerm(out, { table, groups, gradebooks: termGradebooks(table, roster, flags.column ?? []) });
+  const imports = writeTerm(out, { table, groups, gradebooks: termGradebooks(table, roster, columns) });
   const isComplete = exitCodeOf(groups) === EXIT.pass && imports.every((each) => each.isComplete);
   const { lines, exitCode } = withRemarks(
     {
@@ -77,7 +78,7 @@ function term(paths: readonly string[], flags: TermFlags): ExitCode {
     [
       ...(roster?.notes ?? []),
       ...matched.remarks,
-      ...outdatedPages(table),
+      ...termRemarks(table),
       ...importRemarks(imports),
       `${completeness(table)} Open ${join(out, 'index.html')}, or ${join(out, 'term.csv')} in a spreadsheet.`,
     ],

@@ -1,16 +1,17 @@
 import { createHash } from 'node:crypto';
 
 import { extraTestFiles } from '#grader/catalogue/extra-tests';
+import { isExcused, needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass } from '#teach/class/submission';
 
 import type { Assignment } from './course';
+import { type ScoredWork, reasonsToCheck } from './reasons-to-check';
 import { rounded } from './score';
-import { secondLook } from './second-look';
 import {
-  type WorkTiming,
   checkedMaximum,
   droppedNotes,
+  excuseNote,
   handNote,
   passedTests,
   withHandPoints,
@@ -19,18 +20,16 @@ import {
 
 /** Adds the scores to the results of a class. The points stay as they are. */
 export function withScores(results: ClassResults, found: FoundClass, assignment: Assignment | undefined): ClassResults {
-  const withLook = (result: SubmissionResult, timing?: WorkTiming): SubmissionResult => {
-    const { state, repository, byHand } = result;
-    if (state !== 'graded' || byHand?.score !== undefined) return result;
-    const toCheck = secondLook(result, assignment && timing && { assignment, timing, repository });
-    return toCheck === undefined ? result : { ...result, toCheck };
-  };
-  if (assignment === undefined) return { ...results, submissions: results.submissions.map((each) => withLook(each)) };
+  if (assignment === undefined) return { ...results, submissions: results.submissions.map((each) => checked(each)) };
   const byKey = new Map(found.submissions.map((submission) => [submission.key, submission]));
   const scored = (result: SubmissionResult): SubmissionResult => {
     const submission = byKey.get(result.key);
     const { byHand } = result;
-    const handNotes = byHand === undefined ? [] : [handNote(byHand)];
+    // All members of a group read these notes, so they say nothing that concerns only one of them.
+    const handNotes = [
+      ...(byHand === undefined ? [] : [handNote(byHand)]),
+      ...(isExcused(result) ? [excuseNote({})] : []),
+    ];
     const best = submission?.rivals?.attempts.find(
       ({ attempt, repository }) =>
         attempt!.number === result.attempt!.number && repository?.commit === result.repository?.commit,
@@ -44,10 +43,10 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
     const score = withHandPoints(work.score, byHand);
     const days = timing.daysLate ?? 0;
     const otherNotes = result.notes.filter((note) => !timing.notes.includes(note));
-    const isOpen = days > 0 && score === undefined;
+    const isOpen = days > 0 && score === undefined && needsScore(result);
     return {
-      ...withLook(result, timing),
-      score,
+      ...checked(result, { ...work, assignment, repository: result.repository }, score),
+      score: result.personal?.every(({ state }) => state === 'excused') === true ? undefined : score,
       lateness:
         days === 0 || work.score === undefined ? undefined : { days, penalty: rounded(work.before - work.score) },
       leftToTerm: isOpen ? 'The work is late, and the late budget of the term decides its penalty.' : undefined,
@@ -62,6 +61,11 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
     courseProblems: found.courseProblems,
     possibleScore: checkedMaximum(assignment, results.tests),
   };
+}
+
+function checked(result: SubmissionResult, work?: ScoredWork, score?: number): SubmissionResult {
+  const toCheck = result.state === 'graded' && needsScore(result) ? reasonsToCheck(result, work, score) : undefined;
+  return toCheck === undefined ? result : { ...result, toCheck };
 }
 
 /** Identifies the instructor's tests that this process uses; `undefined` if there are none. */

@@ -4,12 +4,14 @@ import { basename, isAbsolute } from 'node:path';
 import type { Attempt } from '#teach/class/downloads/student';
 import type { HandInOptions, LastChange, RepositoryCommit } from '#teach/hand-in/hand-in';
 
-import type { Assignment, StudentSettings } from './course';
+import type { Assignment, PersonalSettings, StudentSettings } from './course';
 import { type Timeliness, ON_TIME, latenessAt } from './score';
 import { instantsOf, plusDays, timeText } from './times';
 
-/** The settings of one row. */
-export interface RowSettings extends Omit<StudentSettings, 'id' | 'place'> {
+/** The settings of one row. Its `byHand` is for all members of a group. */
+export interface RowSettings extends Omit<StudentSettings, 'id' | 'place' | 'excuse'> {
+  /** For the student, or for each member of the group. Missing if nobody has such settings. */
+  readonly personal?: readonly PersonalSettings[];
   /** The days or hours that the student's late budget still has. Only `term` knows this. */
   readonly budgetLeft?: number;
 }
@@ -96,6 +98,12 @@ function ruleText(commit: HandInOptions['commit'], competesFrom: number | undefi
     return `revision ${commit.revision}${commit.until ? ` until ${commit.until.toISOString()}` : ''}`;
   const best = competesFrom === undefined ? '' : `best from ${new Date(competesFrom).toISOString()} `;
   return `${best}until ${commit.before.toISOString()}`;
+}
+
+/** The instant until which a rule of `commitRule` accepts commits; `undefined` if it has no such limit. */
+export function limitOfRule(rule: string): number | undefined {
+  const time = /\buntil (\S+)$/.exec(rule)?.[1];
+  return time === undefined ? undefined : Date.parse(time);
 }
 
 /** With `attempt: best`, a late commit competes with the last commit before its late day. */

@@ -12,6 +12,8 @@ export interface Assignment {
   readonly hasGuesses: boolean;
   /** The late time that a student can spend in the term. It is the same for all assignments of a file. */
   readonly lateBudget?: LateBudget;
+  /** The students who have left the course. They are the same for all assignments of a file. */
+  readonly withdrawn?: readonly NamedStudent[];
   /** Empty if all scores are given by hand, as for an exam. */
   readonly parts: readonly WeightedParts[];
   /** The highest score of an assignment without parts. */
@@ -62,7 +64,7 @@ export interface LateBudget {
   readonly unit: 'day' | 'hour';
   readonly amount: number;
   /** The students who have another amount. */
-  readonly students: readonly { readonly id: string; readonly place: Place; readonly amount: number }[];
+  readonly students: readonly (NamedStudent & { readonly amount: number })[];
 }
 
 /** A score or a correction that the instructor has entered. */
@@ -75,10 +77,26 @@ export interface HandPoints {
   readonly reason: string;
 }
 
-export interface StudentSettings {
+/** The assignment does not count for a student. */
+export interface Excuse {
+  readonly reason?: string;
+}
+
+/** What applies to one person, even if they have worked in a group. */
+export interface PersonalSettings {
+  readonly byHand?: HandPoints;
+  readonly excuse?: Excuse;
+  readonly isWithdrawn?: boolean;
+}
+
+/** An entry of `students`. */
+export interface NamedStudent {
   /** An id, an email address, a login, a name or the key of a row. */
   readonly id: string;
   readonly place: Place;
+}
+
+export interface StudentSettings extends NamedStudent, Omit<PersonalSettings, 'isWithdrawn'> {
   /** The student's own deadline with the grace period, in milliseconds since 1970. */
   readonly extension?: number;
   /** The time of the hand-in, in milliseconds since 1970. It replaces the times of the download and of the commit. */
@@ -87,7 +105,6 @@ export interface StudentSettings {
   readonly use?: string;
   /** The branch, tag or commit that counts in the student's repository. */
   readonly revision?: string;
-  readonly byHand?: HandPoints;
 }
 
 /** A file with tests of the instructor's own. */

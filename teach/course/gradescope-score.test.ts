@@ -26,6 +26,32 @@ test('an extension applies to the group of its student, and the archive does not
   expect(JSON.stringify(policy)).not.toMatch(/example/i);
 });
 
+describe("Gradescope's own dates", () => {
+  const due = (day: number) => ({ due_date: `2027-03-${day}T03:00:00.000000-07:00` });
+  /** The hand-in is 0.4 s after the due date of March 30. */
+  const gradeWith = (common: number, ...own: number[]) =>
+    scoredGrade({ tests }, policy, {
+      ...of(),
+      assignment: due(common),
+      users: own.map((day) => ({ assignment: due(day) })),
+    });
+
+  test("a student's later due date is an extension for their group, and includes its whole minute", () => {
+    expect(gradeWith(27, 27, 30).score).toBe(20);
+  });
+
+  test('the due date of the class does not replace that of the course file, and the result names both', () => {
+    expect(gradeWith(31, 31)).toMatchObject({
+      score: 16,
+      output: expect.stringContaining('another due date, 2027-03-31'),
+    });
+  });
+
+  test('a due date before the deadline of the course file takes no time away', () => {
+    expect(gradeWith(10, 11).score).toBe(16);
+  });
+});
+
 test('the output does not reveal the results of tests that are not visible', () => {
   const hidden = tests.map((each) => ({ ...each, visibility: 'after_published' }));
   expect(scoredGrade({ tests: hidden }, policy, of('bob@example.edu')).output).not.toMatch(/score/i);

@@ -11,7 +11,7 @@ import {
   scoreOf,
   weighted,
 } from './score';
-import { instantsOf } from './times';
+import { endOfMinute, instantsOf, timeText } from './times';
 
 export interface GradescopePolicy extends Scoring {
   readonly salt: string;
@@ -21,7 +21,13 @@ export interface GradescopePolicy extends Scoring {
 /** The fields of `/autograder/submission_metadata.json` that decide how late a submission is. */
 export interface SubmissionMetadata {
   readonly created_at?: string;
-  readonly users?: readonly { readonly email?: string }[];
+  readonly assignment?: GradescopeDates;
+  /** Each user has their own dates, which include an extension. Gradescope's manual does not list this field. */
+  readonly users?: readonly { readonly email?: string; readonly assignment?: GradescopeDates | null }[];
+}
+
+interface GradescopeDates {
+  readonly due_date?: string | null;
 }
 
 export interface GradescopeTest {
@@ -85,7 +91,7 @@ function pointsOf({ number }: GradescopeTest, points: number): TestPoints {
 /** The time is that of the submission, never the present: an instructor can run the autograder again later. */
 function latenessIn(
   policy: GradescopePolicy,
-  { created_at: created = '', users = [] }: SubmissionMetadata,
+  { created_at: created = '', assignment, users = [] }: SubmissionMetadata,
 ): Timeliness {
   if (policy.deadline === undefined) return ON_TIME;
   const time = instantsOf(created, policy.zone)?.[0];
@@ -93,5 +99,25 @@ function latenessIn(
     throw new Error('The assignment has a deadline, but submission_metadata.json has no valid created_at.');
   const hashes = users.map(({ email }) => hashOfEmail(email ?? '', policy.salt));
   const own = policy.extensions.filter(({ emailHash }) => hashes.includes(emailHash)).map(({ deadline }) => deadline);
-  return latenessAt(policy, { time, event: 'Handed in', extension: own.length === 0 ? undefined : Math.max(...own) });
+  const common = dueAt(assignment, policy);
+  // Only a date that is later than that of the class is an extension. For the class, the course file decides.
+  const granted = users
+    .flatMap((user) => dueAt(user.assignment, policy) ?? [])
+    .filter((due) => due > (common ?? -Infinity))
+    .map((due) => due + (policy.late.graceMinutes ?? 0) * 60_000);
+  const latest = Math.max(...own, ...granted);
+  const lateness = latenessAt(policy, {
+    time,
+    event: 'Handed in',
+    extension: latest > policy.deadline ? latest : undefined,
+  });
+  if (lateness.penaltyPercent === 0 || common === undefined || time > common) return lateness;
+  const note = `Gradescope shows another due date, ${timeText(common, policy.zone)}. Ask your instructor which is right.`;
+  return { ...lateness, notes: [...lateness.notes, note] };
+}
+
+/** A due date includes its whole minute, like a deadline of the course file. */
+function dueAt(dates: GradescopeDates | null | undefined, { zone }: Scoring): number | undefined {
+  const instant = instantsOf(dates?.due_date ?? '', zone)?.[0];
+  return instant === undefined ? undefined : endOfMinute(instant);
 }

@@ -4,9 +4,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import type { Identity } from '#teach/class/downloads/student';
+import { needsScore } from '#teach/class/personal-grades';
+import type { SubmissionOrigin } from '#teach/class/results';
 
 import type { RowSettings } from './counting-work';
-import type { Assignment, CourseProblem, LateBudget, StudentSettings } from './course';
+import type { Assignment, CourseProblem, LateBudget, NamedStudent, PersonalSettings, StudentSettings } from './course';
+import { type KnownGroup, indexOfPerson } from './group-members';
 import { withPlainLayout } from './pasted-text';
 import type { Timeliness } from './score';
 
@@ -14,6 +17,7 @@ export interface KnownRow {
   readonly key: string;
   /** The student or the members of the group, as the download and the roster know them. */
   readonly identities: readonly Identity[];
+  readonly group?: KnownGroup;
   /** Whether the student is on the roster, and has handed in nothing. */
   readonly isMissing?: boolean;
 }
@@ -30,11 +34,12 @@ const NOTHING_TO_REPLACE =
 const NOBODY = 'No student has this id, email address, login, name or key. Correct the entry, or remove it.';
 
 /**
- * A group has the longest extension of its members.
+ * A group has the longest extension of its members. Points by hand and an excuse reach only the member whom the entry
+ * names.
  *
  * @throws UsageError if an entry names several rows, or if two entries disagree about one row
  */
-export function matchSettings({ students }: Assignment, rows: readonly KnownRow[]): MatchedSettings {
+export function matchSettings({ students, withdrawn = [] }: Assignment, rows: readonly KnownRow[]): MatchedSettings {
   const found = new Map(students.map((entry) => [entry, rowNamedBy(entry, rows)]));
   const problems = students
     .filter((entry) => found.get(entry) === undefined)
@@ -42,12 +47,12 @@ export function matchSettings({ students }: Assignment, rows: readonly KnownRow[
       subject: `${place}: ${id}`,
       reason: byHand?.score === undefined ? NOBODY : `${NOBODY} A student without a hand-in needs a --roster.`,
     }));
-  const settings = rows.map((row) =>
-    merged(
-      row,
-      students.filter((entry) => found.get(entry) === row),
-    ),
-  );
+  // Someone who has left the course is often in no row. So only `term`, which knows all people, checks these entries.
+  const left = withdrawn.filter((entry) => rowsNamedBy(entry, rows).length === 1);
+  const settings = rows.map((row) => {
+    const entries = students.filter((entry) => found.get(entry) === row);
+    return { ...sharedSettings(row, entries), ...personalSettings(row, entries, left) };
+  });
   const unused = students
     .filter((entry) => entry.use !== undefined && found.get(entry)?.isMissing === true)
     .map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOTHING_TO_REPLACE }));
@@ -73,48 +78,113 @@ export function matchBudgets(
   return { amounts, problems: unknown.map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOBODY })) };
 }
 
+/**
+ * The rows of the students who have left the course, and the entries that name nobody.
+ *
+ * @throws UsageError if an entry names several rows
+ */
+export function matchWithdrawn(
+  { withdrawn = [] }: Assignment,
+  rows: readonly KnownRow[],
+): { rows: readonly KnownRow[]; problems: readonly CourseProblem[] } {
+  const found = withdrawn.map((entry) => rowNamedBy(entry, rows));
+  const unknown = withdrawn.filter((_, i) => found[i] === undefined);
+  return {
+    rows: found.filter((row) => row !== undefined),
+    problems: unknown.map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOBODY })),
+  };
+}
+
 /** The rows that can get no score, because their time is unknown. */
 export function undatedProblems(
-  rows: readonly ({ key: string; timing?: Timeliness } & Pick<RowSettings, 'byHand'>)[],
+  rows: readonly (SubmissionOrigin & { timing?: Timeliness })[],
 ): readonly CourseProblem[] {
-  return rows.flatMap(({ key, timing, byHand }) =>
-    timing?.daysLate === null && byHand?.score === undefined ? { subject: key, reason: timing.notes.join(' ') } : [],
+  return rows.flatMap((row) =>
+    row.timing?.daysLate === null && needsScore(row) ? { subject: row.key, reason: row.timing.notes.join(' ') } : [],
   );
 }
 
-function rowNamedBy(
-  { id, place }: Pick<StudentSettings, 'id' | 'place'>,
-  rows: readonly KnownRow[],
-): KnownRow | undefined {
+function isNamed({ id }: NamedStudent, identities: readonly Identity[]): boolean {
   const wanted = folded(id);
-  const isNamed = (text?: string): boolean => text !== undefined && folded(text) === wanted;
-  const named = rows.filter(
-    ({ key, identities }) =>
-      isNamed(key) || identities.some((each) => [each.id, each.email, each.login, each.name].some(isNamed)),
-  );
+  const texts = identities.flatMap((each) => [each.id, each.email, each.login, each.name]);
+  return texts.some((text) => text !== undefined && folded(text) === wanted);
+}
+
+function rowsNamedBy(entry: NamedStudent, rows: readonly KnownRow[]): readonly KnownRow[] {
+  return rows.filter(({ key, identities }) => isNamed(entry, [{ name: key }, ...identities]));
+}
+
+function rowNamedBy(entry: NamedStudent, rows: readonly KnownRow[]): KnownRow | undefined {
+  const named = rowsNamedBy(entry, rows);
   if (named.length <= 1) return named[0];
   const keys = named.map(({ key }) => key).join(', ');
-  throw new UsageError(visibleText(`${place}: ${id}: this names several rows: ${keys}. Use an id that only one has.`));
+  throw new UsageError(
+    visibleText(`${entry.place}: ${entry.id}: this names several rows: ${keys}. Use an id that only one has.`),
+  );
 }
 
-function merged({ key }: KnownRow, entries: readonly StudentSettings[]): RowSettings {
-  const only = <Field extends 'use' | 'submitted' | 'revision' | 'byHand'>(
-    field: Field,
-  ): StudentSettings[Field] | undefined => {
-    const [first, ...others] = entries.filter((entry) => entry[field] !== undefined);
-    const other = others.find((entry) => !isDeepStrictEqual(entry[field], first![field]));
-    if (other === undefined) return first?.[field];
-    const name = field === 'byHand' ? 'score, add or reason' : field;
-    throw new UsageError(`${other.place}: ${name}: ${first!.place} has another value for the row ${key}. Keep one.`);
-  };
+/** The position of the member whom an entry of this row names; `undefined` if it names the whole row. */
+function memberNamedBy(entry: NamedStudent, { key, group }: KnownRow): number | undefined {
+  if (group === undefined) return undefined;
+  const named = group.members.flatMap((identities, i) => (isNamed(entry, identities) ? [i] : []));
+  if (named.length === 1) return named[0];
+  if (named.length === 0 && isNamed(entry, [{ name: key }])) return undefined;
+  // The download can have a member's name in another order than the roster.
+  const member = indexOfPerson({ name: entry.id }, group.members);
+  const names = group.names.map((name) => ({ name }));
+  if (member !== undefined || (named.length === 0 && isNamed(entry, names))) return member;
+  throw new UsageError(
+    visibleText(
+      `${entry.place}: ${entry.id}: it is not certain which member of the group ${key} this is. ` +
+        `Name one member as the roster does, or write ${key} for all members.`,
+    ),
+  );
+}
+
+/** The value on which all entries that have this field agree. */
+function onlyValue<Field extends 'use' | 'submitted' | 'revision' | 'byHand'>(
+  { key }: KnownRow,
+  entries: readonly StudentSettings[],
+  field: Field,
+): StudentSettings[Field] | undefined {
+  const [first, ...others] = entries.filter((entry) => entry[field] !== undefined);
+  const other = others.find((entry) => !isDeepStrictEqual(entry[field], first![field]));
+  if (other === undefined) return first?.[field];
+  const name = field === 'byHand' ? 'score, add or reason' : field;
+  throw new UsageError(`${other.place}: ${name}: ${first!.place} has another value for the row ${key}. Keep one.`);
+}
+
+/** The settings that choose the work and its time. A group has only one hand-in, so its members share them. */
+function sharedSettings(row: KnownRow, entries: readonly StudentSettings[]): RowSettings {
   const extensions = entries.flatMap(({ extension }) => extension ?? []);
   return {
     extension: extensions.length === 0 ? undefined : Math.max(...extensions),
-    submitted: only('submitted'),
-    use: only('use'),
-    revision: only('revision'),
-    byHand: only('byHand'),
+    submitted: onlyValue(row, entries, 'submitted'),
+    use: onlyValue(row, entries, 'use'),
+    revision: onlyValue(row, entries, 'revision'),
   };
+}
+
+/** Points by hand that each member has are those of the row, so that the group's page shows them. */
+function personalSettings(
+  row: KnownRow,
+  entries: readonly StudentSettings[],
+  withdrawn: readonly NamedStudent[],
+): Pick<RowSettings, 'byHand' | 'personal'> {
+  const decided = entries.filter(({ byHand, excuse }) => (byHand ?? excuse) !== undefined);
+  const entriesOf = (member?: number): StudentSettings[] =>
+    decided.filter((entry) => memberNamedBy(entry, row) === member);
+  const members = row.group?.members ?? [[{ name: row.key }, ...row.identities]];
+  const points = members.map((_, i) => onlyValue(row, entriesOf(i), 'byHand'));
+  const common = points.every((each) => isDeepStrictEqual(each, points[0])) ? points[0] : undefined;
+  const byHand = onlyValue(row, entriesOf(undefined), 'byHand') ?? common;
+  const personal = members.map((identities, i): PersonalSettings => ({
+    byHand: isDeepStrictEqual(points[i], byHand) ? undefined : points[i],
+    excuse: [...entriesOf(i), ...entriesOf(undefined)].find(({ excuse }) => excuse !== undefined)?.excuse,
+    isWithdrawn: withdrawn.some((entry) => isNamed(entry, identities)) || undefined,
+  }));
+  const isEmpty = personal.flatMap(Object.values).every((value) => value === undefined);
+  return { byHand, personal: isEmpty ? undefined : personal };
 }
 
 /** A name that was pasted can have other spaces, hyphens and apostrophes than the roster. */

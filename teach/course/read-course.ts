@@ -8,9 +8,9 @@ import { UsageError } from '#grader/usage-error';
 import { NotText, decodeText } from '#kit/decode-text';
 import { LABS, PARTS, PART_FOLDERS, partsNamed } from '#kit/parts';
 
-import type { Assignment, LateBudget, OwnTestFile, StudentSettings, WeightedParts } from './course';
+import type { Assignment, LateBudget, NamedStudent, OwnTestFile, StudentSettings, WeightedParts } from './course';
 import { withPlainLayout, withPlainPunctuation } from './pasted-text';
-import { examOf, handPointsOf } from './read-hand-points';
+import { HAND_KEYS, examOf, handSettingsOf } from './read-hand-points';
 import { NO_LATE_WORK, budgetOf, lateOf } from './read-late';
 import { Setting, suggest } from './setting';
 import { endOf, instantsOf, plusDays, timeText } from './times';
@@ -19,6 +19,7 @@ interface Course {
   readonly zone: string;
   readonly hasGuesses: boolean;
   readonly lateBudget?: LateBudget;
+  readonly withdrawn: readonly NamedStudent[];
   /** The folder of the course file, where its paths start. */
   readonly folder: string;
 }
@@ -53,12 +54,22 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   const entries = assignments?.entries() ?? [];
   if (entries.length === 0) root.refuse('it has no assignments. Add one below the key assignments.');
   const hasGuesses = guesses?.oneOf(['true', 'false']) !== 'false';
-  const lateBudget = budgetOf(fields['late-budget'], fields.students);
-  const course = { zone, hasGuesses, lateBudget, folder: dirname(resolve(file)) };
+  const students = fields.students?.entries().map(termStudentOf) ?? [];
+  const budgets = students.flatMap(({ id, place, budget }) => (budget === undefined ? [] : [{ id, place, budget }]));
+  const lateBudget = budgetOf(fields['late-budget'], budgets);
+  const withdrawn = students.filter(({ isWithdrawn }) => isWithdrawn).map(({ id, place }) => ({ id, place }));
+  const course = { zone, hasGuesses, lateBudget, withdrawn, folder: dirname(resolve(file)) };
   const all = entries.map((entry) => assignmentOf(entry, course));
   if (all.every(({ late }) => late.budget === undefined))
     fields['late-budget']?.refuse("no assignment can use it. Add 'late: { penalty: 10%, last-day: 3 }' to one.");
   return all;
+}
+
+/** An entry of `students` at the top level. */
+function termStudentOf(entry: Setting): NamedStudent & { budget?: Setting; isWithdrawn: boolean } {
+  const { 'late-budget': budget, withdrawn } = entry.fields(['late-budget', 'withdrawn']);
+  if ((budget ?? withdrawn) === undefined) entry.refuse('late-budget or withdrawn is missing.');
+  return { id: entry.key, place: entry.place, budget, isWithdrawn: withdrawn?.oneOf(['true', 'false']) === 'true' };
 }
 
 const KEYS = [
@@ -78,8 +89,8 @@ const KEYS = [
 
 function assignmentOf(setting: Setting, course: Course): Assignment {
   const fields = setting.fields(KEYS);
-  const { zone, hasGuesses, lateBudget } = course;
-  const common = { name: setting.key, place: setting.place, zone, hasGuesses, lateBudget };
+  const { zone, hasGuesses, lateBudget, withdrawn } = course;
+  const common = { name: setting.key, place: setting.place, zone, hasGuesses, lateBudget, withdrawn };
   if (fields.parts === undefined && fields['out-of'] !== undefined) return { ...common, ...examOf(setting) };
   const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS));
   (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');
@@ -130,7 +141,7 @@ function partsOf(setting: Setting): readonly WeightedParts[] {
 }
 
 function studentOf(setting: Setting, deadline: number | undefined, course: Course): StudentSettings {
-  const fields = setting.fields(['extension', 'submitted', 'use', 'revision', 'score', 'add', 'reason']);
+  const fields = setting.fields(['extension', 'submitted', 'use', 'revision', ...HAND_KEYS]);
   const { extension, submitted, use, revision } = fields;
   if (deadline === undefined) (extension ?? submitted)?.refuse(NEEDS_DEADLINE);
   return {
@@ -140,7 +151,7 @@ function studentOf(setting: Setting, deadline: number | undefined, course: Cours
     submitted: submitted && instantOf(submitted, course),
     use: use && useOf(use, course),
     revision: revision?.text(),
-    byHand: handPointsOf(fields),
+    ...handSettingsOf(fields),
   };
 }
 

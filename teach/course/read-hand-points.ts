@@ -1,12 +1,20 @@
-/** Reads the points that an instructor gives by hand: a regrade, and an assignment without parts, such as an exam. */
-import type { Assignment, HandPoints, StudentSettings } from './course';
+/** Reads what an instructor decides by hand: a regrade, an excuse, and an assignment without parts, such as an exam. */
+import type { Assignment, HandPoints, PersonalSettings, StudentSettings } from './course';
 import { NO_LATE_WORK } from './read-late';
 import type { Setting } from './setting';
 
-type HandFields = Partial<Record<'score' | 'add' | 'reason', Setting>>;
+export const HAND_KEYS = ['score', 'add', 'excused', 'reason'] as const;
 
-/** @param commonReason the reason of the assignment, for entries without their own */
-export function handPointsOf({ score, add, reason }: HandFields, commonReason?: Setting): HandPoints | undefined {
+type HandFields = Partial<Record<(typeof HAND_KEYS)[number], Setting>>;
+
+/** @param commonReason the reason of the assignment, for points without their own */
+export function handSettingsOf(fields: HandFields, commonReason?: Setting): PersonalSettings {
+  if (fields.excused?.oneOf(['true', 'false']) !== 'true') return { byHand: handPointsOf(fields, commonReason) };
+  (fields.score ?? fields.add)?.refuse('excused work has no score. Keep one of the two keys.');
+  return { excuse: { reason: fields.reason?.text() } };
+}
+
+function handPointsOf({ score, add, reason }: HandFields, commonReason?: Setting): HandPoints | undefined {
   const points = score ?? add;
   if (points === undefined) return reason?.refuse('this has no effect without score or add.');
   return {
@@ -20,9 +28,9 @@ export function examOf(setting: Setting): Omit<Assignment, 'name' | 'place' | 'z
   const fields = setting.fields(['out-of', 'reason', 'students']);
   const outOf = scoreIn(fields['out-of']!);
   const students = (fields.students?.entries() ?? []).map((entry): StudentSettings => {
-    const own = entry.isMap ? entry.fields(['score', 'add', 'reason']) : { score: entry };
-    if (own.score === undefined) entry.refuse('score is missing.');
-    return { id: entry.key, place: entry.place, byHand: handPointsOf(own, fields.reason) };
+    const own: HandFields = entry.isMap ? entry.fields(HAND_KEYS) : { score: entry };
+    if (own.score === undefined && own.excused?.text() !== 'true') entry.refuse('score is missing.');
+    return { id: entry.key, place: entry.place, ...handSettingsOf(own, fields.reason) };
   });
   return {
     ...{ outOf, students, parts: [], dropped: [], tests: [] },

@@ -1,18 +1,17 @@
 /** Reads the keys about late work: the budget of the term, and `late` of an assignment. */
-import type { LateBudget, LatePolicy } from './course';
+import type { LateBudget, LatePolicy, NamedStudent } from './course';
 import type { Setting } from './setting';
 
 export const NO_LATE_WORK: LatePolicy = { freeDays: 0, penaltyPercent: 0, lastDay: 0 };
 
-/** @param students the key `students` at the top level */
-export function budgetOf(setting: Setting | undefined, students: Setting | undefined): LateBudget | undefined {
-  if (setting === undefined)
-    return students?.refuse('at the top level, this needs late-budget. Other settings belong below an assignment.');
+/** @param students the students who have a budget of their own, each with that setting */
+export function budgetOf(
+  setting: Setting | undefined,
+  students: readonly (NamedStudent & { readonly budget: Setting })[],
+): LateBudget | undefined {
+  if (setting === undefined) return students[0]?.budget.refuse('this needs late-budget at the top level.');
   const unit = /hours?$/.test(setting.text()) ? 'hour' : 'day';
-  const own = (students?.entries() ?? []).map((entry) => {
-    const field = entry.fields(['late-budget'])['late-budget'] ?? entry.refuse('late-budget is missing.');
-    return { id: entry.key, place: entry.place, amount: amountOf(field, unit) };
-  });
+  const own = students.map(({ id, place, budget }) => ({ id, place, amount: amountOf(budget, unit) }));
   return { unit, amount: amountOf(setting, unit), students: own };
 }
 

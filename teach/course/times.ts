@@ -31,6 +31,10 @@ export function endOf(instant: number, text: string): number {
     .toMillis();
 }
 
+export function endOfMinute(instant: number): number {
+  return DateTime.fromMillis(instant, { zone: 'utc' }).endOf('minute').toMillis();
+}
+
 /** The same time of day, some days later. A day has 23 or 25 hours when the clocks change. */
 export function plusDays(instant: number, days: number, zone: string): number {
   return days === 0 ? instant : DateTime.fromMillis(instant, { zone }).plus({ days }).toMillis();

@@ -5,7 +5,7 @@ import { visibleText } from '#kit/visible-text';
 import type { ClassTest, SubmissionResult } from '#teach/class/results';
 
 import { type DatedWork, type RowSettings, latenessOf } from './counting-work';
-import type { Assignment, HandPoints } from './course';
+import type { Assignment, Excuse, HandPoints } from './course';
 import { type Timeliness, rounded, weighted } from './score';
 import { suggest } from './setting';
 
@@ -104,7 +104,10 @@ export function bestOf<Scored extends WorkScore>(attempts: readonly Scored[]): S
 }
 
 /** The score after a regrade; `undefined` if points are added to a score that is not known. */
-export function withHandPoints(score: number | undefined, byHand: HandPoints | undefined): number | undefined {
+export function withHandPoints(
+  score: number | undefined,
+  byHand: Omit<HandPoints, 'reason'> | undefined,
+): number | undefined {
   const base = byHand?.score ?? score;
   return base === undefined ? undefined : Math.max(0, rounded(base + (byHand?.add ?? 0)));
 }
@@ -112,7 +115,15 @@ export function withHandPoints(score: number | undefined, byHand: HandPoints | u
 /** `By hand: score 18. Reason: …` */
 export function handNote({ score, add, reason }: HandPoints): string {
   const words = [score === undefined ? [] : `score ${score}`, add === undefined ? [] : `${add < 0 ? '' : '+'}${add}`];
-  return `By hand: ${words.flat().join(', ')}. Reason: ${reason}${/[.!?]$/.test(reason) ? '' : '.'}`;
+  return `By hand: ${words.flat().join(', ')}. ${reasonSentence(reason)}`;
+}
+
+export function excuseNote({ reason }: Excuse): string {
+  return `Excused: this assignment does not count.${reason === undefined ? '' : ` ${reasonSentence(reason)}`}`;
+}
+
+function reasonSentence(reason: string): string {
+  return `Reason: ${reason}${/[.!?]$/.test(reason) ? '' : '.'}`;
 }
 
 export function droppedNotes({ dropped }: Assignment): string[] {

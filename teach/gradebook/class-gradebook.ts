@@ -2,6 +2,7 @@
 import { EXIT } from '#cli/exit-codes';
 import type { Selection } from '#grader/run/plan/plan';
 import type { Identity, Student } from '#teach/class/downloads/student';
+import { gradeOf } from '#teach/class/personal-grades';
 import type { ClassResults } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
 import { type Summary, withRemarks } from '#teach/class/summary';
@@ -10,6 +11,7 @@ import { rounded, weighted } from '#teach/course/score';
 import { worksheetTime } from '#teach/course/worksheet-time';
 
 import { writeFeedback } from './feedback';
+import type { Grade } from './gradebook';
 import { type RosterMatch, isReplaced } from './match-roster';
 import type { Person, Roster } from './roster';
 
@@ -108,12 +110,27 @@ export function writeGradebook(summary: Summary, found: FoundClass, results: Cla
   const { submissions, possible, possibleScore } = results;
   const graded = submissions.filter(({ state }) => state === 'graded');
   const byKey = new Map(graded.map(({ key, earned, score }) => [key, possibleScore === undefined ? earned : score]));
-  const grades = found.submissions.map(({ key }) => byKey.get(key));
+  const grades = found.submissions.map((row): Grade => {
+    const grade = byKey.get(row.key);
+    return grade === undefined ? undefined : (member) => gradeOf(member, row, grade);
+  });
   const { lines, isComplete } = found.gradebook.write(out, grades, possibleScore ?? possible);
   const exitCode = !isComplete && summary.exitCode === EXIT.pass ? EXIT.failed : summary.exitCode;
   const rows = found.gradebook.students.flatMap((student, i) => {
     const result = submissions.find(({ key }) => key === found.submissions[i]!.key);
     return result === undefined || isReplaced(found.gradebook!.match?.students[i]) ? [] : [{ student, result }];
   });
-  return withRemarks({ ...summary, exitCode }, [...lines, ...writeFeedback(out, rows)]);
+  return withRemarks({ ...summary, exitCode }, [...personalRemarks(results), ...lines, ...writeFeedback(out, rows)]);
+}
+
+/** The pages and `class.csv` have one score per group, so the instructor must learn who gets another one. */
+function personalRemarks({ submissions }: ClassResults): string[] {
+  const names = submissions.flatMap(({ personal = [] }) =>
+    personal.flatMap(({ name, points }) => (points ? name : [])),
+  );
+  if (names.length === 0) return [];
+  return [
+    `Points by hand for one member of a group: ${names.join('; ')}. They are in the file to import and in the pages ` +
+      "of npx typekv term, but not in the group's score. To give them to all members, add the same entry for each.",
+  ];
 }

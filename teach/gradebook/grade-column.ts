@@ -1,7 +1,7 @@
 /** Chooses the one column of the gradebook that gets the grades. */
 import { UsageError } from '#grader/usage-error';
 
-import type { Roster, RosterFormat } from './roster';
+import type { Person, Roster, RosterFormat } from './roster';
 
 export interface GradeColumn {
   /** The header as the platform needs it, which has the id of an existing column. */
@@ -34,6 +34,11 @@ export function chooseColumn(format: RosterFormat, roster: Roster | undefined, n
   if (column.obstacle !== undefined)
     throw new UsageError(`The column "${column.header}" cannot take the grades: ${column.obstacle}.`);
   return column;
+}
+
+/** Whether the gradebook has the mark of an excuse, instead of a grade, in a person's cell of this column. */
+export function isExcusedIn({ index = -1 }: GradeColumn, { cells }: Person): boolean {
+  return /^(?:EX|Excused|Exempt)$/i.test(cells[index] ?? '');
 }
 
 export function headersOf(columns: readonly GradeColumn[]): string {

@@ -7,12 +7,21 @@ import { stringify } from 'csv-stringify/sync';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
 import { removeIfExists } from '#server/system/files';
-import type { Student } from '#teach/class/downloads/student';
+import type { Identity, Student } from '#teach/class/downloads/student';
+import { indexOfPerson } from '#teach/course/group-members';
 
-import { type GradeColumn, chooseColumn, gradeColumns, headersOf, numberIn, worksheetColumn } from './grade-column';
+import {
+  type GradeColumn,
+  chooseColumn,
+  gradeColumns,
+  headersOf,
+  isExcusedIn,
+  numberIn,
+  worksheetColumn,
+} from './grade-column';
 import { IMPORT_FORMATS, type Recipient, isHarmlessKey } from './import-formats';
 import { PLATFORM_OF_IDS, type RosterMatch, matchRoster } from './match-roster';
-import type { Roster } from './roster';
+import type { Person, Roster } from './roster';
 
 export interface GradebookOptions {
   /** From `readRoster`. */
@@ -29,6 +38,9 @@ export interface WrittenGradebook {
   /** False if a grade is not in the file, because the platform could not find its person. */
   readonly isComplete: boolean;
 }
+
+/** The grade of a hand-in, or a function that gives that of each member. `undefined` is no grade. */
+export type Grade = number | undefined | ((member: Identity) => number | undefined);
 
 type Format = keyof typeof IMPORT_FORMATS;
 
@@ -71,6 +83,11 @@ export class Gradebook {
     };
   }
 
+  /** Whether the roster marks a person as excused in the column that gets the grades. */
+  excuses(person: Person): boolean {
+    return this.target !== undefined && isExcusedIn(this.target.column, person);
+  }
+
   /** Says which column will get the grades, if they have this maximum. */
   describe(possible: number): string[] {
     if (this.target === undefined) {
@@ -96,10 +113,10 @@ export class Gradebook {
    * Writes the file for the platform into the folder `out`. A person without a grade has no row in it: Canvas and
    * Moodle would delete an existing grade for an empty cell.
    *
-   * @param grades one per student, in the order of the constructor; undefined for a student without a grade
+   * @param grades one per student, in the order of the constructor
    * @param possible the maximum of the grades
    */
-  write(out: string, grades: readonly (number | undefined)[], possible: number): WrittenGradebook {
+  write(out: string, grades: readonly Grade[], possible: number): WrittenGradebook {
     for (const platform of ['canvas', 'moodle', 'blackboard', 'brightspace'])
       removeIfExists(join(out, `import-${platform}.csv`));
     if (this.target === undefined) return { lines: this.describe(possible), isComplete: true };
@@ -110,17 +127,19 @@ export class Gradebook {
       column,
       possible: column.possible ?? max,
     });
-    const entries = grades.flatMap((points, i) => {
-      if (points === undefined) return [];
-      const grade = Math.round((possible === 0 ? 0 : (points * max) / possible) * 100) / 100;
-      return this.recipients(i).map((recipient) => {
+    const entries = grades.flatMap((given, i) => {
+      if (given === undefined) return [];
+      return this.recipients(i).flatMap((recipient) => {
+        const points = typeof given === 'number' ? given : given(recipient.member);
+        if (points === undefined) return [];
+        const grade = Math.round((possible === 0 ? 0 : (points * max) / possible) * 100) / 100;
         const old = recipient.person?.cells[column.index ?? -1] ?? '';
-        return { recipient, grade, old, key: format.keyOf(recipient) ?? '' };
+        return [{ recipient, grade, old, key: format.keyOf(recipient) ?? '' }];
       });
     });
     const isUnique = (key: string): boolean => entries.filter((entry) => entry.key === key).length === 1;
     const unknown = entries.filter(({ key }) => !isHarmlessKey(key) || !isUnique(key));
-    const excused = entries.filter(({ old }) => /^(?:EX|Excused|Exempt)$/i.test(old));
+    const excused = entries.filter(({ recipient: { person } }) => person !== undefined && this.excuses(person));
     const written = entries.filter((entry) => !unknown.includes(entry) && !excused.includes(entry));
     const replaced = written.filter(({ old, grade }) => (numberIn(old) ?? grade) !== grade);
     const list = (text: string, some: typeof entries): string[] =>
@@ -149,17 +168,27 @@ export class Gradebook {
     if (this.exported === undefined) {
       if (match?.people.length === 0) return [];
       const authors = student.members ?? [student];
-      const known = authors.map(({ name, id }) => ({ name, id: isFromPlatform ? id : undefined }));
+      const listed = own.map((person) => [person]);
+      const known = authors.map((author) => ({
+        name: author.name,
+        id: isFromPlatform ? author.id : undefined,
+        member: own[authors.length === 1 ? 0 : (indexOfPerson(author, listed) ?? -1)] ?? author,
+      }));
       // A plain roster can name more members of a group than the download does.
-      if (own.length > authors.length) return people.map(({ name }) => ({ name }));
+      if (own.length > authors.length) return people.map((member) => ({ name: member.name, member }));
       const hasPlatformIds = isFromPlatform && own[0]?.id === student.id;
-      return [...known, ...partners.map(({ name, id }) => ({ name, id: hasPlatformIds ? id : undefined }))];
+      const others = partners.map((member) => ({
+        name: member.name,
+        id: hasPlatformIds ? member.id : undefined,
+        member,
+      }));
+      return [...known, ...others];
     }
     return people.map((person) => {
       // A spreadsheet may have rounded the id in the roster, or removed its zeros. The download has the original.
       const isAuthor = isFromPlatform && own.length === 1 && own[0] === person && person.handIn === undefined;
       const isDamaged = person.id === undefined || student.id?.replace(/^0+/, '') === person.id;
-      return { name: person.name, id: isAuthor && isDamaged ? student.id : person.id, person };
+      return { name: person.name, id: isAuthor && isDamaged ? student.id : person.id, person, member: person };
     });
   }
 }

@@ -2,6 +2,7 @@
 import type { Options } from 'csv-stringify/sync';
 
 import { asText } from '#teach/class/csv';
+import type { Identity } from '#teach/class/downloads/student';
 
 import type { GradeColumn } from './grade-column';
 import type { ColumnKind } from './headers';
@@ -13,6 +14,8 @@ export interface Recipient {
   /** Their id on the platform that imports the file. */
   readonly id?: string;
   readonly person?: Person;
+  /** Who this is among the members of a group. */
+  readonly member: Identity;
 }
 
 export interface ImportFormat {

@@ -64,6 +64,8 @@ export interface RepositoryCommit {
   readonly isLatest?: true;
   /** If a commit that does not count changes a graded file: which one, and how to make it count. */
   readonly leftOut?: string;
+  /** Present if all such commits were first made after the last day. */
+  readonly isLeftOutLate?: true;
 }
 
 export interface LastChange {
@@ -88,6 +90,8 @@ export interface HandIn {
   readonly notes: readonly string[];
   readonly account: readonly FileAccount[];
   readonly repository?: RepositoryCommit;
+  /** Present if the graded parts have only untouched stubs. */
+  readonly isUntouched?: true;
   /** Why the hand-in cannot be graded. The reason says what to do. */
   readonly problem?: { readonly state: 'unreadable' | 'ambiguous'; readonly reason: string };
 }

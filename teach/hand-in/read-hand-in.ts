@@ -12,7 +12,7 @@ import { type TreeFolder, type TreeNode, diskNode, filesOf, foldersOf } from './
 import type { Candidate, HandInFindings, Obstacle } from './findings';
 import type { HandIn, HandInOptions, HandedItem } from './hand-in';
 import { standardFiles } from './part-files';
-import { readHistory } from './read-history';
+import { isOf, readHistory } from './read-history';
 import { isRemoteAddress, isRepositoryAddress, repositoryOf, withoutCredentials } from './git-addresses';
 import { HandInSearch } from './search-hand-in';
 import { reasonOf } from './unreadable';
@@ -167,15 +167,21 @@ async function decide(
     ...parts.flatMap((each) => (used.has(each.part) ? each.notes : [])),
   ];
   if (use !== undefined) notes.unshift(`The instructor has chosen ${use}.`);
-  const { lastChanges, isLatest, leftOut } = history;
+  const { lastChanges, isLatest, leftOut, isLeftOutLate } = history;
+  const graded = taken.filter(({ key }) => gradedParts(options).some((part) => isOf(part, key)));
   const files = taken
     .sort((left, right) => (left.key < right.key ? -1 : 1))
     .map(({ key, bytes }) => [key, bytes] as const);
   return {
     files: new Map(files),
     notes: [...new Set(notes)],
+    ...(graded.length > 0 && !graded.some(({ isWork }) => isWork) && { isUntouched: true }),
     ...(repository && {
-      repository: { ...repository, ...(lastChanges && { lastChanges, isLatest }), ...(leftOut && { leftOut }) },
+      repository: {
+        ...repository,
+        ...(lastChanges && { lastChanges, isLatest }),
+        ...(leftOut && { leftOut, isLeftOutLate }),
+      },
     }),
   };
 }

@@ -14,6 +14,8 @@ export interface History {
   readonly isLatest?: true;
   /** See `RepositoryCommit.leftOut`. */
   readonly leftOut?: string;
+  /** See `RepositoryCommit.isLeftOutLate`. */
+  readonly isLeftOutLate?: true;
   /** If a graded part has work only in a commit that does not count: which one, and what the instructor can do. */
   readonly workElsewhere?: string;
   readonly notes: readonly string[];
@@ -29,14 +31,14 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
   const used = new Map(parts.map((part) => [part, usedFiles(part, taken)]));
   const lastChanges: Record<string, LastChange> = {};
   const notes: string[] = [];
-  let leftOut: string | undefined;
+  const later: LaterChange[] = [];
   let isLatest = options.commit !== undefined && 'before' in options.commit;
   for (const [repository, commit] of commits) {
     const filesIn = (files: readonly Taken[]): Taken['file'][] =>
       files.filter(({ candidate }) => candidate.repository === repository).map(({ file }) => file);
     const changes = await commit.laterChanges(filesIn([...new Set([...used.values()].flat())]));
     const branches = [...new Set(changes.map(({ branch }) => branch))];
-    leftOut ??= describeLeftOut(changes, options);
+    later.push(...changes);
     isLatest &&= !branches.some(({ isDefault }) => isDefault);
     notes.push(...notesOn(branches, options));
     for (const [part, files] of options.commit === undefined ? [] : used) {
@@ -50,14 +52,14 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
   return {
     ...(Object.keys(lastChanges).length > 0 && { lastChanges }),
     ...(isLatest && { isLatest }),
-    leftOut,
+    ...describeLeftOut(later, options),
     workElsewhere: await findWork(commits, untouched, options),
     notes,
   };
 }
 
 /** Whether a file belongs to a part. Parts that share a folder have only their standard files. */
-function isOf(part: Part, key: string): boolean {
+export function isOf(part: Part, key: string): boolean {
   return part.files === undefined ? key.startsWith(`${part.folder}/`) : ownFiles(part).includes(key);
 }
 
@@ -66,16 +68,19 @@ function limitOf(commit: HandInOptions['commit']): Date | undefined {
 }
 
 /** Work can miss the graded commit although it was early enough: on a branch, or through a rebase or a wrong clock. */
-function describeLeftOut(changes: readonly LaterChange[], options: HandInOptions): string | undefined {
+function describeLeftOut(
+  changes: readonly LaterChange[],
+  options: HandInOptions,
+): Pick<History, 'leftOut' | 'isLeftOutLate'> {
   const { commit, printTime = isoTime } = options;
   const timely = changes.find(({ written }) => Date.parse(written) <= (limitOf(commit)?.getTime() ?? Infinity));
   const change = timely ?? changes.findLast(({ branch }) => branch.isDefault);
-  return (
-    change &&
+  if (change === undefined) return {};
+  const leftOut =
     `The commit ${change.commit.slice(0, 12)} on ${change.branch.name}, first made at ` +
-      `${printTime(new Date(change.written))}, changes graded files and does not count. ` +
-      "To accept it, name it with 'revision', and give its time with 'submitted'."
-  );
+    `${printTime(new Date(change.written))}, changes graded files and does not count. ` +
+    "To accept it, name it with 'revision', and give its time with 'submitted'.";
+  return timely === undefined ? { leftOut, isLeftOutLate: true } : { leftOut };
 }
 
 function notesOn(branches: readonly Branch[], { commit, printTime = isoTime }: HandInOptions): readonly string[] {

@@ -16,6 +16,8 @@ export interface TermPerson {
   readonly listed?: Person;
   /** Why it is not known who this is. */
   readonly problem?: string;
+  /** Whether the person was on the roster of `class`, and is no longer on that of the term. */
+  readonly hasLeft?: boolean;
 }
 
 /** A row of a folder, and who gets its score. */
@@ -28,6 +30,8 @@ export interface OwnedRow {
 export interface MatchedPeople {
   readonly people: readonly TermPerson[];
   readonly rows: readonly OwnedRow[];
+  /** The marks of excuses in the rosters that `class` had. */
+  readonly excuses: readonly { readonly folder: GradedFolder; readonly person: TermPerson }[];
   readonly remarks: readonly string[];
 }
 
@@ -62,6 +66,8 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
     listed,
   }));
   const remarks: string[] = [];
+  const excuses: MatchedPeople['excuses'][number][] = [];
+  const byName = new Set<TermPerson>();
   const rows = folders.flatMap((folder) => {
     const authors = withoutSharedLogins(authorsIn(folder, roster, remarks));
     const known = people.map((person) => ({ person, ...marksOf(person.identities) }));
@@ -72,15 +78,19 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
       if (found.length !== 1 || hasNamesake) {
         const names = found.map(({ identities }) => nameWithId(identities[0]!)).join(' or ');
         const doubt = `In ${folder.path}, it is not certain whether this is ${names}.`;
-        const absent = roster && `This student of ${folder.path} is not on the roster.`;
-        people.push({ identities: [...author.identities], problem: found.length > 0 ? doubt : absent });
+        const wasListed = author.row.people !== undefined && author.row.rosterProblem === undefined;
+        const hasLeft = roster !== undefined && found.length === 0 && wasListed;
+        const stranger = `This student of ${folder.path} is not on the roster. If they have left, enter 'withdrawn: true'.`;
+        const absent = roster === undefined || hasLeft ? undefined : stranger;
+        people.push({ identities: [...author.identities], problem: found.length > 0 ? doubt : absent, hasLeft });
         return people.at(-1)!;
       }
-      if (isByName && author.marks.some((some) => some.length > 0))
-        remarks.push(`${folder.path}: ${nameWithId(author.identities[0]!)} is matched by name only.`);
+      if (isByName && author.marks.some((some) => some.length > 0)) byName.add(found[0]!);
       found[0]!.identities.push(...author.identities);
       return found[0]!;
     });
+    for (const [i, { identities }] of authors.entries())
+      if (identities.some(({ isExcused }) => isExcused === true)) excuses.push({ folder, person: owners[i]! });
     return folder.results.submissions.map((row) => ({
       folder,
       row,
@@ -91,7 +101,9 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
   // Someone who has left the course without a hand-in needs no row, and neither does the staff.
   const isInClass = (person: TermPerson): boolean =>
     roster === undefined || person.listed?.isStudent === true || handedIn.some(({ owners }) => owners.includes(person));
-  return { people: people.filter(isInClass), rows: handedIn, remarks };
+  const names = [...byName].map(({ identities }) => nameWithId(identities[0]!));
+  if (names.length > 0) remarks.push(`Matched by name only: ${names.join('; ')}. Check that they are not namesakes.`);
+  return { people: people.filter(isInClass), rows: handedIn, excuses, remarks };
 }
 
 function candidatesFor(

@@ -5,7 +5,9 @@ import { join, resolve } from 'node:path';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
+import { readRecord, readTimes } from '#teach/class/class-folder';
 import { readClassResults } from '#teach/class/read-results';
+import { CLASS_RECORD, type ClassRecord } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import { ownTestsHash } from '#teach/course/class-scores';
 import type { Assignment } from '#teach/course/course';
@@ -15,6 +17,8 @@ export interface GradedFolder {
   readonly path: string;
   readonly assignment: Assignment;
   readonly results: ClassResults;
+  /** By the key of a row: when its hand-in was read, and the hash of the TypeKV that graded it. */
+  readonly history: ReadonlyMap<string, { readonly readAt?: number; readonly typekv?: string }>;
   /** Why its tests are not those of the assignment as it is now. */
   readonly outdated?: string;
 }
@@ -31,8 +35,19 @@ export function readFolders(paths: readonly string[], course: string, all: reado
     if (!Array.isArray(results.options?.parts)) throw new UsageError(`${path}: its class.json is incomplete.`);
     const assignment = assignmentOf(path, results, all);
     useOwnTests({ course, assignment: assignment.name });
-    return { path, assignment, results, outdated: whyOutdated(assignment, results) };
+    return { path, assignment, results, history: historyOf(path, results), outdated: whyOutdated(assignment, results) };
   });
+}
+
+function historyOf(path: string, { submissions }: ClassResults): GradedFolder['history'] {
+  const times = readTimes(path)?.submissions;
+  const rows = readRecord<ClassRecord>(path, CLASS_RECORD)?.rows;
+  return new Map(
+    submissions.map(({ key }) => {
+      const readAt = Date.parse(times?.[key]?.readAt ?? '');
+      return [key, { readAt: Number.isNaN(readAt) ? undefined : readAt, typekv: rows?.[key]?.typekv }];
+    }),
+  );
 }
 
 function classFoldersIn(path: string): string[] {

@@ -8,6 +8,8 @@ export interface RosterEntry extends Identity {
   readonly platform?: Platform;
   /** All ids and usernames in the roster. */
   readonly ids?: readonly string[];
+  /** Present if the roster marks the person as excused in the column of this assignment. */
+  readonly isExcused?: true;
 }
 
 /** What a roster or a hand-in says about a person. */

@@ -1,19 +1,26 @@
 /** Applies the course file, as it is now, to one hand-in that `class` has graded. */
 import type { SubmissionResult } from '#teach/class/results';
-import { type CountingWork, type RowSettings, countingWorks } from '#teach/course/counting-work';
+import { type CountingWork, type RowSettings, countingWorks, limitOfRule } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
-import { secondLook } from '#teach/course/second-look';
-import { type WorkScore, bestOf, passedTests, timingOf, workScore } from '#teach/course/work-score';
+import { plusDays, timeText } from '#teach/course/times';
+import { type WorkScore, bestOf, checkedMaximum, passedTests, timingOf, workScore } from '#teach/course/work-score';
+import type { RepositoryCommit } from '#teach/hand-in/hand-in';
 
-import type { OwnedRow } from './match-people';
+import type { Reading } from './cell-record';
+
+/** The work that counts. Its notes are all that the student reads about it. */
+export interface CountedWork extends WorkScore {
+  readonly repository?: RepositoryCommit;
+  /** What to do, if the student could still hand in better work when this was read. */
+  readonly provisional?: string;
+}
 
 /** A score, or why there is none. `isOutdated` says that a new grade is all that it needs. */
-export type RowScore =
-  | { readonly work: WorkScore; readonly notes: readonly string[]; readonly toCheck?: string }
-  | { readonly gap: string; readonly isOutdated?: true };
+export type RowScore = CountedWork | { readonly gap: string; readonly isOutdated?: true };
 
 /** @param settings with the budget that the student has left */
-export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowScore {
+export function rowScore(reading: Reading, settings: RowSettings): RowScore {
+  const { folder, row } = reading;
   const { assignment, results, path, outdated } = folder;
   const again = (why: string): RowScore => ({ gap: `Grade ${path} again. ${why}`, isOutdated: true });
   if (outdated !== undefined) return again(outdated);
@@ -26,19 +33,41 @@ export function rowScore({ folder, row }: OwnedRow, settings: RowSettings): RowS
     const counting = works.find((each) => each.number === number);
     if (counting === undefined || passed === null) return [];
     const timing = timingOf(assignment, { attempt: counting.attempt, repository }, counting.settings);
-    return [{ ...workScore(assignment, results.tests, passed, timing), number, repository }];
+    return [{ ...workScore(assignment, results.tests, passed, timing), number, repository, counting }];
   });
   if (scores.length === 0) return again('The attempts that count now cannot be read.');
   const work = bestOf(scores);
   if (work.score === undefined) return { gap: work.timing.notes.join(' ').replace(/^No score: (.)/, upperCase) };
-  if (mayHideEarlierWork(assignment, row, work) && (settings.use ?? settings.revision) === undefined)
+  if (isBeyondBudget(assignment, row, work) && (settings.use ?? settings.revision) === undefined)
     return { gap: BEYOND_BUDGET };
   const count = row.attempt?.count ?? 1;
   const chosen = count > 1 ? [`Attempt ${work.number} of ${count} counts.`] : [];
   if (row.gradedAttempts !== undefined && work.repository !== undefined)
     chosen.push(`The best commit, ${work.repository.commit.slice(0, 12)}, counts.`);
-  const toCheck = secondLook(row, { ...work, assignment });
-  return { work, notes: [...chosen, ...work.timing.notes, ...work.notes], toCheck };
+  const counted = { ...work, notes: [...chosen, ...work.timing.notes, ...work.notes] };
+  // Later work cannot improve on all points.
+  const end = work.before < checkedMaximum(assignment, results.tests) ? endOfTime(reading, work) : undefined;
+  if (end === undefined || (reading.readAt ?? -Infinity) >= end) return counted;
+  const later = `Fetch the work again after ${timeText(end, assignment.zone)}, and grade it into ${path}.`;
+  if (isExtended(reading, work.counting))
+    return { gap: `The student was given more time after the work was read. ${later}`, isOutdated: true };
+  return reading.readAt === undefined ? counted : { ...counted, provisional: later };
+}
+
+/** The last instant at which new work of the student would count; `undefined` if there is no such limit or work. */
+function endOfTime({ folder, row }: Reading, work: WorkScore & { counting: CountingWork }): number | undefined {
+  const { attempt, deadline, late, zone } = folder.assignment;
+  const { commitRule, settings } = work.counting;
+  if (row.repository !== undefined) return limitOfRule(commitRule);
+  if (deadline === undefined || attempt === 'first' || settings.use !== undefined) return undefined;
+  const isOnTime = attempt === 'last-on-time' && work.timing.daysLate === 0;
+  return plusDays(settings.extension ?? deadline, isOnTime ? 0 : late.lastDay, zone);
+}
+
+/** Whether the student has more time than the course file gave them when `class` ran. */
+function isExtended({ row }: Reading, { commitRule, settings }: CountingWork): boolean {
+  if (row.choice === undefined) return settings.extension !== undefined;
+  return (limitOfRule(commitRule) ?? -Infinity) > (limitOfRule(row.choice.commit) ?? Infinity);
 }
 
 const BEYOND_BUDGET =
@@ -72,12 +101,16 @@ function isRecorded({ options, commitRule, competesFrom }: CountingWork, row: Su
   return state === 'graded' && commits.every(({ time, isLatest }) => isLatest === true && Date.parse(time) <= limit);
 }
 
-/** `class` takes the last work until the last day, because it cannot know whether the budget lasts so long. */
-function mayHideEarlierWork({ late, attempt }: Assignment, row: SubmissionResult, work: WorkScore): boolean {
-  const hasEarlier =
-    attempt !== 'best' && (row.repository !== undefined || (attempt === 'last' && (row.attempt?.count ?? 1) > 1));
-  const isLost = [...work.timing.byPart.values()].some(
-    ({ penaltyPercent, daysLate }) => penaltyPercent === 100 && daysLate! <= late.lastDay,
-  );
-  return late.budget !== undefined && hasEarlier && isLost;
+/**
+ * Whether the work that counts is lost for lack of budget, although there is earlier work. `class` has not graded that:
+ * it takes the last work until the last day, because it cannot know whether the budget lasts so long.
+ */
+function isBeyondBudget({ late, attempt }: Assignment, row: SubmissionResult, work: WorkScore): boolean {
+  if (late.budget === undefined || attempt === 'best') return false;
+  const hasAttempts = attempt === 'last' && (row.attempt?.count ?? 1) > 1;
+  return [...work.timing.byPart].some(([part, { penaltyPercent, daysLate }]) => {
+    const change = row.repository?.lastChanges?.[part];
+    const hasCommits = change === undefined ? row.repository !== undefined : change.hasEarlierWork === true;
+    return penaltyPercent === 100 && daysLate! <= late.lastDay && (hasAttempts || hasCommits);
+  });
 }

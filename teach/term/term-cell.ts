@@ -1,89 +1,102 @@
-/** The score of one student for one assignment, and what it spends of the late budget. */
+/** Makes the record of one student for one assignment. */
 import { nameWithId } from '#teach/class/describe';
 import type { RowSettings } from '#teach/course/counting-work';
-import type { Assignment, HandPoints } from '#teach/course/course';
-import { droppedNotes, handNote, withHandPoints } from '#teach/course/work-score';
+import type { Assignment, PersonalSettings } from '#teach/course/course';
+import { reasonsToCheck } from '#teach/course/reasons-to-check';
+import { type WorkScore, droppedNotes, excuseNote, handNote, withHandPoints } from '#teach/course/work-score';
 
+import { type CellRecord, type Reading, readingOf } from './cell-record';
 import type { OwnedRow, TermPerson } from './match-people';
-import { rowScore } from './row-score';
-
-export interface TermCell {
-  readonly score?: number;
-  /** Why there is no score, and what to do. */
-  readonly gap?: string;
-  /** What the late budget pays: at least and at most. The two differ only if something is unsettled. */
-  readonly spent: readonly [number, number];
-  readonly byHand?: HandPoints;
-  /** See `secondLook`. */
-  readonly toCheck?: string;
-  /** Sentences for the student. They name nobody else. */
-  readonly notes: readonly string[];
-  readonly handIn?: OwnedRow;
-}
+import { type CountedWork, rowScore } from './row-score';
 
 /** An assignment with its hand-ins and settings, by person. */
 export interface Sheet {
   readonly assignment: Assignment;
-  readonly handIns: ReadonlyMap<TermPerson, readonly OwnedRow[]>;
-  readonly settings: ReadonlyMap<TermPerson, RowSettings>;
+  readonly entries: ReadonlyMap<TermPerson, SheetEntry>;
   readonly isGraded: boolean;
   /** Whether there is work whose author is not known. A student without a hand-in may be this author. */
   readonly hasStrays: boolean;
 }
 
-/** @param left what is left of the student's budget: at least and at most */
-export function cellOf(sheet: Sheet, person: TermPerson, left: readonly [number, number]): TermCell {
-  const settings = sheet.settings.get(person) ?? {};
-  const cell = gradedCell(sheet, sheet.handIns.get(person)!, settings, left);
-  const { byHand } = settings;
-  if (byHand === undefined) return cell;
-  const score = withHandPoints(cell.score, byHand);
-  return {
-    ...cell,
-    score,
-    spent: byHand.score === 0 ? NOTHING : cell.spent,
-    gap: score === undefined ? cell.gap : undefined,
-    byHand,
-    toCheck: byHand.score === undefined ? cell.toCheck : undefined,
-    notes: [...cell.notes, handNote(byHand)],
-  };
+export interface SheetEntry {
+  readonly handIns: readonly OwnedRow[];
+  /** The settings of the hand-in, which all members of a group share. */
+  readonly settings: RowSettings;
+  /** The settings of this person alone, with the excuse from the gradebook. */
+  readonly personal: PersonalSettings;
 }
 
-const NOTHING = [0, 0] as const;
+type Range = readonly [number, number];
+
+/** What the hand-in gives before the points by hand: work with its score, or the reason of a gap. */
+interface Outcome {
+  readonly reading?: Reading;
+  readonly work?: CountedWork;
+  readonly gap?: string;
+  readonly spent: Range;
+}
+
+const NOTHING: Range = [0, 0];
+const EXCUSED_WITH_POINTS =
+  'The student is excused, so the points by hand in the course file do not count. Remove one of the two.';
+
+/** @param left what is left of the student's budget: at least and at most */
+export function recordOf(sheet: Sheet, person: TermPerson, left: Range): CellRecord {
+  const entry = sheet.entries.get(person)!;
+  const { excuse, byHand, isWithdrawn } = entry.personal;
+  const record = scoredRecord(sheet, entry, left);
+  if (isWithdrawn === true && excuse === undefined)
+    return { ...record, state: 'withdrawn', toDo: undefined, toCheck: undefined };
+  if (excuse === undefined) return record;
+  const own = entry.handIns.every(({ owners }) => owners.length === 1) ? record.byHand[0] : byHand;
+  const toCheck = own !== undefined && isWithdrawn !== true ? EXCUSED_WITH_POINTS : undefined;
+  return { state: 'excused', toCheck, spent: NOTHING, byHand: [], notes: [excuseNote(excuse)] };
+}
+
+function scoredRecord(sheet: Sheet, entry: SheetEntry, left: Range): CellRecord {
+  const { assignment } = sheet;
+  const byHand = [entry.settings.byHand, entry.personal.byHand].filter((points) => points !== undefined);
+  const given = byHand.findLast((points) => points.score !== undefined)?.score;
+  const { reading, work, gap, spent } = outcomeOf(sheet, entry, left, given !== undefined);
+  const score = byHand.reduce(withHandPoints, work?.score);
+  const notes = [...(work === undefined ? [] : [...work.notes, ...droppedNotes(assignment)]), ...byHand.map(handNote)];
+  const record = { reading, score, spent, byHand, notes };
+  if (given !== undefined) return { ...record, state: 'final', spent: given === 0 ? NOTHING : spent };
+  if (work === undefined) return { ...record, state: 'open', toDo: gap };
+  const toCheck = reasonsToCheck(reading!.row, { ...work, assignment }, score);
+  if (work.provisional === undefined) return { ...record, state: 'final', toCheck };
+  return { ...record, state: 'open', toDo: work.provisional, toCheck, notes: [...notes, 'The score is provisional.'] };
+}
+
 const EARLIER_GAP = 'The score depends on the late budget. Settle the earlier assignments of this student first.';
 const NO_FOLDER = 'No folder has results for it. Name its folder, or end the table earlier with --until.';
-const ENTER_ZERO = "To give 0, enter 'score: 0' and a reason for the student.";
+const NO_HAND_IN =
+  "No hand-in was found. In the course file, enter 'score: 0' with a reason, 'excused: true' or 'withdrawn: true'.";
 
-function gradedCell(
-  { assignment, isGraded, hasStrays }: Sheet,
-  handIns: readonly OwnedRow[],
-  settings: RowSettings,
-  left: readonly [number, number],
-): TermCell {
+function outcomeOf(sheet: Sheet, { handIns, settings }: SheetEntry, left: Range, hasScoreByHand: boolean): Outcome {
+  const { assignment, isGraded, hasStrays } = sheet;
   const { budget, lastDay, freeDays } = assignment.late;
   // A day has 25 hours when the clocks go back.
   const usable = budget?.unit === 'hour' ? (lastDay - freeDays) * 24 + 1 : lastDay - freeDays;
-  const unknown = [0, budget === undefined ? 0 : Math.min(usable, budget.max ?? Infinity)] as const;
+  const unknown: Range = [0, budget === undefined ? 0 : Math.min(usable, budget.max ?? Infinity)];
   // Unsettled work that gets a score by hand spends nothing. Graded work spends, unless that score is 0.
-  const unsettled = settings.byHand?.score === undefined ? unknown : NOTHING;
-  const gap = (reason: string, spent: TermCell['spent'] = unsettled): TermCell => ({ gap: reason, spent, notes: [] });
+  const unsettled = hasScoreByHand ? NOTHING : unknown;
   const [handIn, other] = handIns;
-  if (assignment.parts.length === 0) return gap('The course file has no score for the student.');
-  if (!isGraded) return gap(NO_FOLDER, unknown);
-  if (handIn === undefined) return gap(`No hand-in was found. ${ENTER_ZERO}`, hasStrays ? unsettled : NOTHING);
+  if (assignment.parts.length === 0) return { gap: 'The course file has no score for the student.', spent: NOTHING };
+  if (!isGraded) return { gap: NO_FOLDER, spent: unknown };
+  if (handIn === undefined) return { gap: NO_HAND_IN, spent: hasStrays ? unsettled : NOTHING };
   if (other !== undefined) {
     const places = handIns.map(({ folder, row }) => `${nameWithId(row)} in ${folder.path}`);
-    return gap(`There are several hand-ins: ${places.join(' and ')}.`);
+    return { gap: `There are several hand-ins: ${places.join(' and ')}.`, spent: unsettled };
   }
-  const [poor, rich] = left.map((budgetLeft) => rowScore(handIn, { ...settings, budgetLeft }));
-  if ('gap' in rich!) return gap(rich.gap, rich.isOutdated ? unknown : unsettled);
-  if ('gap' in poor! || poor!.work.score !== rich!.work.score) return gap(EARLIER_GAP, [0, rich!.work.spent]);
-  const spent = [Math.min(poor!.work.spent, rich!.work.spent), Math.max(poor!.work.spent, rich!.work.spent)] as const;
-  return {
-    score: rich!.work.score,
-    spent,
-    notes: [...rich!.notes, ...droppedNotes(assignment)],
-    handIn,
-    toCheck: rich!.toCheck,
-  };
+  const reading = readingOf(handIn);
+  const poor = rowScore(reading, { ...settings, budgetLeft: left[0] });
+  const rich = rowScore(reading, { ...settings, budgetLeft: left[1] });
+  if ('gap' in rich) return { gap: rich.gap, spent: rich.isOutdated ? unknown : unsettled };
+  if ('gap' in poor || poor.score !== rich.score) return { gap: EARLIER_GAP, spent: [0, rich.spent] };
+  return { reading, work: rich, spent: spentBy(poor, rich) };
+}
+
+function spentBy(one: WorkScore, other: WorkScore): Range {
+  return [Math.min(one.spent, other.spent), Math.max(one.spent, other.spent)];
 }

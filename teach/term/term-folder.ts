@@ -11,6 +11,7 @@ import { studentKeys } from '#teach/class/downloads/student-keys';
 import type { ProblemGroup } from '#teach/class/problems';
 import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';
 
+import { namesOf } from './term-problems';
 import type { TermTable } from './term-table';
 import { pathOfPage, studentTermPage, termCsv, termPage } from './term-views';
 
@@ -43,15 +44,22 @@ export function writeTerm(out: string, { table, groups, gradebooks }: Term): Wri
   write('index.html', termPage(table, groups));
   for (const row of table.rows) write(pathOfPage(row), studentTermPage(row, table));
   const keys = studentKeys(table.columns.map(({ assignment }) => ({ name: assignment.name })));
-  const written = table.columns.flatMap(({ possible }, i) => {
+  const written = table.columns.flatMap(({ assignment, possible }, i) => {
     if (possible === undefined || gradebooks[i]!.describe(possible).length === 0) return [];
     const folder = join(out, 'import', keys[i]!);
     makeFolder(folder);
-    // Who is not certain gets no grade on the platform.
-    const scores = table.rows.map(({ cells, person }) => (person.problem === undefined ? cells[i]!.score : undefined));
+    // A student who has withdrawn, or whose identity is not certain, gets no grade on the platform.
+    const scores = table.rows.map(({ cells, person, isWithdrawn }) =>
+      isWithdrawn || person.problem !== undefined ? undefined : cells[i]!.score,
+    );
     const result = gradebooks[i]!.write(folder, scores, possible);
     paths.push(...listNames(folder).map((name) => `import/${keys[i]}/${name}`));
-    return [result];
+    const unmarked = table.rows.filter(
+      ({ cells, person: { listed }, isWithdrawn }) =>
+        cells[i]!.state === 'excused' && !isWithdrawn && !(listed !== undefined && gradebooks[i]!.excuses(listed)),
+    );
+    const excuse = `Mark these students as excused from ${assignment.name} in your gradebook: ${namesOf(unmarked)}.`;
+    return [unmarked.length === 0 ? result : { ...result, lines: [...result.lines, excuse] }];
   });
   write(WRITTEN, paths.join('\n'));
   return written;

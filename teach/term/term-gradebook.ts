@@ -2,20 +2,25 @@
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import type { Student } from '#teach/class/downloads/student';
+import type { Assignment } from '#teach/course/course';
 import { suggest } from '#teach/course/setting';
+import { chooseColumn, isExcusedIn } from '#teach/gradebook/grade-column';
 import { Gradebook, type WrittenGradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
 
+import type { MatchedPeople } from './match-people';
+import type { TermFacts } from './term-sheet';
 import type { TermRow, TermTable } from './term-table';
 
+/** The title or id of the gradebook's column, by the name of an assignment. */
+export type ChosenColumns = ReadonlyMap<string, string>;
+
 /**
- * A gradebook for each column of the table. Its students are the rows.
- *
  * @param choices the values of `--column`, such as `store=Lab 1`
  * @throws UsageError
  */
-export function termGradebooks(table: TermTable, roster: Roster | undefined, choices: readonly string[]): Gradebook[] {
-  const names = table.columns.map(({ assignment }) => assignment.name);
+export function chosenColumns(assignments: readonly Assignment[], choices: readonly string[]): ChosenColumns {
+  const names = assignments.map(({ name }) => name);
   const chosen = new Map<string, string>();
   for (const choice of choices) {
     const name = names.find((each) => choice.startsWith(`${each}=`));
@@ -25,6 +30,34 @@ export function termGradebooks(table: TermTable, roster: Roster | undefined, cho
       throw new UsageError(visibleText(`--column ${choice}: ${problem ?? `${name} already has a column.`}`));
     chosen.set(name, choice.slice(name.length + 1));
   }
+  return chosen;
+}
+
+/** The term's roster is newer than those of `class`. So its marks count if it has a column for the assignment. */
+export function excuseMarks(
+  roster: Roster | undefined,
+  chosen: ChosenColumns,
+  { excuses }: MatchedPeople,
+): TermFacts['isExcused'] {
+  return ({ name }, person) => {
+    const isExport = roster !== undefined && roster.format !== 'plain';
+    const column = isExport ? chooseColumn(roster.format, roster, chosen.get(name) ?? titleOf(name)) : undefined;
+    if (column?.index !== undefined && person.listed !== undefined) return isExcusedIn(column, person.listed);
+    return excuses.some((each) => each.person === person && each.folder.assignment.name === name);
+  };
+}
+
+function titleOf(name: string): string {
+  return `TypeKV ${name}`;
+}
+
+/**
+ * A gradebook for each column of the table. Its students are the rows.
+ *
+ * @throws UsageError
+ */
+export function termGradebooks(table: TermTable, roster: Roster | undefined, chosen: ChosenColumns): Gradebook[] {
+  const names = table.columns.map(({ assignment }) => assignment.name);
   // The people are matched already. The column "hand-in" passes that on, because it overrules all other matching.
   const keys = new Map(table.rows.map(({ person, key }) => [person.listed, key]));
   const assigned = roster && {
@@ -35,7 +68,7 @@ export function termGradebooks(table: TermTable, roster: Roster | undefined, cho
   };
   const students = table.rows.map(studentOf);
   return names.map(
-    (name) => new Gradebook(students, { roster: assigned, column: chosen.get(name), title: `TypeKV ${name}` }),
+    (name) => new Gradebook(students, { roster: assigned, column: chosen.get(name), title: titleOf(name) }),
   );
 }
 

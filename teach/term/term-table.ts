@@ -2,14 +2,14 @@
 import type { Identity } from '#teach/class/downloads/student';
 import { studentKeys } from '#teach/class/downloads/student-keys';
 import type { Assignment, CourseProblem } from '#teach/course/course';
-import { type KnownRow, matchBudgets, matchSettings } from '#teach/course/match-settings';
+import { type KnownRow, matchBudgets, matchWithdrawn } from '#teach/course/match-settings';
 import { rounded } from '#teach/course/score';
-import { checkedMaximum } from '#teach/course/work-score';
 
-import type { MatchedPeople, TermPerson } from './match-people';
-import type { GradedFolder } from './read-folders';
+import type { CellRecord } from './cell-record';
+import type { TermPerson } from './match-people';
 import { namesInCourse } from './roster-entry';
-import { type Sheet, type TermCell, cellOf } from './term-cell';
+import { type Sheet, recordOf } from './term-cell';
+import { type TermFacts, sheetOf } from './term-sheet';
 
 export interface TermTable {
   readonly columns: readonly TermColumn[];
@@ -33,8 +33,12 @@ export interface TermRow extends Identity {
   readonly key: string;
   readonly person: TermPerson;
   /** In the order of the columns. */
-  readonly cells: readonly TermCell[];
+  readonly cells: readonly CellRecord[];
+  readonly isWithdrawn: boolean;
+  /** The sum of the scores that count. Missing if there is a gap, or if nothing counts for the student. */
   readonly total?: number;
+  /** The highest total of this student, without the assignments from which they are excused. */
+  readonly possible?: number;
   /** What the student has used of the late budget, and has left. Missing if a gap makes that uncertain. */
   readonly budget?: { readonly used: number; readonly left: number };
 }
@@ -45,38 +49,44 @@ export interface TermRow extends Identity {
  */
 export function termTable(
   all: readonly Assignment[],
-  folders: readonly GradedFolder[],
-  matched: MatchedPeople,
+  facts: Omit<TermFacts, 'known' | 'withdrawn'>,
   shown = all,
 ): TermTable {
-  const known = knownPeople(matched.people);
+  const { people } = facts.matched;
+  const known = knownPeople(people);
+  const named = matchWithdrawn(all[0]!, [...known.values()]);
+  const withdrawn = new Set(people.filter((each) => each.hasLeft === true || named.rows.includes(known.get(each)!)));
   const lastDue = Math.max(...shown.map(dueOf));
   const sheets = all
     .filter((each) => shown.includes(each) || (each.late.budget !== undefined && dueOf(each) < lastDue))
-    .map((assignment) => sheetOf(assignment, folders, matched, known));
+    .map((assignment) => sheetOf(assignment, { ...facts, known, withdrawn }));
   const columns = sheets.filter(({ assignment }) => shown.includes(assignment));
   const { lateBudget } = all[0]!;
   const budgets = matchBudgets(lateBudget, [...known.values()]);
-  const rows = matched.people.map((person, i): TermRow => {
+  const rows = people.map((person, i): TermRow => {
     const amount = budgets.amounts[i]!;
-    const cells = new Map<Sheet, TermCell>();
+    const cells = new Map<Sheet, CellRecord>();
     let [leftMin, leftMax] = [amount, amount];
     for (const sheet of sheets.toSorted((one, other) => dueOf(one.assignment) - dueOf(other.assignment))) {
-      const cell = cellOf(sheet, person, [leftMin, leftMax]);
+      const cell = recordOf(sheet, person, [leftMin, leftMax]);
       cells.set(sheet, cell);
       [leftMin, leftMax] = [Math.max(0, leftMin - cell.spent[1]), Math.max(0, leftMax - cell.spent[0])];
     }
     const own = columns.map((column) => cells.get(column)!);
     const budget = lateBudget && leftMin === leftMax ? { used: amount - leftMin, left: leftMin } : undefined;
-    const total = sumOf(own.map(({ score }) => score));
-    return { ...identityOf(person), key: known.get(person)!.key, person, cells: own, total, budget };
+    const isWithdrawn = withdrawn.has(person);
+    const counting = isWithdrawn ? [] : columns.filter((column) => cells.get(column)!.state !== 'excused');
+    const total = sumOf(counting.map((column) => cells.get(column)!.score));
+    const possible = sumOf(counting.map((column) => column.possible));
+    const { key } = known.get(person)!;
+    return { ...identityOf(person), key, person, cells: own, isWithdrawn, total, possible, budget };
   });
   return {
     columns,
     rows: rows.sort((one, other) => (one.key < other.key ? -1 : 1)),
     possible: sumOf(columns.map(({ possible }) => possible)),
     unit: lateBudget?.unit,
-    courseProblems: [...budgets.problems, ...columns.flatMap(({ problems }) => problems)],
+    courseProblems: [...budgets.problems, ...named.problems, ...columns.flatMap(({ problems }) => problems)],
   };
 }
 
@@ -85,7 +95,8 @@ function dueOf({ deadline }: Assignment): number {
 }
 
 function sumOf(values: readonly (number | undefined)[]): number | undefined {
-  return values.includes(undefined) ? undefined : rounded(values.reduce<number>((sum, each) => sum + each!, 0));
+  if (values.length === 0 || values.includes(undefined)) return undefined;
+  return rounded(values.reduce<number>((sum, each) => sum + each!, 0));
 }
 
 function identityOf({ identities }: TermPerson): Identity {
@@ -97,41 +108,4 @@ function identityOf({ identities }: TermPerson): Identity {
 function knownPeople(people: readonly TermPerson[]): ReadonlyMap<TermPerson, KnownRow> {
   const keys = studentKeys(people.map(identityOf));
   return new Map(people.map((person, i) => [person, { key: keys[i]!, identities: namesInCourse(person.identities) }]));
-}
-
-function sheetOf(
-  assignment: Assignment,
-  folders: readonly GradedFolder[],
-  { people, rows }: MatchedPeople,
-  known: ReadonlyMap<TermPerson, KnownRow>,
-): Sheet & TermColumn & { problems: readonly CourseProblem[] } {
-  const own = folders.filter((folder) => folder.assignment === assignment);
-  const owned = rows.filter(({ folder }) => folder.assignment === assignment);
-  const handIns = new Map(people.map((person) => [person, owned.filter(({ owners }) => owners.includes(person))]));
-  // A person with several hand-ins has a gap, whatever the settings say, and must be named only once.
-  const single = (person: TermPerson): boolean => handIns.get(person)!.length === 1;
-  const others = people.filter((person) => !single(person));
-  const teams = owned.filter(({ owners }) => owners.some(single));
-  const { settings, problems } = matchSettings(assignment, [
-    ...teams.map(({ row, owners }) => ({
-      key: row.key,
-      identities: [
-        ...(owners.every(single) ? [row, ...(row.members ?? [])] : [{ name: row.name }]),
-        ...owners.filter(single).flatMap((owner) => [{ name: known.get(owner)!.key }, ...known.get(owner)!.identities]),
-      ],
-    })),
-    ...others.map((person) => known.get(person)!),
-  ]);
-  const subjects = [...teams.map(({ owners }) => owners.filter(single)), ...others.map((person) => [person])];
-  const isExam = assignment.parts.length === 0;
-  const tests = isExam ? [] : own.find(({ outdated }) => outdated === undefined)?.results.tests;
-  const isGraded = isExam || own.length > 0;
-  return {
-    ...{ assignment, handIns, isGraded, problems },
-    possible: tests && checkedMaximum(assignment, tests),
-    settings: new Map(subjects.flatMap((some, i) => some.map((person) => [person, settings[i]!] as const))),
-    hasStrays:
-      owned.some(({ row, owners }) => row.state === 'ambiguous' || owners.some(({ problem }) => problem)) ||
-      own.some(({ results }) => results.account?.some(({ use }) => use === 'ambiguous')),
-  };
 }

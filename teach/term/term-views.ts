@@ -5,25 +5,31 @@ import { csvText } from '#teach/class/csv';
 import { nameWithId } from '#teach/class/describe';
 import { frame, linkTo, nameMarkup } from '#teach/class/overview/frame';
 import type { ProblemGroup } from '#teach/class/problems';
+import { timeText } from '#teach/course/times';
 import { handNote } from '#teach/course/work-score';
 
-import type { TermCell } from './term-cell';
+import { type CellRecord, type Reading, isGap } from './cell-record';
 import type { TermRow, TermTable } from './term-table';
+
+/** The mark that gradebooks use. */
+const EXCUSED = 'EX';
 
 export function termCsv({ columns, rows, unit }: TermTable): string {
   const names = columns.map(({ assignment }) => assignment.name);
   const late = unit === undefined ? [] : [`late ${unit}s used`, `late ${unit}s left`];
-  const about = ({ cells }: TermRow, words: (cell: TermCell) => string | undefined): string =>
+  const about = ({ cells }: TermRow, words: (cell: CellRecord) => string | undefined): string =>
     cells.flatMap((cell, i) => (words(cell) ? [`${names[i]}: ${words(cell)}`] : [])).join(' ');
   return csvText([
-    ['name', 'id', 'email', 'login', ...names, 'total', ...late, 'unsettled', 'notes'],
+    ['name', 'id', 'email', 'login', ...names, 'total', ...late, 'unsettled', 'notes', 'total out of', 'withdrawn'],
     ...rows.map((row) => [
       ...[row.name, row.id, row.email, row.login],
-      ...row.cells.map(({ score }) => score),
+      ...row.cells.map(({ state, score }) => (state === 'excused' ? EXCUSED : score)),
       row.total,
       ...(unit === undefined ? [] : [row.budget?.used, row.budget?.left]),
-      [row.person.problem, about(row, ({ gap }) => gap)].filter(Boolean).join(' '),
+      [!row.isWithdrawn && row.person.problem, about(row, ({ toDo }) => toDo)].filter(Boolean).join(' '),
       about(row, ({ notes }) => notes.join(' ')),
+      row.possible,
+      row.isWithdrawn ? 'yes' : undefined,
     ]),
   ]);
 }
@@ -43,12 +49,12 @@ export function termPage(table: TermTable, groups: readonly ProblemGroup[]): str
   const scores = rows.map((row) => [
     linkTo(pathOfPage(row), nameMarkup(nameWithId(row))),
     ...row.cells.map((cell) => scoreMarkup(cell, unit)),
-    `<strong>${row.total ?? ''}</strong>`,
+    totalMarkup(row, possible),
     ...(unit === undefined ? [] : [`${row.budget?.used ?? ''}`, `${row.budget?.left ?? ''}`]),
   ]);
   const regrades = rows.flatMap((row) =>
     row.cells.flatMap(({ byHand }, i) =>
-      byHand === undefined ? [] : [{ row, column: i, note: handNote(byHand).replace('By hand: ', '') }],
+      byHand.map((points) => ({ row, column: i, note: handNote(points).replace('By hand: ', '') })),
     ),
   );
   const byHand = regrades
@@ -73,20 +79,24 @@ ${byHand.length === 0 ? '' : `<h2>Points by hand</h2>\n${tableMarkup(['Assignmen
 }
 
 export function completeness({ rows }: TermTable): string {
-  const complete = rows.filter(({ total }) => total !== undefined).length;
-  return `Totals for ${complete === rows.length ? '' : `${complete} of `}${quantity(rows.length, 'student')}.`;
+  const enrolled = rows.filter(({ isWithdrawn }) => !isWithdrawn);
+  const complete = enrolled.filter(({ cells }) => !cells.some(isGap)).length;
+  return `Totals for ${complete === enrolled.length ? '' : `${complete} of `}${quantity(enrolled.length, 'student')}.`;
 }
 
+const WITHOUT_SCORE = { open: 'No score yet', excused: 'Excused', withdrawn: 'No score', final: '' } as const;
+
 /** It names no other student, so an instructor can send it to the student. */
-export function studentTermPage(row: TermRow, { columns, possible, unit }: TermTable): string {
-  const { total, budget } = row;
+export function studentTermPage(row: TermRow, { columns, unit }: TermTable): string {
+  const { total, possible, budget } = row;
+  const noTotal = row.isWithdrawn ? 'Withdrawn' : row.cells.some(isGap) ? 'No total yet' : 'No total';
   const words = [
-    total === undefined ? 'No total yet' : `Total: ${total}${outOf(possible)}`,
+    total === undefined ? noTotal : `Total: ${total}${outOf(possible)}`,
     ...(budget === undefined ? [] : [`late budget: ${quantity(budget.used, unit!)} used, ${budget.left} left`]),
   ].join('; ');
-  const lines = row.cells.map(({ score, notes }, i) => [
+  const lines = row.cells.map(({ state, score, notes }, i) => [
     text(columns[i]!.assignment.name),
-    `<span class="points">${score === undefined ? 'No score yet' : `${score}${outOf(columns[i]!.possible)}`}</span>`,
+    `<span class="points">${score === undefined ? WITHOUT_SCORE[state] : `${score}${outOf(columns[i]!.possible)}`}</span>`,
     notes.map((note) => `<p>${text(note)}</p>`).join(''),
   ]);
   return frame({
@@ -102,9 +112,23 @@ function outOf(possible: number | undefined): string {
   return possible === undefined ? '' : ` of ${possible}`;
 }
 
-function scoreMarkup({ score, spent, notes, gap }: TermCell, unit: TermTable['unit']): string {
+function scoreMarkup({ state, score, spent, notes, toDo, reading }: CellRecord, unit: TermTable['unit']): string {
   const paid = spent[1] > 0 && score !== undefined ? `<small>(${quantity(spent[1], `late ${unit}`)})</small> ` : '';
-  return `<span title="${text(gap ?? notes.join(' '))}">${paid}${score ?? ''}</span>`;
+  const mark = state === 'open' && score !== undefined ? '<small>(provisional)</small> ' : '';
+  const title = [toDo ?? [], notes, reading === undefined ? [] : readingWords(reading)].flat().join(' ');
+  return `<span title="${text(title)}">${mark}${paid}${state === 'excused' ? 'excused' : (score ?? '')}</span>`;
+}
+
+function readingWords({ readAt, grading, folder }: Reading): string {
+  const time = readAt === undefined ? '' : ` The work was read at ${timeText(readAt, folder.assignment.zone)}.`;
+  return `Graded with ${grading.options}.${time}`;
+}
+
+/** @param possible the highest total of a student who has no excuse */
+function totalMarkup(row: TermRow, possible: number | undefined): string {
+  if (row.isWithdrawn) return 'withdrawn';
+  const own = row.total === undefined || row.possible === possible ? '' : outOf(row.possible);
+  return `<strong>${row.total ?? ''}</strong>${own}`;
 }
 
 /** @param rows their cells are markup */

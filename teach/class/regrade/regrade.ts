@@ -103,9 +103,9 @@ export class Regrade {
     keys: readonly string[],
     settings: readonly RowSettings[] = [],
   ): readonly (Submission | undefined)[] {
-    // Only `term` uses the late budget.
+    // Only `term` uses the late budget. The settings of each row say who has withdrawn.
     const assignment = hashOf([
-      { ...this.run.assignment, students: undefined, lateBudget: undefined },
+      { ...this.run.assignment, students: undefined, lateBudget: undefined, withdrawn: undefined },
       extraTestFiles(),
     ]);
     students.forEach(({ name, id, email, login, members, notes, ambiguity, rosterProblem, attempts }, i) => {

@@ -15,6 +15,7 @@ import type { ClassResults } from '#teach/class/results';
 import { define } from '#teach/commands/term';
 import { withScores } from '#teach/course/class-scores';
 import { partsToGrade, readAssignment } from '#teach/course/course-options';
+import { writeGradebook } from '#teach/gradebook/class-gradebook';
 import { readRoster } from '#teach/gradebook/roster';
 import { standardFiles } from '#teach/hand-in/part-files';
 import { type Files, SampleFolder, work } from '#teach/hand-in/testing/sample-hand-ins';
@@ -23,6 +24,12 @@ import { type Files, SampleFolder, work } from '#teach/hand-in/testing/sample-ha
 export function solution(home: string, fails = 'nothing'): Files {
   const paths = ['lab1', 'lab2a'].flatMap((part) => standardFiles(part).map((name) => `${home}/labs/${part}/${name}`));
   return Object.fromEntries(paths.map((path) => [path, work(`fails ${fails}`)]));
+}
+
+/** The files of `solution` as untouched stubs. */
+export function stubs(home: string): Files {
+  const text = "export function f(): void { throw new NotImplemented('f'); } // fails lab\n";
+  return Object.fromEntries(Object.keys(solution(home)).map((path) => [path, text]));
 }
 
 export interface Upload {
@@ -47,12 +54,18 @@ export class SampleTerm extends SampleFolder {
     return this.grade(assignment);
   }
 
-  async grade(name: string, download = name, rosterFile?: string): Promise<ClassResults> {
+  /** @param out the folder of the results in `grades/` */
+  async grade(
+    name: string,
+    download = name,
+    rosterFile?: string,
+    { out = name, seedBase = 1 } = {},
+  ): Promise<ClassResults> {
     const assignment = readAssignment({ course: join(this.path, 'course.yml'), assignment: name });
-    const selection = select({ parts: partsToGrade(assignment, { parts: [] }), seedBase: 1 });
+    const selection = select({ parts: partsToGrade(assignment, { parts: [] }), seedBase });
     const roster = rosterFile === undefined ? undefined : readRoster(join(this.path, rosterFile));
     const found = await readClass([join(this.path, download)], { selection, assignment, roster });
-    const folder = new ClassFolder(join(this.path, 'grades', name));
+    const folder = new ClassFolder(join(this.path, 'grades', out));
     folder.writeGrade = () => {};
     const run = async ({ files }: GradeJob): Promise<JobEnd> => {
       this.jobs += 1;
@@ -64,11 +77,12 @@ export class SampleTerm extends SampleFolder {
       return { kind: 'graded', results: { parts: [{ tests }] }, reports: [] } as unknown as JobEnd;
     };
     const graded = await gradeClass(found, {
-      ...{ selection, folder, queue: { run, close: async () => {} } as JobQueue, seeds: { seeds: null, seedBase: 1 } },
+      ...{ selection, folder, queue: { run, close: async () => {} } as JobQueue, seeds: { seeds: null, seedBase } },
       ...{ checkTypes: async () => new Map(), finished() {} },
     });
     const results = withScores(graded, found, assignment);
     folder.writeClass(results);
+    writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
     return results;
   }
 

@@ -1,0 +1,70 @@
+/** What the term knows about one person in one assignment. The table, the pages and the problems all follow from it. */
+import { quantity } from '#kit/quantity';
+import type { ClassResults } from '#teach/class/results';
+import type { HandPoints } from '#teach/course/course';
+
+import type { OwnedRow } from './match-people';
+
+/**
+ * - `open`: the instructor must act. Either the cell is a gap, or its score is provisional.
+ * - `excused`: the assignment counts neither for the student's total nor for their late budget.
+ * - `withdrawn`: the student has left the course. Their scores stay in the table, and nothing is asked about them.
+ * - `final`: the score is certain.
+ */
+export type CellState = 'open' | 'excused' | 'withdrawn' | 'final';
+
+export interface CellRecord {
+  readonly state: CellState;
+  /** The work that the score comes from. */
+  readonly reading?: Reading;
+  readonly score?: number;
+  /** Why the cell is open, and what to do. */
+  readonly toDo?: string;
+  /** Why the instructor should look at a score that follows the rules. */
+  readonly toCheck?: string;
+  /** What the late budget pays: at least and at most. The two differ only if something is unsettled. */
+  readonly spent: readonly [number, number];
+  /** The points by hand for the group, and then those for this member. */
+  readonly byHand: readonly HandPoints[];
+  /** Sentences for the student. They name nobody else. */
+  readonly notes: readonly string[];
+}
+
+/** A hand-in, with when it was read and how it was graded. */
+export interface Reading extends OwnedRow {
+  /** In milliseconds since 1970. Versions up to 0.3.0 did not record it. */
+  readonly readAt?: number;
+  readonly grading: Grading;
+}
+
+/** Two grades are comparable if these texts are equal. */
+export interface Grading {
+  /** The ids and points of the tests. */
+  readonly tests: string;
+  /** The seeds, and the parts that were taken from the reference. */
+  readonly options: string;
+  /** The version and the hash of TypeKV, which contains the code of the tests. */
+  readonly typekv: string;
+}
+
+export function readingOf(handIn: OwnedRow): Reading {
+  const { folder, row } = handIn;
+  const { results, assignment } = folder;
+  const tests = results.tests
+    .filter(({ part }) => assignment.parts.some(({ parts }) => parts.includes(part)))
+    .filter(({ id }) => !assignment.dropped.some((test) => test.id === id))
+    .map(({ id, points }) => `${id} ${points}`);
+  const { readAt, typekv = results.version ?? '' } = folder.history.get(row.key) ?? {};
+  return { ...handIn, readAt, grading: { tests: tests.sort().join(), options: optionWords(results), typekv } };
+}
+
+function optionWords({ options: { seeds, seedBase, assumed = [] } }: ClassResults): string {
+  const count = seeds === null ? 'the default seeds' : quantity(seeds, 'seed');
+  const reference = assumed.length === 0 ? '' : ` and --assume ${assumed.toSorted().join()}`;
+  return `${count}${seedBase === 1 ? '' : ` from ${seedBase}`}${reference}`;
+}
+
+/** A gap is an open cell without a score. A student with a gap has no total. */
+export function isGap({ state, score }: CellRecord): boolean {
+  return state === 'open' && score === undefined;
+}

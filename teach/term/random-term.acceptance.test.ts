@@ -1,0 +1,149 @@
+/**
+ * Goal: whenever `term` runs, each score is right or is reported as open, and a last grade settles everything. Method:
+ * random terms, in which uploads, grades and changes of the course file alternate, are compared with a simple model.
+ */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import fc from 'fast-check';
+
+import type { ClassResults } from '#teach/class/results';
+
+import { PlayedTerm, type TermEvent, reasonFor } from './testing/played-term';
+import { ASSIGNMENTS, type Decision, type Name, PEOPLE, POSSIBLE } from './testing/term-model';
+
+// Hashing all of TypeKV for each grade would take most of the time.
+jest.mock('#grader/remembered/files-state', () => ({ typekvState: () => ({ hash: 'a' }) }));
+
+const assignment = fc.constantFrom(...ASSIGNMENTS);
+const name = fc.constantFrom(...PEOPLE);
+const work = fc.constantFrom('complete', 'half', 'broken', 'stubs');
+const decision = fc.constantFrom<Decision[]>(
+  ...[{}, { extensionDays: 1 }, { extensionDays: 9 }, { extensionDays: 20 }, { add: 3 }, { add: -12 }, { score: 0 }],
+  ...([{ excusedIn: 'course file' }, { excusedIn: 'gradebook' }] as const),
+);
+const handIn = fc.record({ kind: fc.constant('hand in'), assignment, name, work });
+const wait = fc.record({ kind: fc.constant('wait'), days: fc.integer({ min: 1, max: 3 }) });
+const event: fc.Arbitrary<TermEvent> = fc.oneof(
+  { weight: 6, arbitrary: handIn },
+  { weight: 6, arbitrary: fc.record({ kind: fc.constant('decide'), assignment, name, decision }) },
+  { weight: 3, arbitrary: wait },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('grade'), assignment }) },
+  { weight: 1, arbitrary: fc.record({ kind: fc.constant('withdraw'), name }) },
+  { weight: 1, arbitrary: fc.record({ kind: fc.constant('move deadline'), assignment }) },
+);
+const terms = fc.record({
+  budgetDays: fc.constantFrom(0, 2),
+  seedBaseOfDan: fc.constantFrom(1, 1, 500),
+  beginning: fc.array(fc.oneof({ weight: 2, arbitrary: handIn }, wait), { minLength: 10, maxLength: 14 }),
+  events: fc.array(event, { minLength: 8, maxLength: 14 }),
+});
+
+const GRADE_ALL = ASSIGNMENTS.map((each): TermEvent => ({ kind: 'grade', assignment: each }));
+const LINE = '../grades --course ../course.yml --roster ../roster.csv --out ../term';
+
+test('in a term whose course file changes between runs, each score is that of the model, or is open', async () => {
+  const property = fc.asyncProperty(terms, async ({ budgetDays, seedBaseOfDan, beginning, events }) => {
+    const played = new PlayedTerm(budgetDays, seedBaseOfDan);
+    const clock = jest.spyOn(Date, 'now').mockImplementation(() => played.now);
+    try {
+      for (const each of [...beginning, ...GRADE_ALL]) await played.play(each);
+      for (const each of events) {
+        await played.play(each);
+        if (played.hasResults && each.kind !== 'wait') checkMeanwhile(played);
+      }
+      for (const each of [{ kind: 'wait', days: 40 } as const, ...GRADE_ALL]) await played.play(each);
+      if (played.hasResults) checkAtEnd(played);
+    } finally {
+      clock.mockRestore();
+      played.remove();
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: Number(process.env['SEEDS'] ?? 25), endOnFailure: true });
+});
+
+/** The field of a person in some column of `term.csv`. */
+function fieldOf(run: ReturnType<PlayedTerm['term']>, person: Name, column: string): string {
+  const line = run.cells(column).find((each) => each.startsWith(`${person},`))!;
+  return line.slice(person.length + 1);
+}
+
+function checkMeanwhile(played: PlayedTerm): void {
+  const { model } = played;
+  const run = played.term(LINE);
+  for (const person of PEOPLE.filter((each) => !model.withdrawn.has(each)))
+    for (const [i, each] of ASSIGNMENTS.entries()) {
+      const isOpen = fieldOf(run, person, 'unsettled').includes(`${each}: `);
+      if (!isOpen) assert.equal(fieldOf(run, person, each), model.cells(person)[i], `${person} in ${each}`);
+      // What an open cell spends of the budget is not final, so the later cells are not compared.
+      else if (model.budgetDays > 0) break;
+    }
+}
+
+function checkAtEnd(played: PlayedTerm): void {
+  const { model } = played;
+  const run = played.term(LINE);
+  const enrolled = PEOPLE.filter((person) => !model.withdrawn.has(person));
+  // Without a folder, it is not known what the first assignment has spent of the budget.
+  if (!ASSIGNMENTS.every((each) => PEOPLE.some((person) => model.uploadsOf(each, person).length > 0))) return;
+  for (const person of enrolled) {
+    const cells = model.cells(person);
+    const counting = cells.filter((cell) => cell !== 'EX');
+    const total =
+      counting.length === 0 || counting.includes('') ? '' : `${counting.reduce((sum, cell) => sum + +cell, 0)}`;
+    const found = [...ASSIGNMENTS, 'total', 'total out of'].map((column) => fieldOf(run, person, column));
+    assert.deepEqual(found, [...cells, total, `${counting.length * POSSIBLE || ''}`], person);
+  }
+  const isMixed =
+    played.seedBaseOfDan !== 1 &&
+    ASSIGNMENTS.some((each) => {
+      const tested = enrolled.filter((person) => {
+        const { excusedIn, score } = model.decision(each, person);
+        return model.uploadsOf(each, person).length > 0 && (excusedIn ?? score) === undefined;
+      });
+      return tested.includes('dan') && tested.length > 1;
+    });
+  const hasGap = enrolled.some((person) => model.cells(person).includes(''));
+  assert.equal(run.output.includes('different tests or seeds'), isMixed);
+  assert.equal(run.exitCode, hasGap || isMixed ? 1 : 0);
+  checkZeros(played, run.output);
+  checkFiles(played);
+}
+
+/** The scores that the instructor is asked to check are exactly the zeros on real work. */
+function checkZeros({ model }: PlayedTerm, output: string): void {
+  const list = output.split('check that this is fair')[1]?.split(/Wrote|There is no grade/)[0] ?? '';
+  for (const each of ASSIGNMENTS) {
+    const subjects = [...list.matchAll(new RegExp(` ${each}: ([a-z; ]+)`, 'g'))].map(([, names]) => names).join();
+    const isListed = (person: Name): boolean =>
+      subjects.includes('all students') ? !model.withdrawn.has(person) : subjects.includes(person);
+    assert.deepEqual(
+      PEOPLE.filter(isListed),
+      PEOPLE.filter((person) => model.hasZeroOnWork(each, person)),
+      output,
+    );
+  }
+}
+
+/** The files to import have the scores of the model, and a reason is on no page but that of its student. */
+function checkFiles(played: PlayedTerm): void {
+  const { model, path } = played;
+  for (const [i, each] of ASSIGNMENTS.entries()) {
+    const file = `term/import/${each}/import-blackboard.csv`;
+    const rows = existsSync(join(path, file)) ? [...played.text(file).matchAll(/"([a-z]+)","([\d.]+)"/g)] : [];
+    const graded = PEOPLE.filter((person) => !model.withdrawn.has(person) && /\d/.test(model.cells(person)[i]!));
+    const expected = graded.map((person) => `${person} ${model.cells(person)[i]}`);
+    assert.deepEqual(
+      rows.map(([, person, grade]) => `${person} ${grade}`),
+      expected,
+    );
+    assert.ok(!played.text('term/students/ada.html').includes(reasonFor(each, 'bob')));
+    assert.ok(!played.text('term/students/bob.html').includes(reasonFor(each, 'ada')));
+  }
+  for (const folder of readdirSync(join(path, 'grades'))) {
+    const { submissions } = JSON.parse(played.text(`grades/${folder}/class.json`)) as ClassResults;
+    const groups = submissions.filter(({ people = [] }) => people.length > 1);
+    assert.doesNotMatch(JSON.stringify(groups), /Private matter/);
+  }
+}

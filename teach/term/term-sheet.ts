@@ -1,0 +1,78 @@
+/** Collects the hand-ins and the settings of one assignment for each person of the term. */
+import type { Assignment, CourseProblem } from '#teach/course/course';
+import { knownGroup } from '#teach/course/group-members';
+import { type KnownRow, matchSettings } from '#teach/course/match-settings';
+import { checkedMaximum } from '#teach/course/work-score';
+
+import type { MatchedPeople, OwnedRow, TermPerson } from './match-people';
+import type { GradedFolder } from './read-folders';
+import { namesInCourse } from './roster-entry';
+import type { Sheet, SheetEntry } from './term-cell';
+
+/** What all assignments of a term share. */
+export interface TermFacts {
+  readonly folders: readonly GradedFolder[];
+  readonly matched: MatchedPeople;
+  readonly known: ReadonlyMap<TermPerson, KnownRow>;
+  readonly withdrawn: ReadonlySet<TermPerson>;
+  /** Whether the gradebook marks a person as excused. */
+  readonly isExcused: (assignment: Assignment, person: TermPerson) => boolean;
+}
+
+export interface MatchedSheet extends Sheet {
+  /** The highest score; missing if there are no results. */
+  readonly possible?: number;
+  readonly problems: readonly CourseProblem[];
+}
+
+/** @throws UsageError for an entry of the course file that cannot apply to the results */
+export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet {
+  const { folders, matched, known, withdrawn, isExcused } = facts;
+  const own = folders.filter((folder) => folder.assignment === assignment);
+  const owned = matched.rows.filter(({ folder }) => folder.assignment === assignment);
+  const handIns = new Map(matched.people.map((each) => [each, owned.filter(({ owners }) => owners.includes(each))]));
+  // A person with several hand-ins has a gap, whatever the settings say, and must be named only once.
+  const single = (person: TermPerson): boolean => handIns.get(person)!.length === 1;
+  const subjects = [
+    ...owned
+      .map((handIn) => ({ handIn, people: handIn.owners.filter(single) }))
+      .filter(({ people }) => people.length > 0)
+      .map(({ handIn, people }) => ({ row: knownRow(handIn, people, known), people })),
+    ...matched.people.filter((each) => !single(each)).map((each) => ({ row: known.get(each)!, people: [each] })),
+  ];
+  const rows = subjects.map(({ row }) => row);
+  const { settings, problems } = matchSettings(assignment, rows);
+  const entries = new Map<TermPerson, SheetEntry>();
+  for (const [i, { people }] of subjects.entries())
+    for (const [member, person] of people.entries()) {
+      const { byHand, excuse = isExcused(assignment, person) ? {} : undefined } = settings[i]!.personal?.[member] ?? {};
+      const personal = { byHand, excuse, isWithdrawn: withdrawn.has(person) };
+      entries.set(person, { handIns: handIns.get(person)!, settings: settings[i]!, personal });
+    }
+  const isExam = assignment.parts.length === 0;
+  const tests = isExam ? [] : own.find(({ outdated }) => outdated === undefined)?.results.tests;
+  return {
+    ...{ assignment, entries, problems },
+    isGraded: isExam || own.length > 0,
+    possible: tests && checkedMaximum(assignment, tests),
+    hasStrays:
+      owned.some(({ row, owners }) => row.state === 'ambiguous' || owners.some(({ problem }) => problem)) ||
+      own.some(({ results }) => results.account?.some(({ use }) => use === 'ambiguous')),
+  };
+}
+
+/** @param people the owners who have no other hand-in */
+function knownRow({ row, owners }: OwnedRow, people: readonly TermPerson[], known: TermFacts['known']): KnownRow {
+  const isWhole = people.length === owners.length;
+  const aliases = people.map((person) => [{ name: known.get(person)!.key }, ...known.get(person)!.identities]);
+  // A member may have handed in alone under the same key for another assignment. Here, that key names the group.
+  const members = people.map((person) => [
+    ...namesInCourse(person.identities.filter(({ key }) => key !== row.key)),
+    ...(known.get(person)!.key === row.key ? [] : [{ name: known.get(person)!.key }]),
+  ]);
+  return {
+    key: row.key,
+    identities: [...(isWhole ? [row, ...(row.members ?? [])] : [{ name: row.name }]), ...aliases.flat()],
+    group: knownGroup(isWhole ? row : { name: row.name }, members),
+  };
+}
