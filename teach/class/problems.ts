@@ -50,7 +50,9 @@ export function problemGroups(
       const reason = read(row);
       return reason === undefined ? [] : [{ subject: nameWithId(row), reason, row }];
     });
-  const unmatched = withReason(({ rosterProblem }) => rosterProblem);
+  const unmatched = withReason(({ rosterProblem, personal }) =>
+    personal?.every(({ state }) => state === 'withdrawn') === true ? undefined : rosterProblem,
+  );
   const open = withReason(({ state, leftToTerm }) => (state === 'missing' ? undefined : leftToTerm));
   const doubtful = withReason(({ toCheck }) => toCheck);
   const unclaimed = account

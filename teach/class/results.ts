@@ -122,7 +122,7 @@ export interface PersonalGrade extends Identity {
   /** Present if the person gets no grade. */
   readonly state?: 'excused' | 'withdrawn';
   /** The points by hand for this member alone. Only the member's page of `npx typekv term` has their reason. */
-  readonly points?: Omit<HandPoints, 'reason'>;
+  readonly points?: { readonly score?: number; readonly add?: number };
 }
 
 export interface CountedAttempt {

@@ -92,13 +92,13 @@ export function problemLines({ title, problems }: ProblemGroup): string[] {
   return ['', `${title} (${problems.length})`, ...entries];
 }
 
-/** Keeps each path on one line, also if it has spaces, because the instructor copies it into the course file. */
+/** Keeps each path and each setting on one line, because the instructor copies them into the course file. */
 function reasonLines(reason: string, row: ProblemRow | undefined): string[] {
   const paths = row === undefined ? [] : [row.source, ...(row.account ?? []).map(({ path }) => path)];
   const names = new Set(paths.flatMap((path) => path.split('/')).filter((name) => /\S +\S/.test(name)));
   const longestFirst = [...names].sort((left, right) => right.length - left.length);
   const joined = longestFirst.reduce((text, name) => text.split(name).join(name.replaceAll(' ', '\0')), reason);
-  return indented(joined, 4).map((line) => line.replaceAll('\0', ' '));
+  return indented(joined.replace(/('[a-z-]+:) (?=\w+')/g, '$1\0'), 4).map((line) => line.replaceAll('\0', ' '));
 }
 
 function share(count: number, total: number): string {

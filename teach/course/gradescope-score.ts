@@ -112,7 +112,8 @@ function latenessIn(
     extension: latest > policy.deadline ? latest : undefined,
   });
   if (lateness.penaltyPercent === 0 || common === undefined || time > common) return lateness;
-  const note = `Gradescope shows another due date, ${timeText(common, policy.zone)}. Ask your instructor which is right.`;
+  const shown = timeText(common, policy.zone);
+  const note = `Gradescope shows another due date, ${shown}. Ask your instructor which is right.`;
   return { ...lateness, notes: [...lateness.notes, note] };
 }
 

@@ -64,7 +64,7 @@ export interface RepositoryCommit {
   readonly isLatest?: true;
   /** If a commit that does not count changes a graded file: which one, and how to make it count. */
   readonly leftOut?: string;
-  /** Present if all such commits were first made after the last day. */
+  /** Present if all commits that `leftOut` is about were first made after the last day. */
   readonly isLeftOutLate?: true;
 }
 

@@ -63,6 +63,13 @@ describe('the time at which the work was read', () => {
     expect(sample.term().cells('a', 'unsettled')).toEqual(['ada,10,', 'bob,20,']);
   });
 
+  test('if a student with an extension has no hand-in, term asks for a new grade', async () => {
+    course('cy: { extension: 9 days }');
+    roster('ada,,', 'bob,,', 'cy,,');
+    await sample.gradeUploads('a', uploads);
+    expect(sample.term(WITH_ROSTER).output).toMatch(/a: cy .* extension until 2027-03-19 .* Fetch the work again/);
+  });
+
   test('before the last day, it makes a score provisional', async () => {
     course();
     todayIs(11);

@@ -35,6 +35,8 @@ export interface MatchedPeople {
   readonly remarks: readonly string[];
 }
 
+export const ENTER_WITHDRAWN = "If the student has left, enter 'withdrawn: true' in the top-level key students.";
+
 interface Author {
   readonly row: SubmissionResult;
   readonly identities: readonly PersonFacts[];
@@ -80,7 +82,7 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
         const doubt = `In ${folder.path}, it is not certain whether this is ${names}.`;
         const wasListed = author.row.people !== undefined && author.row.rosterProblem === undefined;
         const hasLeft = roster !== undefined && found.length === 0 && wasListed;
-        const stranger = `This student of ${folder.path} is not on the roster. If they have left, enter 'withdrawn: true'.`;
+        const stranger = `This student of ${folder.path} is not on the roster. ${ENTER_WITHDRAWN}`;
         const absent = roster === undefined || hasLeft ? undefined : stranger;
         people.push({ identities: [...author.identities], problem: found.length > 0 ? doubt : absent, hasLeft });
         return people.at(-1)!;

@@ -3,10 +3,11 @@ import { nameWithId } from '#teach/class/describe';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { Assignment, PersonalSettings } from '#teach/course/course';
 import { reasonsToCheck } from '#teach/course/reasons-to-check';
+import { timeText } from '#teach/course/times';
 import { type WorkScore, droppedNotes, excuseNote, handNote, withHandPoints } from '#teach/course/work-score';
 
 import { type CellRecord, type Reading, readingOf } from './cell-record';
-import type { OwnedRow, TermPerson } from './match-people';
+import { ENTER_WITHDRAWN, type OwnedRow, type TermPerson } from './match-people';
 import { type CountedWork, rowScore } from './row-score';
 
 /** An assignment with its hand-ins and settings, by person. */
@@ -70,8 +71,16 @@ function scoredRecord(sheet: Sheet, entry: SheetEntry, left: Range): CellRecord 
 
 const EARLIER_GAP = 'The score depends on the late budget. Settle the earlier assignments of this student first.';
 const NO_FOLDER = 'No folder has results for it. Name its folder, or end the table earlier with --until.';
-const NO_HAND_IN =
-  "No hand-in was found. In the course file, enter 'score: 0' with a reason, 'excused: true' or 'withdrawn: true'.";
+const ENTER_ZERO = "enter 'score: 0' with a reason, or 'excused: true'.";
+
+/** An extension may have ended after the download, so 0 is not the first advice. */
+function withoutHandIn({ zone }: Assignment, { extension }: RowSettings): string {
+  if (extension === undefined) return `No hand-in was found. In the course file, ${ENTER_ZERO} ${ENTER_WITHDRAWN}`;
+  return (
+    `No hand-in was found, but the student has an extension until ${timeText(extension, zone)}. ` +
+    `Fetch the work again after its late days, and grade it. If there is none, ${ENTER_ZERO}`
+  );
+}
 
 function outcomeOf(sheet: Sheet, { handIns, settings }: SheetEntry, left: Range, hasScoreByHand: boolean): Outcome {
   const { assignment, isGraded, hasStrays } = sheet;
@@ -84,7 +93,7 @@ function outcomeOf(sheet: Sheet, { handIns, settings }: SheetEntry, left: Range,
   const [handIn, other] = handIns;
   if (assignment.parts.length === 0) return { gap: 'The course file has no score for the student.', spent: NOTHING };
   if (!isGraded) return { gap: NO_FOLDER, spent: unknown };
-  if (handIn === undefined) return { gap: NO_HAND_IN, spent: hasStrays ? unsettled : NOTHING };
+  if (handIn === undefined) return { gap: withoutHandIn(assignment, settings), spent: hasStrays ? unsettled : NOTHING };
   if (other !== undefined) {
     const places = handIns.map(({ folder, row }) => `${nameWithId(row)} in ${folder.path}`);
     return { gap: `There are several hand-ins: ${places.join(' and ')}.`, spent: unsettled };

@@ -94,10 +94,12 @@ export function studentTermPage(row: TermRow, { columns, unit }: TermTable): str
     total === undefined ? noTotal : `Total: ${total}${outOf(possible)}`,
     ...(budget === undefined ? [] : [`late budget: ${quantity(budget.used, unit!)} used, ${budget.left} left`]),
   ].join('; ');
-  const lines = row.cells.map(({ state, score, notes }, i) => [
+  const scoreWords = ({ state, score }: CellRecord, i: number): string =>
+    score === undefined ? WITHOUT_SCORE[state] : `${score}${outOf(columns[i]!.possible)}`;
+  const lines = row.cells.map((cell, i) => [
     text(columns[i]!.assignment.name),
-    `<span class="points">${score === undefined ? WITHOUT_SCORE[state] : `${score}${outOf(columns[i]!.possible)}`}</span>`,
-    notes.map((note) => `<p>${text(note)}</p>`).join(''),
+    `<span class="points">${scoreWords(cell, i)}</span>`,
+    cell.notes.map((note) => `<p>${text(note)}</p>`).join(''),
   ]);
   return frame({
     title: `${row.name}: ${words}`,
