@@ -19,9 +19,16 @@ jest.mock('#grader/remembered/files-state', () => ({ typekvState: () => ({ hash:
 const assignment = fc.constantFrom(...ASSIGNMENTS);
 const name = fc.constantFrom(...PEOPLE);
 const work = fc.constantFrom('complete', 'half', 'broken', 'stubs');
-const decision = fc.constantFrom<Decision[]>(
-  ...[{}, { extensionDays: 1 }, { extensionDays: 9 }, { extensionDays: 20 }, { add: 3 }, { add: -12 }, { score: 0 }],
-  ...([{ excusedIn: 'course file' }, { excusedIn: 'gradebook' }] as const),
+const decision = fc.constantFrom<Decision>(
+  {},
+  { extensionDays: 1 },
+  { extensionDays: 9 },
+  { extensionDays: 20 },
+  { add: 3 },
+  { add: -12 },
+  { score: 0 },
+  { excusedIn: 'course file' },
+  { excusedIn: 'gradebook' },
 );
 const handIn = fc.record({ kind: fc.constant('hand in'), assignment, name, work });
 const wait = fc.record({ kind: fc.constant('wait'), days: fc.integer({ min: 1, max: 3 }) });

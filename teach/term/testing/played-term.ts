@@ -66,7 +66,7 @@ export class PlayedTerm extends SampleTerm {
     const { model } = this;
     this.minute += 1;
     if (event.kind === 'wait') this.day += event.days;
-    if (event.kind === 'hand in') this.handIn(event.assignment, authorFor(event.name), event.work);
+    if (event.kind === 'hand in') this.upload(event.assignment, authorFor(event.name), event.work);
     if (event.kind === 'decide') model.decisions.set(`${event.assignment} ${event.name}`, event.decision);
     if (event.kind === 'withdraw') model.withdrawn.add(event.name);
     if (event.kind === 'move deadline' && (event.assignment === 'b' || model.deadlines.a + 1 < model.deadlines.b))
@@ -76,7 +76,7 @@ export class PlayedTerm extends SampleTerm {
   }
 
   /** Nobody hands in stubs after other work, or anything after complete work. */
-  private handIn(assignment: AssignmentName, author: Name, work: Upload['work']): void {
+  private upload(assignment: AssignmentName, author: Name, work: Upload['work']): void {
     const earlier = this.model.uploadsOf(assignment, author);
     if (earlier.some((each) => each.work === 'complete' || work === 'stubs')) return;
     this.model.uploads.set(`${assignment} ${author}`, [...earlier, { day: this.day, work }]);
