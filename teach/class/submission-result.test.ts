@@ -32,3 +32,10 @@ test('the designs side by side leave out a submission that fails a gate', () => 
   expect(section).toMatch(/&lt;syncs&gt;[^]*Reference[^]*sound.*1,500/);
   expect(section).not.toContain('cheat');
 });
+
+test("the reason of a missing grade names the mistake in an instructor's test", () => {
+  const failure = { rule: 'error in the test', message: 'It has failed at a.ts:5.\nCorrect it.', report: null };
+  const end = { kind: 'graded', results: { parts: [{ tests: [{ id: 'lab7a/gate', verdict: 'unknown', failure }] }] } };
+  const { reason } = gradedResult(submissions[0]!, TESTS.slice(0, 1), { ...end, reports: [] } as unknown as JobEnd);
+  expect(reason).toBe('1 test without a verdict. It has failed at a.ts:5. Correct it.');
+});

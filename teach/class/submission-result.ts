@@ -1,5 +1,6 @@
 import { applyGates } from '#grader/run/gates';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
+import { MISTAKE_IN_TEST } from '#grader/worker/mistake-in-test';
 import { quantity } from '#kit/quantity';
 
 import type { JobEnd } from './jobs/job';
@@ -37,10 +38,11 @@ export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], 
   const unknown = results.filter(({ verdict }) => verdict === 'unknown').length + tests.length - results.length;
   const earned = results.reduce((sum, test) => sum + test.earned, 0);
   if (unknown === 0) return { ...head, state: 'graded', reason: null, earned, tests: results };
+  const mistake = results.find(({ failure }) => failure?.rule === MISTAKE_IN_TEST)?.failure?.message;
   return {
     ...head,
     state: 'no verdict',
-    reason: `${quantity(unknown, 'test')} without a verdict. Grade again.`,
+    reason: `${quantity(unknown, 'test')} without a verdict. ${mistake?.replaceAll('\n', ' ') ?? 'Grade again.'}`,
     earned,
     tests: results,
   };

@@ -86,7 +86,7 @@ test("a mistake in a test's own code gives no verdict, but a failed check or an 
     ...options,
   );
   const { tests } = (JSON.parse(read('mistakes', 'own.json')) as GradeResults).parts[0]!;
-  expect(tests.map(({ verdict, failure }) => /\w+\.ts:\d+(?=: )/.exec(failure!.message)?.[0] ?? verdict)).toEqual([
+  expect(tests.map(({ verdict, failure }) => /\w+\.ts:\d+(?= \()/.exec(failure!.message)?.[0] ?? verdict)).toEqual([
     ...['member', 'name', 'helper', 'frozen', 'unawaited'].map((name) => `${name}.ts:5`),
     ...['crash', 'crash', 'crash'],
   ]);
