@@ -34,6 +34,7 @@ export function define(command: Command): Action {
     .addOption(checkoutOption('--out <dir>', 'folder for the sheets and keys of a class. Run again to continue'))
     .addOption(forCheckouts(listOption('--parts <parts>', 'labs or parts (comma-separated; default: the graded ones)')))
     .addOption(forCheckouts(listOption('--student <keys>', 'only these students or teams; other sheets are kept')))
+    .addOption(forCheckouts(listOption('--earlier <dirs>', 'the folders of earlier attempts: ask about other lines')))
     .addOption(
       checkoutOption('--minutes <n>', 'the time that one sheet may take (default: 60)').argParser(positiveInteger),
     )
@@ -49,7 +50,7 @@ const onWorkers = ({ practice, queue }: ExamFlags): string | false =>
 export const optionRules: OptionRules<ExamFlags> = {
   ...always('practice', 'seed'),
   ...sameRule(['solution', 'assume', 'open'], ({ practice }: ExamFlags) => practice !== true && 'without --practice'),
-  ...sameRule(['out', 'student', 'requireSandbox', 'queue'], forClass),
+  ...sameRule(['out', 'student', 'earlier', 'requireSandbox', 'queue'], forClass),
   parts: (flags) => forClass(flags) && 'with --practice. Name the parts after it: npx typekv exam --practice lab1',
   minutes: (flags) => forClass(flags) || onWorkers(flags),
   workers: onWorkers,

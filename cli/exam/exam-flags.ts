@@ -5,6 +5,7 @@ export interface ExamFlags {
   readonly parts?: string;
   readonly seed?: number;
   readonly student?: string;
+  readonly earlier?: string;
   readonly solution: string;
   readonly assume?: string;
   readonly open: boolean;

@@ -5,9 +5,10 @@ import type { Story } from '#harness/story/story';
 import type { Property } from '#harness/verdict/property';
 
 import { DETAILS_MAX, type ExamWithQuestions } from './exam';
-import { FAILURES_MAX, isRandom } from './find-cases';
+import { FAILURES_MAX, isAboutProperty, isRandom } from './find-cases';
+import { harmOf } from './harms';
 import { changedExcerpt, markedExcerpt } from './listing';
-import { type MutationKind, isRemoval, nameOf } from './mutations';
+import { type MutationKind, isRemoval, nameOf, weakensGuard } from './mutations';
 import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, whyLineQuestion } from './questions';
 import { describeDeeds } from './turning-point';
 
@@ -19,8 +20,14 @@ interface Rated {
   readonly score: number;
 }
 
-/** The seed chooses among the good questions: it adds up to this much for the function, and again for the case. */
-const CHANCE = 3.5;
+/**
+ * The seed chooses among the good questions: it adds up to this much for the function, and again for the mutation. A
+ * serious flaw costs more than both together.
+ */
+const CHANCE = 1.5;
+
+/** A question with a lower rating has a serious flaw, or several small ones. */
+const GOOD_MIN = -0.5;
 
 /** "Find the bug" should print at least this many lines. */
 const SEARCHED_LINES_MIN = 8;
@@ -29,6 +36,10 @@ type Three = readonly [next: ToldCase, bug: ToldCase, why: ToldCase];
 
 export function hasThreeQuestions(cases: readonly ToldCase[]): boolean {
   return bestThree(cases, cases, () => 0) !== undefined;
+}
+
+export function hasThreeGoodQuestions(cases: readonly ToldCase[]): boolean {
+  return bestThree(cases, cases, () => 0, GOOD_MIN) !== undefined;
 }
 
 /**
@@ -56,17 +67,20 @@ export function chooseQuestions(
   );
 }
 
-function bestThree(cases: readonly ToldCase[], bugCases: readonly ToldCase[], draw: Draw): Three | undefined {
+function bestThree(
+  cases: readonly ToldCase[],
+  bugCases: readonly ToldCase[],
+  draw: Draw,
+  ratingMin = -Infinity,
+): Three | undefined {
   const rated = (kind: string, among: readonly ToldCase[], rate: (found: ToldCase) => number | undefined): Rated[] =>
     among.flatMap((found) => {
-      const { mutation, run } = found;
-      const score = rate(found);
-      const names = [
-        `${mutation.source.file} ${mutation.function.name}`,
-        `${nameOf(mutation)} ${run.test.id} ${run.seed}`,
-      ];
+      const { mutation } = found;
+      const own = rate(found);
+      if (own === undefined || own + rateRun(found) < ratingMin) return [];
+      const names = [`${mutation.source.file} ${mutation.function.name}`, nameOf(mutation)];
       const chance = names.reduce((sum, name) => sum + CHANCE * draw(`${kind} ${name}`), 0);
-      return score === undefined ? [] : [{ found, score: score + rateRun(found) + chance }];
+      return [{ found, score: own + rateRun(found) + chance }];
     });
   const [bugs, whys] = [rated('bug', bugCases, rateBug), rated('why', cases, rateWhy)];
   let best: { readonly three: Three; readonly score: number } | undefined;
@@ -87,33 +101,80 @@ function rateDifference(left: ToldCase, right: ToldCase): number {
   const [one, other] = [left.mutation, right.mutation];
   const isSameFunction = one.source.path === other.source.path && one.function.first === other.function.first;
   if (isSameFunction || (isSameProperty && isSameTest)) return -Infinity;
-  return (left.part === right.part ? 0 : 10) - (isSameProperty ? 2 : 0) - (isSameTest ? 3 : 0);
+  const isSameIdea = isSameProperty || (one.kind === 'await' && other.kind === 'await');
+  return (left.part === right.part ? 0 : 4) - (isSameIdea ? 3 : 0) - (isSameTest ? 3 : 0);
 }
 
 /** These properties are about cleaning up and about invalid arguments, and not about the idea of a lesson. */
-const CHORES: ReadonlySet<string> = new Set<Property>(['open iterators', 'named errors', 'impossible commands']);
+const CHORES: ReadonlySet<string> = new Set<Property>([
+  'open iterators',
+  'closed reader',
+  'closed readers',
+  'named errors',
+  'impossible commands',
+  'complete answers',
+  'missing and empty',
+  'batch of a request',
+]);
+
+/** The tests of these properties change or watch objects in memory, which no story shows. */
+const ABOUT_SHARING: ReadonlySet<string> = new Set<Property>(['buffers', 'messages unchanged', 'unmodified input']);
+
+/** A violation of these properties only costs time. */
+const ABOUT_SPEED: ReadonlySet<string> = new Set<Property>([
+  'number of writes',
+  'group commit',
+  'needless writes',
+  'pipelining',
+  'backtracking',
+  'messages',
+]);
 
 /** A line is worth a question if it serves one rule, the test's title states that rule, and the test fails soon. */
-function rateRun({ mutation, run, failures, failure, point, story }: ToldCase): number {
-  const { property, verdict, message } = failure;
-  const delay = point === undefined ? 1.5 : Math.min(3, point.distance / 2);
-  const about = `${run.test.id} ${run.test.title} ${run.test.docsAnchor}`.toLowerCase();
-  const isNamed = property.split(' ').some((word) => word.length > 3 && about.includes(word.slice(0, 5)));
-  const hasFault = story.steps.some(({ fault }) => fault !== undefined);
-  const isChore = CHORES.has(property) || /\.close\(\)|injected by the test/.test(mutation.from + message);
+function rateRun(found: ToldCase): number {
+  const { mutation, run, failures, failure, point } = found;
+  const { property, verdict } = failure;
+  const delay = point === undefined ? 2.5 : Math.min(6, point.distance / 2);
+  // Without a wait, the order is wrong in most tests, although the line has a single purpose.
+  const breadth = mutation.kind === 'await' ? 0 : failures - 1;
   const flaws =
-    (isNamed ? 0 : 1) + (isChore ? 3 : 0) + (isRandom(run) && !hasFault ? 2 : 0) + (verdict === 'stuck' ? 3 : 0);
-  return -(failures - 1) * 0.7 - delay - flaws;
+    (isAboutProperty(found) ? 0 : 3) +
+    (harmOf(property) === undefined ? 2 : 0) +
+    (CHORES.has(property) || /\.close\(\)|\binstanceof\b/.test(mutation.from) ? 4 : 0) +
+    (ABOUT_SPEED.has(property) ? 1.5 : 0) +
+    (ABOUT_SHARING.has(property) ? 3 : 0) +
+    (EMPTINESS_CHECK.test(mutation.from) ? 3 : 0) +
+    (isRandom(run) && !hasFault(found.story) ? 2 : 0) +
+    (verdict === 'stuck' ? 3 : 0);
+  return -breadth - delay - flaws;
 }
 
-/** How well each kind of mutation stands for a decision. */
-const DECISIVE: Partial<Record<MutationKind, number>> = { boundary: 2, condition: 2, guard: 2, operand: 1, value: 1 };
+/** A shortcut for an empty list mostly saves work, and protects nothing. */
+const EMPTINESS_CHECK = /^(?:if \()?[\w.]+\.length (?:===|>) 0(?:\) return|$)/;
 
-function rateNext({ mutation, point, next, failures }: ToldCase): number | undefined {
-  if (point === undefined || next === undefined || next.state.length > DETAILS_MAX) return undefined;
-  const input = inputText(point.episodes.at(-1)!);
-  // The write of a request that is still in flight can appear in the step of a later call.
-  if (point.aspect === 'write' && /^\w+$/.test(input) && input !== 'handleReadies') return undefined;
+function hasFault({ steps }: Story): boolean {
+  return steps.some(({ fault }) => fault !== undefined);
+}
+
+/** How well each kind of mutation stands for a decision. Anybody finds an opposite operator or a missing action. */
+const DECISIVE: Readonly<Record<MutationKind, number>> = {
+  ...{ boundary: 2, condition: 2, guard: 2, always: 2, await: 2 },
+  ...{ operand: 0, value: -3, operator: -4, removal: -5 },
+};
+
+/** A value such as `sync: true` is a guard, too, if it matters only in a run with a fault. */
+function protectsAgainstFault({ mutation, story }: ToldCase): boolean {
+  return mutation.kind === 'value' && hasFault(story);
+}
+
+function rateKind(found: ToldCase): number {
+  return DECISIVE[protectsAgainstFault(found) ? 'guard' : found.mutation.kind];
+}
+
+function rateNext(found: ToldCase): number | undefined {
+  const { point, next, failures, failure } = found;
+  if (point === undefined || next === undefined || ABOUT_SHARING.has(failure.property)) return undefined;
+  const input = inputText(point.passed.episode);
   const answer = describeDeeds(point, point.real, point.changed);
   const shown = [...next.story.steps.map(({ say }) => say), ...next.state].join('\n');
   // Nobody can predict a key or a value that the sheet does not show. A quotation that is cut cannot be checked.
@@ -123,42 +184,50 @@ function rateNext({ mutation, point, next, failures }: ToldCase): number | undef
   const hasContext = next.state.length > 0 || next.story.steps.length > 1;
   const isOnlyOrder =
     new Set([...point.real, ...point.changed]).size === Math.min(new Set(point.real).size, new Set(point.changed).size);
-  // A student cannot count the ticks that a story leaves out, and does not see what the entries of a ready contain.
-  const isPartlyShown = input === 'tick' || input === 'handleReadies';
   const isTold = /"(?:refused|accepted|ignored)"/.test(input);
   const flaws =
     (hasContext ? 0 : 3) +
     (isTold ? 6 : 0) +
-    (failures === FAILURES_MAX && !next.story.steps.some(({ fault }) => fault !== undefined) ? 3 : 0) +
-    (isPartlyShown ? 4 : 0) +
+    (failures === FAILURES_MAX && !hasFault(next.story) ? 3 : 0) +
     (isOnlyOrder ? 6 : 0) +
     (point.distance > 0 ? 1 : 0);
-  const length = excess(answer.length, 100) / 40 + excess(reading, 500) / 150 + excess(point.real.length, 2);
-  return (DECISIVE[mutation.kind] ?? 0) - flaws - length;
+  const length = excess(answer.length, 100) / 40 + excess(reading, 700) / 150 + excess(point.real.length, 2);
+  // If a whole check makes the difference, it holds the code back in this run. Anybody predicts the normal course.
+  const bonus = ['guard', 'always'].includes(found.mutation.kind) ? 1.5 : 0;
+  return rateKind(found) + bonus - flaws - length;
 }
 
 function rateBug(found: ToldCase): number | undefined {
-  const { mutation, story } = found;
-  if (mutation.from.includes('\n')) return undefined;
+  const { mutation, story, givens, isComplete } = found;
   const lines = messageLines(found);
-  const reading = textLength(story) + lines.join().length;
+  // Nobody overlooks `if (true)`.
+  if (!isComplete || lines.length > DETAILS_MAX || mutation.from.includes('\n') || mutation.kind === 'always')
+    return undefined;
+  const reading = textLength(story) + [...givens, ...lines].join().length;
   const size = mutation.function.last - mutation.function.first + 1;
-  const bonus = (DECISIVE[mutation.kind] ?? 0) - (isRemoval(mutation) ? 5 : 0) - (size < 5 ? 1 : 0);
-  return bonus - excess(reading, 600) / 150 - excess(lines.length, DETAILS_MAX);
+  return rateKind(found) - (isRemoval(mutation) ? 3 : 0) - (size < 5 ? 1 : 0) - excess(reading, 900) / 150;
 }
 
-function rateWhy({ mutation, failure, failures }: ToldCase): number | undefined {
-  if (!isRemoval(mutation)) return undefined;
-  const lines = mutation.from.split('\n').length;
-  const rest = mutation.function.last - mutation.function.first + 1 - lines;
-  // The name of a function already says why its only statement is there, and so does the text of an error.
-  const obviousness = rest <= 2 ? 7 : /['"`](?:\S+ ){3}/.test(mutation.from) ? 3 : 0;
+/** The line must be a guard, a part of one, or a wait. The name of a function already says why its action is there. */
+function rateWhy(found: ToldCase): number | undefined {
+  const { mutation, failure, failures, isComplete } = found;
+  const { kind, from } = mutation;
+  if (!weakensGuard(mutation) && !protectsAgainstFault(found)) return undefined;
+  const flaws =
+    // Many tests fail without a line of the main path. Only a missing wait can break as much.
+    (failures >= FAILURES_MAX - 1 && kind !== 'await' && kind !== 'value' ? 7 : 0) +
+    // That a timer waits for its period needs no understanding of the protocol.
+    (kind === 'always' && /Ticks|Timeout/.test(from) ? 4 : 0) +
+    // The text of an error says why its line is there.
+    (/['"`](?:\S+ ){3}/.test(from) ? 3 : 0) +
+    // Why a comparison is strict is a smaller question than why it is there.
+    (kind === 'boundary' ? 3 : 0) +
+    (isComplete ? 0 : 2);
   return (
-    (mutation.kind === 'guard' ? 1 : 0) -
-    (failures === FAILURES_MAX ? 4 : 0) -
-    obviousness -
-    (lines - 1) / 2 -
-    excess(failure.message.length, 350) / 150
+    (kind === 'condition' ? 1 : 2) -
+    flaws -
+    (from.split('\n').length - 1) / 2 -
+    excess(failure.message.length, 400) / 150
   );
 }
 

@@ -7,6 +7,13 @@
 import type { RunVariation } from '#harness/scenario/context';
 import type { Story } from '#harness/story/story';
 
+export interface ExamOptions {
+  /** The same code and seed give the same exam. A non-negative integer. */
+  readonly seed: number;
+  /** The lines of the questions of earlier attempts. The exam does not ask about them again. */
+  readonly asked?: readonly KeyPlace[];
+}
+
 export type Exam = ExamWithQuestions | ExamWithoutQuestions;
 
 export interface ExamWithQuestions {
@@ -18,7 +25,7 @@ export interface ExamWithQuestions {
 export interface ExamWithoutQuestions {
   readonly kind: 'none';
   readonly seed: number;
-  /** `too little code`: a part passes, but its lines do not give three different questions. */
+  /** `too little code`: tests pass, but the lines that they reach do not give three different questions. */
   readonly cause: 'no passing part' | 'too little code';
   /** One or two sentences for the sheet. */
   readonly reason: string;
@@ -59,6 +66,8 @@ export interface FindBugQuestion extends BaseQuestion {
   readonly kind: 'bug';
   /** The run of the changed code. Its last step states the violation. */
   readonly story: Story;
+  /** The state before the step in which the change first matters, and the results of fakes and the faults in it. */
+  readonly givens?: Details;
   /** The function with the changed line. No line is marked. */
   readonly code: Listing;
 }
@@ -66,7 +75,7 @@ export interface FindBugQuestion extends BaseQuestion {
 /** "Why is this line there?" */
 export interface WhyLineQuestion extends BaseQuestion {
   readonly kind: 'why';
-  /** The unchanged function. One line is marked. */
+  /** The unchanged function. One line is marked: a guard, or a wait that keeps two actions in order. */
   readonly code: Listing;
 }
 
@@ -100,8 +109,8 @@ export interface Key {
   readonly property: string;
   /** The title of the test of `run`. It states the rule that the line serves. */
   readonly rule: string;
-  /** `next`: the question's story with the real next step at its end. Otherwise the story of `run`. */
-  readonly story: Story;
+  /** The story of `run`, if the sheet has no story. */
+  readonly story?: Story;
   readonly run: ConfirmingRun;
 }
 

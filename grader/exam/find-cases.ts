@@ -1,8 +1,10 @@
 /** Searches a part for **cases**: a mutation, and a run that passes without it and violates a property with it. */
 import { isExtraTest } from '#grader/catalogue/extra-tests';
+import { anchorOf } from '#grader/catalogue/property-anchors';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { ExplainedFailure } from '#grader/worker/task';
 import type { TraceEvent } from '#harness/trace/trace';
+import { PARTS } from '#kit/parts';
 
 import type { Mutation } from './mutations';
 import type { PassedRun, Run, Trials } from './trials';
@@ -24,26 +26,31 @@ const RUN_COST_MAX = { scripted: 450_000, simulation: 120_000 };
 /** A crash seldom hits a write that is not synced, so a short test with crashes gets more seeds. */
 const CRASH_SEEDS = 6;
 /** The limit of all trials of one mutation. */
-const MUTATION_COST_MAX = 800_000;
+const MUTATION_COST_MAX = 550_000;
 const SHRINK_EVENTS_MAX = { scripted: 3_000, simulation: 12_000 };
 /** A mutation that fails this many tests breaks the main path of the code. */
 export const FAILURES_MAX = 4;
+/** A mutation that passes this many runs leaves the main path intact, so one fitting failure is enough. */
+const PASSES_ENOUGH = 5;
 
 /**
- * Runs the first seeds of each test on the unchanged code. Returns the short runs, in the order in which to try them.
- * @returns `undefined` if a run fails
+ * Runs the first seeds of each test on the unchanged code. Returns the short runs of the tests that pass, in the order
+ * in which to try them.
  */
-export async function passedRuns(trials: Trials, planned: readonly PlannedTest[]): Promise<PassedRun[] | undefined> {
+export async function passedRuns(trials: Trials, planned: readonly PlannedTest[]): Promise<PassedRun[]> {
   // An instructor's own tests may be secret, and an exploration has no single run.
   const runs = planned.flatMap(({ test, firstSeed: seed }): Run[] =>
     test.kind === 'simulated' && test.method !== 'exploration' && !isExtraTest(test.id) ? [{ test, seed }] : [],
   );
-  const passed: PassedRun[] = [];
+  let passed: PassedRun[] = [];
   // The loop also visits the runs that it adds.
   for (const run of runs) {
     const { outcome, cost, lines } = await trials.run(run, RUN_COST_MAX[methodOf(run)]);
     if (outcome === 'cut') continue;
-    if (outcome !== 'pass') return undefined;
+    if (outcome !== 'pass') {
+      passed = passed.filter(({ test }) => test !== run.test);
+      continue;
+    }
     passed.push({ ...run, cost, lines: new Set(lines) });
     const seeds = passed.filter(({ test }) => test === run.test).length;
     const isWorthAnother = run.test.faults.includes('crash') && cost < RUN_COST_MAX.simulation / 2;
@@ -59,38 +66,41 @@ export function runsThatReach({ source, statement }: Mutation, runs: readonly Pa
   return runs.filter((run) => lines.some((line) => run.lines.has(line)));
 }
 
-/**
- * Tries the runs that reach a mutation, and confirms their failures. A mutation that crashes a run has no case.
- * @param isChoosy whether a mutation that breaks the main path has none either
- */
-export async function casesOf(
-  trials: Trials,
-  mutation: Mutation,
-  runs: readonly PassedRun[],
-  isChoosy: boolean,
-): Promise<Case[]> {
-  const failed: PassedRun[] = [];
-  let left = MUTATION_COST_MAX;
+/** Tries the runs that reach a mutation, and confirms their failures. A mutation that crashes a run has no case. */
+export async function casesOf(trials: Trials, mutation: Mutation, runs: readonly PassedRun[]): Promise<Case[]> {
+  const cases: Omit<Case, 'failures'>[] = [];
+  let [failures, passes] = [0, 0];
+  // A value such as `sync: true` often shows only after a crash, and the runs with crashes come last.
+  let left = mutation.kind === 'value' ? Infinity : MUTATION_COST_MAX;
   for (const run of runsThatReach(mutation, runs)) {
-    if (failed.length === FAILURES_MAX || (failed.length > 0 && isRandom(run))) break;
+    if (failures === FAILURES_MAX || (failures > 0 && isRandom(run))) break;
+    if (passes >= PASSES_ENOUGH && cases.some(isAboutProperty)) break;
     if (run.cost > left) continue;
     const { outcome, cost } = await trials.run(run, 2 * run.cost + 20_000, mutation);
     left -= cost;
-    if (outcome === 'violation' || outcome === 'stuck') failed.push(run);
-    else if (outcome !== 'pass') return [];
+    if (outcome === 'pass') {
+      passes++;
+      continue;
+    }
+    if (outcome !== 'violation' && outcome !== 'stuck') return [];
+    failures++;
+    const confirmed = cases.filter(isAboutProperty).length < 2 ? await confirm(trials, mutation, run) : undefined;
+    if (confirmed !== undefined) cases.push({ part: trials.part.name, mutation, run, ...confirmed });
   }
-  const cases: Case[] = [];
-  for (const run of failed.length < FAILURES_MAX ? failed : failed.slice(0, isChoosy ? 0 : 2)) {
-    const confirmed = await confirm(trials, mutation, run);
-    if (confirmed !== undefined)
-      cases.push({ part: trials.part.name, mutation, run, failures: failed.length, ...confirmed });
-  }
-  return cases;
+  return cases.map((found) => ({ ...found, failures }));
 }
 
 /** Whether a test draws its inputs. Its title then states no particular rule, and its runs have idle steps. */
 export function isRandom({ test }: Run): boolean {
   return test.method !== 'scripted' || test.seeds >= 15;
+}
+
+/** Whether the violated property is the subject of the test. Most tests also check others in passing. */
+export function isAboutProperty({ part, run: { test }, failure: { property } }: Omit<Case, 'failures'>): boolean {
+  const { page } = PARTS.find(({ name }) => name === part)!;
+  const about = `${test.id} ${test.title} ${test.docsAnchor}`.toLowerCase();
+  const isNamed = property.split(' ').some((word) => word.length > 3 && about.includes(word.slice(0, 5)));
+  return isNamed || anchorOf(property, page) === `${page}#${test.docsAnchor}`;
 }
 
 /** Shrinks the failure. Then it runs the shrunk run without probes, both with and without the mutation. */

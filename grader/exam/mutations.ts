@@ -19,8 +19,20 @@ export interface Mutation {
   readonly statement: { readonly first: number; readonly last: number };
 }
 
-/** `guard` removes an `if` statement, and `removal` any other statement. */
-export type MutationKind = 'boundary' | 'operator' | 'condition' | 'operand' | 'value' | 'await' | 'guard' | 'removal';
+/**
+ * `guard` removes an `if` statement that leaves early, and `removal` any other statement. `condition` drops one half of
+ * a condition or of a limit, and `always` makes a conditional statement run in every case.
+ */
+export type MutationKind =
+  | 'boundary'
+  | 'operator'
+  | 'condition'
+  | 'always'
+  | 'operand'
+  | 'value'
+  | 'await'
+  | 'guard'
+  | 'removal';
 
 type Replacement = readonly [MutationKind, string];
 
@@ -32,6 +44,7 @@ export function mutationsOf(source: Source): Mutation[] {
     const visit = (node: ts.Node): void => {
       // A change of a type has no effect, and one of an error's text teaches nothing.
       if (ts.isTypeNode(node) || ts.isTemplateExpression(node)) return;
+      if (restrictsAction(node)) found.push(mutation(source, inside, node, ['always', 'true']));
       for (const replacement of replacementsOf(node, inside.node))
         found.push(mutation(source, inside, node, replacement));
       ts.forEachChild(node, visit);
@@ -43,6 +56,11 @@ export function mutationsOf(source: Source): Mutation[] {
 
 export function isRemoval({ kind }: Mutation): boolean {
   return kind === 'guard' || kind === 'removal';
+}
+
+/** Whether a mutation removes or shifts a check, or removes a wait. The others change what the code does or computes. */
+export function weakensGuard({ kind, to }: Mutation): boolean {
+  return kind === 'boundary' ? /[<>]=? /.test(to) : ['guard', 'condition', 'always', 'await'].includes(kind);
 }
 
 /** Identifies a mutation without a path of the machine. */
@@ -78,7 +96,7 @@ function mutation(source: Source, inside: SourceFunction, node: ts.Node, [kind, 
 }
 
 function replacementsOf(node: ts.Node, inside: ts.Node): readonly Replacement[] {
-  const removals: Replacement[] = isRemovable(node) ? [[ts.isIfStatement(node) ? 'guard' : 'removal', '']] : [];
+  const removals: Replacement[] = isRemovable(node) ? [[isGuard(node) ? 'guard' : 'removal', '']] : [];
   if (firstLine(node) !== lastLine(node)) return removals;
   if (ts.isBinaryExpression(node)) return ofBinary(node);
   if (ts.isIdentifier(node)) return similarNames(node, inside).map((name) => ['operand', name]);
@@ -166,6 +184,38 @@ function isCondition(node: ts.Node): boolean {
 /** Whether the code after a condition probably needs it in order to compile: `lock !== undefined`. */
 function narrowsType(condition: ts.Node): boolean {
   return /[=!]= (?:undefined|null)\b|\binstanceof\b|\btypeof\b/.test(condition.getText());
+}
+
+/** Whether a statement refuses or skips a case: it leaves early, and does at most one other thing, such as to answer. */
+function isGuard(node: ts.Node): boolean {
+  if (!ts.isIfStatement(node)) return false;
+  const body = bodyOf(node);
+  const calls = body.some((each) => each.getText().includes('('));
+  return body.length <= 2 && leaves(body) && !(calls && isDispatch(node.expression));
+}
+
+/** Whether a condition selects the main action, as in `if (type === Type.Put) return put(…)`. */
+function isDispatch(condition: ts.Node): boolean {
+  return /^[\w.?!]+ ===? (?:[A-Z]\w*\.\w+|'[^']*')$/.test(condition.getText());
+}
+
+/** Whether an expression is the condition of an `if` statement that does something and then continues. */
+function restrictsAction(node: ts.Node): boolean {
+  const { parent } = node;
+  if (!ts.isIfStatement(parent) || parent.expression !== node || parent.elseStatement !== undefined) return false;
+  // `if (error) report(error)` has no meaning without its condition.
+  if (ts.isIdentifier(node) || narrowsType(node) || isDispatch(node)) return false;
+  return firstLine(node) === lastLine(node) && !leaves(bodyOf(parent));
+}
+
+function bodyOf({ thenStatement }: ts.IfStatement): readonly ts.Statement[] {
+  return ts.isBlock(thenStatement) ? thenStatement.statements : [thenStatement];
+}
+
+function leaves(body: readonly ts.Statement[]): boolean {
+  return body.some(
+    (each) => ts.isReturnStatement(each) || ts.isThrowStatement(each) || ts.isBreakOrContinueStatement(each),
+  );
 }
 
 /** Whether a statement has its lines to itself, and declares nothing. */

@@ -1,107 +1,102 @@
-/** The story of "What happens next?": the run up to the input of a turning point, and the state before it. */
-import { type Episode, STATE_KINDS, eventsOfKind, inputText } from '#harness/report/story/episodes';
-import { fakeMessageIn, withoutEmptyItems } from '#harness/report/story/sentences';
-import { capitalized, subjectIn } from '#harness/report/story/subject';
-import { tellStory } from '#harness/report/story/tell-story';
+/** The story of "What happens next?": the run up to the input of a turning point, and the givens of that step. */
+import { type Episode, endIndex, eventsOfKind, inputText } from '#harness/report/story/episodes';
+import { capitalized, literalsIn, subjectIn } from '#harness/report/story/subject';
 import { findWitness } from '#harness/report/story/witness';
 import { SENTENCE_MAX, type Story } from '#harness/story/story';
 
-import { RECORDS, isSelfContained } from './tell-failure';
-import { DESCRIBED_COMMAND, READY_NOTE, type TurningPoint, code } from './turning-point';
+import { DETAILS_MAX } from './exam';
+import { RECORDS, isSelfContained } from './failed-run';
+import { describeGivens, fakeResults, hasState, isFault, stateBefore } from './givens';
+import type { Mutation } from './mutations';
+import { CONTEXT_STEPS_MAX, tellEpisodes, withRequired } from './tell-failure';
+import { type TurningPoint, code, describeDeeds, describeInput, isInput, isRound } from './turning-point';
 
 export interface NextStep {
   /** Its last step is the input, without its effects. */
   readonly story: Story;
-  /** The same story, with a further step that has the effects. */
-  readonly whole: Story;
   /** See `Details.lines`. */
   readonly state: readonly string[];
 }
 
-const EARLIER_STEPS_MAX = 3;
+/** @returns `undefined` if a sheet cannot show everything that decides the step */
+export function nextStep(point: TurningPoint, mutation: Mutation): NextStep | undefined {
+  const { episode, episodes } = point.passed;
+  const start = episode.events[0]!.index;
+  const events = point.passed.run.events.filter(({ kind }) => kind !== 'change').slice(0, start + 1);
+  const run = { ...point.passed.run, events, verdict: 'violation' as const, illegalOperations: [], anomaly: undefined };
+  const subject = subjectIn(run);
+  const ended = episodes.filter((each) => endIndex(each) < start);
+  const isListed = point.distance === 0 && isSelfContained(run.message);
+  const isGiven = isListed || hasState(point.passed);
+  const related = isGiven && !isRound(episode) ? [] : findWitness(run, subject, [...ended, episode]).episodes;
+  const context = related.filter((each) => each !== episode).slice(-CONTEXT_STEPS_MAX);
+  const required = isGiven ? [] : ended.filter((each) => mayDecide(each, point));
+  const last = { ...episode, events: episode.events.slice(0, 1), changes: new Map() };
+  const shown = withRequired(context, [...required, last]);
+  if (shown === undefined || hasHiddenInput(point) || needsSettings(point, mutation)) return undefined;
+  // If the states differ, the changed line has run earlier, and is not what decides this step.
+  if (String([...stateBefore(point.passed)]) !== String([...stateBefore(point.failed)])) return undefined;
 
-export function nextStep(point: TurningPoint): NextStep {
-  const { episodes } = point;
-  const culprit = episodes.at(-1)!;
-  const start = culprit.events[0]!.index;
-  const run = { ...point.run, verdict: 'violation' as const, illegalOperations: [], anomaly: undefined };
-  const subject = subjectIn({ ...run, events: run.events.slice(0, start + 1) });
-  const ended = episodes.filter((each) => each.events.at(-1)!.index < start);
-  const related = findWitness(run, subject, [...ended, culprit]).episodes.filter((each) => each !== culprit);
-  const earlier = point.distance === 0 && isSelfContained(run.message) ? [] : related.slice(-EARLIER_STEPS_MAX);
-  const tell = (last: Episode): Story => {
-    const events = run.events.slice(0, last.events.at(-1)!.index + 1);
-    // Without a culprit, no step is told as a wrong answer.
-    const witness = { episodes: [...earlier, last], culprit: undefined };
-    const { actors, steps } = tellStory({ ...run, events }, subject, witness, [...ended, last]).story;
-    return { actors, steps: steps.slice(0, -1) };
-  };
-  const cut = tell({ ...culprit, events: culprit.events.slice(0, 1), changes: new Map() });
-  const input = describeInput(culprit);
-  const isLong = input.length >= SENTENCE_MAX || inputText(culprit).includes('\n');
-  const [, name, rest] = /^(\w*):?(?: of)? ?(.*)$/s.exec(inputText(culprit))!;
-  const told = cut.steps.at(-1)!.say.replace(/, and waits\.$/, '.');
-  // The story may leave out the column family of all its requests.
-  const short = culprit.cause === 'request' && !told.includes('…') ? told : `${capitalized(input)}.`;
-  const say = isLong ? `The test calls ${code(name!)} with the input that is listed here.` : short;
-  const listed = isLong ? ['The input:', ...rest!.split('\n').map((line) => `  ${line}`)] : [];
-  const steps = cut.steps.with(-1, { ...cut.steps.at(-1)!, say });
-  const whole = tell(culprit);
-  return {
-    story: { ...cut, steps },
-    whole: { ...whole, steps: [...steps, whole.steps.at(-1)!] },
-    state: [...stateBefore(point), ...listed],
-  };
-}
-
-/** The input of an episode, as a clause: ``node 1 receives `vote …` from node 2``. */
-export function describeInput(episode: Episode): string {
-  const { cause, actor, origin } = episode;
-  const [fake, text] = [fakeMessageIn(episode), inputText(episode)];
-  if (fake !== undefined) return `${actor} receives ${code(`${fake.type}, ${fake.content}`)} from ${fake.from}`;
-  if (cause === 'delivery')
-    return `${actor} receives ${code(text.replace(/ \d+→\d+/, ','))} from ${origin?.send.actor}`;
-  if (cause === 'request') return `${actor} calls ${code(text)}`;
-  return `the test calls ${code(text)}${actor.startsWith('node') ? ` of ${actor}` : ''}`;
-}
-
-function stateBefore({ run, episodes, distance, aspect }: TurningPoint): string[] {
-  const culprit = episodes.at(-1)!;
-  const fields = new Map<string, string>();
-  for (const { actor, kind, data } of run.events.slice(0, culprit.events[0]!.index))
-    if (actor === culprit.actor && STATE_KINDS.has(kind))
-      for (const [name, value] of Object.entries(data)) fields.set(name, String(value));
-  if (inputText(culprit) !== 'tick') fields.delete('timer');
-  for (const name of ['lastIndex', ...(aspect === 'write' ? [] : ['raftState', 'applyState'])]) fields.delete(name);
-  const notes = eventsOfKind(culprit, 'result').map(({ data }) => String(data['what']));
-  const command = notes
-    .flatMap((note) => DESCRIBED_COMMAND.exec(note)?.[1] ?? [])
-    .map((text) => `The command: ${text}.`);
-  const ready = notes
-    .filter((note) => READY_NOTE.test(note))
-    .map((note) => `Its ready has ${withoutEmptyItems(note.replace(READY_NOTE, ''))}`);
+  // Without a culprit, no step is told as a wrong answer.
+  const { actors, steps } = tellEpisodes(run, subject, { episodes: shown, culprit: undefined }, [...ended, last]).story;
+  const told = steps.slice(0, -1);
+  const { say, listed } = tellInput(episode, told.at(-1)!.say);
   // The message describes the moment of the failure.
-  const described = distance === 0 ? situationIn(run.message) : [];
-  const isNews = (line: string): boolean => !inputText(culprit).includes(line.replace(/\.$/, ''));
-  return [
-    ...described.filter(isNews),
-    ...command.slice(0, 1),
-    ...describeFields(culprit.actor, fields),
-    ...ready.slice(0, 1),
-  ];
+  const described = point.distance === 0 ? situationIn(run.message) : [];
+  const news = described.filter((line) => !inputText(episode).includes(line.replace(/\.$/, '')));
+  const state = [...news, ...describeGivens(point.passed, point.failed), ...listed];
+  if (state.length > DETAILS_MAX) return undefined;
+  return { story: { actors, steps: told.with(-1, { ...told.at(-1)!, say }) }, state };
 }
 
-const SHORT_VALUE_MAX = 12;
+/** Whether an earlier episode can decide the step: it is a fault, or can change a key of the step or the whole store. */
+function mayDecide(earlier: Episode, point: TurningPoint): boolean {
+  if (isFault(earlier)) return true;
+  const written = eventsOfKind(earlier, 'write').map(({ data }) => String(data['operations']));
+  if (written.length === 0) return isInput(earlier) && literalsIn(inputText(earlier)).length === 0;
+  const asked = literalsIn([inputText(point.passed.episode), ...point.real, ...point.changed].join(' '));
+  return literalsIn(written.join(' ')).some((literal) => asked.includes(literal));
+}
 
-/** One line for the short fields together, and one for each long field. */
-function describeFields(actor: string, fields: ReadonlyMap<string, string>): string[] {
-  const set = [...fields].filter(([, value]) => value !== '');
-  const isShort = ([, value]: readonly string[]): boolean => value!.length <= SHORT_VALUE_MAX;
-  const short = set.filter(isShort).map(([name, value]) => `${name} ${value}`);
-  const long = set.filter((field) => !isShort(field)).map(([name, value]) => `  ${name}: ${value}`);
-  return set.length === 0
-    ? []
-    : [`The state${/\d$/.test(actor) ? ` of ${actor}` : ''}: ${short.join('; ')}`.trimEnd(), ...long];
+/** Whether the step depends on something that the trace does not have, such as the content of entries. */
+function hasHiddenInput(point: TurningPoint): boolean {
+  const { passed, failed, aspect, real, changed } = point;
+  const input = inputText(passed.episode);
+  // The write of a request that is still in flight can appear in the step of a later call.
+  if (aspect === 'write' && /^\w+$/.test(input)) return true;
+  // Which timers a tick ends depends on the settings.
+  if (input === 'tick') return true;
+  if (!isRound(passed.episode)) return false;
+  // Indexes and terms decide the answers to proposals. But the notes do not say which entry `checkApply` refuses.
+  const difference = [describeDeeds(point, real, changed), describeDeeds(point, changed, real)].join();
+  return /\b(?:calls?|sends?) `/.test(difference) || [passed, failed].some((step) => fakeResults(step).length > 0);
+}
+
+/** Whether the step depends on the settings or the members of a Raft node. The state lists only a leader's members. */
+function needsSettings({ passed, failed }: TurningPoint, { change, function: inside }: Mutation): boolean {
+  const state = stateBefore(passed);
+  const role = state.get('role');
+  if (role === undefined) return false;
+  if (/\b(?:max[A-Z]\w*|\w+Ticks|checkQuorum|preVote)\b/.test(change.before)) return true;
+  const roles = [role, passed.episode.changes.get('role'), failed.episode.changes.get('role')];
+  const countsVotes = roles.some((each) => each?.endsWith('candidate'));
+  return role !== 'leader' && (countsVotes || /\bmembers\b/.test(inside.node.getText()));
+}
+
+/**
+ * The sentence of the last step. An input that is too long for it is listed below the story.
+ * @param told the sentence that the story has for it
+ */
+function tellInput(episode: Episode, told: string): { say: string; listed: string[] } {
+  const input = describeInput(episode);
+  if (input.length >= SENTENCE_MAX || inputText(episode).includes('\n')) {
+    const [, name, rest] = /^(\w*):?(?: of)? ?(.*)$/s.exec(inputText(episode))!;
+    const listed = ['The input:', ...rest!.split('\n').map((line) => `  ${line}`)];
+    return { say: `The test calls ${code(name!)} with the input that is listed here.`, listed };
+  }
+  // The story may leave out the column family of all its requests.
+  const say = episode.cause === 'request' ? told.replace(/, and waits\.$/, '.') : `${capitalized(input)}.`;
+  return { say, listed: [] };
 }
 
 /** Words that give the reason for the right answer, and words that tell what the changed code did. */

@@ -5,31 +5,26 @@ import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { Selection } from '#grader/run/plan/plan';
 import type { PartFolders } from '#grader/worker/task';
 
-import { type Draw, chooseQuestions, hasThreeQuestions } from './choose';
-import type { Exam } from './exam';
+import { type Draw, chooseQuestions, hasThreeGoodQuestions, hasThreeQuestions } from './choose';
+import type { Exam, ExamOptions, KeyPlace } from './exam';
 import { casesOf, passedRuns, runsThatReach } from './find-cases';
-import { type Mutation, isRemoval, mutationsOf, nameOf } from './mutations';
+import { type Mutation, isRemoval, mutationsOf, nameOf, weakensGuard } from './mutations';
 import { nextStep } from './next-step';
 import type { ToldCase } from './questions';
 import { sourcesOf } from './source';
-import { failureStory } from './tell-failure';
+import { tellFailure } from './tell-failure';
 import { type PassedRun, Trials } from './trials';
 import { findTurningPoint } from './turning-point';
 
-export interface ExamOptions {
-  /** The same code and seed give the same exam. A non-negative integer. */
-  readonly seed: number;
-}
-
-/** The limits of the search in one part: normally, and while there are no three questions. See `costSince`. */
-const [COST_USUAL, COST_MAX] = [10_000_000, 22_000_000];
+/** The limits of the search in one part: normally, and while there are no three good questions. See `costSince`. */
+const [COST_USUAL, COST_MAX] = [12_000_000, 48_000_000];
 
 /** An exam has three questions, so it needs no more parts. */
 const PARTS_MAX = 3;
 
 /**
- * Prepares the questions about the parts of `selection` that pass and are not assumed. A part passes if no run of
- * `passedRuns` fails. That is less than a grade requires.
+ * Prepares the questions about the parts of `selection` that are not assumed, from their tests that pass. A test passes
+ * if none of its runs in `passedRuns` fails. That is less than a grade requires.
  *
  * @param folders see `foldersFor`
  */
@@ -37,7 +32,7 @@ export async function prepareExam(
   pool: GradePool,
   folders: PartFolders,
   selection: Selection,
-  { seed }: ExamOptions,
+  { seed, asked = [] }: ExamOptions,
 ): Promise<Exam> {
   const draw: Draw = (name) => createHash('sha256').update(`${seed} ${name}`).digest().readUInt32BE() / 2 ** 32;
   const parts = selection.parts.filter(({ name }) => !selection.assumed.has(name));
@@ -48,25 +43,31 @@ export async function prepareExam(
     const trials = new Trials(pool, foldersUpTo(part.name, folders), part);
     const planned = selection.tests.filter(({ test }) => test.part === part.name);
     const runs = await passedRuns(trials, planned);
-    if (runs === undefined || runs.length === 0) continue;
+    if (runs.length === 0) continue;
     passing.push(part.name);
     const start = trials.cost;
     for (const mutation of mutationsToTry(trials, runs, draw)) {
+      if (asked.some((place) => isAt(mutation, place))) continue;
       const cost = trials.cost - start;
-      const hasEnough = cost > COST_USUAL / 2 && hasThreeQuestions(cases);
-      if (cost > (hasEnough ? COST_USUAL : COST_MAX)) break;
-      for (const found of await casesOf(trials, mutation, runs, hasEnough && isBlunt(mutation))) {
+      if (cost > COST_MAX || (cost > COST_USUAL && hasThreeGoodQuestions(cases))) break;
+      if (isBlunt(mutation) && hasThreeQuestions(cases)) break;
+      for (const found of await casesOf(trials, mutation, runs)) {
         const point = findTurningPoint(found);
         const traces = { passed: [], failed: [] };
-        cases.push({ ...found, traces, story: failureStory(found), point, next: point && nextStep(point) });
+        cases.push({ ...found, traces, ...tellFailure(found, point), point, next: point && nextStep(point, mutation) });
       }
     }
   }
   const questions = chooseQuestions(cases, draw);
   if (questions !== undefined) return { kind: 'questions', seed, questions };
   if (passing.length === 0)
-    return { kind: 'none', seed, cause: 'no passing part', reason: 'No part of this code passes its tests.' };
-  const reason = `The code of ${passing.sort().join(', ')} passes, but does not give three different questions.`;
+    return {
+      kind: 'none',
+      seed,
+      cause: 'no passing part',
+      reason: 'This code passes no test that questions can be made from.',
+    };
+  const reason = `The passing tests of ${passing.sort().join(', ')} do not give three ${asked.length > 0 ? 'new' : 'different'} questions.`;
   return { kind: 'none', seed, cause: 'too little code', reason };
 }
 
@@ -78,13 +79,23 @@ function mutationsToTry({ part, folders }: Trials, runs: readonly PassedRun[], d
   const reached = sourcesOf(part, folders)
     .flatMap(mutationsOf)
     .filter((mutation) => runsThatReach(mutation, runs).length > 0);
-  const chance = (mutation: Mutation): number => draw(nameOf(mutation)) + (isBlunt(mutation) ? 0.4 : 0);
+  const chance = (mutation: Mutation): number => draw(nameOf(mutation));
   const taken = new Map<string, number>();
   return sortedBy(sortedBy(reached, chance), (mutation) => {
-    const group = `${mutation.source.file} ${mutation.function.first} ${isRemoval(mutation)}`;
+    const group = `${mutation.source.file} ${mutation.function.first} ${isRemoval(mutation)} ${stageOf(mutation)}`;
     taken.set(group, (taken.get(group) ?? 0) + 1);
-    return taken.get(group)!;
+    return taken.get(group)! + stageOf(mutation);
   });
+}
+
+/** Compares the text and not the number of the line, because the student may have edited the file since. */
+function isAt({ change, function: inside }: Mutation, { file, function: name, text }: KeyPlace): boolean {
+  return change.file === file && inside.name === name && change.before.split('\n').some((line) => line.trim() === text);
+}
+
+/** For how many rounds a mutation waits. Changes of guards come first, because all three questions can use them. */
+function stageOf(mutation: Mutation): number {
+  return isBlunt(mutation) ? 1_000 : weakensGuard(mutation) ? 0 : 2;
 }
 
 /** An opposite operator, or the removal of a plain statement, mostly fails every test and teaches least. */

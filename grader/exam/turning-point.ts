@@ -5,17 +5,25 @@
 import { failingPart } from '#harness/report/failing-part';
 import { type Episode, episodesIn, eventsOfKind, inputText } from '#harness/report/story/episodes';
 import type { FailedRun } from '#harness/report/story/failed-run';
-import { withoutEmptyItems } from '#harness/report/story/sentences';
+import { fakeMessageIn, withoutEmptyItems } from '#harness/report/story/sentences';
 import type { TraceEvent } from '#harness/trace/trace';
 
+import { failedRun } from './failed-run';
 import type { Case } from './find-cases';
-import { failedRun } from './tell-failure';
+
+/** One episode of a run. */
+export interface RunStep {
+  /** It has the property and the message of the failure, even if it passes. */
+  readonly run: FailedRun;
+  /** All episodes of `run`. */
+  readonly episodes: readonly Episode[];
+  readonly episode: Episode;
+}
 
 export interface TurningPoint {
-  /** The run of the unchanged code, with the property and the message of the failure. */
-  readonly run: FailedRun;
-  /** The episodes of `run`, up to and including the turning point. */
-  readonly episodes: readonly Episode[];
+  /** The step in the run of the unchanged code, and in that of the changed code. */
+  readonly passed: RunStep;
+  readonly failed: RunStep;
   /** `answer`, `messages`, `write`, or a field of the state. */
   readonly aspect: string;
   /** What the code does in this aspect, as predicates: ``returns `true` ``. */
@@ -39,10 +47,13 @@ export const DESCRIBED_COMMAND = /^answers "([A-Z].*)": /s;
 const END_NOTE = /^\w+ (?:returns|completes)$/;
 
 export function findTurningPoint(found: Case): TurningPoint | undefined {
-  const { passed, failed } = found.traces;
-  const run = failedRun(found, failingPart(withSubjectsOf(failed, passed)));
-  const real = episodesIn(run.events).filter(isInput);
-  const changed = episodesIn(failedRun(found, failingPart(failed)).events).filter(isInput);
+  const withEpisodes = (trace: readonly TraceEvent[]): Omit<RunStep, 'episode'> => {
+    const run = failedRun(found, failingPart(trace));
+    return { run, episodes: episodesIn(run.events) };
+  };
+  const passed = withEpisodes(withSubjectsOf(found.traces.failed, found.traces.passed));
+  const failed = withEpisodes(found.traces.failed);
+  const [real, changed] = [passed.episodes.filter(isInput), failed.episodes.filter(isInput)];
   for (const [i, other] of changed.entries()) {
     const episode = real[i];
     if (episode?.actor !== other.actor || inputText(episode) !== inputText(other)) return undefined;
@@ -53,9 +64,8 @@ export function findTurningPoint(found: Case): TurningPoint | undefined {
     // A test checks the batch of a peer before it writes it, so the failure itself can be why a write is missing.
     if (distance === 0 && aspect === 'write' && isFakePeer(other) && otherDeeds.get(aspect)!.length === 0)
       return undefined;
-    const all = episodesIn(run.events);
-    const episodes = all.slice(0, all.findIndex(({ events }) => events[0]!.index === episode.events[0]!.index) + 1);
-    return { run, episodes, aspect, real: deeds.get(aspect)!, changed: otherDeeds.get(aspect)!, distance };
+    const steps = { passed: { ...passed, episode }, failed: { ...failed, episode: other } };
+    return { ...steps, aspect, real: deeds.get(aspect)!, changed: otherDeeds.get(aspect)!, distance };
   }
   return undefined;
 }
@@ -67,12 +77,17 @@ function withSubjectsOf(failed: readonly TraceEvent[], passed: readonly TraceEve
   return next === undefined ? passed : passed.slice(0, passed.indexOf(next));
 }
 
-function isInput({ cause }: Episode): boolean {
+export function isInput({ cause }: Episode): boolean {
   return cause === 'call' || cause === 'request' || cause === 'delivery';
 }
 
+/** Whether an episode is a round of readies. It can answer several commands. */
+export function isRound(episode: Episode): boolean {
+  return inputText(episode) === 'handleReadies';
+}
+
 /** What the solution does in an episode, by aspect. The aspects that are easier to ask about come first. */
-function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]> {
+export function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]> {
   const texts = (field: string, ...kinds: string[]): string[] =>
     eventsOfKind(episode, ...kinds).map(({ data }) => String(data[field] ?? ''));
   const isRequest = episode.cause === 'request';
@@ -84,7 +99,10 @@ function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]> {
     ['answer', answers],
     ...[...FIELDS].map(([field, name]): [string, string[]] => {
       const value = changes?.get(field);
-      return [field, value === undefined ? [] : [`sets its ${name} to ${code(value)}`]];
+      return [
+        field,
+        value === undefined ? [] : [value === '' ? `clears its ${name}` : `sets its ${name} to ${code(value)}`],
+      ];
     }),
     ['messages', sent.map((message) => `sends ${code(message)}`)],
     ['write', written.map((operation) => `writes ${code(operation)}`)],
@@ -94,18 +112,18 @@ function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]> {
 /** The notes of a call, as predicates. A note that is no predicate is a call that the solution makes. */
 function answersIn(episode: Episode): string[] {
   const notes = eventsOfKind(episode, 'result')
-    .map(({ data }) => String(data['what']))
+    .map(({ data }) => String(data['what']).replace(/^the function (adds .*)\. It returns$/s, '$1'))
     .filter((note) => !READY_NOTE.test(note) && !/RunFailed|^raft\.advance/.test(note));
-  const answers = notes.filter((note) => !END_NOTE.test(note)).map(predicate);
+  const answers = notes.filter((note) => !END_NOTE.test(note)).map((note) => predicate(note, episode));
   // A proposal of a peer that throws leaves no note.
   const hasThrown = isFakePeer(episode) && inputText(episode).startsWith('propose') && notes.length === 0;
   return hasThrown ? ['throws an error'] : answers;
 }
 
-function predicate(note: string): string {
+function predicate(note: string, episode: Episode): string {
   const [, command, answer] = /^answers "(.*)": (.+)$/s.exec(note) ?? [];
-  const receiver = DESCRIBED_COMMAND.test(note) ? '' : ` to ${code(command ?? '')}`;
-  if (answer !== undefined) return `answers ${code(answer.replace(/ \(.*\)$/s, ''))}${receiver}`;
+  const receiver = DESCRIBED_COMMAND.test(note) && !isRound(episode) ? '' : ` to ${code(command ?? '')}`;
+  if (answer !== undefined) return `answers ${code(answer.replace(/^(\w+) \(.*\)$/s, '$1'))}${receiver}`;
   const [, verb, object] = /^(returns|throws|sends|adds to the batch):? (.+)$/s.exec(note) ?? [];
   if (verb === undefined) return `calls ${code(note.replace(/ (?:returns|throws|is called).*/, ''))}`;
   return `${verb} ${code(withoutEmptyItems(object!))}`;
@@ -120,6 +138,18 @@ export function code(text: string): string {
   return `\`${text.replaceAll('`', "'").replace(/\s*\n\s*/g, '; ')}\``;
 }
 
+/** The input of an episode, as a clause: ``node 1 receives `vote …` from node 2``. */
+export function describeInput(episode: Episode): string {
+  const { cause, actor, origin } = episode;
+  const [fake, text] = [fakeMessageIn(episode), inputText(episode)];
+  if (fake !== undefined) return `${actor} receives ${code(`${fake.type}, ${fake.content}`)} from ${fake.from}`;
+  if (cause === 'delivery')
+    return `${actor} receives ${code(text.replace(/ \d+→\d+/, ','))} from ${origin?.send.actor}`;
+  if (cause === 'request') return `${actor} calls ${code(text)}`;
+  const owner = actor.startsWith('node') ? ` of ${actor}` : actor.startsWith('transaction') ? ` in ${actor}` : '';
+  return `the test calls ${code(text)}${owner}`;
+}
+
 const NOTHING: Readonly<Record<string, string>> = {
   answer: 'gives no answer and no error',
   messages: 'sends nothing',
@@ -127,9 +157,17 @@ const NOTHING: Readonly<Record<string, string>> = {
 };
 
 /** What one version of the code does at the turning point, as one predicate. `others` are the deeds of the other. */
-export function describeDeeds({ aspect }: TurningPoint, deeds: readonly string[], others: readonly string[]): string {
+export function describeDeeds(
+  { aspect, passed }: TurningPoint,
+  deeds: readonly string[],
+  others: readonly string[],
+): string {
   const own = deeds.filter((deed) => !others.includes(deed));
   const missing = others.find((deed) => !deeds.includes(deed));
+  // The trace does not say whether a round throws.
+  if (deeds.length === 0 && aspect === 'answer' && isRound(passed.episode)) return 'answers no command';
+  // A forbidden call ends the run, so the further answers of the other version are no difference.
+  if (deeds.length > 2 && missing?.startsWith('calls ') === true) return `does not ${missing.replace(/s /, ' ')}`;
   if (deeds.length === 0) return NOTHING[aspect] ?? `keeps its ${FIELDS.get(aspect)}`;
   if (deeds.length === 1) return `${missing !== undefined && own.length === 0 ? 'only ' : ''}${deeds[0]}`;
   if (own.length > 0) return deeds.length === 2 ? deeds.join(' and ') : `${own[0]}, among other things`;

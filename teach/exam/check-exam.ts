@@ -57,13 +57,11 @@ export function isExam(value: unknown, parts: readonly string[], files: readonly
   if (fields({ kind: oneOf('none'), reason: text })(value)) return true;
   const testId: Check = (id) => parts.some((part) => new RegExp(`^${part}/[\\w-]+$`).test(String(id)) && text(id));
   const change = fields({ file: oneOf(...files), line: count, before: text, after: text });
-  const key = fields({
-    ...{ answer: text, mentions: list(text, 5), property: text, rule: text, story },
-    place: fields({ file: text, line: count, function: text, text }),
-    run: fields({ testId, seed: count, change }, { variation: isRecord }),
-  });
+  const place = fields({ file: text, line: count, function: text, text });
+  const run = fields({ testId, seed: count, change }, { variation: isRecord });
+  const key = fields({ answer: text, mentions: list(text, 5), property: text, rule: text, place, run }, { story });
   const question = (kind: string, own: Record<string, Check>): Check =>
-    fields({ kind: oneOf(kind), part: oneOf(...parts), ask: text, key, ...own }, { details });
+    fields({ kind: oneOf(kind), part: oneOf(...parts), ask: text, key, ...own }, { details, givens: details });
   const questions = [question('next', { story }), question('bug', { story, code }), question('why', { code })];
   const inOrder: Check = (all) => list(isRecord, 3, 3)(all) && questions.every((check, i) => check((all as [])[i]));
   return (

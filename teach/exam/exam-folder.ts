@@ -1,7 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 
+import type { KeyPlace } from '#grader/exam/exam';
 import { renderKey } from '#grader/exam/sheets/key';
 import { type ExaminedCode, writeKeyRuns } from '#grader/exam/sheets/key-runs';
 import { DUPLEX_NOTE, paperDocument } from '#grader/exam/sheets/paper';
@@ -13,6 +14,7 @@ import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { removeFolder, replaceFile } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
+import { withSlashes } from '#server/system/paths';
 
 import type { Examinee } from './examinees';
 
@@ -45,15 +47,19 @@ const SEEDS = 2 ** 48 - 1;
 /** The output folder of `npx typekv exam`. It holds one exam, because its sheets may have been printed. */
 export class ExamFolder {
   readonly seed: number;
+  /** The folders of earlier attempts, relative to this one. */
+  private readonly earlier: readonly string[];
 
   /**
    * @param seed default: that of the exam in the folder, or else a random one
-   * @throws UsageError if the folder contains other files, or another exam
+   * @param earlier the folders of earlier attempts. Default: those of the exam in the folder
+   * @throws UsageError if the folder contains other files or another exam, or if one of `earlier` has no exam
    */
   constructor(
     readonly path: string,
     parts: readonly string[],
     seed: number | undefined,
+    earlier: readonly string[],
   ) {
     const refuse = (why: string): never => {
       throw new UsageError(`--out ${path}: this folder has ${why}. Name a new folder.`);
@@ -65,7 +71,23 @@ export class ExamFolder {
     if (seed !== undefined && seed !== this.seed) refuse(`an exam with the seed ${this.seed}`);
     if (stored !== undefined && String(stored['parts']) !== String(parts))
       refuse(`an exam with --parts ${String(stored['parts'])}`);
-    this.write(SETTINGS_FILE, asJson({ schema: 1, seed: this.seed, parts }));
+    const named = earlier.map((folder) => withSlashes(relative(path, folder))).sort();
+    this.earlier = stored === undefined ? named : ((stored['earlier'] as string[] | undefined) ?? []);
+    if (named.length > 0 && String(named) !== String(this.earlier)) refuse('an exam with other earlier attempts');
+    const missing = this.earlier.find((folder) => this.read(`${folder}/${SETTINGS_FILE}`) === undefined);
+    if (missing !== undefined)
+      throw new UsageError(
+        `--earlier ${resolve(path, missing)}: this folder has no exam. Name the --out of an earlier one.`,
+      );
+    this.write(SETTINGS_FILE, asJson({ schema: 1, seed: this.seed, parts, earlier: this.earlier }));
+  }
+
+  /** The lines that a person was asked about in the earlier attempts. */
+  askedEarlier({ key }: Examinee): KeyPlace[] {
+    return this.earlier.flatMap((folder) => {
+      const { content } = (this.read(`${folder}/${RECORDS}/${key}.json`) ?? {}) as Partial<PreparedSheet>;
+      return content?.kind === 'questions' ? content.questions.map((question) => question.key.place) : [];
+    });
   }
 
   /** The sheet that an earlier run has recorded. */
@@ -114,7 +136,7 @@ export class ExamFolder {
   }
 
   private read(name: string): Readonly<Record<string, unknown>> | undefined {
-    const file = join(this.path, name);
+    const file = resolve(this.path, name);
     try {
       const content = JSON.parse(decodeText(readFileSync(file))) as unknown;
       return isRecord(content) ? content : undefined;

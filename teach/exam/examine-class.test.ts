@@ -66,12 +66,34 @@ test('a member of a team gets other questions than a partner, even if the first 
   ]);
 });
 
-test('a student without a passing part, a hand-in or a grade gets a sheet that says so, without a job', async () => {
+test('a student without a passing test, a hand-in or a grade gets a sheet that says so, without a job', async () => {
   const tests = [{ id: 'lab1/delete', verdict: 'violation' }];
   writeClass({ a: { tests }, b: { state: 'missing' }, c: { state: 'ambiguous' } });
   expect(await examine()).toBe(EXIT.failed);
-  expect(read('sheets.html')).toMatch(/No part of your hand-in passes[^]*No hand-in[^]*not been graded/);
+  expect(read('sheets.html')).toMatch(/Your hand-in passes no test[^]*No hand-in[^]*not been graded/);
   expect(run).not.toHaveBeenCalled();
+});
+
+test('a student who has lost a point is examined from the tests that pass', async () => {
+  const tests = [
+    { id: 'lab1/delete', verdict: 'pass' },
+    { id: 'lab1/scan-bounds', verdict: 'violation' },
+  ];
+  writeClass({ a: { tests } });
+  expect(await examine()).toBe(EXIT.pass);
+  expect(run.mock.calls[0]![0].options).toMatchObject({ parts: ['lab1'], test: ['lab1/delete'] });
+});
+
+test('a second attempt avoids the lines of the same student in the first, also if it is resumed', async () => {
+  writeClass({ a: {}, b: {} });
+  await examine();
+  const [first, out] = [seeds(), join(folder, 'again')];
+  await examine({ out, earlier: join(folder, 'out'), student: 'a' });
+  await examine({ out, student: 'b' });
+  const asked = run.mock.calls.slice(2).map(([job]) => job.exam.asked![0]!.line);
+  expect(asked).toEqual(first);
+  await expect(examine({ earlier: out })).rejects.toThrow('has an exam with other earlier attempts');
+  await expect(examine({ out: join(folder, 'third'), earlier: folder })).rejects.toThrow('this folder has no exam');
 });
 
 const forged = (from: string, to: string): unknown => JSON.parse(JSON.stringify(sampleExam()).replace(from, to));

@@ -31,7 +31,7 @@ export async function examineClass(classFolder: string, flags: ExamFlags): Promi
   const chosen = chosenKeys(results.submissions, namesIn(flags.student));
   if (flags.out === undefined) throw new UsageError('Name a folder for the sheets with --out <dir>.');
   const parts = selection.parts.map(({ name }) => name);
-  const folder = new ExamFolder(flags.out, parts, flags.seed);
+  const folder = new ExamFolder(flags.out, parts, flags.seed, namesIn(flags.earlier));
   print(`The seed of this exam is ${folder.seed}. Keep it secret.`);
   if (folder.seed < SECRET_SEED_MIN) print('Students can guess such a seed. For a real exam, leave out --seed.');
 

@@ -50,8 +50,11 @@ type Made = Pick<PreparedSheet, 'content' | 'sandboxed'>;
 
 class RowPreparation {
   private readonly code: ExaminedCode;
-  /** The parts whose tests have all passed. */
+  /** The ids of the tests that have passed, and the parts that have such a test. */
+  private readonly tests: readonly string[];
   private readonly parts: readonly string[];
+  /** The parts whose tests have all passed. */
+  private readonly completeParts: readonly string[];
   private hasRun = false;
 
   constructor(
@@ -65,11 +68,12 @@ class RowPreparation {
     // The instructor's own tests do not count here: no question is about them, because they may be hidden.
     const ids = new Set(selection.tests.map(({ test }) => test.id));
     const results = row.tests.filter(({ id }) => ids.has(id));
-    const passes = (part: string): boolean => {
-      const own = results.filter(({ id }) => id.startsWith(`${part}/`));
-      return own.length > 0 && own.every(({ verdict }) => verdict === 'pass');
-    };
-    this.parts = selection.parts.map(({ name }) => name).filter(passes);
+    const passed = results.filter(({ verdict }) => verdict === 'pass');
+    const has = (some: typeof results, part: string): boolean => some.some(({ id }) => id.startsWith(`${part}/`));
+    const failed = results.filter((result) => !passed.includes(result));
+    this.tests = passed.map(({ id }) => id);
+    this.parts = selection.parts.map(({ name }) => name).filter((part) => has(passed, part));
+    this.completeParts = this.parts.filter((part) => !has(failed, part));
   }
 
   /** @param partners the outcomes of the earlier members of the team */
@@ -95,13 +99,15 @@ class RowPreparation {
     if (state === 'graded' && this.code.files.size === 0) return 'The graded files are missing, so run class again.';
     // A new version of TypeKV does not replace a sheet, because it may have been printed.
     const inputs = createHash('sha256')
-      .update(JSON.stringify([state, this.parts, options.assumed, hashOfFiles(this.code.files)]))
+      .update(JSON.stringify([state, this.completeParts, options.assumed, hashOfFiles(this.code.files)]))
       .digest('hex');
     const saved = folder.saved(examinee);
-    if (saved?.inputs === inputs && !(requiresSandbox && saved.sandboxed === false)) return saved;
     const notice = this.notice();
+    // If no code has run for a sheet, it has only a notice, which may no longer hold.
+    const isCurrent = saved?.inputs === inputs && (saved.sandboxed !== undefined || notice !== undefined);
+    if (isCurrent && !(requiresSandbox && saved.sandboxed === false)) return saved;
     const made: Made | string =
-      notice === undefined ? await this.ask(examinee.key, partners) : { content: { kind: 'none', reason: notice } };
+      notice === undefined ? await this.ask(examinee, partners) : { content: { kind: 'none', reason: notice } };
     return typeof made === 'string' ? made : folder.save(examinee, { inputs, ...made }, this.code);
   }
 
@@ -111,33 +117,34 @@ class RowPreparation {
     if (this.row.state !== 'graded') return 'Your hand-in has not been graded yet. Please talk to your instructor.';
     if (this.parts.length > 0) return undefined;
     const names = [...new Set(this.settings.selection.tests.map(({ test }) => test.part))].join(', ');
-    return `No part of your hand-in passes all of its tests, and the questions need one that does. Examined: ${names}.`;
+    return `Your hand-in passes no test, and the questions need tests that pass. Examined: ${names}.`;
   }
 
-  private async ask(key: string, partners: readonly SheetOutcome[], attempt = 0): Promise<Made | string> {
+  private async ask(examinee: Examinee, partners: readonly SheetOutcome[], attempt = 0): Promise<Made | string> {
     const { queue, folder, options } = this.settings;
     const { assumed, seeds, seedBase } = options;
     this.hasRun = true;
     const end = await queue.run({
-      options: { parts: this.parts, assumed, seeds, seedBase },
+      options: { parts: this.parts, assumed, seeds, seedBase, test: this.tests },
       files: encodeFiles(this.code.files),
-      exam: { seed: seedOf(folder.seed, key, attempt) },
+      exam: { seed: seedOf(folder.seed, examinee.key, attempt), asked: folder.askedEarlier(examinee) },
     });
     if (end.kind === 'failed') return end.reason;
     const { exam, sandboxed = false } = end;
     if (!isExam(exam, this.parts, [...this.code.files.keys()])) return 'The job wrote something that is not an exam.';
-    // Unless the grade ran only some tests, it has shown that these parts pass.
-    if (exam.kind === 'none' && exam.cause === 'no passing part' && options.test === undefined)
+    // Unless the grade ran only some tests, it has shown that the complete parts pass.
+    const mustPass = this.completeParts.length > 0 && options.test === undefined;
+    if (exam.kind === 'none' && exam.cause === 'no passing part' && mustPass)
       return 'Tests that passed in the grade did not pass now. If TypeKV has changed since, run class again.';
     if (!isRepeated(exam, partners) || attempt + 1 === ATTEMPTS_MAX) return { content: exam, sandboxed };
-    return this.ask(key, partners, attempt + 1);
+    return this.ask(examinee, partners, attempt + 1);
   }
 
   private problemOf(content: SheetContent, partners: readonly SheetOutcome[]): string | undefined {
     const { state, reason } = this.row;
     if (state === 'unreadable' || state === 'ambiguous') return `The hand-in is ${state}. ${reason}`;
     if (content.kind === 'none' && this.parts.length > 0)
-      return `The grade has a passing part, but the sheet has no questions. ${content.reason}`;
+      return `The grade has passing tests, but the sheet has no questions. ${content.reason}`;
     return isRepeated(content, partners) ? 'A partner has questions about the same lines.' : undefined;
   }
 }

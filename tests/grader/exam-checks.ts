@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { testById } from '#grader/catalogue/suites';
-import type { ConfirmingRun, Exam, ExamWithQuestions, NextStepQuestion } from '#grader/exam/exam';
+import type { ConfirmingRun, Exam, ExamWithQuestions, KeyPlace, NextStepQuestion } from '#grader/exam/exam';
 import { DETAILS_MAX, LISTING_LINES_MAX } from '#grader/exam/exam';
+import { harmOf } from '#grader/exam/harms';
 import { prepareExam } from '#grader/exam/prepare-exam';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -18,10 +19,16 @@ import { decodeText } from '#kit/decode-text';
 import { COURSE_PARTS } from '#kit/parts';
 
 /** @param folder has the folders of the parts */
-export function examOf(pool: GradePool, folder: string, options: SelectOptions, seed: number): Promise<Exam> {
+export function examOf(
+  pool: GradePool,
+  folder: string,
+  options: SelectOptions,
+  seed: number,
+  asked: readonly KeyPlace[] = [],
+): Promise<Exam> {
   const selection = select(options);
   const folders = foldersFor({ name: 'examined', folder }, selection.parts, selection.assumed);
-  return prepareExam(pool, folders, selection, { seed });
+  return prepareExam(pool, folders, selection, { seed, asked });
 }
 
 export async function expectConfirmed(pool: GradePool, folder: string, exam: Exam): Promise<void> {
@@ -75,7 +82,8 @@ async function expectRealStep(pool: GradePool, folder: string, { key }: NextStep
       .join('\n')
       .replaceAll('`', "'");
   };
-  const [, real, changed] = /^It (.*?)\. With.*`, it (.*)\.$/s.exec(key.answer)!;
+  const [, real] = /^In step \d, it (.*)\.$/s.exec(key.answer)!;
+  const [, changed] = /\. With.*(?:`|line), it (.*)\.$/s.exec(key.mentions[0]!)!;
   expect(real).not.toBe(changed);
   const traces = [await traceOf(folder), await withChange(folder, key.run, traceOf)];
   for (const [i, deeds] of [real!, changed!].entries()) {
@@ -91,7 +99,12 @@ function expectFair(questions: ExamWithQuestions['questions']): void {
   expect(new Set(questions.map(({ key: { place } }) => `${place.file} ${place.function}`)).size).toBe(3);
   expect(new Set(questions.map(({ key }) => `${key.run.testId} ${key.property}`)).size).toBe(3);
   expect(next.story.steps.some(({ isBroken }) => isBroken)).toBe(false);
-  expect(next.key.story.steps.slice(0, -1)).toEqual(next.story.steps);
+  expect(next.key.answer).toContain(`In step ${next.story.steps.length},`);
+  expect(bug.key.mentions[0]).toContain(`violation in step ${bug.story.steps.length}.`);
+  for (const { key } of questions) expect(key.mentions.at(-1)).toContain(harmOf(key.property) ?? key.property);
+  // A plain statement is an action, so the question about a line never deletes one.
+  const { before, after } = why.key.run.change;
+  if (after.trim() === '') expect(before).toMatch(/^\s*if\b[^]*\b(?:return|throw|continue|break)\b/);
   for (const { story, details } of [next, bug]) {
     expect(JSON.stringify([story, details])).not.toMatch(/\.ts:\d/);
     expect(details?.lines.length ?? 0).toBeLessThanOrEqual(DETAILS_MAX);

@@ -27,18 +27,14 @@ export function renderKey(addressee: Addressee, content: SheetContent, commands:
 function renderAnswer(question: ExamQuestion, index: number, command: string): string {
   const { answer, mentions, place, property, rule, story, run } = question.key;
   const where = `${place.file}:${place.line}${place.function === '' ? '' : `, in ${place.function}`}`;
-  // The examiner has the sheet, so the key does not repeat the steps that are printed there.
-  const printed = question.kind === 'why' ? [] : question.story.steps;
-  const firstNew = story.steps.findIndex(({ say }, i) => say !== printed[i]?.say);
   const words = command.split(/ (?=--)/).map((part) => `<span>${escapeMarkup(part)}</span>`);
   const rows = [
     ['Answer', `<b>${sentence(answer)}</b>`],
     ['Listen for', `<ul>${mentions.map((mention) => `<li>${sentence(mention)}</li>`).join('')}</ul>`],
     ['The line', `${escapeMarkup(where)}${renderChange(run.change)}`],
     ['The test', `${sentence(rule)}. The change violates: <b>${sentence(property)}</b>.`],
-    ...(firstNew < 0
-      ? []
-      : [[question.kind === 'next' ? 'Real run' : 'Failing run', renderPaperSentences(story, firstNew)]]),
+    // The examiner has the sheet, so the key does not repeat the steps that are printed there.
+    ...(question.kind === 'why' && story !== undefined ? [['Failing run', renderPaperSentences(story)]] : []),
     ['Command', `<code class="repeat">${words.join(' ')}</code>`],
   ];
   return `<section>${renderHeading(question, index)}\

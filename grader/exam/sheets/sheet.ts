@@ -49,12 +49,14 @@ function questionPages(exam: ExamWithQuestions): readonly string[] {
 function renderQuestion(question: ExamQuestion, index: number): string {
   const story = question.kind === 'why' ? '' : renderPaperStory(question.story, question.kind === 'next');
   const code = question.kind === 'next' ? '' : renderListing(question.code);
-  const details = question.details === undefined ? '' : renderDetails(question.details);
+  const details = [question.kind === 'bug' ? question.givens : undefined, question.details].map(renderDetails).join('');
   return `<section>${renderHeading(question, index)}<p>${sentence(question.ask)}</p>${story}${details}${code}\
 <p class="answer">Your answer</p></section>`;
 }
 
-function renderDetails({ title, lines }: Details): string {
+function renderDetails(details: Details | undefined): string {
+  if (details === undefined) return '';
+  const { title, lines } = details;
   return `<figure class="details"><figcaption>${escapeMarkup(title)}</figcaption>\
 ${lines.map((line) => `<p>${escapeMarkup(line)}</p>`).join('')}</figure>`;
 }

@@ -14,6 +14,8 @@ export class RecordedEngine implements Engine {
   readonly writes: RecordedWrite[] = [];
   /** Is called when a write has completed. */
   onWritten: () => void = () => undefined;
+  /** Is called when a write fails with an injected error. */
+  onFailed: (write: RecordedWrite, error: Error) => void = () => undefined;
   /** The open readers, each with the call site that opened it: `replaceData (install-snapshot.ts:34)`. */
   private readonly readers = new Map<EngineSnapshot, string>();
   private failing: { readonly error: Error; readonly which: (write: RecordedWrite) => boolean } | undefined;
@@ -34,7 +36,10 @@ export class RecordedEngine implements Engine {
     this.writes.push(write);
     await this.engine.write(write.batch, { sync });
     // Inject the error after the write has taken effect. The caller cannot know whether it has.
-    if (this.failing?.which(write) === true) throw this.failing.error;
+    if (this.failing?.which(write) === true) {
+      this.onFailed(write, this.failing.error);
+      throw this.failing.error;
+    }
     this.onWritten();
   }
 

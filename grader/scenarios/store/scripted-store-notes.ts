@@ -16,6 +16,7 @@ import type { FakePeer } from './fake-peer';
  */
 export class ScriptedStoreNotes {
   private readonly lanes = new Map<FakePeer, SubjectNotes>();
+  private readonly moreState = new Map<FakePeer, () => StoreStatus>();
 
   constructor(
     private readonly simulation: Simulation,
@@ -56,6 +57,16 @@ export class ScriptedStoreNotes {
     this.showAll();
   }
 
+  /** Records an error that the test injects. */
+  injects(what: string): void {
+    this.simulation.note(this.actor, 'fault', () => ({ what }));
+  }
+
+  /** Adds fields to the recorded state of a peer. */
+  alsoShow(peer: FakePeer, describe: () => StoreStatus): void {
+    this.moreState.set(peer, describe);
+  }
+
   private laneOf(peer: FakePeer): SubjectNotes {
     const known = this.lanes.get(peer);
     if (known !== undefined) return known;
@@ -70,7 +81,8 @@ export class ScriptedStoreNotes {
   }
 
   private showAll(): void {
-    for (const [peer, lane] of this.lanes) lane.show(() => describePeer(peer));
+    for (const [peer, lane] of this.lanes)
+      lane.show(() => ({ ...describePeer(peer), ...this.moreState.get(peer)?.() }));
   }
 }
 

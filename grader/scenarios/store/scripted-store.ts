@@ -33,6 +33,8 @@ export class ScriptedStore {
     this.simulation = simulation;
     this.actor = actor;
     this.notes = new ScriptedStoreNotes(simulation, actor);
+    engine.onFailed = ({ sync }, error) =>
+      this.notes.injects(`the write ${sync ? 'with' : 'without'} sync fails with ${String(error)}`);
   }
 
   static async start(context: ScenarioContext): Promise<ScriptedStore> {

@@ -135,11 +135,12 @@ function passOtherErrors(store: ScriptedStore): void {
 
 function passError(store: ScriptedStore, error: Error): void {
   const peer = new FakePeer(7);
-  peer.raft.propose = () => {
-    throw error;
-  };
   const kind = error instanceof TypeKVError ? `TypeKVError ${error.code}` : 'Error';
   const who = `raft.propose throws a ${kind} ("injected by the test")`;
+  peer.raft.propose = () => {
+    store.notes.injects(`the call of ${who}`);
+    throw error;
+  };
   const callback = new FakeCallback(who);
   let thrown: unknown;
   try {

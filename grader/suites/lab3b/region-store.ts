@@ -1,9 +1,11 @@
 import { FakeCallback } from '#grader/scenarios/store/fake-callback';
+import { printRegion } from '#grader/scenarios/store/read-disk';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { frozen, share } from '#harness/simulation/own-data';
 import { makeEntry } from '#kit/raft/message';
+import type { StoreStatus } from '#harness/trace/vocabulary';
 import type { WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
 import type { Callback } from '#kit/store/callback';
@@ -57,6 +59,7 @@ export class RegionStore {
   host(peer: FakeRegionPeer): FakeRegionPeer {
     peer.onCheck = (command) => this.callCheckEpoch(peer, frozen(peer.region), command);
     peer.onAdmin = (entry, command, batch) => this.applyAdmin(peer, entry, command, batch);
+    this.scripted.notes.alsoShow(peer, () => describeRegions(peer));
     return peer;
   }
 
@@ -181,5 +184,19 @@ export class RegionStore {
     await this.handle(peer);
     peer.raft.commit();
     await this.handle(peer);
+  }
+}
+
+/** What a fake peer tells the solution about its region and about other regions. */
+function describeRegions({ region, self, hardStates, tombstones }: FakeRegionPeer): StoreStatus {
+  const others = [
+    ...[...hardStates].map(([id, { term, vote }]) => `region ${id} has term ${term} and vote ${vote}`),
+    ...[...tombstones.keys()].map((id) => `region ${id} has a tombstone`),
+  ];
+  try {
+    return { self: `peer ${self.id}`, 'peer.region': printRegion(region), 'on this store': others.join('; ') };
+  } catch {
+    // The solution may have left an invalid region there. The test's own checks report that.
+    return {};
   }
 }

@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { EngineIterator, KeyRange } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
@@ -47,22 +48,26 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
     }
     scripted.end();
     late.end();
-    await readFails(region);
+    await readFails(context, region);
   },
 });
 
 /** Checks that a function closes its iterators if a disk read fails. */
-async function readFails(region: MvccRegion): Promise<void> {
+async function readFails({ simulation }: ScenarioContext, region: MvccRegion): Promise<void> {
   const error = new TypeKVError('DiskError', 'injected by the test');
   const { functions, transaction } = new ScriptedTransaction(region, 9n);
   const { reader } = transaction;
+  const fail = (): Promise<never> => {
+    simulation.note(region.store.actor, 'fault', () => ({ what: `a read of the disk fails with ${String(error)}` }));
+    return Promise.reject(error);
+  };
   const iterator = (cf: string, range?: KeyRange): EngineIterator => {
     const opened = reader.iterator(cf, range);
-    return { next: () => Promise.reject(error), close: () => opened.close() };
+    return { next: fail, close: () => opened.close() };
   };
   const failing = {
     ...transaction,
-    reader: { get: () => Promise.reject(error), iterator, close: () => reader.close() },
+    reader: { get: fail, iterator, close: () => reader.close() },
   };
   for (const name of ['getLock', 'getValue', 'currentWrite', 'mostRecentWrite'] as const) {
     const outcome = await functions[name](failing, bytesOf('put')).then(

@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { EXTRA_TESTS_FILE, readExtraTests, useExtraTests } from '#grader/catalogue/extra-tests';
-import type { Exam } from '#grader/exam/exam';
+import type { Exam, ExamOptions } from '#grader/exam/exam';
 import type * as PrepareExamFile from '#grader/exam/prepare-exam';
 import { knownPasses } from '#grader/guess/earlier-parts';
 import { guesser } from '#grader/guess/guesser';
@@ -59,14 +59,14 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
   return { results, reports: [...reports.values()].filter((report) => report !== undefined) };
 }
 
-async function examine(options: ClassOptions, seed: number): Promise<Exam> {
+async function examine(options: ClassOptions, examOptions: ExamOptions): Promise<Exam> {
   // Loaded only here, so that a grade starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { prepareExam } = require('#grader/exam/prepare-exam') as typeof PrepareExamFile;
   const pool = makePool(1);
   const selection = selectTests(options, undefined);
   const folders = foldersFor({ name: 'labs', folder: resolve('labs') }, selection.parts, selection.assumed);
-  const exam = await prepareExam(pool, folders, selection, { seed });
+  const exam = await prepareExam(pool, folders, selection, examOptions);
   pool.close();
   return exam;
 }
@@ -85,7 +85,7 @@ function selectTests({ parts, assumed, seeds, seedBase, test }: ClassOptions, on
 }
 
 const job = JSON.parse(settings!) as JobSettings;
-void (job.exam === undefined ? grade(job) : examine(job.options, job.exam.seed)).then((results) => {
+void (job.exam === undefined ? grade(job) : examine(job.options, job.exam)).then((results) => {
   writeFileSync(resultsFile!, JSON.stringify(results));
   process.exit(0);
 });

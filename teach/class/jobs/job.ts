@@ -1,4 +1,5 @@
 import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { ExamOptions } from '#grader/exam/exam';
 import type { ClassOptions } from '#teach/class/results';
 import type { ReportSource } from '#grader/output/report-source';
 import type { GradeResults } from '#grader/run/results';
@@ -12,8 +13,8 @@ export interface JobSettings {
   readonly solution?: string;
   /** Whether tests may also load the parts of the course that come after their own. See `RunTestsOptions`. */
   readonly loadsLaterParts?: boolean;
-  /** Prepares an exam on the parts with this seed, instead of a grade. */
-  readonly exam?: { readonly seed: number };
+  /** Prepares an exam on the parts with these options, instead of a grade. */
+  readonly exam?: ExamOptions;
 }
 
 /**
