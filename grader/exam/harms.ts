@@ -89,7 +89,7 @@ const RAFT: Harms = {
   appends:
     'A follower may keep, confirm and commit only entries that are known to match the leader’s log. Otherwise it ' +
     'applies an entry that is later overwritten, or a committed one is lost. If it refuses a match, it lags.',
-  log: 'Votes, appends and commits all rely on these indexes and terms. A wrong one loses entries or lets logs diverge.',
+  log: 'Votes, appends and commits rely on these indexes and terms. A wrong one loses entries or lets logs diverge.',
   'log window': 'A compacted log must act like the whole log. Otherwise a follower gets wrong entries, or none.',
   proposals:
     'Only a leader may append, or one index and term can name two commands. During a transfer it must not, or the ' +

@@ -58,7 +58,7 @@ export function isRemoval({ kind }: Mutation): boolean {
   return kind === 'guard' || kind === 'removal';
 }
 
-/** Whether a mutation removes or shifts a check, or removes a wait. The others change what the code does or computes. */
+/** Whether a mutation removes or shifts a check, or removes a wait. The others change what the code does. */
 export function weakensGuard({ kind, to }: Mutation): boolean {
   return kind === 'boundary' ? /[<>]=? /.test(to) : ['guard', 'condition', 'always', 'await'].includes(kind);
 }
@@ -186,7 +186,7 @@ function narrowsType(condition: ts.Node): boolean {
   return /[=!]= (?:undefined|null)\b|\binstanceof\b|\btypeof\b/.test(condition.getText());
 }
 
-/** Whether a statement refuses or skips a case: it leaves early, and does at most one other thing, such as to answer. */
+/** Whether a statement refuses or skips a case: it leaves early, and does at most one other thing. */
 function isGuard(node: ts.Node): boolean {
   if (!ts.isIfStatement(node)) return false;
   const body = bodyOf(node);

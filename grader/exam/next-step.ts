@@ -49,7 +49,7 @@ export function nextStep(point: TurningPoint, mutation: Mutation): NextStep | un
   return { story: { actors, steps: told.with(-1, { ...told.at(-1)!, say }) }, state };
 }
 
-/** Whether an earlier episode can decide the step: it is a fault, or can change a key of the step or the whole store. */
+/** Whether an earlier episode can decide the step: it is a fault, or changes one of its keys or the store. */
 function mayDecide(earlier: Episode, point: TurningPoint): boolean {
   if (isFault(earlier)) return true;
   const written = eventsOfKind(earlier, 'write').map(({ data }) => String(data['operations']));

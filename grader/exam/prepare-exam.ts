@@ -67,7 +67,8 @@ export async function prepareExam(
       cause: 'no passing part',
       reason: 'This code passes no test that questions can be made from.',
     };
-  const reason = `The passing tests of ${passing.sort().join(', ')} do not give three ${asked.length > 0 ? 'new' : 'different'} questions.`;
+  const wanted = asked.length > 0 ? 'new' : 'different';
+  const reason = `The passing tests of ${passing.sort().join(', ')} do not give three ${wanted} questions.`;
   return { kind: 'none', seed, cause: 'too little code', reason };
 }
 
