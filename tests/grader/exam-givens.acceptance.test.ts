@@ -48,7 +48,7 @@ test.each([
   ['a write that fails', 'lab2b/no-needless-write', /^await engine.write/, /sync fails with .*injected/],
   ['what a fake would return', 'lab2b/overwritten-proposal', /^if .*isStale/, /raft.propose returns \d/],
   ['the peers of a region', 'lab3b/transfer-command', /^if /, /peers 71 on store 1/],
-  ['the transaction of a call', 'lab4a/deletes-are-versions', /Kind.Put \|\|/, /transaction \d/],
+  ['the transaction of a call', 'lab4a/deletes-are-versions', /Kind.Put \|\|/, /in transaction \d/],
 ])(
   'a sheet shows %s',
   async (_, test, code, shown) => {
