@@ -4,7 +4,17 @@
  */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -44,7 +54,7 @@ beforeEach(async () => {
   const port = await server.start({ host: '127.0.0.1', port: 0 });
   env = { ...process.env, SQL_PORT: String(port) };
   const client = await SqlClient.connect(port);
-  for (const name of ['polls', 'wordpress']) await client.query(`CREATE DATABASE ${name} COLLATE utf8mb4_unicode_ci`);
+  for (const name of ['site', 'wordpress']) await client.query(`CREATE DATABASE ${name} COLLATE utf8mb4_unicode_ci`);
   client.close();
   collectErrors();
 });
@@ -66,22 +76,27 @@ function collectErrors(): void {
   });
 }
 
-django.test('Django migrates, inspects its tables, passes its tests, and migrates back', async () => {
-  cpSync(join(SITES, 'django'), directory, { recursive: true });
-  const manage = async (...words: readonly string[]): Promise<string> => {
-    const command = ['-m', 'django', ...words, '--settings=settings'];
-    const { stdout, stderr } = await promisify(execFile)(PYTHON, command, { cwd: directory, env });
-    return stdout + stderr;
-  };
-  await manage('makemigrations', 'polls');
-  expect(await manage('migrate')).toContain('Applying polls.0001_initial... OK');
-  const inspected = await manage('inspectdb');
-  expect(inspected).toContain("poll = models.ForeignKey('PollsPoll', models.DO_NOTHING)");
-  expect(inspected).toContain("unique_together = (('app_label', 'model'),)");
-  expect(await manage('test')).toMatch(/Ran 5 tests.*\s+OK/);
-  expect(await manage('migrate', 'polls', 'zero')).toContain('Unapplying polls.0001_initial... OK');
-  expect(errors).toEqual([]);
-});
+django.test(
+  'With the settings of the manual, Django migrates, inspects its tables, passes its tests, and migrates back',
+  async () => {
+    cpSync(join(SITES, 'django'), directory, { recursive: true });
+    const [databases] = /^DATABASES = [^`]*/m.exec(readFileSync(join(__dirname, '../docs/sql.md'), 'utf8'))!;
+    writeFileSync(join(directory, 'documented.py'), databases.replace('4000', env['SQL_PORT']!));
+    const manage = async (...words: readonly string[]): Promise<string> => {
+      const command = ['-m', 'django', ...words, '--settings=settings'];
+      const { stdout, stderr } = await promisify(execFile)(PYTHON, command, { cwd: directory, env });
+      return stdout + stderr;
+    };
+    await manage('makemigrations', 'polls');
+    expect(await manage('migrate')).toContain('Applying polls.0001_initial... OK');
+    const inspected = await manage('inspectdb');
+    expect(inspected).toContain("poll = models.ForeignKey('PollsPoll', models.DO_NOTHING)");
+    expect(inspected).toContain("unique_together = (('app_label', 'model'),)");
+    expect(await manage('test')).toMatch(/Ran 5 tests.*\s+OK/);
+    expect(await manage('migrate', 'polls', 'zero')).toContain('Unapplying polls.0001_initial... OK');
+    expect(errors).toEqual([]);
+  },
+);
 
 /** A browser with cookies. */
 class SiteVisitor {

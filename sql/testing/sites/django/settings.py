@@ -1,5 +1,5 @@
-"""A site for polls, with the features of Django's tutorial. The environment has the port of the SQL server."""
-import os
+"""A site for polls, with the features of Django's tutorial. The test copies `DATABASES` from docs/sql.md."""
+from documented import DATABASES
 
 SECRET_KEY = 'only for tests'
 ROOT_URLCONF = 'polls.views'
@@ -9,17 +9,6 @@ USE_TZ = True
 TIME_ZONE = 'Europe/Berlin'
 DEFAULT_AUTO_FIELD = 'django.db.models.BigAutoField'
 PASSWORD_HASHERS = ['django.contrib.auth.hashers.MD5PasswordHasher']
-
-DATABASES = {
-    'default': {
-        'ENGINE': 'django.db.backends.mysql',
-        'HOST': '127.0.0.1',
-        'PORT': os.environ['SQL_PORT'],
-        'USER': 'root',
-        'NAME': 'polls',
-        'OPTIONS': {'charset': 'utf8mb4'},
-    }
-}
 
 INSTALLED_APPS = ['polls'] + [f'django.contrib.{app}' for app in ['admin', 'auth', 'contenttypes', 'sessions', 'messages']]
 

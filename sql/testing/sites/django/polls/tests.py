@@ -21,6 +21,8 @@ class SiteTests(TestCase):
     def test_lookups_find_the_poll(self):
         lookups = {
             'title__startswith': 'Which',
+            'title__icontains': 'WHICH LAB',
+            'title__iexact': 'which lab is next? 🦆',
             'title__regex': '^W.*next',
             'opened__year': 2021,
             'opened__month': 2,
@@ -46,7 +48,7 @@ class SiteTests(TestCase):
         form = {'title': 'Tea or coffee?', 'opened_0': '2021-07-01', 'opened_1': '12:00', 'answer_set-TOTAL_FORMS': 1}
         form.update({'answer_set-INITIAL_FORMS': 0, 'answer_set-0-text': 'Tea', 'answer_set-0-votes': 0})
         self.assertContains(post('polls/poll/add/', form), 'July 2021')
-        self.assertContains(self.client.get('/admin/polls/poll/?q=coffee'), '1 result')
+        self.assertContains(self.client.get('/admin/polls/poll/?q=COFFEE'), '1 result')
         self.assertContains(self.client.get(f'/admin/polls/poll/{self.poll.id}/change/'), 'Raft')
         self.assertContains(post(f'polls/poll/{self.poll.id}/delete/', {'post': 'yes'}), 'deleted successfully')
         self.assertEqual([answer.text for answer in Answer.objects.all()], ['Tea'])
