@@ -1,8 +1,10 @@
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
 import { TLSSocket, createSecureContext } from 'node:tls';
+import { getHeapStatistics } from 'node:v8';
 
 import { sqlError } from '#kit/sql/errors';
 
+import { memoryLimits } from './limits/server-memory';
 import { ClientConnection } from './protocol/connection';
 import { SqlNode, type SqlNodeOptions } from './sql-node';
 
@@ -31,7 +33,7 @@ export class SqlServer {
   private connections = 0;
 
   constructor(private readonly options: SqlServerOptions) {
-    this.node = new SqlNode(options);
+    this.node = new SqlNode({ limits: memoryLimits(getHeapStatistics().heap_size_limit), ...options });
     this.server = createServer((socket) => this.accept(socket));
   }
 
@@ -60,6 +62,7 @@ export class SqlServer {
     const connection = new ClientConnection(socket, {
       connectionId: id,
       parse: (sql, settings) => this.node.parse(sql, settings),
+      memory: this.node.memory,
       startSession: ({ user, database }) => {
         if (!this.loggedIn.has(socket)) this.admit(socket);
         return this.node.session(user, database, client);

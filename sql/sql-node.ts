@@ -1,13 +1,17 @@
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 
 import { AutoIdAllocator } from './catalogue/auto-id-allocator';
+import { OWN_LEVEL } from './catalogue/later-features';
 import { SchemaNode, type SqlRuntime } from './catalogue/schema-node';
 import type { SchemaTimes } from './catalogue/schema-times';
 import { SchemaUpkeep } from './catalogue/schema-upkeep';
+import { BoundedCache } from './limits/bounded-cache';
+import { type MemoryLimits, ServerMemory, memoryLimits } from './limits/server-memory';
 import type { ParsedStatement } from './parser/definition-nodes';
 import { DEFAULT_TEXT_SETTINGS } from './parser/lexer';
 import { parse } from './parser/parse';
 import { TokenStream } from './parser/token-stream';
+import { PlanSpace } from './planner/plan-cache';
 import { productionPacing } from './production/production-pacing';
 import { SqlSession, type SessionConnection } from './session/session';
 import { LockReleases, type SharedState } from './session/shared-state';
@@ -21,24 +25,29 @@ export interface SqlNodeOptions {
   readonly log: (message: string) => void;
   /** Default: `SCHEMA_TIMES`. */
   readonly times?: SchemaTimes;
+  /** Default: `memoryLimits()`. */
+  readonly limits?: MemoryLimits;
 }
-
-const PARSED_MAX = 2_000;
 
 /** One of the nodes that serve SQL over a cluster: its schema, its sessions, and its work in the background. */
 export class SqlNode {
+  readonly memory: ServerMemory;
   private readonly shared: SharedState;
-  private readonly parsed = new Map<string, ParsedStatement>();
+  private readonly parsed: BoundedCache<string, ParsedStatement>;
   private lastId = 0;
 
-  constructor({ client, runtime, times, now, log }: SqlNodeOptions) {
-    const node = new SchemaNode(client, runtime, times, productionPacing(runtime));
+  constructor({ client, runtime, times, now, log, limits = memoryLimits() }: SqlNodeOptions) {
+    this.memory = new ServerMemory(limits);
+    this.parsed = new BoundedCache(this.memory.recentTrees);
+    const node = new SchemaNode(client, runtime, times, productionPacing(runtime), OWN_LEVEL);
     const [upkeep, ids] = [new SchemaUpkeep(node, log), new AutoIdAllocator(client)];
     this.shared = {
       node,
       upkeep,
       ids,
       now,
+      memory: this.memory,
+      plans: new PlanSpace(this.memory.plans),
       sessions: new Map(),
       globals: new Map(),
       releases: new LockReleases(runtime),
@@ -71,8 +80,7 @@ export class SqlNode {
     const found = parse(new TokenStream(sql, settings));
     // Do not cache long statements. They are usually bulk inserts, which are not sent twice.
     if (sql.length > 2_000) return found;
-    if (this.parsed.size >= PARSED_MAX) this.parsed.clear();
-    this.parsed.set(key, found);
+    this.parsed.set(key, found, found.bytes);
     return found;
   }
 }

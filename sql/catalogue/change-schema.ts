@@ -7,7 +7,7 @@ import type { Table } from '#kit/sql/table';
 import { nodesBehind } from '#labs/lab6b/nodes-behind';
 import type { Interruption } from '#sql/executor/interruption';
 
-import { isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
+import { SERVER_BEHIND, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
 import { withFormat } from './row-format';
 import { SCHEMA_KEY, encodeSchema, findTable, isSameValue } from './schema';
 import { type SchemaNode, readSchema } from './schema-node';
@@ -25,7 +25,8 @@ export interface ChangeOptions {
  * Makes the next version of the schema.
  * @param edit returns the new schema, without its version; the same object if nothing changes. It may be called several
  *   times
- * @throws what `edit` throws; SqlError ER_LOCK_WAIT_TIMEOUT if a node keeps an old definition for too long
+ * @throws what `edit` throws; SqlError ER_LOCK_WAIT_TIMEOUT if a node keeps an old definition for too long;
+ *   ER_NOT_SUPPORTED_YET if a running server could not read the new schema
  */
 export function changeSchema(
   node: SchemaNode,
@@ -62,7 +63,8 @@ export async function repeatUntil(
     if (node.runtime.now() > deadline)
       throw sqlError(
         'ER_LOCK_WAIT_TIMEOUT',
-        'Lock wait timeout exceeded; try restarting transaction (another server or transaction still uses the table)',
+        'Lock wait timeout exceeded; try restarting transaction (another server or transaction still uses the table, ' +
+          `or ${SERVER_BEHIND})`,
       );
     await node.refresh();
     await backoff.wait();
@@ -71,8 +73,8 @@ export async function repeatUntil(
 }
 
 /**
- * @returns `false` if a node still uses an old definition of a changed table, or if a concurrent schema change
- *   committed first
+ * @returns `false` if a node still uses an old definition of a changed table, if a probe was needed, or if a concurrent
+ *   schema change committed first
  */
 async function attempt(
   node: SchemaNode,
@@ -95,6 +97,11 @@ async function attempt(
   const isNameUnsafe = givesName && isAnyBehind(leases, old.version, now.nowMs);
   if (isNameUnsafe || changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
     transaction.rollback();
+    return false;
+  }
+  if (!(await node.earlierServers.canRead(transaction, old, edited))) {
+    transaction.rollback();
+    await node.earlierServers.probe(edited);
     return false;
   }
   if (write !== undefined) await write(transaction, edited);

@@ -6,9 +6,21 @@ import type { Schema } from '#kit/sql/schema';
 import type { Column, Table } from '#kit/sql/table';
 import { hasRawBytes } from '#sql/parser/raw-bytes';
 
-const MARK = 'features 2;';
-/** Servers that know only `MARK` would not write the second entries of an index: see `Index.hasTwoEntries`. */
-const TWO_ENTRIES_MARK = 'features 3;';
+/** The **feature level** of version 0.1.0. Its schemas have no mark. */
+export const FIRST_LEVEL = 1;
+/** Version 0.2.0 added everything that is not in the lists below. */
+const LATER_LEVEL = 2;
+/** Version 0.3.0 added the second entries of an index: see `Index.hasTwoEntries`. */
+const TWO_ENTRIES_LEVEL = 3;
+/** The highest level that this server can read. */
+export const OWN_LEVEL = TWO_ENTRIES_LEVEL;
+
+const MARK = /^features (\d+);/;
+
+export interface ProbedSchema extends Schema {
+  /** Since `version`, the schema is stored with this level, although it does not need it: see `EarlierServers`. */
+  readonly probe?: { readonly level: number; readonly version: number; readonly endsAtMs: number };
+}
 
 /** The first servers check the row format only if there is a table. This one stands in if there is none. */
 const PLACEHOLDER: Table = {
@@ -65,21 +77,32 @@ function isFirstTable(table: Table): boolean {
   );
 }
 
-/** The schema as it is stored. */
-export function withFeatureMark(schema: Schema): Schema {
-  const { tables, jobs, rowFormat = '' } = schema;
+/** The level that a server needs for the content of a schema. */
+export function featureLevel({ probe: _, ...schema }: ProbedSchema): number {
+  const { tables, jobs } = schema;
   if (hasOnly(schema, SCHEMA_FIELDS) && jobs.every(({ kind }) => JOB_KINDS.has(kind)) && tables.every(isFirstTable))
-    return schema;
-  const hasTwoEntries = tables.some(({ indexes }) => indexes.some((index) => index.hasTwoEntries));
-  const mark = hasTwoEntries ? TWO_ENTRIES_MARK : MARK;
-  return { ...schema, tables: tables.length > 0 ? tables : [PLACEHOLDER], rowFormat: mark + rowFormat };
+    return FIRST_LEVEL;
+  return tables.some(({ indexes }) => indexes.some((index) => index.hasTwoEntries)) ? TWO_ENTRIES_LEVEL : LATER_LEVEL;
+}
+
+/** The schema as it is stored. */
+export function withFeatureMark(schema: ProbedSchema): Schema {
+  const { tables, probe, rowFormat = '' } = schema;
+  const level = Math.max(featureLevel(schema), probe?.level ?? FIRST_LEVEL);
+  if (level === FIRST_LEVEL) return schema;
+  return { ...schema, tables: tables.length > 0 ? tables : [PLACEHOLDER], rowFormat: `features ${level};${rowFormat}` };
+}
+
+/** Whether a schema still has a mark after `withoutFeatureMark`, because a later version has stored it. */
+export function hasUnknownMark({ rowFormat = '' }: Schema): boolean {
+  return MARK.test(rowFormat);
 }
 
 /** The inverse of `withFeatureMark`. */
 export function withoutFeatureMark(stored: Schema): Schema {
   const { rowFormat = '', tables, ...schema } = stored;
-  const mark = [MARK, TWO_ENTRIES_MARK].find((known) => rowFormat.startsWith(known));
-  if (mark === undefined) return stored;
+  const [mark, level] = MARK.exec(rowFormat) ?? [];
+  if (mark === undefined || Number(level) > OWN_LEVEL) return stored;
   return {
     ...schema,
     tables: tables.filter(({ id }) => id !== PLACEHOLDER.id),

@@ -2,6 +2,8 @@ import { sqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import { formatOfRows } from '#sql/coprocessor/format-of-rows';
 
+import { hasUnknownMark } from './later-features';
+
 /**
  * The row format of the reference solution of lab6a, as `formatOfRows` returns it. A schema that names no format has
  * this one. Never change it: existing clusters have rows in this format.
@@ -15,8 +17,11 @@ const FIRST_FORMAT =
  * Servers with different solutions of lab6a cannot read each other's rows.
  * @throws SqlError if the tables have rows in another format than that of this server
  */
-export function checkFormat({ tables, rowFormat = FIRST_FORMAT }: Schema): void {
+export function checkFormat(schema: Schema): void {
+  const { tables, rowFormat = FIRST_FORMAT } = schema;
   if (tables.length === 0 || rowFormat === formatOfRows()) return;
+  if (hasUnknownMark(schema))
+    throw sqlError('ER_UNKNOWN_ERROR', 'The schema has features of a later version of TypeKV. Upgrade this SQL server');
   throw sqlError(
     'ER_UNKNOWN_ERROR',
     'The tables of this cluster were created with another solution of lab6a, which writes rows in another format. ' +

@@ -1,11 +1,14 @@
+import { Backoff } from '#cluster/client/backoff';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { concatBytes } from '#kit/bytes';
 import { decodeUint64, encodeUint64 } from '#kit/codec/uint64';
 import type { KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
+import { SqlError } from '#kit/sql/errors';
 import { catalogueKey, tablePrefix } from '#kit/sql/keys';
 import type { Schema, SchemaJob } from '#kit/sql/schema';
 
+import { EarlierServers } from './earlier-servers';
 import { type CatalogueAccess, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
 import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, findView, isSameName } from './schema';
 
@@ -44,6 +47,7 @@ export class TableImport {
   private readonly offsetKey: Uint8Array;
   /** What is added to the id of each table. */
   private offset = 0;
+  private readonly earlierServers: EarlierServers;
 
   /** @param name identifies the snapshot */
   constructor(
@@ -52,6 +56,7 @@ export class TableImport {
     name: string,
   ) {
     this.offsetKey = catalogueKey(`import/${name}`);
+    this.earlierServers = new EarlierServers(access);
   }
 
   /**
@@ -59,6 +64,7 @@ export class TableImport {
    * @param isResumed whether the caller will leave out entries that an earlier import has written
    */
   async begin(isResumed: boolean): Promise<void> {
+    await this.untilReadable().catch(throwAsRefusal);
     this.offset = await this.access.client.run(async (transaction) => {
       const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
       this.checkFits(schema);
@@ -92,8 +98,23 @@ export class TableImport {
   async publish(): Promise<void> {
     for (;;) {
       const { version, isPublished } = await this.access.client.run((transaction) => this.tryPublish(transaction));
-      await untilLoaded(this.access, version);
+      await untilLoaded(this.access, version).catch(throwAsRefusal);
       if (isPublished) return;
+      await this.untilReadable().catch(throwAsRefusal);
+    }
+  }
+
+  /** Waits until all running servers are known to read the imported tables. @throws SqlError if one cannot */
+  private async untilReadable(): Promise<void> {
+    const { access, earlierServers, imported } = this;
+    for (const backoff = new Backoff(access.runtime); ; await backoff.wait()) {
+      const { version, isReadable } = await access.client.run(async (transaction) => {
+        const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
+        return { version: schema.version, isReadable: await earlierServers.canRead(transaction, schema, imported) };
+      });
+      if (isReadable) return;
+      await earlierServers.probe(imported);
+      await untilLoaded(access, version);
     }
   }
 
@@ -105,6 +126,8 @@ export class TableImport {
     this.checkFits(schema);
     // For a node that is behind, the name of an imported table may still mean a table that was dropped.
     if (isAnyBehind(await readLeases(transaction), version, startTimeMs(transaction)))
+      return { version, isPublished: false };
+    if (!(await this.earlierServers.canRead(transaction, schema, this.imported)))
       return { version, isPublished: false };
     const merged = this.merged(schema);
     transaction.put(SCHEMA_KEY, encodeSchema(merged));
@@ -170,6 +193,10 @@ function movedJob(job: SchemaJob, offset: number): SchemaJob {
   if (job.kind !== 'undo') return { ...job, tableId };
   const tables = job.tables.map((id) => id + offset);
   return { ...job, tableId, tables, ...(job.copyId !== undefined && { copyId: job.copyId + offset }) };
+}
+
+function throwAsRefusal(error: unknown): never {
+  throw error instanceof SqlError ? refused(error.message) : error;
 }
 
 function refused(reason: string): TypeKVError {

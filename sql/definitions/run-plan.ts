@@ -4,7 +4,7 @@
  */
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
-import { type SqlError, sqlError } from '#kit/sql/errors';
+import { type SqlError, isSqlError, sqlError } from '#kit/sql/errors';
 import {
   type IndexJob,
   type Schema,
@@ -114,6 +114,8 @@ class PlanRun {
       // A client that rotates a table copies it next. So transactions that write it under its old name must have ended.
       if (this.renamed.length > 0) await untilNoneBehind(node, this.renamed, interruption);
     } catch (error) {
+      if (this.isPublished && isSqlError(error, 'ER_LOCK_WAIT_TIMEOUT'))
+        throw sqlError('ER_UNKNOWN_ERROR', `The schema has changed, but not all servers use it yet: ${error.message}`);
       if (this.isPublished) throw new OutcomeUnknown('the schema has changed, but not all servers may know it yet');
       await this.rollBack();
       throw error;

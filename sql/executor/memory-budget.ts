@@ -1,9 +1,10 @@
 import { sqlError } from '#kit/sql/errors';
 import type { Row } from '#kit/sql/value';
+import type { MemoryAccount } from '#sql/limits/memory-pool';
 import { rowBytes } from '#sql/values/memory-size';
 
 /** The memory limit of one statement for sorts, groups and joins, in bytes. */
-const STATEMENT_BYTES_MAX = 256 * 1024 * 1024;
+export const STATEMENT_BYTES_MAX = 256 * 1024 * 1024;
 
 /**
  * Estimates the memory of the rows that a statement holds. A statement over the limit fails, so that the server does
@@ -12,7 +13,11 @@ const STATEMENT_BYTES_MAX = 256 * 1024 * 1024;
 export class MemoryBudget {
   private left: number;
 
-  constructor(private readonly max = STATEMENT_BYTES_MAX) {
+  /** @param account counts the rows against the limit of the whole server, too */
+  constructor(
+    private readonly max = STATEMENT_BYTES_MAX,
+    private readonly account?: MemoryAccount,
+  ) {
     this.left = max;
   }
 
@@ -34,7 +39,7 @@ export class MemoryBudget {
   /** @throws SqlError ER_OUT_OF_SORTMEMORY if the limit is exceeded */
   takeBytes(bytes: number): void {
     this.left -= bytes;
-    if (this.left >= 0) return;
+    if (this.left >= 0) return this.account?.take(bytes);
     const megabytes = Math.round(this.max / 1024 / 1024);
     throw sqlError(
       'ER_OUT_OF_SORTMEMORY',

@@ -165,4 +165,6 @@ export type StatementNode = QueryNode | WriteNode | DefinitionNode | SessionNode
 export interface ParsedStatement {
   readonly node: StatementNode;
   readonly parameters: number;
+  /** An estimate of the memory of the tree and of its text. */
+  readonly bytes: number;
 }

@@ -13,6 +13,11 @@ import { parseDelete, parseInsert, parseUpdate } from './parse-write';
 import { type Steps, runToCompletion } from './steps';
 import { TokenStream } from './token-stream';
 
+/** The memory of a syntax tree in V8, as measured: a fixed part, a part per token, and the text with its literals. */
+const TREE_BYTES = 512;
+const TOKEN_BYTES = 72;
+const CHARACTER_BYTES = 4;
+
 class Parser implements ExpressionParser {
   readonly commonTables = new CommonTables();
   private depth = 0;
@@ -63,7 +68,8 @@ export function* parseInSteps(tokens: TokenStream): Steps<ParsedStatement> {
       : parseStatement(parser);
   while (tokens.accept(';'));
   if (!tokens.isAtEnd) throw tokens.error('unexpected text');
-  return { node, parameters: tokens.parameters };
+  const bytes = TREE_BYTES + TOKEN_BYTES * tokens.mark + CHARACTER_BYTES * tokens.sql.length;
+  return { node, parameters: tokens.parameters, bytes };
 }
 
 /** Parses a text that consists of one expression, for example the condition of a check. */

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { sqlError, syntaxError, unsupported } from '#kit/sql/errors';
 import { likePattern } from '#sql/expressions/like-pattern';
 import { quotedName } from '#sql/introspection/quote';
+import type { ServerMemory } from '#sql/limits/server-memory';
 import type { ParsedStatement } from '#sql/parser/definition-nodes';
 import { Lexer, type TextSettings } from '#sql/parser/lexer';
 import { parse, parseInSteps } from '#sql/parser/parse';
@@ -14,8 +15,8 @@ import type { SqlSession } from '#sql/session/session';
 
 import { CAPABILITY, COMMAND } from './capabilities';
 import type { Packets } from './packets';
-import { Parameters } from './parameters';
 import { PayloadReader } from './payload';
+import { type ParsedText, type PreparedStatement, PreparedStatements } from './prepared-statements';
 import { Responses } from './responses';
 import { binaryRow, textRow } from './result-rows';
 import { decodeName, recode } from './wire-text';
@@ -23,24 +24,10 @@ import { decodeName, recode } from './wire-text';
 /** Parses a statement, perhaps with a cache. */
 export type Parse = (sql: string, settings: TextSettings) => ParsedStatement;
 
-/** The prepared statements of one connection: MySQL's default of `max_prepared_stmt_count`. */
-const PREPARED_MAX = 16_382;
-/** The protocol counts the parameters in two bytes. */
-const PARAMETERS_MAX = 0xffff;
-
-interface PreparedStatement {
-  readonly sql: string;
-  readonly statement: ParsedStatement;
-  readonly parameters: Parameters;
-  /** The current database at the time of `PREPARE`. */
-  readonly database: string;
-}
-
 /** Answers the commands of a client that has logged in. */
 export class CommandHandler {
   private readonly responses: Responses;
-  private readonly prepared = new Map<number, PreparedStatement>();
-  private lastStatementId = 0;
+  private readonly prepared: PreparedStatements;
   /** Whether a query can have several statements. Only a client that asks gets this: it makes SQL injection worse. */
   private allowsSeveral: boolean;
 
@@ -49,13 +36,21 @@ export class CommandHandler {
     readonly session: SqlSession,
     capabilities: number,
     private readonly parseShort: Parse,
+    memory: ServerMemory,
   ) {
+    this.prepared = new PreparedStatements(memory);
     this.responses = new Responses(packets, session, capabilities);
     this.allowsSeveral = (capabilities & CAPABILITY.multipleStatements) !== 0;
   }
 
   acknowledge(): void {
     this.responses.done();
+  }
+
+  /** Ends the session, and frees the prepared statements. No command may be running. */
+  close(): void {
+    this.session.close();
+    this.prepared.clear();
   }
 
   /** @throws SqlError, MalformedPacket */
@@ -67,17 +62,18 @@ export class CommandHandler {
       case COMMAND.query:
         return this.query(reader.rest());
       case COMMAND.prepare:
-        return this.prepare(await decode(reader.rest(), session.characterSets.client));
+        return this.prepare(reader.rest());
       case COMMAND.execute: {
-        const { sql, statement, parameters, database } = this.statement(reader);
-        const values = parameters.read(payload, this.settings);
-        return responses.result(await session.execute(statement, values, sql, database), binaryRow);
+        const prepared = this.statement(reader);
+        const values = prepared.parameters.read(payload, this.settings);
+        const { sql, statement } = this.prepared.cached(prepared) ?? (await this.parseAgain(prepared));
+        return responses.result(await session.execute(statement, values, sql, prepared.database), binaryRow);
       }
       // The next two commands have no response, not even for an unknown statement.
       case COMMAND.sendLongData:
-        return this.prepared.get(reader.integer(4))?.parameters.addPiece(reader.integer(2), reader.rest());
+        return this.prepared.find(reader.integer(4))?.parameters.addPiece(reader.integer(2), reader.rest());
       case COMMAND.closeStatement:
-        return void this.prepared.delete(reader.integer(4));
+        return this.prepared.delete(reader.integer(4));
       case COMMAND.resetStatement:
         this.statement(reader).parameters.reset();
         return responses.done();
@@ -116,8 +112,9 @@ export class CommandHandler {
     const { session } = this;
     let characterSet = session.characterSets.client;
     let rest = await decode(withoutLastSemicolons(bytes), characterSet);
+    const hasSeveral = this.allowsSeveral && rest.includes(';');
     for (;;) {
-      const { statement, sql } = await this.parseFirst(rest, this.allowsSeveral);
+      const { statement, sql } = await this.parseFirst(rest, hasSeveral, this.settings);
       if (statement.parameters > 0) throw syntaxError('? stands for a parameter only in a prepared statement');
       rest = rest.slice(sql.length);
       await this.responses.result(await session.execute(statement, [], sql), textRow, rest !== '');
@@ -133,11 +130,11 @@ export class CommandHandler {
   }
 
   /** Parses the first statement of `text`, and returns it with its part of the text. */
-  private async parseFirst(text: string, hasSeveral: boolean): Promise<Pick<PreparedStatement, 'sql' | 'statement'>> {
+  private async parseFirst(text: string, hasSeveral: boolean, settings: TextSettings): Promise<ParsedText> {
     try {
-      if (text.length <= STEP_LENGTH && !(hasSeveral && text.includes(';')))
-        return { statement: this.parseShort(text, this.settings), sql: text };
-      const lexer = new Lexer(text, this.settings, hasSeveral);
+      // In V8, a part of a string keeps all of it in memory. So even the last of several statements is not cached.
+      if (text.length <= STEP_LENGTH && !hasSeveral) return { statement: this.parseShort(text, settings), sql: text };
+      const lexer = new Lexer(text, settings, hasSeveral);
       await withPauses(lexer.steps());
       const statement = await withPauses(parseInSteps(new TokenStream(lexer)));
       return { statement, sql: text.slice(0, lexer.length) };
@@ -148,24 +145,28 @@ export class CommandHandler {
     }
   }
 
-  private async prepare(text: string): Promise<void> {
-    if (this.prepared.size >= PREPARED_MAX)
-      throw sqlError(
-        'ER_MAX_PREPARED_STMT_COUNT_REACHED',
-        `Can't create more than ${PREPARED_MAX} prepared statements: close some`,
-      );
-    const { statement, sql } = await this.parseFirst(text, false);
-    if (statement.parameters > PARAMETERS_MAX)
-      throw sqlError('ER_PS_MANY_PARAM', 'Prepared statement contains too many placeholders');
-    const columns = this.session.describe(statement);
-    const parameters = new Parameters(statement.parameters);
-    this.prepared.set(++this.lastStatementId, { sql, statement, parameters, database: this.session.database });
-    this.responses.prepared(this.lastStatementId, statement.parameters, columns);
+  private async parsePrepared(text: Buffer, settings: TextSettings): Promise<ParsedText> {
+    return this.parseFirst(await decode(text, settings.characterSet), false, settings);
+  }
+
+  private async prepare(text: Buffer): Promise<void> {
+    const { session, settings } = this;
+    const parsed = await this.parsePrepared(text, settings);
+    const columns = session.describe(parsed.statement);
+    const id = this.prepared.add({ text, settings, database: session.database }, parsed);
+    this.responses.prepared(id, parsed.statement.parameters, columns);
+  }
+
+  /** The tree depends only on the text and on the settings, so it is the same as at `PREPARE`. */
+  private async parseAgain(prepared: PreparedStatement): Promise<ParsedText> {
+    const parsed = await this.parsePrepared(prepared.text, prepared.settings);
+    this.prepared.cache(prepared, parsed);
+    return parsed;
   }
 
   private statement(reader: PayloadReader): PreparedStatement {
     const id = reader.integer(4);
-    const found = this.prepared.get(id);
+    const found = this.prepared.find(id);
     if (found === undefined)
       throw sqlError('ER_UNKNOWN_STMT_HANDLER', `Unknown prepared statement handler (${id}) given to EXECUTE`);
     return found;

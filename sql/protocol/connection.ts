@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 import { type SqlError, sqlError } from '#kit/sql/errors';
+import type { ServerMemory } from '#sql/limits/server-memory';
 import { errorForClient } from '#sql/session/error-for-client';
 import type { SqlSession } from '#sql/session/session';
 import { PACKET_BYTES_MAX } from '#sql/session/variables';
@@ -30,6 +31,7 @@ export interface ClientConnectionOptions {
   /** Wraps the connection in TLS. If missing, the connection is not encrypted. */
   readonly encrypt?: (stream: Duplex) => Duplex;
   readonly parse: Parse;
+  readonly memory: ServerMemory;
   readonly startSession: (login: Pick<Login, 'user' | 'database'>) => SqlSession;
 }
 
@@ -52,7 +54,8 @@ export class ClientConnection {
     this.packets = new Packets(socket);
     // A statement can run for long without writing anything, so it cannot notice by itself that its client is gone.
     socket.on('close', () => this.commands?.session.close());
-    socket.on('timeout', () => this.isIdle && socket.destroy());
+    // A client that does not read its result is idle, too. Its statement would hold its rows forever.
+    socket.on('timeout', () => (this.isIdle || this.packets.isBlocked) && socket.destroy());
   }
 
   /** Serves the client until the connection ends. */
@@ -70,7 +73,7 @@ export class ClientConnection {
       this.sendError(error);
       await this.packets.flush();
     } finally {
-      this.commands?.session.close();
+      this.commands?.close();
       this.socket.end();
     }
   }
@@ -89,9 +92,10 @@ export class ClientConnection {
 
   private async logIn(login: Login): Promise<void> {
     await this.authenticate(login);
-    this.commands?.session.close();
-    const session = this.options.startSession(login);
-    this.commands = new CommandHandler(this.packets, session, login.capabilities, this.options.parse);
+    this.commands?.close();
+    const { startSession, parse, memory } = this.options;
+    const session = startSession(login);
+    this.commands = new CommandHandler(this.packets, session, login.capabilities, parse, memory);
     session.setNames(login.characterSet);
     this.commands.acknowledge();
   }

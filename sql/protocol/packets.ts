@@ -54,6 +54,11 @@ export class Packets {
     return this.stream.destroyed;
   }
 
+  /** Whether the peer has to read before more can be sent. */
+  get isBlocked(): boolean {
+    return this.stream.writableNeedDrain;
+  }
+
   /** Resets the sequence number, as a client must before each command. */
   startCommand(): void {
     this.sequence = 0;
@@ -145,6 +150,6 @@ export class Packets {
     const all = this.output.toBuffer();
     this.output = new Payload();
     if (this.stream.destroyed || this.stream.write(all)) return;
-    while (this.stream.writableNeedDrain && !this.stream.destroyed) await this.untilWoken();
+    while (this.isBlocked && !this.stream.destroyed) await this.untilWoken();
   }
 }

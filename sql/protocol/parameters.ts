@@ -1,9 +1,10 @@
 import { isUtf8 } from 'node:buffer';
 
 import { Decimal } from '#kit/sql/decimal';
-import { type SqlError, sqlError } from '#kit/sql/errors';
+import { SqlError, sqlError } from '#kit/sql/errors';
 import { formatTime } from '#kit/sql/times';
 import { type Expression, constant } from '#sql/expressions/expression';
+import type { MemoryAccount } from '#sql/limits/memory-pool';
 import type { TextSettings } from '#sql/parser/lexer';
 import { textLiteral } from '#sql/parser/parse-literal';
 import { decodeStatement } from '#sql/parser/raw-bytes';
@@ -17,6 +18,8 @@ import { INTEGER_BYTES, WIRE_TYPE } from './result-columns';
 const UNSIGNED_FLAG = 0x80;
 /** The offset of the parameters in the execute command. The id of the statement and flags precede them. */
 const PARAMETERS_AT = 10;
+/** The memory of a piece of a long value, besides its bytes. */
+const PIECE_BYTES = 256;
 
 interface ParameterType {
   readonly type: number;
@@ -25,27 +28,49 @@ interface ParameterType {
 
 /** The parameters of one prepared statement. */
 export class Parameters {
-  /** The client sends the types again only when they change. */
-  private types: readonly ParameterType[] = [];
+  /** Two bytes per parameter: its type and its flags. The client sends them again only when they change. */
+  private types: Uint8Array | undefined;
   /** The pieces of the long values that the client has sent in advance, by parameter index. */
-  private readonly long = new Map<number, Buffer[]>();
+  private readonly long = new Map<number, Uint8Array[]>();
   private longBytes = 0;
+  /** What the pieces have taken from `memory`. */
+  private takenBytes = 0;
   /** The command that sends a piece has no response, so its error waits for the execution. */
   private error: SqlError | undefined;
 
-  constructor(private readonly count: number) {}
+  constructor(
+    private readonly count: number,
+    private readonly memory: MemoryAccount,
+  ) {}
 
   addPiece(index: number, piece: Buffer): void {
+    if (this.error !== undefined) return;
+    try {
+      this.keep(index, piece);
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      this.reset();
+      this.error = error;
+    }
+  }
+
+  private keep(index: number, piece: Buffer): void {
+    if (index >= this.count) throw incorrectArguments(`there is no parameter ${index + 1}`);
     this.longBytes += piece.length;
-    if (index >= this.count) this.error = incorrectArguments(`there is no parameter ${index + 1}`);
-    else if (this.longBytes > PACKET_BYTES_MAX)
-      this.error = sqlError('ER_NET_PACKET_TOO_LARGE', "The parameters are longer than 'max_allowed_packet' bytes");
-    else if (this.long.has(index)) this.long.get(index)!.push(piece);
-    else this.long.set(index, [piece]);
+    if (this.longBytes > PACKET_BYTES_MAX)
+      throw sqlError('ER_NET_PACKET_TOO_LARGE', "The parameters are longer than 'max_allowed_packet' bytes");
+    this.memory.take(PIECE_BYTES + piece.length);
+    this.takenBytes += PIECE_BYTES + piece.length;
+
+    if (!this.long.has(index)) this.long.set(index, []);
+    // The piece is copied, because it can be a small part of the socket's buffer.
+    this.long.get(index)!.push(new Uint8Array(piece));
   }
 
   reset(): void {
     if (this.long.size > 0) this.long.clear();
+    this.memory.adjust(-this.takenBytes);
+    this.takenBytes = 0;
     this.longBytes = 0;
     this.error = undefined;
   }
@@ -62,14 +87,15 @@ export class Parameters {
 
   private values(reader: PayloadReader, settings: TextSettings): readonly Expression[] {
     const nulls = reader.take((this.count + 7) >> 3);
-    if (reader.integer(1) === 1)
-      this.types = Array.from({ length: this.count }, () => ({
-        type: reader.integer(1),
-        isUnsigned: (reader.integer(1) & UNSIGNED_FLAG) !== 0,
-      }));
+    if (reader.integer(1) === 1) {
+      const sent = reader.take(2 * this.count);
+      this.types ??= new Uint8Array(sent.length);
+      this.types.set(sent);
+    }
+    const { types } = this;
     const values: Expression[] = [];
     for (let i = 0; i < this.count; i++) {
-      const sent = this.types[i];
+      const sent = types && { type: types[2 * i]!, isUnsigned: (types[2 * i + 1]! & UNSIGNED_FLAG) !== 0 };
       const pieces = this.long.get(i);
       if (pieces === undefined && (nulls[i >> 3]! & (1 << (i & 7))) !== 0) values.push(constant(null, NULL_TYPE));
       else if (sent === undefined) throw incorrectArguments('the types of the parameters are missing');

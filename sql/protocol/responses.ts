@@ -68,7 +68,11 @@ export class Responses {
     this.packets.compose((payload) =>
       payload.integer(0, 1).integer(id, 4).integer(columns.length, 2).integer(parameters, 2).zeros(3),
     );
-    if (parameters > 0) this.columns(Array.from({ length: parameters }, () => UNKNOWN_PARAMETER));
+    if (parameters > 0) {
+      const { definition } = wireColumn(UNKNOWN_PARAMETER, this.session.characterSets.results);
+      for (let i = 0; i < parameters; i++) this.packets.send(definition);
+      this.end();
+    }
     if (columns.length > 0) this.columns(columns);
   }
 

@@ -4,6 +4,7 @@ import { DEFAULT_DATABASE } from '#sql/catalogue/schema';
 import { Interruption } from '#sql/executor/interruption';
 import type { SessionEffects, SessionContext } from '#sql/expressions/compile-context';
 import type { ServerInfo } from '#sql/introspection/server-info';
+import { MemoryAccount } from '#sql/limits/memory-pool';
 import { PlanCache } from '#sql/planner/plan-cache';
 import { DEFAULT_COLLATION, collationNamed } from '#sql/values/collations';
 import type { SqlType } from '#sql/values/sql-type';
@@ -34,26 +35,20 @@ export class SessionState implements SessionContext, SessionSettings {
   /** Ends the running statement. */
   interruption: Interruption;
   readonly warnings = new Warnings();
-  readonly plans = new PlanCache();
-  readonly userVariables = new UserVariables();
+  readonly plans: PlanCache;
+  /** The rows that the running statement keeps. */
+  readonly rowMemory: MemoryAccount;
+  readonly userVariables: UserVariables;
   readonly variables: Variables;
   readonly transaction: SessionTransaction;
   readonly tableLocks: TableLocks;
   readonly namedLocks: NamedLocks;
+  /** The user variables and the savepoints. */
+  private readonly stateMemory: MemoryAccount;
   private insertIdAtStart = 0n;
   private readonly lockCalls = new StatementEffects();
 
-  readonly effects: SessionEffects = {
-    setLastInsertId: (id) => void (this.lastInsertId = this.assignedInsertId = id),
-    setFoundRows: (count) => void (this.countedRows = count),
-    variables: this.userVariables,
-    sleep: (ms) => this.interruption.sleep(ms),
-    getLock: (name, timeoutMs) =>
-      this.lockCalls.once(`get ${name}`, () => this.namedLocks.acquire(name, timeoutMs, this.interruption)),
-    releaseLock: (name) => this.lockCalls.once(`release ${name}`, () => this.namedLocks.release(name)),
-    releaseAllLocks: () => this.lockCalls.once('all', () => this.namedLocks.releaseAll()),
-    lockHolder: (name) => this.namedLocks.holderOf(name),
-  };
+  readonly effects: SessionEffects;
 
   readonly serverInfo: ServerInfo = {
     variables: (isGlobal) => this.variables.list(isGlobal),
@@ -68,6 +63,11 @@ export class SessionState implements SessionContext, SessionSettings {
     readonly connectionId: number,
   ) {
     this.interruption = new Interruption(shared.node.runtime);
+    this.plans = new PlanCache(shared.plans);
+    this.rowMemory = new MemoryAccount(shared.memory.rows);
+    this.stateMemory = new MemoryAccount(shared.memory.sessionState);
+    this.userVariables = new UserVariables(this.stateMemory);
+    this.effects = this.createEffects();
     this.variables = new Variables(
       shared.globals,
       new Map<string, (isGlobal: boolean) => Value>([
@@ -82,12 +82,26 @@ export class SessionState implements SessionContext, SessionSettings {
     );
     this.tableLocks = new TableLocks(shared, connectionId, () => ({
       interruption: this.interruption,
-      timeoutMs: Number(this.variables.value('lock_wait_timeout')) * 1_000,
+      timeoutMs: this.lockWaitMs,
     }));
     this.namedLocks = new NamedLocks(shared, connectionId);
-    this.transaction = new SessionTransaction(shared.node, this.variables, (tracked) =>
+    this.transaction = new SessionTransaction(shared.node, this.variables, this.stateMemory, (tracked) =>
       this.tableLocks.commit(tracked),
     );
+  }
+
+  private createEffects(): SessionEffects {
+    return {
+      setLastInsertId: (id) => void (this.lastInsertId = this.assignedInsertId = id),
+      setFoundRows: (count) => void (this.countedRows = count),
+      variables: this.userVariables,
+      sleep: (ms) => this.interruption.sleep(ms),
+      getLock: (name, timeoutMs) =>
+        this.lockCalls.once(`get ${name}`, () => this.namedLocks.acquire(name, timeoutMs, this.interruption)),
+      releaseLock: (name) => this.lockCalls.once(`release ${name}`, () => this.namedLocks.release(name)),
+      releaseAllLocks: () => this.lockCalls.once('all', () => this.namedLocks.releaseAll()),
+      lockHolder: (name) => this.namedLocks.holderOf(name),
+    };
   }
 
   get characterSets(): ConnectionCharacterSets {
@@ -113,6 +127,10 @@ export class SessionState implements SessionContext, SessionSettings {
 
   get serverCollation(): string {
     return this.variables.value('collation_server') as string;
+  }
+
+  get lockWaitMs(): number {
+    return Number(this.variables.value('lock_wait_timeout')) * 1_000;
   }
 
   get warningCount(): number {
@@ -159,11 +177,19 @@ export class SessionState implements SessionContext, SessionSettings {
   /** Undoes the effects of earlier attempts of the statement. So a warning counts only once after a conflict. */
   startAttempt(): void {
     this.interruption.throwIfAborted();
+    this.rowMemory.clear();
     this.warnings.clearOwn();
     this.lockCalls.startAttempt();
     this.userVariables.startAttempt();
     this.lastInsertId = this.insertIdAtStart;
     this.assignedInsertId = undefined;
+  }
+
+  /** Gives the memory of a closed session back to the server. */
+  freeMemory(): void {
+    this.plans.clear();
+    this.rowMemory.close();
+    this.stateMemory.close();
   }
 
   /** Rolls back, and releases all locks. */

@@ -2,6 +2,7 @@ import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome'
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
 import { conflict, sqlError } from '#kit/sql/errors';
+import type { MemoryAccount } from '#sql/limits/memory-pool';
 
 import { outcomeUnknown } from './error-for-client';
 import type { Variables } from './variables';
@@ -12,6 +13,9 @@ export interface TransactionCharacteristics {
   readonly renewsSnapshot: boolean;
 }
 
+/** An estimate of the memory of a savepoint. */
+const savepointBytes = (name: string): number => 128 + 2 * name.length;
+
 /** The transaction that stays open between the statements of a session, and its savepoints. */
 export class SessionTransaction {
   /** What `SET TRANSACTION` has chosen for the next transaction only. */
@@ -19,10 +23,13 @@ export class SessionTransaction {
   private open: { tracked: TrackedTransaction; readonly characteristics: TransactionCharacteristics } | undefined;
   /** The oldest is first. Names are in lower case. */
   private savepoints: { readonly name: string; readonly position: number }[] = [];
+  /** The names in `savepoints`, so that a new name needs no search. Some programs never release a savepoint. */
+  private readonly names = new Set<string>();
 
   constructor(
     private readonly node: SchemaNode,
     private readonly variables: Variables,
+    private readonly memory: MemoryAccount,
     private readonly commitTracked: (tracked: TrackedTransaction) => Promise<CommitOutcome>,
   ) {}
 
@@ -107,23 +114,33 @@ export class SessionTransaction {
     const tracked = this.open?.tracked ?? (await this.forStatement());
     if (tracked === undefined) return;
     const name = anyCase.toLowerCase();
-    const others = this.savepoints.filter((savepoint) => savepoint.name !== name);
-    this.savepoints = [...others, { name, position: tracked.transaction.savepoint() }];
+    if (this.names.has(name)) this.savepoints.splice(this.indexOf(name), 1);
+    else this.memory.take(savepointBytes(name));
+    this.names.add(name);
+    this.savepoints.push({ name, position: tracked.transaction.savepoint() });
   }
 
   /** Removes the savepoint and all later ones. @throws SqlError if the savepoint does not exist */
   releaseSavepoint(name: string): void {
-    this.savepoints.length = this.indexOf(name);
+    this.removeSavepoints(this.indexOf(name));
   }
 
   /** Keeps the savepoint, and removes all later ones. @throws SqlError if the savepoint does not exist */
   rollbackTo(name: string): void {
-    this.savepoints.length = this.indexOf(name) + 1;
+    this.removeSavepoints(this.indexOf(name) + 1);
     this.open!.tracked.transaction.rollbackTo(this.savepoints.at(-1)!.position);
   }
 
+  private removeSavepoints(start: number): void {
+    for (const { name } of this.savepoints.splice(start)) {
+      this.names.delete(name);
+      this.memory.adjust(-savepointBytes(name));
+    }
+  }
+
   private indexOf(name: string): number {
-    const index = this.savepoints.findIndex((savepoint) => savepoint.name === name.toLowerCase());
+    const lowerCase = name.toLowerCase();
+    const index = this.savepoints.findLastIndex((savepoint) => savepoint.name === lowerCase);
     if (index < 0) throw sqlError('ER_SP_DOES_NOT_EXIST', `SAVEPOINT ${name} does not exist`);
     return index;
   }
@@ -145,7 +162,7 @@ export class SessionTransaction {
   private take(): TrackedTransaction | undefined {
     const tracked = this.open?.tracked;
     this.open = undefined;
-    this.savepoints = [];
+    this.removeSavepoints(0);
     this.forgetNext();
     return tracked;
   }

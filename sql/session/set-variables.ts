@@ -9,25 +9,33 @@ import type { TypedValue } from './user-variables';
 import { connectionCollation } from './variable-values';
 import type { VariableChange } from './variables';
 
-/** Runs `SET`. All values are computed and checked before the first variable changes, so it has all effects or none. */
+/** Runs `SET`. It has all effects or none: all values are computed and checked before a system variable changes. */
 export async function setVariables(state: SessionState, run: StatementRun, { assignments }: SetNode): Promise<void> {
-  const { variables, transaction } = state;
+  const { variables, userVariables, transaction } = state;
   const nodes = assignments.flatMap((assignment) => ('value' in assignment && assignment.value) || []);
   const values = (await run.evaluate(nodes)).values();
-  const steps = assignments.map((assignment) => {
-    if ('name' in assignment) return prepare(state, assignment, assignment.value && values.next().value);
-    const changes = changesOfNames(state, assignment);
-    return () => variables.apply(changes);
-  });
+  const steps: (() => void)[] = [];
+  try {
+    for (const assignment of assignments) {
+      if (!('name' in assignment)) {
+        const changes = changesOfNames(state, assignment);
+        steps.push(() => variables.apply(changes));
+      } else if (assignment.scope === 'user') userVariables.set(assignment.name, values.next().value!);
+      else steps.push(prepare(state, assignment, assignment.value && values.next().value));
+    }
+  } catch (error) {
+    // Only an assignment shows whether the server has room for a user variable, so these are undone instead.
+    userVariables.startAttempt();
+    throw error;
+  }
   const wasAutocommit = variables.isOn('autocommit');
   for (const step of steps) step();
   if (!wasAutocommit && variables.isOn('autocommit')) await transaction.commit();
 }
 
-/** Checks an assignment, and returns the function that carries it out. */
+/** Checks an assignment to a system variable, and returns the function that carries it out. */
 function prepare(state: SessionState, { name, scope }: VariableAssignment, given: TypedValue | undefined): () => void {
   const { variables, transaction } = state;
-  if (scope === 'user') return () => state.userVariables.set(name, given!);
   const isGlobal = scope === 'global';
   const changes = variables.check({ name, isGlobal }, given?.value, (warning) => state.warn(warning));
   if (isGlobal) return () => variables.applyGlobally(changes);

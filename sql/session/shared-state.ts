@@ -3,6 +3,8 @@ import type { Value } from '#kit/sql/value';
 import type { AutoIdAllocator } from '#sql/catalogue/auto-id-allocator';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
+import type { ServerMemory } from '#sql/limits/server-memory';
+import type { PlanSpace } from '#sql/planner/plan-cache';
 
 /** A line of `SHOW PROCESSLIST`. */
 export interface SessionActivity {
@@ -31,6 +33,8 @@ export interface SharedState {
   /** Milliseconds since 1970. */
   readonly now: () => number;
   readonly upkeep: SchemaUpkeep;
+  readonly memory: ServerMemory;
+  readonly plans: PlanSpace;
   /** By the id of the connection. */
   readonly sessions: Map<number, OpenSession>;
   /** The system variables that `SET GLOBAL` has changed. New sessions begin with these values. */

@@ -1,6 +1,7 @@
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 import type { AssignedVariables } from '#sql/expressions/compile-context';
+import type { MemoryAccount } from '#sql/limits/memory-pool';
 import { commonType } from '#sql/values/common-type';
 import { toText } from '#sql/values/convert';
 import { NULL_TYPE, type SqlType, TEXT, decimalType, isTemporal } from '#sql/values/sql-type';
@@ -25,6 +26,8 @@ export function withFinalTypes<Plan>(plan: () => Plan): Plan {
 }
 
 const UNSET: TypedValue = { value: null, type: NULL_TYPE };
+/** The memory of a variable, besides its name and a text or bytes. */
+const VARIABLE_BYTES = 256;
 
 /**
  * The user variables of a session. An expression has one type for all rows, but `@sum := @sum + price` can turn an
@@ -38,18 +41,19 @@ export class UserVariables implements AssignedVariables {
   /** The variables for which the plan has asked `typeToRead`. */
   private readonly planned = new Set<string>();
 
+  constructor(private readonly memory: MemoryAccount) {}
+
   get(name: string): TypedValue {
     return this.values.get(name) ?? UNSET;
   }
 
-  /** A user variable holds a number, a text or bytes. A time becomes a text. */
-  set(name: string, { value, type }: TypedValue): void {
-    if (!this.before.has(name)) this.before.set(name, this.get(name));
-    if (value instanceof Decimal) this.values.set(name, { value, type: decimalType(value.scale) });
-    else {
-      const stored = isTemporal(type) && value !== null ? toText(value, type) : value;
-      this.values.set(name, { value: stored, type: storedType(type) });
-    }
+  /** @throws SqlError ER_OUT_OF_SORTMEMORY if the server has no room for the value */
+  set(name: string, assigned: TypedValue): void {
+    const old = this.get(name);
+    const stored = storedValue(assigned);
+    this.memory.take(variableBytes(name, stored) - variableBytes(name, old));
+    if (!this.before.has(name)) this.before.set(name, old);
+    this.values.set(name, stored);
   }
 
   typeToRead(name: string): SqlType {
@@ -78,13 +82,33 @@ export class UserVariables implements AssignedVariables {
 
   /** Undoes the assignments of earlier attempts of the statement. */
   startAttempt(): void {
-    for (const [name, old] of this.before) this.values.set(name, old);
+    for (const [name, old] of this.before) this.restore(name, old);
+  }
+
+  private restore(name: string, old: TypedValue): void {
+    this.memory.adjust(variableBytes(name, old) - variableBytes(name, this.get(name)));
+    if (old === UNSET) this.values.delete(name);
+    else this.values.set(name, old);
   }
 
   clear(): void {
-    this.values.clear();
+    for (const name of this.values.keys()) this.restore(name, UNSET);
     this.startStatement();
   }
+}
+
+/** A user variable holds a number, a text or bytes. A time becomes a text. */
+function storedValue({ value, type }: TypedValue): TypedValue {
+  if (value instanceof Decimal) return { value, type: decimalType(value.scale) };
+  return { value: isTemporal(type) && value !== null ? toText(value, type) : value, type: storedType(type) };
+}
+
+/** A character counts as two bytes. To know better, each assignment would have to read the whole text. */
+function variableBytes(name: string, variable: TypedValue): number {
+  if (variable === UNSET) return 0;
+  const { value } = variable;
+  const valueBytes = typeof value === 'string' ? 2 * value.length : value instanceof Uint8Array ? value.length : 0;
+  return VARIABLE_BYTES + 2 * name.length + valueBytes;
 }
 
 function storedType(type: SqlType): SqlType {
