@@ -98,7 +98,7 @@ test.each<[string, (db: Connection, statement: PreparedStatementInfo) => unknown
   expect((await second.execute(sql))[0]).toEqual([[1]]);
 });
 
-test('long parameters beyond the limit of the server fail their execution, and their memory is free again', async () => {
+test('long parameters beyond the server limit fail their execution, and their memory is free again', async () => {
   const client = await rawClient(await startServer({ longData: 15_000 }));
   const piece = Buffer.alloc(10_000, 'a');
   await expect(client.execute('SELECT LENGTH(?)', [[piece, piece]])).rejects.toMatchObject({ code: 1038 });
