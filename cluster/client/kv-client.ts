@@ -78,14 +78,14 @@ export class KvClient {
   }
 
   /**
-   * Sends a read. Every failure is reported as `unknown`: a read has no effect, so callers need not distinguish
-   * `refused`.
+   * Sends a read. Every failure of the cluster is reported as `unknown`: a read has no effect, so callers need not
+   * distinguish `refused`.
    */
   private async read<Method extends 'rawGet' | 'rawScan'>(
     ...request: RawRequest<Method>
   ): Promise<RegionReply<RawMethods[Method]['response']>> {
     const reply = await this.call(...request);
-    return reply.kind === 'answered' ? reply : { kind: 'unknown' };
+    return reply.kind === 'refused' && reply.isOverloaded !== true ? { kind: 'unknown' } : reply;
   }
 
   private async call<Method extends keyof RawMethods>(

@@ -14,8 +14,13 @@ export type RegionSource = (key: Uint8Array) => Promise<Region>;
  */
 const DOUBT_AFTER_MS = 3_000;
 
+/** The expected size of the first response of a region. It is large, so that a burst of reads starts slowly. */
+const FIRST_RESPONSE_BYTES = 1024 * 1024;
+
 /** A cached region, and which of its peers to ask next. */
 export class CachedRegion {
+  /** The expected size of the response to a read. */
+  responseBytes = FIRST_RESPONSE_BYTES;
   private next = 0;
   /** The start of the current series of failed attempts; `undefined` after a success. */
   private failingSinceMs: number | undefined;
@@ -57,6 +62,11 @@ export class CachedRegion {
     while (isSilent(this.target.storeId)) this.next++;
   }
 
+  /** Adapts the expected size: it grows at once after a large response, and shrinks gradually after small ones. */
+  wasRead(bytes: number): void {
+    this.responseBytes = Math.max(bytes, Math.floor(0.9 * this.responseBytes));
+  }
+
   succeeded(): void {
     this.failingSinceMs = undefined;
   }
@@ -82,9 +92,14 @@ export class RegionCache {
 
   constructor(private readonly source: RegionSource) {}
 
-  async regionOf(key: Uint8Array): Promise<CachedRegion> {
+  /** The region of a key, if it is cached. */
+  find(key: Uint8Array): CachedRegion | undefined {
     const known = this.index.find(key);
-    return known === undefined ? this.add(await this.source(key)) : this.cached.get(known.id)!;
+    return known && this.cached.get(known.id);
+  }
+
+  async regionOf(key: Uint8Array): Promise<CachedRegion> {
+    return this.find(key) ?? this.add(await this.source(key));
   }
 
   /** Adds a region. It replaces the regions that overlap it. */

@@ -7,8 +7,11 @@ import { cover } from '#cluster/coverage';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
 
 import { Backoff } from './backoff';
+import { ClientWindows, QUEUED_SHARE, payloadBytes, requestWeight } from './client-windows';
+import type { FairWindow, Release } from './fair-window';
 import { type CachedRegion, RegionCache, type RegionSource } from './region-cache';
 import { RequestRefused, isBelowSafePoint } from './request-refused';
+import { SingleFlight } from './single-flight';
 import type { CallResult, StoreConnection } from './store-connection';
 import { StoreHealth } from './store-health';
 import { TryTimeout } from './try-timeout';
@@ -16,7 +19,8 @@ import { TryTimeout } from './try-timeout';
 export interface RegionRequestsOptions {
   readonly connection: StoreConnection;
   readonly regions: RegionSource;
-  readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>;
+  /** Only `limitsLoad` needs `setTimer`. */
+  readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'> & Partial<Pick<Runtime, 'setTimer'>>;
   /** The timeout of one attempt, in milliseconds. Default 1,000. */
   readonly tryTimeoutMs?: number;
   /**
@@ -33,9 +37,20 @@ export interface RegionRequestsOptions {
   readonly retryDelayMaxMs?: number;
   /** Whether the client remembers which stores answer, and avoids the others (see `RegionRequests`). Default false. */
   readonly tracksStores?: boolean;
+  /**
+   * Whether the client bounds its work in flight (see `ClientWindows`), and concurrent requests share look-ups and
+   * checks. Default false.
+   */
+  readonly limitsLoad?: boolean;
 }
 
-const DEFAULTS = { tryTimeoutMs: 1_000, timeoutMs: 10_000, retryDelayMaxMs: 500, tracksStores: false };
+const DEFAULTS = {
+  tryTimeoutMs: 1_000,
+  timeoutMs: 10_000,
+  retryDelayMaxMs: 500,
+  tracksStores: false,
+  limitsLoad: false,
+};
 
 /**
  * How long a request avoids silent stores, in milliseconds. A failover takes less time. After it, the request tries all
@@ -48,6 +63,11 @@ const AVOIDS_SILENT_MS = 3_000;
  * cannot have changed anything.
  */
 const READS: readonly (keyof StoreMethods)[] = ['rawGet', 'rawScan', 'kvGet', 'kvScan', 'kvScanLock', 'coprocessor'];
+
+type BuildRequest<Method extends keyof StoreMethods> = (
+  context: Context,
+  region: Region,
+) => StoreMethods[Method]['request'] | undefined;
 
 export type RegionReply<Response> =
   | Exclude<CallResult<Response>, { kind: 'answered' }>
@@ -80,14 +100,23 @@ export type RegionReply<Response> =
  * - A store that has not answered is skipped in all regions, until another store names it as a leader.
  * - A request that cannot be repeated goes only to a store that has just executed another request. Any other store
  *   gets a **probe** first: a read of no keys, which can be repeated elsewhere.
+ *
+ * With `limitsLoad`, a request first waits for a place in the window of its region. It keeps the place during its
+ * retries, so a region without a leader gets no more attempts than a healthy one.
  */
 export class RegionRequests {
+  /** Missing without `limitsLoad`. */
+  readonly windows: ClientWindows | undefined;
+  /** How long a request with the default timeout may wait in a queue, in milliseconds. */
+  readonly queuedMsMax: number;
   private readonly options: Omit<Required<RegionRequestsOptions>, 'tryTimeoutMsMax'>;
   private readonly tryTimeout: TryTimeout;
   /** A probe is small, so it has a short timeout even if the caller allows its own requests a long one. */
   private readonly probeTimeout: TryTimeout;
   private readonly cache: RegionCache;
   private readonly health: StoreHealth | undefined;
+  private readonly probes = new SingleFlight<CachedRegion, CallResult<unknown>['kind']>();
+  private readonly refreshes = new SingleFlight<CachedRegion, void>();
 
   constructor(options: RegionRequestsOptions) {
     this.options = { ...DEFAULTS, ...options };
@@ -97,6 +126,8 @@ export class RegionRequests {
     this.probeTimeout = new TryTimeout(Math.min(tryTimeoutMs, DEFAULTS.tryTimeoutMs), maxMs);
     this.health = options.tracksStores ? new StoreHealth(() => options.runtime.now()) : undefined;
     this.cache = new RegionCache(options.regions);
+    this.windows = options.limitsLoad ? new ClientWindows(options.runtime as Pick<Runtime, 'setTimer'>) : undefined;
+    this.queuedMsMax = QUEUED_SHARE * this.options.timeoutMs;
   }
 
   /**
@@ -108,11 +139,50 @@ export class RegionRequests {
    *   its region still has that range, so the region in the reply tells the caller which keys remain
    * @throws RequestRefused if the request is invalid, Unavailable if its timestamp is too old; nothing was changed
    */
-  async send<Method extends keyof StoreMethods>(
+  send<Method extends keyof StoreMethods>(
     method: Method,
     key: Uint8Array,
-    request: (context: Context, region: Region) => StoreMethods[Method]['request'] | undefined,
+    request: BuildRequest<Method>,
     timeoutMs = this.options.timeoutMs,
+  ): Promise<RegionReply<StoreMethods[Method]['response']>> {
+    const window = this.windows?.forMethod(method);
+    if (window === undefined) return this.sendWithRetries(method, key, request, timeoutMs);
+    return this.sendInWindow(window, method, key, request, timeoutMs);
+  }
+
+  private async sendInWindow<Method extends keyof StoreMethods>(
+    window: FairWindow,
+    method: Method,
+    key: Uint8Array,
+    request: BuildRequest<Method>,
+    timeoutMs: number,
+  ): Promise<RegionReply<StoreMethods[Method]['response']>> {
+    const { runtime } = this.options;
+    const calledAt = runtime.now();
+    const cached = this.cache.find(key) ?? (await this.findUntil(key, calledAt + timeoutMs));
+    if (cached === undefined) return { kind: 'refused' };
+    const isRead = READS.includes(method);
+    // This message is only measured. Each attempt builds its own, with the current leader and a current TTL.
+    const bytes = isRead ? 0 : payloadBytes(request(contextOf(cached), cached.region) ?? {});
+    const weight = (): number => requestWeight(isRead ? cached.responseBytes : bytes);
+    const release =
+      window.tryAcquire(cached.region.id, weight()) ??
+      (await window.acquire(cached.region.id, calledAt + QUEUED_SHARE * timeoutMs - runtime.now(), weight));
+    if (release === undefined) return { kind: 'refused', isOverloaded: true };
+    try {
+      const reply = await this.sendWithRetries(method, key, request, calledAt + timeoutMs - runtime.now());
+      if (isRead && reply.kind === 'answered') cached.wasRead(payloadBytes(reply.response));
+      return reply;
+    } finally {
+      release();
+    }
+  }
+
+  private async sendWithRetries<Method extends keyof StoreMethods>(
+    method: Method,
+    key: Uint8Array,
+    request: BuildRequest<Method>,
+    timeoutMs: number,
   ): Promise<RegionReply<StoreMethods[Method]['response']>> {
     const { connection, runtime, retryDelayMaxMs } = this.options;
     const { health } = this;
@@ -122,14 +192,15 @@ export class RegionRequests {
     let lostAttempts = 0;
     let lostProbes = 0;
     for (let left = timeoutMs; left > 0; left = deadline - runtime.now()) {
-      const cached = await this.find(key);
+      const cached = await this.find(key, left);
       if (cached !== undefined) {
         if (health !== undefined && timeoutMs - left < AVOIDS_SILENT_MS) cached.skip((id) => health.isSilent(id));
         const { region, target } = cached;
         const message = request(contextOf(cached), region);
         if (message === undefined) break;
         if (!isRepeatable && health?.isConfirmed(target.storeId) === false) {
-          const kind = await this.probe(cached, key, Math.min(this.probeTimeout.next(lostProbes), left));
+          const probeMs = Math.min(this.probeTimeout.next(lostProbes), left);
+          const kind = await this.shared(this.probes, cached, () => this.probe(cached, key, probeMs));
           if (kind === 'unknown') lostProbes++;
           if (kind !== 'answered') await backoff.wait();
           continue;
@@ -193,21 +264,49 @@ export class RegionRequests {
     }
     // A region with a peer on a removed store has moved, or will soon.
     const hasMoved = result.kind === 'refused' && result.isRemoved === true;
-    if (cached.failed(this.options.runtime.now()) || hasMoved) void this.cache.refresh(cached, key);
+    if (cached.failed(this.options.runtime.now()) || hasMoved)
+      void this.shared(this.refreshes, cached, () => this.cache.refresh(cached, key));
     return false;
+  }
+
+  private shared<Result>(
+    calls: SingleFlight<CachedRegion, Result>,
+    region: CachedRegion,
+    start: () => Promise<Result>,
+  ): Promise<Result> {
+    return this.options.limitsLoad ? calls.run(region, start) : start();
   }
 
   /** The region that contains `key`, as far as the client knows; `undefined` if that is not known at the moment. */
   async regionOf(key: Uint8Array): Promise<Region | undefined> {
-    return (await this.find(key))?.region;
+    return (await this.find(key, this.queuedMsMax))?.region;
   }
 
-  private async find(key: Uint8Array): Promise<CachedRegion | undefined> {
+  private async findUntil(key: Uint8Array, deadline: number): Promise<CachedRegion | undefined> {
+    const { runtime } = this.options;
+    const backoff = new Backoff(runtime);
+    for (; runtime.now() < deadline; await backoff.wait()) {
+      const cached = await this.find(key, deadline - runtime.now());
+      if (cached !== undefined) return cached;
+    }
+    return undefined;
+  }
+
+  private async find(key: Uint8Array, timeoutMs: number): Promise<CachedRegion | undefined> {
+    let release: Release | undefined;
+    if (this.windows !== undefined) {
+      const cached = this.cache.find(key);
+      if (cached !== undefined) return cached;
+      release = await this.windows.lookUps.acquire(0, timeoutMs);
+      if (release === undefined) return this.cache.find(key);
+    }
     try {
       return await this.cache.regionOf(key);
     } catch (error) {
       if (error instanceof Unavailable) return undefined;
       throw error;
+    } finally {
+      release?.();
     }
   }
 

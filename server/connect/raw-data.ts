@@ -1,5 +1,5 @@
 import type { KvClient, KvScan } from '#cluster/client/kv-client';
-import type { CallResult } from '#cluster/client/store-connection';
+import { type CallResult, failureReason } from '#cluster/client/store-connection';
 import type { TransactionPage } from '#cluster/client/transactions/client-transaction';
 import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import { EntryLimit } from '#cluster/client/transactions/entry-limit';
@@ -56,12 +56,13 @@ export class RawData implements Data {
 /** @throws Unavailable if the read has no answer */
 function unwrapRead<Response>(result: CallResult<Response>): Response {
   if (result.kind === 'answered') return result.response;
-  throw new Unavailable('no answer in time');
+  throw new Unavailable(failureReason(result, 'no answer in time'));
 }
 
 /** @throws Unavailable if the write was not applied; OutcomeUnknown if it may have been */
 function unwrapWrite<Response>(result: CallResult<Response>): Response {
   if (result.kind === 'answered') return result.response;
-  if (result.kind === 'refused') throw new Unavailable('no store accepted the request in time. It was not applied');
+  if (result.kind === 'refused')
+    throw new Unavailable(failureReason(result, 'no store accepted the request in time. It was not applied'));
   throw new OutcomeUnknown('the write has no answer: it may have taken effect');
 }

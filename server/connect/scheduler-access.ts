@@ -5,6 +5,8 @@ import { SchedulerConnection, type SchedulerConnectionOptions } from '#server/gr
 import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
 import { Unavailable } from '#kit/unavailable';
 
+import { TimestampWindow } from './timestamp-window';
+
 /**
  * The cluster id in the messages of the protocol. It is the same for all clusters, because clients of earlier releases
  * send it. `ClusterIdentity` tells clusters apart.
@@ -15,6 +17,7 @@ export const CLUSTER_ID = 1;
 export class SchedulerAccess {
   readonly client: SchedulerCallClient;
   readonly regions: RegionSource;
+  readonly timestamps = new TimestampWindow(() => this.client.timestamp());
   /** The known stores. All connections of a client or a store share them. */
   readonly directory: StoreDirectory;
   /** Missing if only a list of stores is asked. */

@@ -1,4 +1,5 @@
 import { Backoff } from '#cluster/client/backoff';
+import { SingleFlight } from '#cluster/client/single-flight';
 import { MORE_LOCKS } from '#cluster/services/store-methods';
 import { MAX_TIMESTAMP, lockKey } from '#kit/mvcc/keys';
 import { printTimestamp } from '#kit/timestamp';
@@ -7,7 +8,7 @@ import { decomposeTimestamp } from '#kit/timestamp';
 import type { CheckTxnStatusResponse, LockInfo } from '#kit/wire/kvrpc';
 
 import { type CheckedLocks, checkLocks, commitTimestampOf } from './check-locks';
-import { sendByRegion } from './requests-by-region';
+import { regionSetName, sendByRegion } from './requests-by-region';
 import type { TransactionOptions } from './transaction-options';
 
 /**
@@ -22,6 +23,8 @@ type Status = Pick<CheckTxnStatusResponse, 'lockTtl' | 'commitVersion'>;
  * alone.
  */
 export class LockResolver {
+  private readonly resolutions = new SingleFlight<string, boolean>();
+
   constructor(private readonly options: Required<TransactionOptions>) {}
 
   /**
@@ -81,10 +84,24 @@ export class LockResolver {
    */
   private async resolveAll(locks: readonly LockInfo[], now: bigint): Promise<LockInfo[]> {
     const transactions = new Map<bigint, LockInfo[]>();
-    for (const lock of locks) transactions.set(lock.lockVersion, [...(transactions.get(lock.lockVersion) ?? []), lock]);
-    const remaining: LockInfo[] = [];
-    for (const ofOne of transactions.values()) if (!(await this.resolve(ofOne, now))) remaining.push(...ofOne);
-    return remaining;
+    for (const lock of locks) {
+      if (!transactions.has(lock.lockVersion)) transactions.set(lock.lockVersion, []);
+      transactions.get(lock.lockVersion)!.push(lock);
+    }
+    const isShared = this.options.requests.windows !== undefined && now !== MAX_TIMESTAMP;
+    const remaining: LockInfo[][] = [];
+    for (const ofOne of transactions.values())
+      if (!(await (isShared ? this.resolveShared(ofOne, now) : this.resolve(ofOne, now)))) remaining.push(ofOne);
+    return remaining.flat();
+  }
+
+  /**
+   * Like `resolve`, but callers that have met the same transaction in the same regions share one call. The result may
+   * be outdated, or be about other keys. That is safe, because it only decides how soon the caller tries again.
+   */
+  private async resolveShared(locks: readonly LockInfo[], now: bigint): Promise<boolean> {
+    const name = `${locks[0]!.lockVersion} in ${await regionSetName(this.options.requests, locks)}`;
+    return this.resolutions.run(name, () => this.resolve(locks, now));
   }
 
   /**

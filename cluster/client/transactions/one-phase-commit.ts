@@ -1,5 +1,6 @@
 import { cover } from '#cluster/coverage';
 import type { RegionReply, RegionRequests } from '#cluster/client/region-requests';
+import { failureReason } from '#cluster/client/store-connection';
 import { lockKey } from '#kit/mvcc/keys';
 import { contains } from '#kit/store/key-range';
 import { rangeOf } from '#kit/store/snapshot-data';
@@ -51,7 +52,8 @@ export class OnePhaseCommit {
     }
     if (last?.kind === 'answered') return committedAt(last.response.onePcCommitTs);
     if (this.hasLostRequest) return this.settle();
-    return this.isOneRegion ? { kind: 'aborted', reason: 'the region of the keys does not answer' } : undefined;
+    if (!this.isOneRegion) return undefined;
+    return { kind: 'aborted', reason: failureReason(last, 'the region of the keys does not answer') };
   }
 
   private async send(): Promise<RegionReply<PrewriteResponse>> {

@@ -23,6 +23,11 @@ export interface ItemsRequest<Method extends keyof StoreMethods, Item> {
   readonly request: (context: Context, items: readonly Item[]) => StoreMethods[Method]['request'];
 }
 
+interface Group<Item> {
+  readonly region: Region | undefined;
+  readonly items: readonly Item[];
+}
+
 type Replies<Method extends keyof StoreMethods> = RegionReply<StoreMethods[Method]['response']>[];
 
 /**
@@ -39,8 +44,14 @@ export async function sendByRegion<Method extends keyof StoreMethods, Item exten
   what: ItemsRequest<Method, Item>,
 ): Promise<Replies<Method>> {
   const groups = await groupByRegion(requests, items);
-  const replies = await Promise.all(groups.map((group) => sendGroup(requests, group, what)));
+  const replies = await Promise.all(groups.map((group) => sendGroup(requests, group.items, what)));
   return replies.flat();
+}
+
+/** A name for the set of regions that have the items, according to the region cache. */
+export async function regionSetName(requests: RegionRequests, items: readonly WithKey[]): Promise<string> {
+  const groups = await groupByRegion(requests, items);
+  return groups.map(({ region }) => region?.id).join();
 }
 
 /**
@@ -50,11 +61,11 @@ export async function sendByRegion<Method extends keyof StoreMethods, Item exten
 async function groupByRegion<Item extends WithKey>(
   requests: RegionRequests,
   items: readonly Item[],
-): Promise<Item[][]> {
-  const groups: Item[][] = [];
-  for (let next = 0; next < items.length; next += groups.at(-1)!.length) {
+): Promise<Group<Item>[]> {
+  const groups: Group<Item>[] = [];
+  for (let next = 0; next < items.length; next += groups.at(-1)!.items.length) {
     const region = await requests.regionOf(lockKey(items[next]!.key));
-    groups.push(items.slice(next, region && endInRegion(items, next, region)));
+    groups.push({ region, items: items.slice(next, region && endInRegion(items, next, region)) });
   }
   return groups;
 }
@@ -62,8 +73,9 @@ async function groupByRegion<Item extends WithKey>(
 /** The index of the first item after `next` that is outside the region, or the number of items if there is none. */
 function endInRegion(items: readonly WithKey[], next: number, region: Region): number {
   const range = rangeOf(region);
-  const end = items.findIndex(({ key }, i) => i > next && !contains(range, lockKey(key)));
-  return end < 0 ? items.length : end;
+  let end = next + 1;
+  while (end < items.length && contains(range, lockKey(items[end]!.key))) end++;
+  return end;
 }
 
 async function sendGroup<Method extends keyof StoreMethods, Item extends WithKey>(
@@ -72,16 +84,16 @@ async function sendGroup<Method extends keyof StoreMethods, Item extends WithKey
   { method, request }: ItemsRequest<Method, Item>,
 ): Promise<Replies<Method>> {
   const replies: Replies<Method> = [];
-  for (let rest = items; rest.length > 0;) {
+  for (let next = 0; next < items.length;) {
     let sent: readonly Item[] = [];
-    const reply = await requests.send(method, lockKey(rest[0]!.key), (context, region) => {
-      const some = rest.slice(0, KEYS_PER_REQUEST_MAX);
+    const reply = await requests.send(method, lockKey(items[next]!.key), (context, region) => {
+      const some = items.slice(next, next + KEYS_PER_REQUEST_MAX);
       sent = prefixThatFits(some.slice(0, endInRegion(some, 0, region)));
       return request(context, sent);
     });
     replies.push(reply);
     if (reply.kind !== 'answered') break;
-    rest = rest.slice(sent.length);
+    next += sent.length;
   }
   return replies;
 }

@@ -1,3 +1,4 @@
+import { failureReason } from '#cluster/client/store-connection';
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { KeyRange, KeyValue } from '#kit/engine';
 import { firstUserKeyFrom, lastUserKeyBefore, lockKey, nextUserKey } from '#kit/mvcc/keys';
@@ -85,7 +86,8 @@ export class SnapshotReads {
         isResumable: true,
         ...(endKey && { endKey }),
       }));
-      if (reply.kind !== 'answered') throw new Unavailable('a region of the scan does not answer');
+      if (reply.kind !== 'answered')
+        throw new Unavailable(failureReason(reply, 'a region of the scan does not answer'));
       response = reply.response;
       regionEnd = reply.region.endKey;
       return locksAmong(response.pairs.map(({ error }) => error));
@@ -106,7 +108,8 @@ export class SnapshotReads {
     let part: ComputedPart | undefined;
     await this.untilUnlocked(async () => {
       const reply = await this.options.requests.send('coprocessor', key, (context) => ({ context, ...fields }));
-      if (reply.kind !== 'answered') throw new Unavailable('a region of the scan does not answer');
+      if (reply.kind !== 'answered')
+        throw new Unavailable(failureReason(reply, 'a region of the scan does not answer'));
       const { response, region } = reply;
       const rest = isDescending
         ? rangesBefore(response.range?.start ?? firstUserKeyFrom(region.startKey), ranges)
@@ -120,11 +123,16 @@ export class SnapshotReads {
   /** Divides ranges by region, as far as the client knows the regions. */
   async byRegion(ranges: readonly BoundedRange[]): Promise<readonly (readonly BoundedRange[])[]> {
     const parts: BoundedRange[][] = [];
-    for (let rest = ranges; rest.length > 0;) {
-      const region = await this.options.requests.regionOf(lockKey(rest[0]!.start));
+    // The next range is last, so that each step takes constant time.
+    const rest = [...ranges].reverse();
+    while (rest.length > 0) {
+      const region = await this.options.requests.regionOf(lockKey(rest.at(-1)!.start));
       const after = region && firstKeyAfter(region);
-      parts.push(after === undefined ? [...rest] : rangesBefore(after, rest));
-      rest = after === undefined ? [] : rangesFrom(after, rest);
+      const part: BoundedRange[] = [];
+      while (rest.length > 0 && (after === undefined || compareBytes(rest.at(-1)!.start, after) < 0))
+        part.push(rest.pop()!);
+      rest.push(...rangesFrom(after, part.slice(-1)));
+      parts.push(after === undefined ? part : rangesBefore(after, part));
     }
     return parts;
   }
@@ -170,7 +178,7 @@ export async function readKey(
   version: bigint,
 ): Promise<{ readonly response: GetResponse; readonly locks: readonly LockInfo[] }> {
   const reply = await requests.send('kvGet', lockKey(key), (context) => ({ context, key, version }));
-  if (reply.kind !== 'answered') throw new Unavailable('the region of the key does not answer');
+  if (reply.kind !== 'answered') throw new Unavailable(failureReason(reply, 'the region of the key does not answer'));
   return { response: reply.response, locks: locksAmong([reply.response.error]) };
 }
 

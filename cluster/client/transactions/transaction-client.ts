@@ -1,11 +1,13 @@
 import { cover } from '#cluster/coverage';
 import { Backoff } from '#cluster/client/backoff';
+import { OVERLOADED } from '#cluster/client/client-windows';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { decomposeTimestamp } from '#kit/timestamp';
 import { Unavailable } from '#kit/unavailable';
 
 import { ClientTransaction } from './client-transaction';
 import type { CommitOutcome } from './commit-outcome';
+import { KeyTurns, type Turn } from './key-turns';
 import { PrefetchedTimestamps } from './prefetched-timestamps';
 import { PrefetchedTransaction } from './prefetched-transaction';
 import { KeySpace } from '#cluster/keys/key-space';
@@ -17,16 +19,21 @@ import { type TransactionOptions, transactionOptions } from './transaction-optio
 /** The default timeout of `run`, including all retries, in milliseconds. */
 const RUN_MS = 30_000;
 
+/** How an attempt of `run` ends. It is `busy` if another transaction of this client has the turn for one of its keys. */
+type AttemptOutcome = CommitOutcome | { readonly kind: 'busy'; readonly keyId: string };
+
 /** Begins transactions on a cluster. */
 export class TransactionClient {
   private readonly options: Required<TransactionOptions>;
   private readonly resolver: LockResolver;
   private readonly prefetched: PrefetchedTimestamps | undefined;
+  private readonly turns: KeyTurns | undefined;
 
   constructor(options: TransactionOptions) {
     this.options = transactionOptions(options);
     this.resolver = new LockResolver(this.options);
     this.prefetched = this.options.prefetchesTimestamps ? new PrefetchedTimestamps(this.options) : undefined;
+    this.turns = options.requests.windows && new KeyTurns(options.runtime);
   }
 
   /**
@@ -88,31 +95,58 @@ export class TransactionClient {
     const { runtime } = this.options;
     const deadline = runtime.now() + timeoutMs;
     const backoff = new Backoff(runtime);
+    let turn: Turn | undefined;
     for (;;) {
-      const { outcome, result } = await this.attempt(work);
+      const { outcome, result } = await this.attempt(work, turn);
+      turn = outcome.kind === 'busy' ? await this.turns!.wait(outcome.keyId, deadline - runtime.now()) : undefined;
+      if (turn !== undefined) continue;
       if (outcome.kind === 'committed') return result as Result;
       if (outcome.kind === 'unknown') throw new OutcomeUnknown('the commit has no answer: it may have taken effect');
-      if (runtime.now() >= deadline) throw new NotCommitted(`the transaction was not committed: ${outcome.reason}`);
+      const reason = outcome.kind === 'busy' ? OVERLOADED : outcome.reason;
+      // A retry after a full queue would add to the overload, and could wait far beyond the deadline.
+      if (runtime.now() >= deadline || reason === OVERLOADED)
+        throw new NotCommitted(`the transaction was not committed: ${reason}`);
       await backoff.wait();
     }
   }
 
   private async attempt<Result>(
     work: (transaction: ClientTransaction) => Promise<Result>,
-  ): Promise<{ readonly outcome: CommitOutcome; readonly result?: Result }> {
+    turn: Turn | undefined,
+  ): Promise<{ readonly outcome: AttemptOutcome; readonly result?: Result }> {
     let transaction: ClientTransaction | undefined;
     try {
       transaction = await this.begin();
       const result = await work(transaction);
+      if (transaction.hasEnded) return { result, outcome: { kind: 'committed', commitTimestamp: undefined } };
       return {
         result,
-        outcome: transaction.hasEnded ? { kind: 'committed', commitTimestamp: undefined } : await transaction.commit(),
+        outcome: await (this.turns ? commitInTurn(transaction, this.turns, turn) : transaction.commit()),
       };
     } catch (error) {
       transaction?.rollback();
       // `Unavailable` comes only from `begin` and from reads. Nothing was written, so a retry is safe.
       if (error instanceof Unavailable) return { outcome: { kind: 'aborted', reason: error.message } };
       throw error;
+    } finally {
+      turn?.end();
     }
   }
+}
+
+/** Commits a transaction, unless it would conflict with one that this client is already committing. */
+async function commitInTurn(
+  transaction: ClientTransaction,
+  turns: KeyTurns,
+  turn: Turn | undefined,
+): Promise<AttemptOutcome> {
+  const keyIds = transaction.mutatedKeyIds;
+  // A transaction that has its turn does not queue for a second key. Two of them could give way to each other forever.
+  const keyId = turn?.isOver === false ? undefined : turns.busiest(keyIds);
+  if (keyId !== undefined) {
+    transaction.rollback();
+    return { kind: 'busy', keyId };
+  }
+  turn?.keep();
+  return transaction.commit().finally(turns.takeFree(keyIds));
 }

@@ -58,6 +58,11 @@ export class WriteBuffer {
     return this.mutations.has(keyId(key));
   }
 
+  /** The `keyId` of each written or locked key. */
+  keyIds(): string[] {
+    return [...this.mutations.keys()];
+  }
+
   /** Whether the transaction has written a key of the range. */
   hasIn(range: KeyRange): boolean {
     return this.writtenIn(range).next().done !== true;

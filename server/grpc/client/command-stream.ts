@@ -11,10 +11,12 @@ import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
 export interface CallError {
   readonly code: status;
   readonly details: string;
+  /** Set if the request has certainly not left the client. */
+  readonly isUnsent?: boolean;
 }
 
 const ENDED = { code: status.UNAVAILABLE, details: 'the store has ended the connection' };
-const LATE = { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' };
+export const LATE = { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' };
 
 const UINT32_MAX = 2 ** 32 - 1;
 

@@ -1,5 +1,6 @@
-import { Metadata, status } from '@grpc/grpc-js';
+import { connectivityState, Metadata, status } from '@grpc/grpc-js';
 import { NotOffered, RequestRefused, ResponseTooLarge } from '#cluster/client/request-refused';
+import { SingleFlight } from '#cluster/client/single-flight';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
@@ -8,7 +9,7 @@ import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-method
 import { copyBytes } from '#kit/bytes';
 import { encodeMessage } from '#server/grpc/encode-message';
 import type { Outcome } from '#server/grpc/grpc-adapters';
-import { type CallError, CommandStream } from './command-stream';
+import { type CallError, CommandStream, LATE } from './command-stream';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { becomesReady, openChannel } from '#server/grpc/open-channel';
@@ -34,6 +35,8 @@ class KnownStore {
   /** Whether the store supports the `Commands` stream. A store of an earlier release accepts only unary calls. */
   private takesCommands = true;
   private isClosed = false;
+  private readonly connecting = new SingleFlight<string, boolean>();
+  private readonly identifying = new SingleFlight<string, CallError | undefined>();
 
   constructor(
     readonly address: string,
@@ -41,6 +44,13 @@ class KnownStore {
     private readonly wanted: StoreOfCluster | undefined,
   ) {
     this.client = openChannel(address, security, wanted);
+  }
+
+  /** Connects, if necessary. Concurrent requests share the attempt. */
+  async isReady(timeoutMs: number): Promise<boolean> {
+    if (this.client.getChannel().getConnectivityState(true) === connectivityState.READY) return true;
+    const attempt = this.connecting.run(this.address, () => becomesReady(this.client, CONNECT_TIMEOUT_MS));
+    return withTimeout(attempt, timeoutMs, false);
   }
 
   /** Makes a call without an effect, to find out who answers. Returns an error for a wrong store or no answer. */
@@ -61,8 +71,9 @@ class KnownStore {
     // for another cluster, so the request waits until the store has named its cluster.
     if (this.wanted !== undefined && (this.commands === undefined || this.commands.isOver)) {
       const deadline = Date.now() + timeoutMs;
-      const error = await this.identityProblem(timeoutMs);
-      if (error !== undefined) return { error };
+      const check = this.identifying.run(this.address, () => this.identityProblem(timeoutMs));
+      const error = await withTimeout(check, timeoutMs, LATE);
+      if (error !== undefined) return { error: { code: error.code, details: error.details, isUnsent: true } };
       if (this.isClosed) return { error: CLOSED };
       timeoutMs = Math.max(1, deadline - Date.now());
     }
@@ -116,8 +127,8 @@ const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTIC
 /**
  * A client's connections to stores over gRPC: one per store, opened at its first call.
  *
- * A call is `refused` only if the connection failed, so nothing was sent, or if it has reached a wrong store. Any
- * other failure (a timeout, a lost connection, a store that stops) makes it `unknown`.
+ * A call is `refused` only if the connection or its check failed, so nothing was sent, or if it has reached a wrong
+ * store. Any other failure (a timeout, a lost connection, a store that stops) makes it `unknown`.
  */
 export class GrpcConnection implements StoreConnection {
   private readonly clients = new Map<number, KnownStore>();
@@ -160,7 +171,7 @@ export class GrpcConnection implements StoreConnection {
     const { address } = known;
     const message = encode(method, request);
     const deadline = Date.now() + timeoutMs;
-    if (!(await becomesReady(known.client, Math.min(timeoutMs, CONNECT_TIMEOUT_MS)))) {
+    if (!(await known.isReady(timeoutMs))) {
       this.failed({ storeId, address, reason: 'connection failed' });
       return { kind: 'refused' };
     }
@@ -173,7 +184,7 @@ export class GrpcConnection implements StoreConnection {
         `InvalidArgument: the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes: request less at once`,
       );
     this.failed({ storeId, address, reason: reasonOf(outcome.error) });
-    return { kind: isWrongStore(outcome.error) ? 'refused' : 'unknown' };
+    return { kind: outcome.error.isUnsent === true || isWrongStore(outcome.error) ? 'refused' : 'unknown' };
   }
 
   private open(storeId: number, address: string): KnownStore {
@@ -218,6 +229,14 @@ export class GrpcConnection implements StoreConnection {
     this.unwatch();
     for (const store of this.clients.values()) store.close();
   }
+}
+
+/** Waits for a shared call, but only as long as this caller's own timeout allows. Then the result is `late`. */
+function withTimeout<Result>(call: Promise<Result>, timeoutMs: number, late: Result): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, timeoutMs, late);
+    void call.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
 }
 
 /**

@@ -23,7 +23,7 @@ export class TypeKVDatabase implements MeasuredDatabase {
     this.transactions = new TransactionClient({
       requests: new RegionRequests(requests),
       runtime: new ProcessRuntime(() => undefined),
-      timestamp: () => cluster.scheduler!.client.timestamp(),
+      timestamp: () => cluster.scheduler!.timestamps.next(),
       keyPrefix: TRANSACTION_PREFIX,
       lockWaitMs: TIMEOUT_MS,
       ...FAST_COMMITS,

@@ -1,0 +1,86 @@
+import type { StoreMethods } from '#cluster/services/store-methods';
+import type { Runtime } from '#kit/runtime';
+
+import { FairWindow } from './fair-window';
+
+const MEBIBYTE = 1024 * 1024;
+
+/** The bytes of requests and expected responses in flight. */
+const REQUEST_LIMITS = { total: 32 * MEBIBYTE, lane: 8 * MEBIBYTE };
+const COMMIT_LIMITS = { total: 1_024, lane: 256 };
+
+/** A small request counts as this much, so a region gets at most 256 requests at a time. */
+const WEIGHT_BYTES_MIN = 32 * 1024;
+/** A very large request counts as this much, so that small ones can pass it. */
+const WEIGHT_BYTES_MAX = 4 * MEBIBYTE;
+
+/**
+ * The share of its timeout that a request may wait in a queue. Without the rest, an overloaded client would send each
+ * request just before its deadline: none would be answered in time, and the store would seem silent.
+ */
+export const QUEUED_SHARE = 0.75;
+
+/** The reason of a failure after a wait in a queue of the client. */
+export const OVERLOADED = 'the client has too many requests at once. This one was not applied: start fewer at a time';
+
+/** The methods that remove locks. Other requests wait for them, so they must not queue behind those. */
+const UNLOCKING: ReadonlySet<keyof StoreMethods> = new Set([
+  'kvCommit',
+  'kvBatchRollback',
+  'kvCheckTxnStatus',
+  'kvCheckSecondaryLocks',
+  'kvResolveLock',
+]);
+
+/** The windows that bound the work that one client has in flight. */
+export class ClientWindows {
+  /**
+   * The transactions that are committing, with a lane for each set of regions. A transaction waits here before it has
+   * locks. Otherwise its locks would need heartbeats, and block others, while its next request waits in a queue.
+   */
+  readonly commits: FairWindow;
+  /** The look-ups of regions. They take turns, because one answer may serve all the others. */
+  readonly lookUps: FairWindow;
+  private readonly requests: FairWindow;
+  private readonly unlocking: FairWindow;
+
+  constructor(runtime: Pick<Runtime, 'setTimer'>) {
+    this.commits = new FairWindow(runtime, COMMIT_LIMITS);
+    this.lookUps = new FairWindow(runtime, { total: 1, lane: 1 });
+    this.requests = new FairWindow(runtime, REQUEST_LIMITS);
+    this.unlocking = new FairWindow(runtime, REQUEST_LIMITS);
+  }
+
+  /**
+   * The window of a method, with a lane for each region. Two methods need none: a commit has one heartbeat in flight,
+   * which must not be late, and a change feed has one poll per region, which waits at the store.
+   */
+  forMethod(method: keyof StoreMethods): FairWindow | undefined {
+    if (method === 'kvTxnHeartBeat' || method === 'kvChanges') return undefined;
+    return UNLOCKING.has(method) ? this.unlocking : this.requests;
+  }
+}
+
+/** The weight in its window of a request that, with its response, has this size. */
+export function requestWeight(bytes: number): number {
+  return Math.min(WEIGHT_BYTES_MAX, Math.max(WEIGHT_BYTES_MIN, Math.ceil(bytes)));
+}
+
+type Entries = readonly { readonly key: Uint8Array; readonly value: Uint8Array }[];
+
+/** The fields of requests and responses that can be large. */
+interface Payload {
+  readonly value?: Uint8Array;
+  readonly data?: Uint8Array;
+  readonly mutations?: Entries;
+  readonly kvs?: Entries;
+  readonly pairs?: Entries;
+}
+
+/** About the size of a request or a response. */
+export function payloadBytes(message: object): number {
+  const { value, data, mutations, kvs, pairs } = message as Payload;
+  let bytes = (value?.length ?? 0) + (data?.length ?? 0);
+  for (const entry of mutations ?? kvs ?? pairs ?? []) bytes += entry.key.length + entry.value.length;
+  return bytes;
+}

@@ -1,0 +1,70 @@
+import { FairWindow, type Release } from '#cluster/client/fair-window';
+import type { Runtime, Timer } from '#kit/runtime';
+
+/** A turn ends if the transaction has not begun to commit after this time. Its work may wait for the next in line. */
+const TURN_MS = 1_000;
+
+/** The turn that a transaction has waited for. It can end before the transaction does. */
+export class Turn {
+  isOver = false;
+  private readonly timer: Timer;
+
+  constructor(
+    runtime: Pick<Runtime, 'setTimer'>,
+    private readonly release: Release,
+  ) {
+    this.timer = runtime.setTimer(TURN_MS, () => this.end());
+  }
+
+  /** Lets the turn last until `end`. A commit has its own timeouts. */
+  keep(): void {
+    this.timer.cancel();
+  }
+
+  end(): void {
+    this.isOver = true;
+    this.timer.cancel();
+    this.release();
+  }
+}
+
+/**
+ * Lets the transactions of one client that write the same key take turns. Of n such transactions that run together,
+ * only one can commit, so all of them would need about n * n / 2 attempts. With turns they need 2 * n.
+ *
+ * Turns only decide when a transaction runs: the stores still detect all conflicts. A transaction waits only while it
+ * has no turn, so there are no deadlocks.
+ */
+export class KeyTurns {
+  /** A lane for each key, by `keyId`. */
+  private readonly window: FairWindow;
+
+  constructor(private readonly runtime: Pick<Runtime, 'setTimer'>) {
+    this.window = new FairWindow(runtime, { total: Infinity, lane: 1 });
+  }
+
+  /** Of the keys that are taken, the one with the longest queue; `undefined` if all are free. */
+  busiest(keyIds: readonly string[]): string | undefined {
+    let busiest: string | undefined;
+    let waitersMax = -1;
+    for (const id of keyIds) {
+      const waiters = this.window.waitersIn(id) ?? -1;
+      if (waiters <= waitersMax) continue;
+      busiest = id;
+      waitersMax = waiters;
+    }
+    return busiest;
+  }
+
+  /** Takes those of the keys that are free. */
+  takeFree(keyIds: readonly string[]): Release {
+    const releases = keyIds.map((id) => this.window.tryAcquire(id));
+    return () => releases.forEach((release) => release?.());
+  }
+
+  /** @returns `undefined` if the turn does not come in time */
+  async wait(keyId: string, timeoutMs: number): Promise<Turn | undefined> {
+    const release = await this.window.acquire(keyId, timeoutMs);
+    return release && new Turn(this.runtime, release);
+  }
+}
