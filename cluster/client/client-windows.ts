@@ -6,13 +6,13 @@ import { FairWindow } from './fair-window';
 const MEBIBYTE = 1024 * 1024;
 
 /** The bytes of requests and expected responses in flight. */
-const REQUEST_LIMITS = { total: 32 * MEBIBYTE, lane: 8 * MEBIBYTE };
+const REQUEST_LIMITS = { total: 16 * MEBIBYTE, lane: 4 * MEBIBYTE };
 const COMMIT_LIMITS = { total: 1_024, lane: 256 };
 
 /** A small request counts as this much, so a region gets at most 256 requests at a time. */
-const WEIGHT_BYTES_MIN = 32 * 1024;
+const WEIGHT_BYTES_MIN = 16 * 1024;
 /** A very large request counts as this much, so that small ones can pass it. */
-const WEIGHT_BYTES_MAX = 4 * MEBIBYTE;
+const WEIGHT_BYTES_MAX = 2 * MEBIBYTE;
 
 /**
  * The share of its timeout that a request may wait in a queue. Without the rest, an overloaded client would send each
@@ -21,7 +21,8 @@ const WEIGHT_BYTES_MAX = 4 * MEBIBYTE;
 export const QUEUED_SHARE = 0.75;
 
 /** The reason of a failure after a wait in a queue of the client. */
-export const OVERLOADED = 'the client has too many requests at once. This one was not applied: start fewer at a time';
+export const OVERLOADED =
+  'too many requests wait in the client: start fewer at once, or check the cluster. This one was not applied';
 
 /** The methods that remove locks. Other requests wait for them, so they must not queue behind those. */
 const UNLOCKING: ReadonlySet<keyof StoreMethods> = new Set([

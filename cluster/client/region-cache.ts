@@ -21,6 +21,8 @@ const FIRST_RESPONSE_BYTES = 1024 * 1024;
 export class CachedRegion {
   /** The expected size of the response to a read. */
   responseBytes = FIRST_RESPONSE_BYTES;
+  /** The expected time until a response, in milliseconds. */
+  responseMs = 0;
   private next = 0;
   /** The start of the current series of failed attempts; `undefined` after a success. */
   private failingSinceMs: number | undefined;
@@ -62,9 +64,13 @@ export class CachedRegion {
     while (isSilent(this.target.storeId)) this.next++;
   }
 
-  /** Adapts the expected size: it grows at once after a large response, and shrinks gradually after small ones. */
-  wasRead(bytes: number): void {
-    this.responseBytes = Math.max(bytes, Math.floor(0.9 * this.responseBytes));
+  /**
+   * Adapts the expectations to a response. They grow at once, and shrink gradually.
+   * @param bytes `undefined` for a write
+   */
+  answered(tookMs: number, bytes: number | undefined): void {
+    this.responseMs = Math.max(tookMs, 0.9 * this.responseMs);
+    if (bytes !== undefined) this.responseBytes = Math.max(bytes, Math.floor(0.9 * this.responseBytes));
   }
 
   succeeded(): void {

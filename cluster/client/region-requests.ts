@@ -64,6 +64,8 @@ const AVOIDS_SILENT_MS = 3_000;
  */
 const READS: readonly (keyof StoreMethods)[] = ['rawGet', 'rawScan', 'kvGet', 'kvScan', 'kvScanLock', 'coprocessor'];
 
+const NO_PLACE = { kind: 'refused', isOverloaded: true } as const;
+
 type BuildRequest<Method extends keyof StoreMethods> = (
   context: Context,
   region: Region,
@@ -165,24 +167,29 @@ export class RegionRequests {
     // This message is only measured. Each attempt builds its own, with the current leader and a current TTL.
     const bytes = isRead ? 0 : payloadBytes(request(contextOf(cached), cached.region) ?? {});
     const weight = (): number => requestWeight(isRead ? cached.responseBytes : bytes);
+    const placeAtOnce = window.tryAcquire(cached.region.id, weight());
     const release =
-      window.tryAcquire(cached.region.id, weight()) ??
+      placeAtOnce ??
       (await window.acquire(cached.region.id, calledAt + QUEUED_SHARE * timeoutMs - runtime.now(), weight));
-    if (release === undefined) return { kind: 'refused', isOverloaded: true };
+    if (release === undefined) return NO_PLACE;
     try {
-      const reply = await this.sendWithRetries(method, key, request, calledAt + timeoutMs - runtime.now());
-      if (isRead && reply.kind === 'answered') cached.wasRead(payloadBytes(reply.response));
-      return reply;
+      const leftMs = calledAt + timeoutMs - runtime.now();
+      if (placeAtOnce !== undefined) return await this.sendWithRetries(method, key, request, leftMs, cached);
+      // A slow region could not answer in the time that is left. The request would only delay the next ones.
+      if (leftMs < Math.min(2 * cached.responseMs, timeoutMs / 2)) return NO_PLACE;
+      return await this.sendWithRetries(method, key, request, leftMs);
     } finally {
       release();
     }
   }
 
+  /** @param found the region of the key, if the caller has just looked it up */
   private async sendWithRetries<Method extends keyof StoreMethods>(
     method: Method,
     key: Uint8Array,
     request: BuildRequest<Method>,
     timeoutMs: number,
+    found?: CachedRegion,
   ): Promise<RegionReply<StoreMethods[Method]['response']>> {
     const { connection, runtime, retryDelayMaxMs } = this.options;
     const { health } = this;
@@ -192,7 +199,8 @@ export class RegionRequests {
     let lostAttempts = 0;
     let lostProbes = 0;
     for (let left = timeoutMs; left > 0; left = deadline - runtime.now()) {
-      const cached = await this.find(key, left);
+      const cached = found ?? (await this.find(key, left));
+      found = undefined;
       if (cached !== undefined) {
         if (health !== undefined && timeoutMs - left < AVOIDS_SILENT_MS) cached.skip((id) => health.isSilent(id));
         const { region, target } = cached;
@@ -219,7 +227,9 @@ export class RegionRequests {
           throw isTooOld ? new Unavailable(error.message.replace(/^InvalidArgument: /, '')) : error;
         }
         if (this.learnFrom(result, cached, target, key) && result.kind === 'answered') {
-          this.tryTimeout.answered(runtime.now() - calledAt);
+          const tookMs = runtime.now() - calledAt;
+          this.tryTimeout.answered(tookMs);
+          cached.answered(tookMs, READS.includes(method) ? payloadBytes(result.response) : undefined);
           return { ...result, region, hasLostAttempt: lostAttempts > 0 };
         }
         if (result.kind === 'unknown') lostAttempts++;

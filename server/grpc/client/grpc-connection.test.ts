@@ -2,7 +2,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 
+import { Client } from '@grpc/grpc-js';
+
 import { ResponseTooLarge } from '#cluster/client/request-refused';
+import { ClusterIdentity } from '#cluster/cluster-identity';
 import type { RawCalls } from '#cluster/services/store-methods';
 import { bytesOf } from '#kit/bytes';
 import { NotImplemented } from '#kit/errors';
@@ -162,4 +165,15 @@ test('a response that is too large is ResponseTooLarge, not a read without an an
     rawScan: () => Promise.resolve(RawScanResponse.create({ kvs })),
   });
   await expect(connection.call(1, 'rawScan', RawScanRequest.create(), HOUR)).rejects.toBeInstanceOf(ResponseTooLarge);
+});
+
+test('concurrent calls on a new connection share one check of the identity', async () => {
+  const cluster = new ClusterIdentity('a cluster');
+  const calls = { rawPut: () => Promise.resolve(RawPutResponse.create()) };
+  server = await startStoreServer({ listen: '127.0.0.1:0', handlers: { calls, receive: () => undefined } });
+  connection = new GrpcConnection(new Map([[1, server.address]]), undefined, undefined, cluster);
+  await connection.reachesAny(HOUR).catch(() => undefined);
+  const checks = jest.spyOn(Client.prototype, 'makeUnaryRequest');
+  await Promise.allSettled(Array.from({ length: 100 }, () => connection.call(1, 'rawPut', request, HOUR)));
+  expect(checks).toHaveBeenCalledTimes(1);
 });

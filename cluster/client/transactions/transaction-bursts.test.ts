@@ -1,0 +1,101 @@
+/** Goal: transactions that start at once on one client all end, and their work grows only with their number. */
+import { OVERLOADED } from '#cluster/client/client-windows';
+import { RegionRequests } from '#cluster/client/region-requests';
+import { FAST_COMMITS, REQUEST_OPTIONS } from '#cluster/profiles';
+import type { StoreMethods } from '#cluster/services/store-methods';
+import { bytesOf } from '#kit/bytes';
+
+import type { ClientTransaction } from './client-transaction';
+import type { MemoryCluster } from './testing/memory-cluster';
+import { get, put, started } from './testing/sample-transactions';
+import type { TransactionClient } from './transaction-client';
+import type { TransactionOptions } from './transaction-options';
+
+/** A client with the options of a real one. Its attempts do not time out before the request does. */
+function realClient(cluster: MemoryCluster, options: Partial<TransactionOptions> = FAST_COMMITS): TransactionClient {
+  const regions = async (key: Uint8Array) => cluster.store.regionWith(key);
+  const environment = { connection: cluster, regions, runtime: cluster.clock };
+  const requests = new RegionRequests({ ...REQUEST_OPTIONS, ...environment, tryTimeoutMs: 10_000 });
+  return cluster.client({ ...options, requests });
+}
+
+function times<Result>(length: number, start: (i: number) => Promise<Result>): Promise<Result[]> {
+  return Promise.all(Array.from({ length }, (_, i) => start(i)));
+}
+
+function count({ calls }: MemoryCluster, method: keyof StoreMethods): number {
+  return calls.filter((call) => call.method === method).length;
+}
+
+async function increment(transaction: ClientTransaction): Promise<void> {
+  put(transaction, 'c', String(Number((await get(transaction, 'c')) ?? 0) + 1));
+}
+
+test('transactions that write a common key run at most twice each', async () => {
+  const { cluster } = await started();
+  const client = realClient(cluster);
+  let runs = 0;
+  const work = (i: number) => (transaction: ClientTransaction) => {
+    runs++;
+    transaction.put(bytesOf(`a${i}`), bytesOf('own'));
+    return increment(transaction);
+  };
+  await cluster.clock.run(times(100, (i) => client.run(work(i))));
+  expect(runs).toBeLessThanOrEqual(200);
+  expect(await cluster.clock.run(client.run((transaction) => get(transaction, 'c')))).toBe('100');
+});
+
+test('a transaction may wait in its turn for one that is behind it', async () => {
+  const { cluster } = await started();
+  const client = realClient(cluster);
+  let runs = 0;
+  const waitsForLast = async (transaction: ClientTransaction): Promise<void> => {
+    if (++runs === 2) await all[2];
+    await increment(transaction);
+  };
+  const all: Promise<void>[] = [increment, waitsForLast, increment].map((work) => client.run(work));
+  await cluster.clock.run(Promise.all(all));
+  expect(await cluster.clock.run(client.run((transaction) => get(transaction, 'c')))).toBe('3');
+});
+
+test('readers of a locked key share their checks of the lock', async () => {
+  const { cluster, client: writer } = await started();
+  cluster.fault = ({ method }) => (method === 'kvCommit' ? { delayMs: 100 } : undefined);
+  void writer.run(async (transaction) => put(transaction, 'a'));
+  await cluster.clock.run(cluster.clock.sleep(10));
+  const reader = await cluster.clock.run(realClient(cluster).begin());
+  expect(new Set(await cluster.clock.run(times(200, () => get(reader, 'a'))))).toEqual(new Set(['new']));
+  expect(count(cluster, 'kvCheckTxnStatus')).toBeLessThan(100);
+});
+
+test('a commit and its heartbeats do not wait behind reads that fill the window', async () => {
+  const { cluster } = await started();
+  const client = realClient(cluster, {});
+  const delays: Partial<Record<keyof StoreMethods, number>> = { kvGet: 9_000, kvCommit: 1_500 };
+  cluster.fault = ({ method }) => ({ delayMs: delays[method] ?? 1 });
+  const [reader, writer] = await cluster.clock.run(times(2, () => client.begin()));
+  put(writer!, 'a');
+  const beganAt = cluster.clock.now();
+  const outcome = writer!.commit();
+  await cluster.clock.run(cluster.clock.sleep(1));
+  void times(300, () => get(reader!, 'a')).catch(() => undefined);
+  expect((await cluster.clock.run(outcome)).kind).toBe('committed');
+  expect(cluster.clock.now() - beganAt).toBeLessThan(2_000);
+  expect(count(cluster, 'kvTxnHeartBeat')).toBe(1);
+});
+
+test('a transaction that gets no place for its commit has sent nothing, and says so', async () => {
+  const { cluster } = await started();
+  const client = realClient(cluster, { usesAsyncCommit: true });
+  cluster.fault = ({ method }) => (method === 'kvPrewrite' ? { delayMs: 8_000 } : undefined);
+  const write = (i: number): Promise<string> =>
+    client
+      .run(async (transaction) => transaction.put(bytesOf(`a${i}`), bytesOf('new')))
+      .then(() => 'committed', String);
+  const results = await cluster.clock.run(times(300, write));
+  expect(results.slice(255, 257)).toEqual([
+    'committed',
+    `NotCommitted: the transaction was not committed: ${OVERLOADED}`,
+  ]);
+  expect([count(cluster, 'kvPrewrite'), count(cluster, 'kvCheckSecondaryLocks')]).toEqual([256, 0]);
+});
