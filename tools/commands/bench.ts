@@ -12,6 +12,7 @@ import type { ClusterFigure } from '#tools/bench/cluster/alternate';
 import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
 import { GrowthBench } from '#tools/bench/cluster/growth-bench';
 import { IdleBench } from '#tools/bench/cluster/idle-bench';
+import { OverloadBench } from '#tools/bench/cluster/overload-bench';
 import { type ComparedFigure, comparisonRows, median, ROUNDS } from '#tools/bench/comparison';
 import { isInstalled } from '#tools/bench/programs';
 import { BulkBench, type BulkWork, COUNT_AND_SUM, CREATE_INDEX } from '#tools/bench/sql/bulk-bench';
@@ -37,7 +38,7 @@ interface BenchFlags {
   readonly only?: string;
   /** The size of the table of `count` and `index`. */
   readonly rows?: string;
-  /** The duration of the overwrites of `growth`, and of a window of `sysbench`. */
+  /** The duration of the overwrites of `growth`, and of a window of `overload` or `sysbench`. */
   readonly seconds?: string;
   /** Whose engine `engines` measures. */
   readonly solution?: string;
@@ -58,6 +59,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'cluster', run: benchCluster },
   { name: 'engines', run: ({ solution }) => benchEngines(solution) },
   { name: 'growth', run: benchGrowth },
+  { name: 'overload', run: benchOverload },
   { name: 'idle', run: benchIdle },
   { name: 'sql', run: benchSql },
   { name: 'sysbench', run: benchSysbench },
@@ -69,6 +71,7 @@ const BENCHMARKS: readonly Benchmark[] = [
 ];
 
 const GROWTH_SECONDS = 30;
+const OVERLOAD_SECONDS = 5;
 const SYSBENCH_SECONDS = 2;
 
 export function define(command: Command): Action {
@@ -78,7 +81,7 @@ export function define(command: Command): Action {
     .option(
       '--seconds <n>',
       `how long growth overwrites values (default: ${GROWTH_SECONDS}), ` +
-        `or a window of sysbench lasts (default: ${SYSBENCH_SECONDS})`,
+        `or a window of overload (default: ${OVERLOAD_SECONDS}) or sysbench (default: ${SYSBENCH_SECONDS}) lasts`,
     )
     .option(
       '--rows <n>',
@@ -91,7 +94,7 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<BenchFlags> = {
   ...always('only'),
   histories: usedBy('linearizability'),
-  seconds: usedBy('growth', 'sysbench'),
+  seconds: usedBy('growth', 'overload', 'sysbench'),
   rows: usedBy('count', 'index'),
   solution: usedBy('engines'),
 };
@@ -246,7 +249,6 @@ async function benchGrowth(flags: BenchFlags): Promise<void> {
   const seconds = Number(flags.seconds ?? GROWTH_SECONDS);
   const growth = new GrowthBench();
   const figures = await unlessInterrupted(growth.run(seconds), () => growth.cleanUp());
-  const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6).toLocaleString('en')} MB`;
   print(
     `growth: ${seconds} s of overwrites of 64 values of 1 MiB, 3 stores`,
     `${figures.puts.toLocaleString('en')} puts, ${figures.failures.toLocaleString('en')} not acknowledged`,
@@ -254,6 +256,39 @@ async function benchGrowth(flags: BenchFlags): Promise<void> {
   print('growth: peak memory of a store', megabytes(figures.peakMemoryBytes));
   print('growth: peak disk of a store', megabytes(figures.peakDiskBytes));
   print('growth: disk of a store, 20 s after all keys were deleted', megabytes(figures.finalDiskBytes));
+}
+
+async function benchOverload(flags: BenchFlags): Promise<void> {
+  const overload = new OverloadBench(1_000 * Number(flags.seconds ?? OVERLOAD_SECONDS));
+  const cases = await unlessInterrupted(overload.run(), () => overload.cleanUp());
+  for (const { name, capacityPerSecond, figures } of cases) {
+    let best = capacityPerSecond;
+    print(`overload: ${name}, capacity`, `${rounded(capacityPerSecond)} requests/s`);
+    for (const { factor, offeredPerSecond, completedPerSecond, refusals, otherFailures, peakMemoryBytes } of figures) {
+      best = Math.max(best, completedPerSecond);
+      print(
+        `overload: ${name}, ${factor} times (${rounded(offeredPerSecond)}/s)`,
+        `${rounded(completedPerSecond)}/s, ${rounded((100 * completedPerSecond) / best)} % of the best`,
+      );
+      print(
+        `  ${rounded(refusals)} refused, ${rounded(otherFailures)} failed otherwise`,
+        `peak memory of a store: ${megabytes(peakMemoryBytes)}`,
+      );
+    }
+  }
+  explain(
+    'overload',
+    'Half of the requests are puts, and half are gets, of 32 KiB. The offered load is in parentheses. ' +
+      'The best is the highest rate at this load or a lower one.',
+  );
+}
+
+function rounded(value: number): string {
+  return Math.round(value).toLocaleString('en');
+}
+
+function megabytes(bytes: number): string {
+  return `${rounded(bytes / 1e6)} MB`;
 }
 
 async function benchIdle(): Promise<void> {

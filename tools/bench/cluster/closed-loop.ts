@@ -14,7 +14,7 @@ export interface Tally {
 export const emptyTally = (): Tally => ({ operations: 0, times: [], failures: [], measuredMs: 0 });
 
 /** The first fraction of each time window is not measured, because idle (hibernating) regions must wake up first. */
-const LEAD_IN_SHARE = 0.2;
+export const LEAD_IN_SHARE = 0.2;
 
 /** The backoff after a failure, so that a client that always fails does not keep the process busy. */
 const PAUSE_MS = 10;
