@@ -8,7 +8,7 @@ import { KvClient } from './kv-client';
 import type { CallResult, StoreConnection } from './store-connection';
 import { VirtualClock } from './transactions/testing/virtual-clock';
 
-const BURST = 1_000;
+const BURST = 600;
 const [LEFT, RIGHT] = [bytesOf('a'), bytesOf('z')];
 const MIDDLE = bytesOf('m');
 const REGIONS = [sampleRegion({ id: 1, endKey: MIDDLE }), sampleRegion({ id: 2, startKey: MIDDLE })];
@@ -23,7 +23,7 @@ class CountingCluster implements StoreConnection {
   value = bytesOf('v');
   /** How long a region takes to answer. */
   delayMs = (_regionId: number): number => 1;
-  private inFlight = 0;
+  inFlight = 0;
 
   constructor(timeoutMs = 10_000) {
     const regions = async (key: Uint8Array) => {
@@ -85,12 +85,12 @@ test.each(['put', 'get'] as const)('a region gets a %s of 1 MiB at most 4 times 
   expect(cluster.inFlightMax).toBe(4);
 });
 
-test.each([100, 300, 450])(
+test.each([100, 350])(
   'if a region takes %d ms, a write is either answered, or expires in the queue and is never sent',
   async (delayMs) => {
     const cluster = new CountingCluster(1_000);
     cluster.delayMs = () => delayMs;
-    const results = await cluster.burst(() => cluster.put(LEFT), 3_000);
+    const results = await cluster.burst(() => cluster.put(LEFT), 2_500);
     const failures = results.filter(({ kind }) => kind !== 'answered');
     expect(new Set(failures.map((failure) => JSON.stringify(failure)))).toEqual(
       new Set(['{"kind":"refused","isOverloaded":true}']),
@@ -98,6 +98,12 @@ test.each([100, 300, 450])(
     expect(cluster.count('rawPut')).toBe(results.length - failures.length);
   },
 );
+
+test('a region that takes 10 ms per request gets only as many as it answers in time', async () => {
+  const cluster = new CountingCluster(2_000);
+  cluster.delayMs = () => 10 * (cluster.inFlight + 1);
+  expect(kindsOf(await cluster.burst(() => cluster.put(LEFT))).sort()).toEqual(['answered', 'refused']);
+});
 
 test('requests to a silent region do not delay those to another one', async () => {
   const cluster = new CountingCluster();

@@ -14,6 +14,10 @@ const WEIGHT_BYTES_MIN = 16 * 1024;
 /** A very large request counts as this much, so that small ones can pass it. */
 const WEIGHT_BYTES_MAX = 2 * MEBIBYTE;
 
+/** The requests of a slower region count more. So they wait in the client, where a timeout has a certain outcome. */
+const SLOW_MS = 100;
+const DECAY = 0.9;
+
 /**
  * The share of its timeout that a request may wait in a queue. Without the rest, an overloaded client would send each
  * request just before its deadline: none would be answered in time, and the store would seem silent.
@@ -62,9 +66,32 @@ export class ClientWindows {
   }
 }
 
-/** The weight in its window of a request that, with its response, has this size. */
-export function requestWeight(bytes: number): number {
-  return Math.min(WEIGHT_BYTES_MAX, Math.max(WEIGHT_BYTES_MIN, Math.ceil(bytes)));
+/**
+ * Estimates the cost of a region's next request from its recent ones. An estimate grows at once, and shrinks gradually.
+ * The first estimates are high, so that a burst starts slowly.
+ */
+export class RegionLoad {
+  /** The expected duration of an attempt. */
+  attemptMs = 4 * SLOW_MS;
+  /** The expected size of the response to a read. */
+  private responseBytes = MEBIBYTE;
+
+  attempted(tookMs: number): void {
+    this.attemptMs = Math.max(tookMs, DECAY * this.attemptMs);
+  }
+
+  wasRead(response: object): void {
+    this.responseBytes = Math.max(payloadBytes(response), DECAY * this.responseBytes);
+  }
+
+  /**
+   * The weight of a request in its window.
+   * @param bytes the size of the request; `undefined` for a read
+   */
+  weight(bytes: number | undefined): number {
+    const weight = Math.max(WEIGHT_BYTES_MIN, bytes ?? this.responseBytes) * Math.max(1, this.attemptMs / SLOW_MS);
+    return Math.min(WEIGHT_BYTES_MAX, Math.ceil(weight));
+  }
 }
 
 type Entries = readonly { readonly key: Uint8Array; readonly value: Uint8Array }[];

@@ -5,6 +5,8 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import { Unavailable } from '#kit/unavailable';
 import type { Peer, Region } from '#kit/wire/meta';
 
+import { RegionLoad } from './client-windows';
+
 /** Looks up the region that contains a key. Rejects with `Unavailable` if it is not known at the moment. */
 export type RegionSource = (key: Uint8Array) => Promise<Region>;
 
@@ -14,15 +16,9 @@ export type RegionSource = (key: Uint8Array) => Promise<Region>;
  */
 const DOUBT_AFTER_MS = 3_000;
 
-/** The expected size of the first response of a region. It is large, so that a burst of reads starts slowly. */
-const FIRST_RESPONSE_BYTES = 1024 * 1024;
-
 /** A cached region, and which of its peers to ask next. */
 export class CachedRegion {
-  /** The expected size of the response to a read. */
-  responseBytes = FIRST_RESPONSE_BYTES;
-  /** The expected time until a response, in milliseconds. */
-  responseMs = 0;
+  readonly load = new RegionLoad();
   private next = 0;
   /** The start of the current series of failed attempts; `undefined` after a success. */
   private failingSinceMs: number | undefined;
@@ -62,15 +58,6 @@ export class CachedRegion {
   skip(isSilent: (storeId: number) => boolean): void {
     if (this.region.peers.every(({ storeId }) => isSilent(storeId))) return;
     while (isSilent(this.target.storeId)) this.next++;
-  }
-
-  /**
-   * Adapts the expectations to a response. They grow at once, and shrink gradually.
-   * @param bytes `undefined` for a write
-   */
-  answered(tookMs: number, bytes: number | undefined): void {
-    this.responseMs = Math.max(tookMs, 0.9 * this.responseMs);
-    if (bytes !== undefined) this.responseBytes = Math.max(bytes, Math.floor(0.9 * this.responseBytes));
   }
 
   succeeded(): void {

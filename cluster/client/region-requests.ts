@@ -7,7 +7,7 @@ import { cover } from '#cluster/coverage';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
 
 import { Backoff } from './backoff';
-import { ClientWindows, QUEUED_SHARE, payloadBytes, requestWeight } from './client-windows';
+import { ClientWindows, QUEUED_SHARE, type RegionLoad, payloadBytes } from './client-windows';
 import type { FairWindow, Release } from './fair-window';
 import { type CachedRegion, RegionCache, type RegionSource } from './region-cache';
 import { RequestRefused, isBelowSafePoint } from './request-refused';
@@ -163,20 +163,19 @@ export class RegionRequests {
     const calledAt = runtime.now();
     const cached = this.cache.find(key) ?? (await this.findUntil(key, calledAt + timeoutMs));
     if (cached === undefined) return { kind: 'refused' };
-    const isRead = READS.includes(method);
     // This message is only measured. Each attempt builds its own, with the current leader and a current TTL.
-    const bytes = isRead ? 0 : payloadBytes(request(contextOf(cached), cached.region) ?? {});
-    const weight = (): number => requestWeight(isRead ? cached.responseBytes : bytes);
-    const placeAtOnce = window.tryAcquire(cached.region.id, weight());
-    const release =
-      placeAtOnce ??
-      (await window.acquire(cached.region.id, calledAt + QUEUED_SHARE * timeoutMs - runtime.now(), weight));
+    const bytes = READS.includes(method) ? undefined : payloadBytes(request(contextOf(cached), cached.region) ?? {});
+    const placeAtOnce = window.tryAcquire(cached.region.id, cached.load.weight(bytes));
+    // The cache may replace the region while the request waits.
+    const load = (): RegionLoad => (this.cache.find(key) ?? cached).load;
+    const waitMs = (): number => calledAt + QUEUED_SHARE * timeoutMs - runtime.now();
+    const release = placeAtOnce ?? (await window.acquire(cached.region.id, waitMs(), () => load().weight(bytes)));
     if (release === undefined) return NO_PLACE;
     try {
       const leftMs = calledAt + timeoutMs - runtime.now();
       if (placeAtOnce !== undefined) return await this.sendWithRetries(method, key, request, leftMs, cached);
       // A slow region could not answer in the time that is left. The request would only delay the next ones.
-      if (leftMs < Math.min(2 * cached.responseMs, timeoutMs / 2)) return NO_PLACE;
+      if (leftMs < Math.min(2 * load().attemptMs, timeoutMs / 2)) return NO_PLACE;
       return await this.sendWithRetries(method, key, request, leftMs);
     } finally {
       release();
@@ -226,10 +225,11 @@ export class RegionRequests {
           if (lostAttempts > 0 && (isTooOld || error instanceof RequestRefused) && !READS.includes(method)) break;
           throw isTooOld ? new Unavailable(error.message.replace(/^InvalidArgument: /, '')) : error;
         }
+        const tookMs = runtime.now() - calledAt;
+        cached.load.attempted(tookMs);
         if (this.learnFrom(result, cached, target, key) && result.kind === 'answered') {
-          const tookMs = runtime.now() - calledAt;
           this.tryTimeout.answered(tookMs);
-          cached.answered(tookMs, READS.includes(method) ? payloadBytes(result.response) : undefined);
+          if (READS.includes(method)) cached.load.wasRead(result.response);
           return { ...result, region, hasLostAttempt: lostAttempts > 0 };
         }
         if (result.kind === 'unknown') lostAttempts++;
