@@ -87,6 +87,8 @@ test('a commit and its heartbeats do not wait behind reads that fill the window'
 test('a transaction that gets no place for its commit has sent nothing, and says so', async () => {
   const { cluster } = await started();
   const client = realClient(cluster, { usesAsyncCommit: true });
+  // These reads end the slow start of the region.
+  await cluster.clock.run(times(50, () => client.getNewest(bytesOf('a'))));
   cluster.fault = ({ method }) => (method === 'kvPrewrite' ? { delayMs: 8_000 } : undefined);
   const write = (i: number): Promise<string> =>
     client
