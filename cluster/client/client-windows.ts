@@ -16,6 +16,8 @@ const WEIGHT_BYTES_MAX = 2 * MEBIBYTE;
 
 /** The requests of a slower region count more. So they wait in the client, where a timeout has a certain outcome. */
 const SLOW_MS = 100;
+/** They count at most this many times. A region with a slow disk needs many requests per batch. */
+const SLOWNESS_MAX = 4;
 const DECAY = 0.9;
 
 /**
@@ -72,7 +74,7 @@ export class ClientWindows {
  */
 export class RegionLoad {
   /** The expected duration of an attempt. */
-  attemptMs = 4 * SLOW_MS;
+  attemptMs = SLOWNESS_MAX * SLOW_MS;
   /** The expected size of the response to a read. */
   private responseBytes = MEBIBYTE;
 
@@ -89,7 +91,8 @@ export class RegionLoad {
    * @param bytes the size of the request; `undefined` for a read
    */
   weight(bytes: number | undefined): number {
-    const weight = Math.max(WEIGHT_BYTES_MIN, bytes ?? this.responseBytes) * Math.max(1, this.attemptMs / SLOW_MS);
+    const slowness = Math.min(SLOWNESS_MAX, Math.max(1, this.attemptMs / SLOW_MS));
+    const weight = slowness * Math.max(WEIGHT_BYTES_MIN, bytes ?? this.responseBytes);
     return Math.min(WEIGHT_BYTES_MAX, Math.ceil(weight));
   }
 }
