@@ -1,4 +1,4 @@
-/** Goal: requests that start at once on a new client put a bounded load on the cluster. Method: count, in virtual time. */
+/** Goal: requests that start at once on a new client put a bounded load on the cluster. Time is virtual. */
 import { REQUEST_OPTIONS } from '#cluster/profiles';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { sampleRegion } from '#cluster/store/testing/sample-region';

@@ -19,7 +19,7 @@ import { type TransactionOptions, transactionOptions } from './transaction-optio
 /** The default timeout of `run`, including all retries, in milliseconds. */
 const RUN_MS = 30_000;
 
-/** How an attempt of `run` ends. It is `busy` if another transaction of this client has the turn for one of its keys. */
+/** How an attempt of `run` ends. It is `busy` if another one of this client has the turn for one of its keys. */
 type AttemptOutcome = CommitOutcome | { readonly kind: 'busy'; readonly keyId: string };
 
 /** Begins transactions on a cluster. */
