@@ -1,6 +1,6 @@
 import { Backoff } from '#cluster/client/backoff';
 import type { Runtime } from '#kit/runtime';
-import { SqlError, sqlError, tableChanged } from '#kit/sql/errors';
+import { SqlError, tableChanged } from '#kit/sql/errors';
 import { type Schema, withTable } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import type { Interruption } from '#sql/executor/interruption';
@@ -8,7 +8,7 @@ import type { Interruption } from '#sql/executor/interruption';
 /** The part of `SchemaNode` that a waiting statement needs. */
 interface SchemaView {
   readonly current: Schema;
-  readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>;
+  readonly runtime: Pick<Runtime, 'sleep' | 'random'>;
 }
 
 /** How often a waiting statement looks at the schema that its node knows, in milliseconds. */
@@ -16,27 +16,19 @@ const POLL_MS_MAX = 50;
 
 /** A write has met a table with `isBlocked`. The table will have another definition when the block ends. */
 export class TableBlocked extends SqlError {
-  private readonly table: Table;
+  private readonly tableId: number;
 
-  constructor(table: Table) {
-    const { code, sqlState, message } = tableChanged(table.name);
+  constructor({ id, name }: Table) {
+    const { code, sqlState, message } = tableChanged(name);
     super(code, sqlState, message);
-    this.table = table;
+    this.tableId = id;
   }
 
-  /**
-   * Waits until the block has ended. The caller must have ended its transaction.
-   * @throws SqlError ER_LOCK_WAIT_TIMEOUT after `timeoutMs`
-   */
-  async untilOver(node: SchemaView, interruption: Interruption, timeoutMs: number): Promise<void> {
-    const deadline = node.runtime.now() + timeoutMs;
+  /** Waits until the block has ended. The caller must have ended its transaction. */
+  async untilOver(node: SchemaView, interruption?: Interruption): Promise<void> {
     const backoff = new Backoff(node.runtime, POLL_MS_MAX);
-    while (node.current.tables.some(({ id, isBlocked }) => id === this.table.id && isBlocked)) {
-      interruption.throwIfAborted();
-      if (node.runtime.now() >= deadline) {
-        const reason = `a change of the schema blocks the writes of ${this.table.name}`;
-        throw sqlError('ER_LOCK_WAIT_TIMEOUT', `Lock wait timeout exceeded; try restarting transaction (${reason})`);
-      }
+    while (node.current.tables.some(({ id, isBlocked }) => id === this.tableId && isBlocked)) {
+      interruption?.throwIfAborted();
       await backoff.wait();
     }
   }

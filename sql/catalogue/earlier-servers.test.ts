@@ -133,12 +133,3 @@ test('a server says so if a later version has written the schema', async () => {
   await clock.run(client.run(async (transaction) => transaction.put(SCHEMA_KEY, later)));
   expect(await run('SHOW TABLES')).toContain('later version of TypeKV');
 });
-
-test('a write waits for a blocked table for at most lock_wait_timeout', async () => {
-  const { clock, client, run, stored, pass } = await setUp(3);
-  const { version, tables, ...schema } = await stored();
-  const blocked = { ...schema, version: version + 1, tables: tables.map((table) => ({ ...table, isBlocked: true })) };
-  await clock.run(client.run(async (transaction) => transaction.put(SCHEMA_KEY, encodeSchema(blocked))));
-  await pass(1_000);
-  expect(await run('INSERT INTO t VALUES (1)')).toContain('a change of the schema blocks the writes of t');
-});

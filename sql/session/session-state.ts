@@ -82,7 +82,7 @@ export class SessionState implements SessionContext, SessionSettings {
     );
     this.tableLocks = new TableLocks(shared, connectionId, () => ({
       interruption: this.interruption,
-      timeoutMs: this.lockWaitMs,
+      timeoutMs: Number(this.variables.value('lock_wait_timeout')) * 1_000,
     }));
     this.namedLocks = new NamedLocks(shared, connectionId);
     this.transaction = new SessionTransaction(shared.node, this.variables, this.stateMemory, (tracked) =>
@@ -127,10 +127,6 @@ export class SessionState implements SessionContext, SessionSettings {
 
   get serverCollation(): string {
     return this.variables.value('collation_server') as string;
-  }
-
-  get lockWaitMs(): number {
-    return Number(this.variables.value('lock_wait_timeout')) * 1_000;
   }
 
   get warningCount(): number {
