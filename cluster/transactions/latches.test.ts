@@ -82,5 +82,5 @@ test('requests never deadlock, and no two hold the same key, in whatever order t
   };
   await Promise.all(Array.from({ length: 1_000 }, request));
   expect(held.size).toBe(0);
-  expect((latches as unknown as { queues: Map<string, unknown> }).queues.size).toBe(0);
+  expect((latches as unknown as { tails: Map<string, unknown> }).tails.size).toBe(0);
 });

@@ -5,12 +5,19 @@ import { keyId } from '#kit/bytes';
 interface Holder {
   /** Its number in the order of arrival. */
   readonly ticket: number;
-  /** Its keys, by `keyId`. */
-  readonly names: ReadonlySet<string>;
+  /** Its place in the queue of each of its keys, by `keyId`. */
+  readonly places: Map<string, Place>;
   readonly hurry: (() => void) | undefined;
   /** The number of queues in which it is not the first. */
   blockedKeys: number;
   wake?: () => void;
+}
+
+/** A queue is a doubly linked list, so that a request leaves it in constant time, however hot the key is. */
+interface Place {
+  readonly holder: Holder;
+  previous: Place | undefined;
+  next: Place | undefined;
 }
 
 export interface LatchOptions {
@@ -25,8 +32,8 @@ export interface LatchOptions {
  * only in memory, unlike the locks of transactions, which are stored and replicated.
  */
 export class Latches {
-  /** The queue of each key, by `keyId`. Its first request holds the latch. */
-  private readonly queues = new Map<string, Holder[]>();
+  /** The last place in the queue of each key, by `keyId`. The first request of a queue holds the latch. */
+  private readonly tails = new Map<string, Place>();
   private lastTicket = 0;
 
   /**
@@ -37,9 +44,9 @@ export class Latches {
    * @throws Unavailable if the caller leaves before the request has all latches
    */
   async acquire(keys: readonly Uint8Array[], { hurry, caller }: LatchOptions = {}): Promise<() => void> {
-    const holder: Holder = { ticket: ++this.lastTicket, names: new Set(keys.map(keyId)), hurry, blockedKeys: 0 };
+    const holder: Holder = { ticket: ++this.lastTicket, places: new Map(), hurry, blockedKeys: 0 };
     const release = (): void => this.remove(holder);
-    this.add(holder);
+    for (const key of keys) this.add(holder, keyId(key));
     const enqueue = (wake: () => void): (() => void) => {
       holder.wake = wake;
       return release;
@@ -48,27 +55,26 @@ export class Latches {
     return release;
   }
 
-  private add(holder: Holder): void {
-    for (const name of holder.names) {
-      const queue = this.queues.get(name);
-      if (queue === undefined) this.queues.set(name, [holder]);
-      else {
-        queue.at(-1)!.hurry?.();
-        queue.push(holder);
-        holder.blockedKeys++;
-      }
-    }
+  private add(holder: Holder, name: string): void {
+    if (holder.places.has(name)) return;
+    const previous = this.tails.get(name);
+    const place: Place = { holder, previous, next: undefined };
+    holder.places.set(name, place);
+    this.tails.set(name, place);
+    if (previous === undefined) return;
+    previous.next = place;
+    previous.holder.hurry?.();
+    holder.blockedKeys++;
   }
 
   private remove(holder: Holder): void {
     const ready: Holder[] = [];
-    for (const name of holder.names) {
-      const queue = this.queues.get(name)!;
-      const position = queue.indexOf(holder);
-      queue.splice(position, 1);
-      const [first] = queue;
-      if (first === undefined) this.queues.delete(name);
-      else if (position === 0 && --first.blockedKeys === 0) ready.push(first);
+    for (const [name, { previous, next }] of holder.places) {
+      if (previous !== undefined) previous.next = next;
+      if (next !== undefined) next.previous = previous;
+      else if (previous !== undefined) this.tails.set(name, previous);
+      else this.tails.delete(name);
+      if (previous === undefined && next !== undefined && --next.holder.blockedKeys === 0) ready.push(next.holder);
     }
     for (const { wake } of ready.sort((left, right) => left.ticket - right.ticket)) wake!();
   }
