@@ -1,3 +1,4 @@
+import { totalBytes } from '#cluster/changes/change-size';
 import { isOutputUseful } from '#server/store-process/process-output';
 import { type Pending, Wait } from '#server/system/waiting';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
@@ -17,6 +18,9 @@ export interface Feed {
 
 /** The pause between two requests to all regions, in milliseconds. */
 const PAUSE_MS = 200;
+
+/** There is no pause after this many bytes of changes, because more of them probably wait. */
+const BUSY_BYTES = 256 * 1024;
 
 /** Takes the changes of a feed. If it cannot take them now, it says for what it waits, and gets them again. */
 export type ChangeSink = (found: ResolvedChanges) => Promise<Pending | void>;
@@ -46,6 +50,7 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
     const found: ResolvedChanges | undefined = refused ?? (await nextOf(feed));
     const pending: Pending | void = found === undefined ? STALLED : await take(found);
     refused = pending === undefined ? undefined : found;
+    const isBehind = pending === undefined && progress.isCatchingUp(found!);
     if (pending !== undefined) progress.waits(pending);
     else if (feed.until !== undefined && found!.resolved >= feed.until) break;
     else progress.reached(found!.resolved);
@@ -53,7 +58,7 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
     if (pending === undefined && found!.resolved >= feed.present && !isStopped) hideProgress();
     await new Promise<void>((resolve) => {
       wake = resolve;
-      setTimeout(resolve, PAUSE_MS);
+      setTimeout(resolve, isBehind ? 0 : PAUSE_MS);
     });
   }
   process.off('SIGINT', stop).off('SIGTERM', stop);
@@ -77,6 +82,12 @@ class Progress {
 
   constructor(private readonly feed: Feed) {
     this.resolved = feed.from;
+  }
+
+  /** Whether these changes advance the feed, and the next ones can be expected at once. */
+  isCatchingUp({ transactions, resolved }: ResolvedChanges): boolean {
+    if (resolved <= this.resolved) return false;
+    return resolved < this.feed.present || totalBytes(transactions.flatMap(({ changes }) => changes)) >= BUSY_BYTES;
   }
 
   reached(resolved: bigint): void {

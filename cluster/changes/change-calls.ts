@@ -23,6 +23,11 @@ import { RegionFeeds } from './region-feeds';
 
 export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
 
+export interface ChangeServiceOptions extends TransactionServiceOptions {
+  /** See `RegionFeedsEnvironment`. */
+  readonly feedBytes?: number;
+}
+
 /**
  * The handlers of a store for transactions and for change feeds. They share one `ReadBarrier`, because both must wait
  * for prewrites that are choosing a commit timestamp.
@@ -30,10 +35,15 @@ export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
 export function callsWithChanges(
   store: RegionHost,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,
-  storage: TransactionServiceOptions = {},
+  storage: ChangeServiceOptions = {},
 ): CallsWithChanges {
   const barrier = storage.barrier ?? new ReadBarrier();
-  const feeds = new RegionFeeds({ store, barrier, timestamp: () => timestampOf(scheduler) });
+  const feeds = new RegionFeeds({
+    store,
+    barrier,
+    timestamp: () => timestampOf(scheduler),
+    feedBytes: storage.feedBytes,
+  });
   const regions = new RegionAccess(store);
   return {
     ...transactionCalls(store, scheduler, { ...storage, barrier }),
@@ -66,7 +76,7 @@ async function changes(
   const from = { timestamp: fromVersion, key: fromKey };
   try {
     const range = intersection(rangeOf(request), { start: rawEnd ?? EMPTY_BYTES });
-    const page = await feeds.session(name, { header, range, from, skipsCopies }).next(from, caller);
+    const page = await feeds.page(name, { header, range, from, skipsCopies }, caller);
     if (safePoint !== undefined) {
       const local = regions.leaderSnapshot(header);
       local?.reader.close();

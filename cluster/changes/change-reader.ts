@@ -1,7 +1,7 @@
-import { ChangeMerger } from '#labs/lab6c/change-merger';
 import type { ResolvedChanges } from '#kit/changes/change';
 import type { Runtime } from '#kit/runtime';
 
+import { BoundedMerger } from './bounded-merger';
 import type { ExpiredLocks } from './expired-locks';
 import { RegionPoller, type RegionPollerOptions } from './region-poller';
 
@@ -17,6 +17,8 @@ export interface ChangeReaderOptions extends RegionPollerOptions {
    * crashed clients.
    */
   readonly lockTtlMs: number;
+  /** The limit of the changes that wait for other regions, in bytes. Default: see `BoundedMerger`. */
+  readonly mergedBytes?: number;
 }
 
 /** The feed cannot continue, because garbage collection may have deleted changes that it has not delivered yet. */
@@ -36,20 +38,21 @@ export class PositionTooOld extends Error {
 
 /** Reads the changes of a cluster, or of a range of keys. */
 export class ChangeReader {
-  private readonly merger: ChangeMerger;
+  private readonly merger: BoundedMerger;
   private readonly regions: RegionPoller;
   private resolved: bigint;
   private advancedAt: number;
 
   constructor(private readonly options: ChangeReaderOptions) {
-    this.merger = new ChangeMerger({ ...options.range }, options.from);
+    this.merger = new BoundedMerger(options.range, options.from, options.mergedBytes);
     this.regions = new RegionPoller(options, this.merger);
     this.resolved = options.from;
     this.advancedAt = options.runtime.now();
   }
 
   /**
-   * Polls every region once, and returns the transactions that are complete now. The result may be empty.
+   * Polls the regions once, and returns the next transactions that are complete. The result may be empty. A feed that
+   * is far behind needs many calls, because each result has a bounded size.
    * @throws PositionTooOld if garbage collection has overtaken the feed
    * @throws Unavailable if the scheduler does not answer. The call can be retried
    */

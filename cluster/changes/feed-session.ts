@@ -6,19 +6,17 @@ import type { RegionChanges } from '#kit/changes/region-feed-host';
 import { Unavailable } from '#kit/unavailable';
 
 import { type ChangePosition, compareChanges, isBefore } from './change-position';
+import { CHANGE_BYTES, totalBytes } from './change-size';
 
 export interface ChangesPage {
   readonly changes: readonly Change[];
-  /** Whether further pages have changes with commit timestamps up to `resolved`. */
+  /** Whether the page ends inside a transaction. Then further pages have changes up to `resolved`. */
   readonly hasMore: boolean;
   readonly resolved: bigint;
 }
 
 /** The maximum size of the keys and values in one page, in bytes. A larger change gets a page of its own. */
-const PAGE_BYTES = 4 * 1024 * 1024;
-
-/** The maximum number of changes in one page. Deletes have no values, so `PAGE_BYTES` alone would allow millions. */
-const PAGE_CHANGES = 16_384;
+export const PAGE_BYTES = 4 * 1024 * 1024;
 
 /**
  * A store's state for one reader of one region's feed. It buffers changes until the reader acknowledges them, because
@@ -40,10 +38,16 @@ export class FeedSession {
   constructor(
     private readonly feed: Pick<RegionFeed, 'next'>,
     private confirmed: ChangePosition,
+    private readonly pageBytes = (): number => PAGE_BYTES,
   ) {
     // The reader may have received only some of the changes that were committed at `confirmed.timestamp`, so treat only
     // the earlier timestamps as resolved.
     this.resolved = confirmed.timestamp - 1n;
+  }
+
+  /** The size of the buffered changes. */
+  get bytes(): number {
+    return totalBytes(this.complete) + totalBytes(this.later.values());
   }
 
   /** Whether the session can serve a request at this position: it has not discarded any change from there on. */
@@ -67,8 +71,13 @@ export class FeedSession {
     const first = this.complete.findIndex((change) => !isBefore(change, from));
     this.complete = first < 0 ? [] : this.complete.slice(first);
     if (this.complete.length === 0) await this.read();
-    const end = endOfPage(this.complete);
-    return { changes: this.complete.slice(0, end), hasMore: end < this.complete.length, resolved: this.resolved };
+    const page = this.complete.slice(0, endOfPage(this.complete, this.pageBytes()));
+    const omitted = this.complete[page.length]?.commitTimestamp;
+    if (omitted === undefined || omitted === page[0]!.commitTimestamp)
+      return { changes: page, hasMore: omitted !== undefined, resolved: this.resolved };
+    // The page ends between two transactions, so the reader can use it before it asks for the next one.
+    const changes = page.filter(({ commitTimestamp }) => commitTimestamp < omitted);
+    return { changes, hasMore: false, resolved: omitted - 1n };
   }
 
   private async read(): Promise<void> {
@@ -94,10 +103,12 @@ export class FeedSession {
   }
 }
 
-function endOfPage(changes: readonly Change[]): number {
+/** The number of changes is limited, too. Deletes have no values, so the bytes alone would allow millions. */
+function endOfPage(changes: readonly Change[], maxBytes: number): number {
+  const countMax = Math.ceil(maxBytes / CHANGE_BYTES);
   let bytes = 0;
   const end = changes.findIndex(
-    ({ key, value }, i) => i === PAGE_CHANGES || ((bytes += key.length + (value?.length ?? 0)) > PAGE_BYTES && i > 0),
+    ({ key, value }, i) => i === countMax || ((bytes += key.length + (value?.length ?? 0)) > maxBytes && i > 0),
   );
   return end < 0 ? changes.length : end;
 }

@@ -1,4 +1,5 @@
 import { RegionFeed } from '#labs/lab6c/region-feed';
+import type { Caller } from '#cluster/services/caller';
 import type { WriteSubscription } from '#cluster/store/applied-writes';
 import { RegionAccess, type RegionHost } from '#cluster/store/service/kv-service';
 import type { ReadBarrier } from '#cluster/transactions/read-barrier';
@@ -10,12 +11,15 @@ import { Unavailable } from '#kit/unavailable';
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 import type { ChangePosition } from './change-position';
-import { FeedSession } from './feed-session';
+import { type ChangesPage, FeedSession, PAGE_BYTES } from './feed-session';
+import { WindowedFeed } from './windowed-feed';
 
 export interface RegionFeedsEnvironment {
   readonly store: RegionHost;
   readonly barrier: ReadBarrier;
   readonly timestamp: () => Promise<bigint>;
+  /** The limit of the changes that all sessions buffer, in bytes. Default: no limit. */
+  readonly feedBytes?: number | undefined;
 }
 
 export interface FeedRequest {
@@ -29,18 +33,36 @@ export interface FeedRequest {
 interface OpenFeed {
   readonly session: FeedSession;
   readonly follower: () => WriteSubscription | undefined;
+  /** The size of the session after its last page. */
+  bytes: number;
 }
 
 /**
  * The open feed sessions of a store, one per reader and region. A session that is not polled for a minute is dropped,
- * and the next request of its reader opens a new one.
+ * and the next request of its reader opens a new one. So is the largest session while all of them exceed `feedBytes`.
  */
 export class RegionFeeds {
   private readonly regions: RegionAccess;
   private readonly open = new Map<string, OpenFeed>();
+  private bytes = 0;
 
   constructor(private readonly environment: RegionFeedsEnvironment) {
     this.regions = new RegionAccess(environment.store);
+  }
+
+  /** Answers a request from its session. See `session` for the name. */
+  async page(name: string, request: FeedRequest, caller: Caller | undefined): Promise<ChangesPage> {
+    const session = this.session(name, request);
+    const page = await session.next(request.from, caller);
+    const feed = this.open.get(name);
+    if (feed?.session !== session) return page;
+    this.bytes -= feed.bytes;
+    // A transaction of any size must be able to pass, so a session does not count while it is in the middle of one.
+    feed.bytes = page.hasMore ? 0 : session.bytes;
+    this.bytes += feed.bytes;
+    while (this.bytes > (this.environment.feedBytes ?? Infinity))
+      this.forget([...this.open].reduce((max, next) => (next[1].bytes > max[1].bytes ? next : max))[0]);
+    return page;
   }
 
   /**
@@ -55,15 +77,27 @@ export class RegionFeeds {
       return known.session;
     }
     this.forget(name);
-    const opened: OpenFeed = this.start(request, () => this.open.get(name) === opened && this.open.delete(name));
+    const opened: OpenFeed = this.start(request, () => this.open.get(name) === opened && this.remove(name));
     this.open.set(name, opened);
     return opened.session;
   }
 
   forget(name: string): void {
     this.open.get(name)?.follower()?.lose();
+    this.remove(name);
+  }
+
+  private remove(name: string): void {
+    this.bytes -= this.open.get(name)?.bytes ?? 0;
     this.open.delete(name);
   }
+
+  /** The sessions share half of the limit for their windows. The other half is for sessions that open later. */
+  private readonly windowBytes = (): number =>
+    (this.environment.feedBytes ?? Infinity) / 2 / Math.max(2, this.open.size);
+
+  /** A reader may drop the later part of a page and ask for it again, so a page is smaller than a window. */
+  private readonly pageBytes = (): number => Math.min(PAGE_BYTES, this.windowBytes() / 4);
 
   /** @param onLost is called when the session can no longer follow the region, so that its buffers can be freed */
   private start({ header, range, from, skipsCopies }: FeedRequest, onLost: () => void): OpenFeed {
@@ -86,8 +120,10 @@ export class RegionFeeds {
     };
     const host: RegionFeedHost = { timestamp, read };
     // The reader may have received only some of the changes at `from.timestamp`, so start just before it.
-    const session = new FeedSession(new RegionFeed(host, { from: from.timestamp - 1n, skipsCopies }), from);
-    return { session, follower: () => follower };
+    const options = { from: from.timestamp - 1n, skipsCopies };
+    const isBounded = this.environment.feedBytes !== undefined;
+    const feed = isBounded ? new WindowedFeed(host, options, this.windowBytes) : new RegionFeed(host, options);
+    return { session: new FeedSession(feed, from, this.pageBytes), follower: () => follower, bytes: 0 };
   }
 
   /** The feed looks up the values of the applied batches, which may be newer than the confirmed snapshot. */

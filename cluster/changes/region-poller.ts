@@ -1,4 +1,3 @@
-import type { ChangeMerger } from '#labs/lab6c/change-merger';
 import type { RegionRequests } from '#cluster/client/region-requests';
 import { isBelowSafePoint } from '#cluster/client/request-refused';
 import { EMPTY_BYTES, compareBytes, equalBytes } from '#kit/bytes';
@@ -9,6 +8,7 @@ import { intersection } from '#kit/store/key-range';
 import { type ChangedKey, ChangesRequest } from '#kit/wire/kvrpc';
 import type { Region } from '#kit/wire/meta';
 
+import type { BoundedMerger } from './bounded-merger';
 import { afterChange, afterTimestamp } from './change-position';
 
 export interface RegionPollerOptions {
@@ -23,17 +23,45 @@ export interface RegionPollerOptions {
 
 type BoundedRange = KeyRange & { readonly start: Uint8Array };
 
+/** The number of regions that are asked at the same time. It bounds the answers in flight. */
+const REQUESTS_MAX = 16;
+
 /** Asks the regions of a feed for their changes, and gives the answers to the merger. */
 export class RegionPoller {
+  /** Whether a region has not answered in this poll. */
+  private hasMissed = false;
+
   constructor(
     private readonly options: RegionPollerOptions,
-    private readonly merger: ChangeMerger,
+    private readonly merger: BoundedMerger,
   ) {}
 
-  /** Polls every region once, in parallel. A region that does not answer is skipped. */
+  /**
+   * Polls every region once, several in parallel. After a region has not answered, no further ones are begun: the feed
+   * cannot pass that region, and each of them could take a whole timeout.
+   */
   async read(): Promise<void> {
     const starts = await this.regionStarts();
-    await Promise.all(starts.map((start, i) => this.readFrom(start, starts[i + 1] ?? this.options.range.end)));
+    const ranges = starts.map((start, i): BoundedRange => {
+      const end = starts[i + 1] ?? this.options.range.end;
+      return { start, ...(end && { end }) };
+    });
+    const waiting = (ranges.length > REQUESTS_MAX ? this.slowestFirst(ranges) : ranges).values();
+    const work = async (): Promise<void> => {
+      for (const range of waiting) if (!this.hasMissed && !this.merger.skips(range)) await this.readFrom(range);
+    };
+    this.hasMissed = false;
+    this.merger.beginPoll();
+    // An answer must not arrive during the next poll, so an error waits for the other requests.
+    const results = await Promise.allSettled(Array.from({ length: REQUESTS_MAX }, work));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+
+  private slowestFirst(ranges: readonly BoundedRange[]): BoundedRange[] {
+    return ranges
+      .map((range) => ({ range, resolved: this.merger.resolvedIn(range) }))
+      .sort((left, right) => Number(left.resolved - right.resolved))
+      .map(({ range }) => range);
   }
 
   /**
@@ -52,20 +80,27 @@ export class RegionPoller {
     return starts;
   }
 
-  private async readFrom(start: Uint8Array, end: Uint8Array | undefined): Promise<void> {
+  private async readFrom({ start, end }: BoundedRange): Promise<void> {
     for (
       let next: Uint8Array | undefined = start;
       next !== undefined && (end === undefined || compareBytes(next, end) < 0);
     )
       next = await this.readRegion(next).catch((error: unknown) => {
+        this.miss();
         // The reader compares its position with the safe point after each poll, and reports where it can continue.
         if (isBelowSafePoint(error)) return undefined;
         throw error;
       });
   }
 
+  private miss(): undefined {
+    this.hasMissed = true;
+    this.merger.miss();
+  }
+
   /**
-   * Reads all pages of changes from the region that contains `start`, for the keys from `start` on.
+   * Reads changes from the region that contains `start`, for the keys from `start` on. It reads one page, and further
+   * ones only to complete the first transaction.
    * @returns the end of the range that was read; `undefined` if the region does not answer, or if the range has no end
    */
   private async readRegion(start: Uint8Array): Promise<Uint8Array | undefined> {
@@ -76,7 +111,7 @@ export class RegionPoller {
       const reply = await this.options.requests.send('kvChanges', lockKey(start), (context, region) => {
         const current = this.rangeIn(region, start);
         if (range === undefined || !isSame(range, current))
-          [range, from, changes] = [current, afterTimestamp(this.merger.resolvedIn({ ...current })), []];
+          [range, from, changes] = [current, afterTimestamp(this.merger.resolvedIn(current)), []];
         const { feedId, skipsCopies: skipCopies } = this.options;
         const keys = { startKey: current.start, endKey: current.end ?? EMPTY_BYTES };
         return ChangesRequest.create({
@@ -88,18 +123,15 @@ export class RegionPoller {
           skipCopies,
         });
       });
-      if (reply.kind !== 'answered') return undefined;
+      if (reply.kind !== 'answered') return this.miss();
       const { response } = reply;
       for (const change of response.changes) changes.push(decodeChange(change));
-      if (response.hasMore) from = afterChange(changes.at(-1)!);
+      const last = changes.at(-1)!;
+      if (response.hasMore && last.commitTimestamp === changes[0]!.commitTimestamp) from = afterChange(last);
       else {
         // A new session between two pages can have an earlier resolved timestamp. The next poll repeats what is later.
-        const resolved = response.resolvedVersion;
-        // The merger may keep the range and change it, so it gets a copy.
-        this.merger.add(
-          { ...range! },
-          { changes: changes.filter((change) => change.commitTimestamp <= resolved), resolved },
-        );
+        const resolved = response.hasMore ? last.commitTimestamp - 1n : response.resolvedVersion;
+        this.merger.add(range!, { changes: changes.filter((change) => change.commitTimestamp <= resolved), resolved });
         return range!.end;
       }
     }
