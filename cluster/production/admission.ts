@@ -1,12 +1,16 @@
 /**
  * Admission control. A request can wait in many queues of a store: for a latch, at the read barrier, behind other large
  * commands, or for a quorum. One limit on the bytes of all requests in progress bounds all of these queues.
+ * The size of an answer is not known in advance, so reads are also counted while they run: see `ReadBudget`.
  */
 import type { Caller } from '#cluster/services/caller';
 import { methodNames } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
 import { notLeader, staleCommand } from '#kit/store/region-errors';
 import type { RegionError } from '#kit/wire/error';
+
+import { ReadBudget } from './read-budget';
+import { RequestBudget } from './request-budget';
 
 /** The limits for large and for small requests. They are separate, so that large values cannot keep commits out. */
 const LARGE_BYTES_MAX = 96 * 1024 * 1024;
@@ -17,6 +21,9 @@ const SMALL_REQUEST_BYTES_MAX = 64 * 1024;
 const REQUEST_BYTES = 2 * 1024;
 const KEY_BYTES = 128;
 
+/** The methods whose answers have values. They change nothing, so they can be refused at any point. */
+const READS: readonly (keyof StoreMethods)[] = ['rawGet', 'rawScan', 'kvGet', 'kvScan', 'coprocessor'];
+
 /** The clients of all releases retry after this region error, because it says that the request had no effect. */
 export const BUSY: RegionError = {
   ...staleCommand(),
@@ -26,60 +33,41 @@ export const BUSY: RegionError = {
 type Request = StoreMethods[keyof StoreMethods]['request'];
 type Handle = (request: Request, caller?: Caller) => Promise<unknown>;
 
-/**
- * The bytes of the requests in progress. A region gets another request only while it uses less than is still free
- * (dynamic thresholds: Choudhury and Hahne, 1998). So a region that is stuck takes about half of the limit, the next
- * one a quarter, and so on. A region without a request in progress gets one even then, up to twice the limit.
- */
-class RequestBudget {
-  private readonly usedByRegion = new Map<number, number>();
-
-  private freeBytes: number;
-
-  constructor(private readonly limitBytes: number) {
-    this.freeBytes = limitBytes;
-  }
-
-  /** The size of a request does not decide whether it is admitted. Otherwise small ones could starve a large one. */
-  tryAcquire(regionId: number, bytes: number): boolean {
-    const used = this.usedByRegion.get(regionId) ?? 0;
-    if (this.freeBytes <= (used === 0 ? -this.limitBytes : used)) return false;
-    this.usedByRegion.set(regionId, used + bytes);
-    this.freeBytes -= bytes;
-    return true;
-  }
-
-  release(regionId: number, bytes: number): void {
-    const used = this.usedByRegion.get(regionId)! - bytes;
-    if (used === 0) this.usedByRegion.delete(regionId);
-    else this.usedByRegion.set(regionId, used);
-    this.freeBytes += bytes;
-  }
-}
-
 /** Wraps the handlers of a store, so that they answer with a region error while too many bytes are in progress. */
 export function withAdmission(
   calls: Partial<StoreCalls>,
   store: { leaderTerm(regionId: number): number | undefined },
 ): Partial<StoreCalls> {
   const [small, large] = [new RequestBudget(SMALL_BYTES_MAX), new RequestBudget(LARGE_BYTES_MAX)];
+  const reads = new ReadBudget();
   // A store that has lost its regions can still be full of their writes. Its clients must try the other stores.
   const refusalFor = (regionId: number): RegionError =>
     store.leaderTerm(regionId) === undefined ? notLeader(regionId, undefined) : BUSY;
-  const admitted =
-    (method: keyof StoreMethods): Handle =>
-    async (request, caller) => {
+  const admitted = (method: keyof StoreMethods): Handle => {
+    const isRead = READS.includes(method);
+    const refused = (regionId: number): unknown =>
+      STORE_METHODS[method].response.create({ regionError: refusalFor(regionId) });
+    return async (request, caller) => {
       const bytes = requestBytes(request);
       const regionId = request.context?.regionId ?? 0;
       const budget = bytes <= SMALL_REQUEST_BYTES_MAX ? small : large;
-      if (!budget.tryAcquire(regionId, bytes))
-        return STORE_METHODS[method].response.create({ regionError: refusalFor(regionId) });
+      if (!budget.tryAcquire(regionId, bytes)) return refused(regionId);
+      const read = isRead ? reads.begin(regionId, caller, 'limit' in request && request.limit > 1) : undefined;
       try {
-        return await (calls[method] as Handle)(request, caller);
+        const response = await (calls[method] as Handle)(request, read ?? caller);
+        // A solution's handler may have caught the error of its reader.
+        read?.throwIfStopped();
+        return response;
+      } catch (error) {
+        if (read?.isRefused === true) return refused(regionId);
+        read?.throwIfStopped();
+        throw error;
       } finally {
+        read?.release();
         budget.release(regionId, bytes);
       }
     };
+  };
   const methods = methodNames(STORE_METHODS).filter((method) => calls[method] !== undefined);
   return Object.fromEntries(methods.map((method) => [method, admitted(method)]));
 }

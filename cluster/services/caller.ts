@@ -1,3 +1,4 @@
+import type { StorageReader } from '#kit/storage';
 import { Unavailable } from '#kit/unavailable';
 
 /** The client of a request, as a store sees it. It **leaves** when its deadline passes or its connection closes. */
@@ -8,6 +9,27 @@ export interface Caller {
    * @returns a function that removes the listener
    */
   onLeave(listener: () => void): () => void;
+  /** Whether so many earlier answers wait for this client that a further large one would be dropped. */
+  readonly isBacklogged?: boolean;
+  /** Present if the store limits the bytes that requests read. */
+  readonly meter?: ReadMeter;
+}
+
+/** Counts the bytes that one request has read. */
+export interface ReadMeter {
+  /** Wraps the request's reader. Its reads fail if the store has no room for them. */
+  watch(reader: StorageReader): StorageReader;
+  /** Says that the request no longer holds what it has read so far. */
+  release(): void;
+}
+
+/** The error of a scan whose answer could not be sent. Clients recognize the words "larger than", and ask for less. */
+export class AnswerTooLarge extends Error {
+  override readonly name = 'AnswerTooLarge';
+
+  constructor(maxBytes: number) {
+    super(`the response is larger than ${maxBytes} bytes`);
+  }
 }
 
 /** The error of a request that was dropped before it had any effect. */

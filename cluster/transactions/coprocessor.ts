@@ -1,4 +1,5 @@
 import { KeySpace } from '#cluster/keys/key-space';
+import type { ReadMeter } from '#cluster/services/caller';
 import type { KeyRange, KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { nextUserKey } from '#kit/mvcc/keys';
@@ -61,12 +62,14 @@ const RECORDS_MAX = 16_384;
 /**
  * Passes the entries of the requested ranges, from one snapshot, to the coprocessor. If the scan meets a lock, the
  * response contains only that lock.
+ * @param meter counts one batch of entries at a time, because a computation keeps little of the earlier ones
  */
 export function compute(
   store: MvccStore,
   request: ComputeRequest,
   coprocessor: Coprocessor,
   runtime?: ComputationRuntime,
+  meter?: ReadMeter,
 ): Promise<ComputeResponse> {
   const { data, startTs, pagingSize, isDescending } = request;
   const keys = new KeySpace(coprocessor.keyPrefix);
@@ -84,6 +87,7 @@ export function compute(
         for await (const part of entriesOfRegion(transaction, range, isDescending)) {
           for (const { error } of part.entries) if (error?.locked !== undefined) throw new LockMet(error.locked);
           yield part.entries.map((pair) => keys.entry(pair));
+          if (part.rest !== undefined) meter?.release();
           left -= part.records;
           if (left > 0 || part.rest === undefined) continue;
           end = isDescending ? part.rest.end : part.rest.start;

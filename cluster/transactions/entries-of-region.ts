@@ -42,6 +42,7 @@ export async function* entriesOfRegion(
     const part: ReadPart = await (isDescending ? lastPart : firstPart)(transaction, rest, size);
     yield part;
     rest = part.rest;
+    if (isDescending) size = part.records;
   }
 }
 
@@ -68,7 +69,10 @@ async function lastPart(
   const record = await nthOf(versions, records).finally(() => versions.close());
   const boundary = record && decodeUserKey(record.key);
   const request = { startKey: boundary ?? start, limit: NO_LIMIT, version: transaction.startTimestamp };
-  const { pairs } = await kvScan(onlyReading(transaction, end), request);
+  const { pairs, resumeKey } = await (records === 1 ? kvScan : boundedScan)(onlyReading(transaction, end), request);
+  // The values are too large for one batch. The last keys must come first, so the scan begins again with fewer.
+  if (resumeKey !== undefined && compareBytes(resumeKey, end) < 0)
+    return lastPart(transaction, { start, end }, Math.max(1, Math.min(records >> 1, pairs.length - 1)));
   return { entries: pairs.toReversed(), records, rest: boundary && { start, end: boundary } };
 }
 

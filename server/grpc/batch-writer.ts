@@ -16,7 +16,11 @@ export class BatchWriter {
   private isScheduled = false;
   private isBlocked = false;
 
-  constructor(private readonly stream: MessageStream) {
+  /** @param emptied is called when the stream has taken all messages */
+  constructor(
+    private readonly stream: MessageStream,
+    private readonly emptied?: () => void,
+  ) {
     stream.on('drain', () => {
       this.isBlocked = false;
       this.flush();
@@ -54,6 +58,7 @@ export class BatchWriter {
       this.queuedBytes -= batch.length;
       this.isBlocked = !this.stream.write(batch);
     }
+    if (this.queue.length === 0) this.emptied?.();
   }
 }
 

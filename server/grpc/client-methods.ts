@@ -2,6 +2,7 @@ import { type sendUnaryData, type Server, status } from '@grpc/grpc-js';
 import { TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { methodNames } from '#cluster/services/method-table';
 import { type RawCalls, STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
+import type { AnswerBacklogs } from './answer-backlogs';
 import { serviceDefinition } from './grpc-adapters';
 import { unaryHandlers } from './unary-handler';
 
@@ -16,7 +17,7 @@ export function addRawService(server: Server, calls: RawCalls): void {
 /**
  * Handlers for the whole service: the methods in `calls` are served, all others answer UNIMPLEMENTED with the reason.
  */
-export function clientMethods(calls: Partial<StoreCalls>) {
+export function clientMethods(calls: Partial<StoreCalls>, backlogs?: AnswerBacklogs) {
   const names = methodNames(STORE_METHODS);
   const later = Object.fromEntries(names.map((name) => [name, addedBy(name, STORE_METHODS[name].part)]));
   return {
@@ -26,7 +27,7 @@ export function clientMethods(calls: Partial<StoreCalls>) {
     batchRaft: addedBy('batchRaft', 'lab2b'),
     snapshot: addedBy('snapshot', 'lab2c'),
     coprocessor: unimplemented('this store has no coprocessor: read the entries, and compute at the client'),
-    ...unaryHandlers(names, calls),
+    ...unaryHandlers(names, calls, backlogs),
   };
 }
 

@@ -9,6 +9,8 @@ import { AnswerBatch, type RawGetRequest, RawGetResponse, RawPutRequest, RawPutR
 import { CommandStream } from './client/command-stream';
 import { GrpcConnection } from './client/grpc-connection';
 import { startStoreServer } from './serve/serve';
+import { AnswerBacklogs } from './answer-backlogs';
+import { unaryHandler } from './unary-handler';
 import { CommandServer } from './serve/serve-commands';
 
 const HOUR = 3_600_000;
@@ -64,7 +66,7 @@ test('the callers of a connection leave when it closes', async () => {
   expect(left).toHaveBeenCalledTimes(2);
 });
 
-test('a store keeps at most 64 MiB of answers for a client that does not read, and stops reading from it', async () => {
+test('a store keeps at most 32 MiB of answers for a client that does not read, and stops reading from it', async () => {
   const lane = new FullLane();
   const response = { ...RawGetResponse.create(), value: new Uint8Array(MIB) };
   const commands = new CommandServer(lane, { rawGet: async () => response });
@@ -79,7 +81,51 @@ test('a store keeps at most 64 MiB of answers for a client that does not read, a
     answers.length,
     answers.filter(({ response }) => !RawGetResponse.decode(response).regionError).length,
     lane.isPaused,
-  ]).toEqual([100, 64, false]);
+  ]).toEqual([100, 32, false]);
+});
+
+test('clients that do not read share one limit, which a closed connection frees', async () => {
+  const backlogs = new AnswerBacklogs();
+  const response = { ...RawGetResponse.create(), value: new Uint8Array(MIB) };
+  const requests = Array.from({ length: 40 }, (_, id) => ({ id, method: 'rawGet', request: new Uint8Array(0) }));
+  const servers: CommandServer[] = [];
+  /** @returns the number of values that wait for a new client */
+  const connect = async (): Promise<number> => {
+    let values = 0;
+    const rawGet = async (_: RawGetRequest, caller?: Caller) =>
+      caller!.isBacklogged === true ? RawGetResponse.create() : (values++, response);
+    const server = new CommandServer(new FullLane(), { rawGet }, backlogs);
+    servers.push(server);
+    for (const request of requests) {
+      server.receive({ commands: [request] });
+      await settle();
+    }
+    return values;
+  };
+  const counts: number[] = [];
+  for (let i = 0; i < 8; i++) counts.push(await connect());
+  // Each lane has also taken one answer.
+  expect(counts).toEqual([33, 17, 9, 5, 3, 2, 2, 2]);
+  for (const server of servers) server.hangUp();
+  expect(await connect()).toBe(33);
+});
+
+test('the responses of unary calls count for their connection until the calls have closed', async () => {
+  const handle = jest.fn(async (_: unknown, caller: Caller) => ({
+    kvs: caller.isBacklogged === true ? [] : [{ value: new Uint8Array(MIB) }],
+  }));
+  const handler = unaryHandler('rawScan', handle, new AnswerBacklogs());
+  const calls: EventEmitter[] = [];
+  const isServed = (peer: string): Promise<boolean> => {
+    const call = Object.assign(new EventEmitter(), { getPeer: () => peer });
+    calls.push(call);
+    return new Promise((resolve) => handler(call as never, (_, response) => resolve(response!.kvs.length > 0)));
+  };
+  let served = 0;
+  for (let i = 0; i < 40; i++) served += Number(await isServed('a'));
+  expect([served, await isServed('b'), await isServed('a')]).toEqual([32, true, false]);
+  for (const call of calls) call.emit('cancelled');
+  expect(await isServed('a')).toBe(true);
 });
 
 test('a client does not send the requests that have expired while the store did not read', async () => {

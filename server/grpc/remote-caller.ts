@@ -9,6 +9,7 @@ export class Hangup {
   readonly listeners = new Set<() => void>();
 
   happen(): void {
+    if (this.hasHappened) return;
     this.hasHappened = true;
     // The last request goes first. Otherwise the end of each one would start its successor in a queue.
     for (const listener of [...this.listeners].reverse()) if (this.listeners.has(listener)) listener();
@@ -20,16 +21,24 @@ export class RemoteCaller implements Caller {
   /** A value of `performance.now()`. */
   private readonly deadline: number;
 
-  /** @param timeoutMs how long the client waits from now on. Default: without an end */
+  /**
+   * @param timeoutMs how long the client waits from now on. Default: without an end
+   * @param backlog the answers that wait for this client
+   */
   constructor(
     private readonly hangup: Hangup,
     timeoutMs = Infinity,
+    private readonly backlog?: { readonly isFull: boolean },
   ) {
     this.deadline = performance.now() + Math.min(timeoutMs, WAIT_MS_MAX);
   }
 
   get hasLeft(): boolean {
     return this.hangup.hasHappened || performance.now() >= this.deadline;
+  }
+
+  get isBacklogged(): boolean {
+    return this.backlog?.isFull === true;
   }
 
   onLeave(listener: () => void): () => void {

@@ -1,24 +1,33 @@
 import { type handleUnaryCall, type sendUnaryData, status, type UntypedServiceImplementation } from '@grpc/grpc-js';
-import type { Caller } from '#cluster/services/caller';
+import { AnswerTooLarge, type Caller } from '#cluster/services/caller';
 import { type ErrorCode, NotImplemented, TypeKVError, errorText } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 
+import type { AnswerBacklogs } from './answer-backlogs';
 import type { Outcome } from './grpc-adapters';
 import { Hangup, RemoteCaller } from './remote-caller';
 
 /**
  * Makes a grpc-js handler from an async function. If the function throws, rejects, or completes without a response, the
  * client gets an error status, and the server keeps running.
+ * @param backlogs counts each response until it is sent
  */
 export function unaryHandler<Request, Response>(
   method: string,
   handle: (request: Request, caller: Caller) => Promise<Response>,
+  backlogs?: AnswerBacklogs,
 ): handleUnaryCall<Request, Response> {
   return (call, callback) => {
-    // grpc-js also cancels a call when its deadline passes.
+    // grpc-js also cancels a call when its deadline passes, and when its stream closes after the response.
     const hangup = new Hangup();
     call.on('cancelled', () => hangup.happen());
-    void answer(method, () => handle(call.request, new RemoteCaller(hangup)), callback);
+    const backlog = backlogs?.ofCall(call.getPeer(), hangup);
+    const respond = async (): Promise<Response> => {
+      const response = await handle(call.request, new RemoteCaller(hangup, Infinity, backlog));
+      backlog?.add(response);
+      return response;
+    };
+    void answer(method, respond, callback);
   };
 }
 
@@ -26,12 +35,13 @@ export function unaryHandler<Request, Response>(
 export function unaryHandlers<Name extends string>(
   names: readonly Name[],
   calls: { readonly [Method in Name]?: (request: never, caller: Caller) => Promise<unknown> },
+  backlogs?: AnswerBacklogs,
 ): UntypedServiceImplementation {
   const present = names.filter((name) => calls[name] !== undefined);
   return Object.fromEntries(
     present.map((name) => [
       name,
-      unaryHandler(name, (request: unknown, caller) => calls[name]!(request as never, caller)),
+      unaryHandler(name, (request: unknown, caller) => calls[name]!(request as never, caller), backlogs),
     ]),
   );
 }
@@ -80,6 +90,7 @@ export function statusOfError(error: unknown): ErrorStatus {
 const CODES: Readonly<Record<string, status>> = {
   [NotImplemented.name]: status.UNIMPLEMENTED,
   [Unavailable.name]: status.UNAVAILABLE,
+  [AnswerTooLarge.name]: status.RESOURCE_EXHAUSTED,
 };
 
 const INVALID_REQUEST: readonly ErrorCode[] = ['InvalidArgument', 'KeyTooLarge', 'UnknownColumnFamily'];

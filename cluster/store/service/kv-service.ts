@@ -52,7 +52,7 @@ export class KvService {
     this.regions = new RegionAccess(store);
   }
 
-  rawGet(request: RawGetRequest): Promise<RawGetResponse> {
+  rawGet(request: RawGetRequest, caller?: Caller): Promise<RawGetResponse> {
     const refused = (regionError: RegionError): RawGetResponse => ({
       regionError: this.withRegionOfKey(regionError, request.key),
       error: '',
@@ -65,10 +65,11 @@ export class KvService {
       check,
       (storage) => rawGet(storage, request),
       refused,
+      caller,
     );
   }
 
-  rawScan(request: RawScanRequest): Promise<RawScanResponse> {
+  rawScan(request: RawScanRequest, caller?: Caller): Promise<RawScanResponse> {
     const refused = (regionError: RegionError): RawScanResponse => ({
       regionError: this.withRegionOfKey(regionError, request.startKey),
       error: '',
@@ -80,6 +81,7 @@ export class KvService {
       check,
       (storage) => rawScan(storage, request),
       refused,
+      caller,
     );
   }
 
@@ -115,14 +117,14 @@ export class KvService {
     check: (reader: RegionReader) => void,
     read: (storage: Storage) => Promise<Response>,
     refused: (error: RegionError) => Response,
+    caller: Caller | undefined,
   ): Promise<Response> {
     return orRefused(async () => {
       const { reader } = await this.regions.snapshot(header);
       try {
         check(reader);
-        return await read(
-          new RegionStorage(() => refuseToWrite(), this.end === undefined ? reader : endingAt(this.end, reader)),
-        );
+        const raw = this.end === undefined ? reader : endingAt(this.end, reader);
+        return await read(new RegionStorage(() => refuseToWrite(), caller?.meter?.watch(raw) ?? raw));
       } finally {
         reader.close();
       }

@@ -5,6 +5,7 @@ import type { MethodMessages } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { AnswerBatch, type Command, type CommandBatch } from '#kit/wire/kvrpc';
+import { AnswerBacklogs, type Backlog } from '#server/grpc/answer-backlogs';
 import { BatchWriter, type MessageStream } from '#server/grpc/batch-writer';
 import { encodeMessage } from '#server/grpc/encode-message';
 import { asBytes } from '#server/grpc/grpc-adapters';
@@ -16,11 +17,9 @@ import { outcomeOf, statusOfError } from '#server/grpc/unary-handler';
 const MAX_UNANSWERED = 4_096;
 
 /**
- * The limit of the answers that wait for a client which does not read them, in bytes. Above it, the stream is not read,
- * and large responses to earlier requests become region errors. Such a request has written nothing, so the client
- * repeats it.
+ * While the backlog of a stream is full, the stream is not read, and larger responses to earlier requests become region
+ * errors. Such a request has written nothing, so the client repeats it.
  */
-const MAX_UNSENT_BYTES = 64 * 1024 * 1024;
 const SMALL_RESPONSE_BYTES = 1024;
 
 type Answer = AnswerBatch['answers'][number];
@@ -35,17 +34,23 @@ export interface CommandLane extends MessageStream {
 /** Answers the requests of one lane, each as soon as it is done. */
 export class CommandServer {
   private readonly writer: BatchWriter;
+  private readonly backlog: Backlog;
   private readonly hangup = new Hangup();
   private unanswered = 0;
   private isPaused = false;
   private isEnding = false;
 
-  /** @param calls missing methods are UNIMPLEMENTED */
+  /**
+   * @param calls missing methods are UNIMPLEMENTED
+   * @param backlogs those of all clients of the store
+   */
   constructor(
     private readonly lane: CommandLane,
     private readonly calls: Partial<StoreCalls>,
+    backlogs = new AnswerBacklogs(),
   ) {
-    this.writer = new BatchWriter(lane);
+    this.writer = new BatchWriter(lane, () => this.applyBackpressure());
+    this.backlog = backlogs.open();
     lane.on('drain', () => this.applyBackpressure());
   }
 
@@ -58,6 +63,7 @@ export class CommandServer {
   /** Called when the client is gone. Drops its requests that still wait in a queue. */
   hangUp(): void {
     this.hangup.happen();
+    this.applyBackpressure();
   }
 
   /** Ends the lane after the requests in progress, but at the latest after `graceMs`. */
@@ -69,20 +75,18 @@ export class CommandServer {
   }
 
   private async answer(command: Command): Promise<void> {
-    let answer = await answerOf(this.calls, command, new RemoteCaller(this.hangup, command.timeoutMs));
-    if (this.isBacklogged && answer.response.length > SMALL_RESPONSE_BYTES) answer = busy(command);
-    this.writer.add(encodeMessage(AnswerBatch, { answers: [answer] }), this.unanswered === 1);
+    let answer = await answerOf(this.calls, command, new RemoteCaller(this.hangup, command.timeoutMs, this.backlog));
+    if (this.backlog.isFull && answer.response.length > SMALL_RESPONSE_BYTES) answer = busy(command);
+    if (!this.hangup.hasHappened)
+      this.writer.add(encodeMessage(AnswerBatch, { answers: [answer] }), this.unanswered === 1);
     this.unanswered--;
     this.applyBackpressure();
     this.endIfDone();
   }
 
-  private get isBacklogged(): boolean {
-    return this.writer.queuedBytes >= MAX_UNSENT_BYTES;
-  }
-
   private applyBackpressure(): void {
-    const isFull = this.unanswered >= MAX_UNANSWERED || this.isBacklogged;
+    this.backlog.resize(this.hangup.hasHappened ? 0 : this.writer.queuedBytes);
+    const isFull = this.unanswered >= MAX_UNANSWERED || this.backlog.isFull;
     if (isFull === this.isPaused) return;
     this.isPaused = isFull;
     if (isFull) this.lane.pause();

@@ -14,6 +14,7 @@ import { concatBytes } from '#kit/bytes';
 import { errorText, TypeKVError } from '#kit/errors';
 import { CommandBatch, type RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 import { BatchRaftMessage, Done, type RaftMessage, type SnapshotChunk } from '#kit/wire/raft-server';
+import { AnswerBacklogs } from '#server/grpc/answer-backlogs';
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
@@ -51,6 +52,7 @@ export class StoreService {
   /** For each open stream of commands or Raft messages, a function that ends it. */
   private readonly open = new Set<(graceMs: number) => void>();
   private readonly calls: Partial<StoreCalls>;
+  private readonly backlogs = new AnswerBacklogs();
 
   constructor(
     private readonly handlers: StoreHandlers,
@@ -68,7 +70,7 @@ export class StoreService {
 
   addTo(server: Server): void {
     server.addService(SERVED, {
-      ...clientMethods(this.calls),
+      ...clientMethods(this.calls, this.backlogs),
       commands: (call: ServerDuplexStream<CommandBatch, Uint8Array>) => this.takeCommands(call),
       raft: (call: ServerReadableStream<RaftMessage, Done>, done: sendUnaryData<Done>) =>
         this.takeMessages(call, done, (message) => [message]),
@@ -92,14 +94,14 @@ export class StoreService {
   }
 
   private takeCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>): void {
-    const commands = new CommandServer(call, this.calls);
+    const commands = new CommandServer(call, this.calls, this.backlogs);
     const end = (graceMs: number): void => commands.end(graceMs);
     this.open.add(end);
     call.on('data', (batch: CommandBatch) => commands.receive(batch)).on('end', () => commands.end());
     call.on('error', () => commands.hangUp()).on('cancelled', () => commands.hangUp());
     call.on('finish', () => this.open.delete(end)).on('cancelled', () => this.open.delete(end));
     this.offers.offer(call, (frames) => {
-      const framed = new CommandServer(frames, this.calls);
+      const framed = new CommandServer(frames, this.calls, this.backlogs);
       const endFramed = (graceMs: number): void => framed.end(graceMs);
       this.open.add(endFramed);
       frames.on('close', () => this.open.delete(endFramed));

@@ -1,0 +1,70 @@
+import type { Hangup } from './remote-caller';
+
+/** The limit of the answers that wait for all clients of a store, in bytes. */
+const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
+
+/** A client can always have this many bytes, so that clients which do not read cannot block the others. */
+const BACKLOG_BYTES_MIN = 256 * 1024;
+
+/** The answers that wait for one client. */
+export class Backlog {
+  bytes = 0;
+
+  constructor(private readonly shared: { freeBytes: number }) {}
+
+  /** A client gets half of what the other clients leave, as a region does in `RequestBudget`. */
+  get isFull(): boolean {
+    return this.bytes >= Math.max(BACKLOG_BYTES_MIN, this.shared.freeBytes);
+  }
+
+  resize(bytes: number): void {
+    this.shared.freeBytes -= bytes - this.bytes;
+    this.bytes = bytes;
+  }
+}
+
+/** The part that one unary call has in the backlog of its connection. */
+interface CallBacklog {
+  readonly isFull: boolean;
+  add(response: unknown): void;
+}
+
+/** Counts the answers that a store has produced, and that have not left it yet. */
+export class AnswerBacklogs {
+  private readonly shared = { freeBytes: BACKLOG_BYTES_MAX };
+  /** The backlogs of unary calls, by the address and port of the client. None of them is empty. */
+  private readonly byPeer = new Map<string, Backlog>();
+
+  /** A backlog for a stream. Its owner resizes it to 0 at the end. */
+  open(): Backlog {
+    return new Backlog(this.shared);
+  }
+
+  /** The response of the call counts until `hangup` happens. */
+  ofCall(peer: string, hangup: Hangup): CallBacklog {
+    const { byPeer } = this;
+    return {
+      get isFull() {
+        return byPeer.get(peer)?.isFull === true;
+      },
+      add: (response) => {
+        const bytes = payloadBytes(response);
+        if (hangup.hasHappened || bytes === 0) return;
+        const backlog = byPeer.get(peer) ?? this.open();
+        byPeer.set(peer, backlog);
+        backlog.resize(backlog.bytes + bytes);
+        hangup.listeners.add(() => {
+          backlog.resize(backlog.bytes - bytes);
+          if (backlog.bytes === 0) byPeer.delete(peer);
+        });
+      },
+    };
+  }
+}
+
+/** The bytes of all keys, values and other binary fields in a message. */
+function payloadBytes(message: unknown): number {
+  if (ArrayBuffer.isView(message)) return message.byteLength;
+  if (typeof message !== 'object' || message === null) return 0;
+  return Object.values(message).reduce((bytes: number, field) => bytes + payloadBytes(field), 0);
+}
