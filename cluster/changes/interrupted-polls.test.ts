@@ -39,9 +39,10 @@ class Feed {
     });
   }
 
-  async prewrite(name: string, fields: Partial<PrewriteRequest>, bytes = 1): Promise<void> {
-    const mutations = [{ op: Op.Put, key: bytesOf(name), value: new Uint8Array(bytes) }];
-    const request = { mutations, primaryLock: bytesOf(name), startVersion: await this.timestamp(), ...fields };
+  /** @param names each character is a key */
+  async prewrite(names: string, fields: Partial<PrewriteRequest>, bytes = 1): Promise<void> {
+    const mutations = [...names].map((name) => ({ op: Op.Put, key: bytesOf(name), value: new Uint8Array(bytes) }));
+    const request = { mutations, primaryLock: mutations[0]!.key, startVersion: await this.timestamp(), ...fields };
     await this.calls.kvPrewrite(PrewriteRequest.create(request));
   }
 
@@ -54,7 +55,7 @@ class Feed {
 test('a new leader with an earlier resolved timestamp, between two pages, repeats no change', async () => {
   const feed = new Feed(await MemoryStore.started());
   const startVersion = await feed.timestamp();
-  for (const key of 'ab') await feed.prewrite(key, { tryOnePc: true }, 3_000_000);
+  await feed.prewrite('ab', { tryOnePc: true }, 3_000_000);
   feed.afterPage = async () => {
     feed.afterPage = async () => undefined;
     await feed.prewrite('z', { startVersion });
@@ -64,7 +65,7 @@ test('a new leader with an earlier resolved timestamp, between two pages, repeat
   const commitVersion = await feed.timestamp();
   await feed.calls.kvCommit(CommitRequest.create({ startVersion, commitVersion, keys: [bytesOf('z')] }));
   await feed.poll();
-  expect(feed.transactions).toEqual(['a', 'b', 'z']);
+  expect(feed.transactions).toEqual(['ab', 'z']);
 });
 
 test('a commit between the snapshot of a poll and its answer is delivered', async () => {

@@ -119,6 +119,23 @@ test('a full store answers small gets, and does not read a large value again for
   expect(largeReads).toBeLessThanOrEqual(32 + 8);
 });
 
+test('the large gets of a client are refused while its backlog is long, and those in progress count for it', async () => {
+  const { calls, hold } = await started();
+  const backlog = {
+    readBytes: 0,
+    get isLong() {
+      return this.readBytes >= 3 * MIB;
+    },
+  };
+  const caller = { hasLeft: false, onLeave: () => () => undefined, backlog };
+  const open = hold();
+  const answers = times(10, () => calls.kvGet(GetRequest.create({ key: LARGE, version: 5n }), caller));
+  await settle();
+  open();
+  expect((await answers).filter(({ regionError }) => regionError === undefined).length).toBe(3);
+  expect(backlog.readBytes).toBe(0);
+});
+
 test('if scans fill the store together, some of them finish, and all bytes are released', async () => {
   const { calls } = await started();
   const spies = (['acquire', 'release'] as const).map((name) => jest.spyOn(RequestBudget.prototype, name));

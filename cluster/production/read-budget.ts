@@ -26,6 +26,9 @@ const ENGINE_READS_MAX = 8;
 
 const LARGE_KEYS_MAX = 65_536;
 
+/** No client sees this error. One instance saves the cost of a stack trace for each refusal. */
+const NO_ROOM = new Unavailable('the store has no room for the answer');
+
 export class ReadBudget {
   readonly bytes = new RequestBudget(READ_BYTES_MAX);
   /** Gets have their own slots, so that they do not wait for scans which read from the disk. */
@@ -53,6 +56,8 @@ export class MeteredRead implements Caller, ReadMeter {
   private stoppedBy: Error | undefined;
   private readBytes = 0;
   private countedBytes = 0;
+  /** Whether the request was counted once. Then the backlog of its client no longer stops it. */
+  private hasBegun = false;
 
   constructor(
     private readonly budget: ReadBudget,
@@ -83,7 +88,7 @@ export class MeteredRead implements Caller, ReadMeter {
 
   release(): void {
     if (this.countedBytes > 0) this.budget.bytes.release(this.regionId, this.countedBytes);
-    this.countedBytes = 0;
+    this.setCounted(0);
     this.readBytes = 0;
   }
 
@@ -118,7 +123,8 @@ export class MeteredRead implements Caller, ReadMeter {
   }
 
   private get hasRoom(): boolean {
-    return this.budget.bytes.hasRoom(this.regionId, this.countedBytes) && this.caller?.isBacklogged !== true;
+    if (!this.hasBegun && this.caller?.backlog?.isLong === true) return false;
+    return this.budget.bytes.hasRoom(this.regionId, this.countedBytes);
   }
 
   private count(key: Uint8Array, bytes: number): void {
@@ -128,7 +134,14 @@ export class MeteredRead implements Caller, ReadMeter {
     if (this.canAskForLess && this.readBytes > SCAN_BYTES_MAX) this.stop(new AnswerTooLarge(MAX_BATCH_BYTES));
     if (!this.hasRoom) this.refuse(bytes > SMALL_READ_BYTES ? key : undefined);
     this.budget.bytes.acquire(this.regionId, this.readBytes - this.countedBytes);
-    this.countedBytes = this.readBytes;
+    this.setCounted(this.readBytes);
+    this.hasBegun = true;
+  }
+
+  private setCounted(bytes: number): void {
+    const backlog = this.caller?.backlog;
+    if (backlog !== undefined) backlog.readBytes += bytes - this.countedBytes;
+    this.countedBytes = bytes;
   }
 
   private refuse(largeKey: Uint8Array | undefined): never {
@@ -136,7 +149,7 @@ export class MeteredRead implements Caller, ReadMeter {
     if (largeKeys.size === LARGE_KEYS_MAX) largeKeys.clear();
     if (largeKey !== undefined) largeKeys.add(crc32c(largeKey));
     this.isRefused = true;
-    this.stop(new Unavailable('the store has no room for the answer'));
+    this.stop(NO_ROOM);
   }
 
   /** The bytes are released at once. So if several scans fill the budget together, the last of them continues. */

@@ -9,10 +9,18 @@ export interface Caller {
    * @returns a function that removes the listener
    */
   onLeave(listener: () => void): () => void;
-  /** Whether so many earlier answers wait for this client that a further large one would be dropped. */
-  readonly isBacklogged?: boolean;
+  /** Present if answers have to cross a network. */
+  readonly backlog?: ClientBacklog | undefined;
   /** Present if the store limits the bytes that requests read. */
   readonly meter?: ReadMeter;
+}
+
+/** The answers that a client has not received yet. */
+export interface ClientBacklog {
+  /** Whether a further large answer should not be begun, because it would wait for too long. */
+  readonly isLong: boolean;
+  /** The bytes that the client's requests in progress have read. Their meters keep this number. */
+  readBytes: number;
 }
 
 /** Counts the bytes that one request has read. */

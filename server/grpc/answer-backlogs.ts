@@ -1,20 +1,31 @@
+import type { ClientBacklog } from '#cluster/services/caller';
+
 import type { Hangup } from './remote-caller';
 
 /** The limit of the answers that wait for all clients of a store, in bytes. */
-const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
+const STORE_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Behind a backlog of this size, attempts could time out on a slow network, and their answers would be wasted. */
+const LONG_BYTES = 8 * 1024 * 1024;
 
 /** A client can always have this many bytes, so that clients which do not read cannot block the others. */
-const BACKLOG_BYTES_MIN = 256 * 1024;
+const CLIENT_BYTES_MIN = 256 * 1024;
 
 /** The answers that wait for one client. */
-export class Backlog {
+export class Backlog implements ClientBacklog {
+  readBytes = 0;
+  /** The size of the answers that are complete. */
   bytes = 0;
 
   constructor(private readonly shared: { freeBytes: number }) {}
 
   /** A client gets half of what the other clients leave, as a region does in `RequestBudget`. */
   get isFull(): boolean {
-    return this.bytes >= Math.max(BACKLOG_BYTES_MIN, this.shared.freeBytes);
+    return this.bytes >= Math.max(CLIENT_BYTES_MIN, this.shared.freeBytes);
+  }
+
+  get isLong(): boolean {
+    return this.isFull || this.bytes + this.readBytes >= LONG_BYTES;
   }
 
   resize(bytes: number): void {
@@ -24,14 +35,13 @@ export class Backlog {
 }
 
 /** The part that one unary call has in the backlog of its connection. */
-interface CallBacklog {
-  readonly isFull: boolean;
+interface CallBacklog extends ClientBacklog {
   add(response: unknown): void;
 }
 
 /** Counts the answers that a store has produced, and that have not left it yet. */
 export class AnswerBacklogs {
-  private readonly shared = { freeBytes: BACKLOG_BYTES_MAX };
+  private readonly shared = { freeBytes: STORE_BYTES_MAX };
   /** The backlogs of unary calls, by the address and port of the client. None of them is empty. */
   private readonly byPeer = new Map<string, Backlog>();
 
@@ -44,8 +54,9 @@ export class AnswerBacklogs {
   ofCall(peer: string, hangup: Hangup): CallBacklog {
     const { byPeer } = this;
     return {
-      get isFull() {
-        return byPeer.get(peer)?.isFull === true;
+      readBytes: 0,
+      get isLong() {
+        return byPeer.get(peer)?.isLong === true;
       },
       add: (response) => {
         const bytes = payloadBytes(response);

@@ -6,12 +6,12 @@ import { EventEmitter } from 'node:events';
 import type { Caller } from '#cluster/services/caller';
 import { AnswerBatch, type RawGetRequest, RawGetResponse, RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 
+import { AnswerBacklogs } from './answer-backlogs';
 import { CommandStream } from './client/command-stream';
 import { GrpcConnection } from './client/grpc-connection';
 import { startStoreServer } from './serve/serve';
-import { AnswerBacklogs } from './answer-backlogs';
-import { unaryHandler } from './unary-handler';
 import { CommandServer } from './serve/serve-commands';
+import { unaryHandler } from './unary-handler';
 
 const HOUR = 3_600_000;
 const MIB = 1024 * 1024;
@@ -87,13 +87,13 @@ test('a store keeps at most 32 MiB of answers for a client that does not read, a
 test('clients that do not read share one limit, which a closed connection frees', async () => {
   const backlogs = new AnswerBacklogs();
   const response = { ...RawGetResponse.create(), value: new Uint8Array(MIB) };
-  const requests = Array.from({ length: 40 }, (_, id) => ({ id, method: 'rawGet', request: new Uint8Array(0) }));
+  const requests = Array.from({ length: 12 }, (_, id) => ({ id, method: 'rawGet', request: new Uint8Array(0) }));
   const servers: CommandServer[] = [];
   /** @returns the number of values that wait for a new client */
   const connect = async (): Promise<number> => {
     let values = 0;
     const rawGet = async (_: RawGetRequest, caller?: Caller) =>
-      caller!.isBacklogged === true ? RawGetResponse.create() : (values++, response);
+      caller!.backlog!.isLong ? RawGetResponse.create() : (values++, response);
     const server = new CommandServer(new FullLane(), { rawGet }, backlogs);
     servers.push(server);
     for (const request of requests) {
@@ -103,16 +103,16 @@ test('clients that do not read share one limit, which a closed connection frees'
     return values;
   };
   const counts: number[] = [];
-  for (let i = 0; i < 8; i++) counts.push(await connect());
+  for (let i = 0; i < 12; i++) counts.push(await connect());
   // Each lane has also taken one answer.
-  expect(counts).toEqual([33, 17, 9, 5, 3, 2, 2, 2]);
+  expect(counts).toEqual([9, 9, 9, 9, 9, 9, 9, 5, 3, 2, 2, 2]);
   for (const server of servers) server.hangUp();
-  expect(await connect()).toBe(33);
+  expect(await connect()).toBe(9);
 });
 
 test('the responses of unary calls count for their connection until the calls have closed', async () => {
   const handle = jest.fn(async (_: unknown, caller: Caller) => ({
-    kvs: caller.isBacklogged === true ? [] : [{ value: new Uint8Array(MIB) }],
+    kvs: caller.backlog!.isLong ? [] : [{ value: new Uint8Array(MIB) }],
   }));
   const handler = unaryHandler('rawScan', handle, new AnswerBacklogs());
   const calls: EventEmitter[] = [];
@@ -123,7 +123,7 @@ test('the responses of unary calls count for their connection until the calls ha
   };
   let served = 0;
   for (let i = 0; i < 40; i++) served += Number(await isServed('a'));
-  expect([served, await isServed('b'), await isServed('a')]).toEqual([32, true, false]);
+  expect([served, await isServed('b'), await isServed('a')]).toEqual([8, true, false]);
   for (const call of calls) call.emit('cancelled');
   expect(await isServed('a')).toBe(true);
 });

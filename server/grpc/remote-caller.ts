@@ -1,4 +1,4 @@
-import type { Caller } from '#cluster/services/caller';
+import type { Caller, ClientBacklog } from '#cluster/services/caller';
 
 /** The longest time that a request waits in the queues of a store, also if its client has set no deadline. */
 const WAIT_MS_MAX = 60_000;
@@ -21,24 +21,17 @@ export class RemoteCaller implements Caller {
   /** A value of `performance.now()`. */
   private readonly deadline: number;
 
-  /**
-   * @param timeoutMs how long the client waits from now on. Default: without an end
-   * @param backlog the answers that wait for this client
-   */
+  /** @param timeoutMs how long the client waits from now on. Default: without an end */
   constructor(
     private readonly hangup: Hangup,
     timeoutMs = Infinity,
-    private readonly backlog?: { readonly isFull: boolean },
+    readonly backlog?: ClientBacklog,
   ) {
     this.deadline = performance.now() + Math.min(timeoutMs, WAIT_MS_MAX);
   }
 
   get hasLeft(): boolean {
     return this.hangup.hasHappened || performance.now() >= this.deadline;
-  }
-
-  get isBacklogged(): boolean {
-    return this.backlog?.isFull === true;
   }
 
   onLeave(listener: () => void): () => void {
