@@ -119,7 +119,7 @@ test('a full store answers small gets, and does not read a large value again for
   expect(largeReads).toBeLessThanOrEqual(32 + 8);
 });
 
-test('the large gets of a client are refused while its backlog is long, and those in progress count for it', async () => {
+test('large gets are refused while the backlog of their client is long, counting those in progress', async () => {
   const { calls, hold } = await started();
   const backlog = {
     readBytes: 0,

@@ -53,8 +53,8 @@ test.each<[string, (writes: AppliedWrites) => void]>([
 });
 
 test('the subscriptions of all regions share one limit, and the one that buffers most is dropped', () => {
-  const budget = new SubscriptionBudget(100);
-  const followers = [60, 30, 30].map((bytes) => {
+  const budget = new SubscriptionBudget(100_000);
+  const followers = [60_000, 30_000, 30_000].map((bytes) => {
     const writes = new AppliedWrites();
     const follower = writes.follow(budget);
     writes.accept(put('a', bytes));
@@ -62,6 +62,14 @@ test('the subscriptions of all regions share one limit, and the one that buffers
     return follower;
   });
   expect(followers.map((follower) => keysIn(follower.take()))).toEqual([undefined, ['a'], ['a']]);
+});
+
+test('tiny writes count with the memory of their objects, so their number is limited, too', () => {
+  const writes = new AppliedWrites();
+  const follower = writes.follow(new SubscriptionBudget(100_000));
+  for (let i = 0; i < 1_000; i++) writes.accept(put('a'));
+  writes.written();
+  expect(follower.isLost).toBe(true);
 });
 
 test('a follower gets a batch that was on its way to the disk when it subscribed', () => {

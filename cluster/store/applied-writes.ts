@@ -4,6 +4,9 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 /** A subscription is dropped if it is not polled for this many ticks. */
 const UNPOLLED_TICKS_MAX = 1_200;
 
+/** About the memory that a buffered operation needs besides its key and value. */
+const OPERATION_BYTES = 256;
+
 /** Limits the bytes that all subscriptions of a store buffer together. Above it, the largest one is dropped. */
 export class SubscriptionBudget {
   private readonly buffered = new Map<WriteSubscription, number>();
@@ -57,7 +60,7 @@ export class WriteSubscription {
   add(batch: WriteBatch): void {
     if (this.batches === undefined) return;
     this.batches.push(batch);
-    let bytes = 0;
+    let bytes = OPERATION_BYTES * batch.length;
     for (const operation of batch)
       bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
     this.budget.add(this, bytes);
