@@ -17,7 +17,8 @@ type Exports = Readonly<Record<string, unknown>>;
 const AVAILABLE = /^(?:node:|#(?:kit|cluster|server|sql|harness|grader\/(?:catalogue|scenarios|suites))\/)/;
 
 /** The files in these folders that only a checkout has: see `files` in package.json. */
-const ONLY_IN_A_CHECKOUT = /^(?!#kit).*\/testing\/|\.(?:test|bench)$|engines\/conformance(?:\/lifecycle|\/model)?$|\.\./;
+const ONLY_IN_A_CHECKOUT =
+  /^(?!#kit).*\/testing\/|\.(?:test|bench)$|engines\/conformance(?:\/lifecycle|\/model)?$|\.\./;
 
 const UPGRADING = 'If an earlier version had it, see docs/upgrading.md.';
 

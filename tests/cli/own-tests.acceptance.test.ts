@@ -51,7 +51,7 @@ test('grade --course shows a failure of a hidden test with a report whose comman
   });
 });
 
-test("a mistake in a test's own code gives no verdict, but a failed check or an error of the solution costs points", async () => {
+test("a mistake in a test gives no verdict, but a failed check or the solution's error costs points", async () => {
   const bodies = {
     member: 'context.gone[0];',
     name: 'misspelled();',

@@ -49,7 +49,7 @@ test.each(SUITES)('the graded tests of release %s for %s work as the tests of a 
     ...releasedFiles(release, `grader/suites/${folder}`),
     'own.ts': `import { tests as released } from './grader/suites/${folder}/tests';
       export const tests = released.map((test) => ({ ...test, id: test.id.replace('/', '/released-') }));`,
-    'course.yml': `timezone: UTC\nassignments:\n  a: { parts: [${folder}], tests: [{ file: own.ts, hidden: false }] }\n`,
+    'course.yml': `timezone: UTC\nassignments: { a: { parts: ${folder}, tests: [{ file: own.ts, hidden: false }] } }`,
   });
   const options = '--test released- --solution reference --seed 1 --no-type-check --json results.json'.split(' ');
   const words = [join(PROJECT_ROOT, 'typekv'), 'grade', folder, '--course', file, ...options];
