@@ -262,9 +262,10 @@ async function benchOverload(flags: BenchFlags): Promise<void> {
   const overload = new OverloadBench(1_000 * Number(flags.seconds ?? OVERLOAD_SECONDS));
   const cases = await unlessInterrupted(overload.run(), () => overload.cleanUp());
   for (const { name, capacityPerSecond, figures } of cases) {
-    const best = Math.max(capacityPerSecond, ...figures.map(({ completedPerSecond }) => completedPerSecond));
+    let best = capacityPerSecond;
     print(`overload: ${name}, capacity`, `${rounded(capacityPerSecond)} requests/s`);
     for (const { factor, offeredPerSecond, completedPerSecond, refusals, otherFailures, peakMemoryBytes } of figures) {
+      best = Math.max(best, completedPerSecond);
       print(
         `overload: ${name}, ${factor} times (${rounded(offeredPerSecond)}/s)`,
         `${rounded(completedPerSecond)}/s, ${rounded((100 * completedPerSecond) / best)} % of the best`,
@@ -278,7 +279,7 @@ async function benchOverload(flags: BenchFlags): Promise<void> {
   explain(
     'overload',
     'Half of the requests are puts, and half are gets, of 32 KiB. The offered load is in parentheses. ' +
-      'The best is the highest of the four rates.',
+      'The best is the highest rate at this load or a lower one.',
   );
 }
 
