@@ -63,7 +63,7 @@ export function withAdmission(
         read?.throwIfStopped();
         throw error;
       } finally {
-        read?.release();
+        read?.end();
         budget.release(regionId, bytes);
       }
     };

@@ -15,6 +15,7 @@ import { ComputeRequest } from '#kit/wire/coprocessor';
 import { GetRequest, RawGetRequest, RawScanRequest, ScanRequest } from '#kit/wire/kvrpc';
 
 import { withAdmission } from './admission';
+import { ReadBudget } from './read-budget';
 import { RequestBudget } from './request-budget';
 
 const MIB = 1024 * 1024;
@@ -161,4 +162,16 @@ test('a descending computation gets large values in small batches', async () => 
   expect((await calls.coprocessor(ComputeRequest.create(request))).regionError).toBeUndefined();
   expect(batches.reduce((sum, length) => sum + length)).toBe(48);
   expect(Math.max(...batches)).toBeLessThanOrEqual(5);
+});
+
+test('reads that outlive their requests keep neither a slot nor bytes', async () => {
+  const { store } = await started();
+  const budget = new ReadBudget();
+  const reads = Array.from({ length: 100 }, () => budget.begin(1, undefined, false));
+  const entries = reads.map((read) => read.watch(store.engine.snapshot()).iterator('default').next());
+  const values = reads.map((read) => read.watch(store.engine.snapshot()).get('default', RAW_LARGE));
+  for (const read of reads) read.end();
+  await Promise.all([...entries, ...values]);
+  expect(Array.from({ length: 9 }, () => budget.iterators.tryAcquire()).filter(Boolean)).toHaveLength(8);
+  expect(budget.bytes.hasRoom(1, 1)).toBe(true);
 });

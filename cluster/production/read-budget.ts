@@ -23,6 +23,7 @@ const SCAN_BYTES_MAX = MAX_BATCH_BYTES + 1024 * 1024;
 
 /** The number of gets that can be at the engine, and the same for iterators. Their values are not counted yet. */
 const ENGINE_READS_MAX = 8;
+const ENTRIES_PER_TURN = 256;
 
 const LARGE_KEYS_MAX = 65_536;
 
@@ -49,7 +50,7 @@ export class ReadBudget {
   }
 }
 
-/** One request that reads. Call `release` at its end. */
+/** One request that reads. Call `end` at its end. */
 export class MeteredRead implements Caller, ReadMeter {
   /** Whether the request was stopped because the store had no room. */
   isRefused = false;
@@ -58,6 +59,11 @@ export class MeteredRead implements Caller, ReadMeter {
   private countedBytes = 0;
   /** Whether the request was counted once. Then the backlog of its client no longer stops it. */
   private hasBegun = false;
+  /** Completes when the request has a slot for its iterators. They share it, so they cannot wait for each other. */
+  private turn: Promise<void> | undefined;
+  private entriesOfTurn = 0;
+  /** A read that a handler has not awaited can outlive its request. It must take nothing, because nobody frees it. */
+  private hasEnded = false;
 
   constructor(
     private readonly budget: ReadBudget,
@@ -80,7 +86,7 @@ export class MeteredRead implements Caller, ReadMeter {
 
   watch(reader: StorageReader): StorageReader {
     return {
-      get: (cf, key) => this.read(this.budget.gets, key, () => reader.get(cf, key), valueBytes),
+      get: (cf, key) => this.get(reader, cf, key),
       iterator: (cf, range) => this.watchEntries(reader.iterator(cf, range), range?.start ?? EMPTY_BYTES),
       close: () => reader.close(),
     };
@@ -89,37 +95,69 @@ export class MeteredRead implements Caller, ReadMeter {
   release(): void {
     if (this.countedBytes > 0) this.budget.bytes.release(this.regionId, this.countedBytes);
     this.setCounted(0);
+    this.endTurn();
     this.readBytes = 0;
+  }
+
+  end(): void {
+    this.hasEnded = true;
+    this.release();
   }
 
   throwIfStopped(): void {
     if (this.stoppedBy !== undefined) throw this.stoppedBy;
   }
 
-  private watchEntries(entries: EngineIterator, start: Uint8Array): EngineIterator {
-    return {
-      next: () => this.read(this.budget.iterators, start, () => entries.next(), entryBytes),
-      close: () => entries.close(),
-    };
+  private async get(reader: StorageReader, cf: string, key: Uint8Array): Promise<Uint8Array | undefined> {
+    const { gets } = this.budget;
+    if (!gets.tryAcquire()) await gets.wait();
+    try {
+      this.checkBeforeRead(key);
+      const value = await reader.get(cf, key);
+      this.count(key, value?.length ?? 0);
+      return value;
+    } finally {
+      gets.release();
+    }
   }
 
-  private async read<Found>(
-    slots: Slots,
-    key: Uint8Array,
-    read: () => Promise<Found>,
-    sizeOf: (found: Found) => number,
-  ): Promise<Found> {
-    if (!slots.tryAcquire()) await slots.wait();
-    try {
-      this.throwIfStopped();
-      const { largeKeys } = this.budget;
-      if (largeKeys.size > 0 && !this.hasRoom && largeKeys.has(crc32c(key))) this.refuse(key);
-      const found = await read();
-      this.count(key, sizeOf(found));
-      return found;
-    } finally {
-      slots.release();
-    }
+  /** Most entries come from the buffer of the iterator. So a turn at the engine lasts for many of them. */
+  private watchEntries(entries: EngineIterator, start: Uint8Array): EngineIterator {
+    const counted = (entry: KeyValue | undefined): KeyValue | undefined => {
+      this.count(start, entry === undefined ? 0 : entry.key.length + entry.value.length);
+      if (entry === undefined || --this.entriesOfTurn === 0) this.endTurn();
+      return entry;
+    };
+    const next = (): Promise<KeyValue | undefined> => {
+      if (this.hasEnded) return entries.next();
+      if (this.turn === undefined || this.entriesOfTurn <= 0) return this.beginTurn(start).then(next);
+      return entries.next().then(counted);
+    };
+    const close = (): void => {
+      this.endTurn();
+      entries.close();
+    };
+    return { next, close };
+  }
+
+  private async beginTurn(start: Uint8Array): Promise<void> {
+    const { iterators } = this.budget;
+    await (this.turn ??= iterators.tryAcquire() ? Promise.resolve() : iterators.wait());
+    this.entriesOfTurn = ENTRIES_PER_TURN;
+    this.checkBeforeRead(start);
+  }
+
+  private endTurn(): void {
+    // The request may end while it still waits for its slot.
+    void this.turn?.then(() => this.budget.iterators.release());
+    this.turn = undefined;
+    this.entriesOfTurn = 0;
+  }
+
+  private checkBeforeRead(key: Uint8Array): void {
+    this.throwIfStopped();
+    const { largeKeys } = this.budget;
+    if (largeKeys.size > 0 && !this.hasRoom && largeKeys.has(crc32c(key))) this.refuse(key);
   }
 
   private get hasRoom(): boolean {
@@ -130,7 +168,7 @@ export class MeteredRead implements Caller, ReadMeter {
   private count(key: Uint8Array, bytes: number): void {
     this.throwIfStopped();
     this.readBytes += bytes;
-    if (this.readBytes <= SMALL_READ_BYTES) return;
+    if (this.readBytes <= SMALL_READ_BYTES || this.hasEnded) return;
     if (this.canAskForLess && this.readBytes > SCAN_BYTES_MAX) this.stop(new AnswerTooLarge(MAX_BATCH_BYTES));
     if (!this.hasRoom) this.refuse(bytes > SMALL_READ_BYTES ? key : undefined);
     this.budget.bytes.acquire(this.regionId, this.readBytes - this.countedBytes);
@@ -158,14 +196,6 @@ export class MeteredRead implements Caller, ReadMeter {
     this.stoppedBy = error;
     throw error;
   }
-}
-
-function valueBytes(value: Uint8Array | undefined): number {
-  return value?.length ?? 0;
-}
-
-function entryBytes(entry: KeyValue | undefined): number {
-  return entry === undefined ? 0 : entry.key.length + entry.value.length;
 }
 
 /** A semaphore. It serves first come, first served. */
