@@ -124,10 +124,14 @@ function supposition(mutation: Mutation): string {
 }
 
 /** What a student who understands the line says, beyond the symptom that the test sees. */
-function reasonFor({ failure: { property } }: ToldCase): string {
+function reasonFor({ mutation, failure: { property } }: ToldCase): string {
   const harm = harmOf(property) ?? 'What a user of this code loses if the claim of the test below does not hold.';
-  return `The reason (property ${code(property)}). ${harm}`;
+  // A missing wait violates whichever property the test checks first, so that property may not be the line's purpose.
+  const own = mutation.kind === 'await' ? `${WITHOUT_AWAIT} ` : '';
+  return `The reason. ${own}Accept any real harm of this change. Why ${code(property)} matters in general: ${harm}`;
 }
+
+const WITHOUT_AWAIT = 'The code continues before the call has ended, and does not learn of its error.';
 
 function keyOf({ mutation, run, failure }: ToldCase): Omit<Key, 'answer' | 'mentions'> {
   const { change, function: inside } = mutation;
