@@ -84,7 +84,7 @@ export function isExtraTest(id: string): boolean {
   return extra().tests.some((test) => test.id === id);
 }
 
-/** The file and line of a stack frame, such as `tests/exam.ts:12`; `undefined` unless an extra test has this code. */
+/** The file and line of a stack frame, such as `scans.ts:12`; `undefined` unless an extra test has this code. */
 export function placeInExtraTest(frame: PrintedFrame): string | undefined {
   return extra().loader?.placeOf(frame);
 }
