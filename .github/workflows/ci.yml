@@ -23,6 +23,7 @@ jobs:
       matrix:
         include:
           - { name: Product, command: bash .ci/run }
+          - { name: Edition, command: bash .ci/run edition }
           - { name: Grader, command: bash .ci/run grader }
     env:
       # Ubuntu has Chromium only as a snap.
