@@ -8,7 +8,7 @@ import { suiteOf } from '#grader/catalogue/suites';
 import { findSection } from '#grader/next/page-section';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { KINDS } from '#harness/simulation/faults/kinds';
+import { KINDS, isFaultKind } from '#harness/simulation/faults/kinds';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part } from '#kit/parts';
 
@@ -62,7 +62,7 @@ function problemOfFields(test: GradedTest): string | undefined {
   if (test.kind === 'real') return isCount(test.maxMilliseconds, 1) ? undefined : 'needs maxMilliseconds.';
   if (!isCount(test.seeds, 1)) return 'has invalid seeds. Give a whole number, 1 or more.';
   if (!Array.isArray(test.coveragePoints)) return 'has invalid coveragePoints. Give a list of names.';
-  if (!Array.isArray(test.faults) || !(test.faults as typeof KINDS).every((kind) => KINDS.includes(kind)))
+  if (!Array.isArray(test.faults) || !test.faults.every(isFaultKind))
     return `has invalid faults. Give a list of these kinds: ${KINDS.join(', ')}.`;
   return undefined;
 }
