@@ -48,15 +48,15 @@ test.each(SUITES)('the graded tests of release %s for %s work as the tests of a 
   const file = writeCourse(course, {
     ...releasedFiles(release, `grader/suites/${folder}`),
     'own.ts': `import { tests as released } from './grader/suites/${folder}/tests';
-      export const tests = released.map((test) => ({ ...test, id: test.id.replace('/', '/released-') }));`,
+      export const tests = released.map((test) => ({ ...test, id: test.id.replace('/', '/course-') }));`,
     'course.yml': `timezone: UTC\nassignments: { a: { parts: ${folder}, tests: [{ file: own.ts, hidden: false }] } }`,
   });
-  const options = '--test released- --solution reference --seed 1 --no-type-check --json results.json'.split(' ');
+  const options = '--test course- --solution reference --seed 1 --no-type-check --json results.json'.split(' ');
   const words = [join(PROJECT_ROOT, 'typekv'), 'grade', folder, '--course', file, ...options];
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd: course, encoding: 'utf8' });
   expect(status === 0 ? '' : stderr + stdout).toBe('');
   const { parts } = JSON.parse(readFileSync(join(course, 'results.json'), 'utf8')) as GradeResults;
-  const ids = parts.flatMap(({ tests }) => tests.map(({ id }) => id.replace('released-', '')));
+  const ids = parts.flatMap(({ tests }) => tests.map(({ id }) => id.replace('/course-', '/')));
   expect(Object.values(readNames(release).project).flat()).toEqual(expect.arrayContaining(ids));
   expect(ids.length).toBeGreaterThan(0);
 });
