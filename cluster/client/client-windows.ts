@@ -1,3 +1,4 @@
+import { payloadBytes } from '#cluster/services/payload-bytes';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import type { Runtime } from '#kit/runtime';
 
@@ -95,23 +96,4 @@ export class RegionLoad {
     const weight = slowness * Math.max(WEIGHT_BYTES_MIN, bytes ?? this.responseBytes);
     return Math.min(WEIGHT_BYTES_MAX, Math.ceil(weight));
   }
-}
-
-type Entries = readonly { readonly key: Uint8Array; readonly value: Uint8Array }[];
-
-/** The fields of requests and responses that can be large. */
-interface Payload {
-  readonly value?: Uint8Array;
-  readonly data?: Uint8Array;
-  readonly mutations?: Entries;
-  readonly kvs?: Entries;
-  readonly pairs?: Entries;
-}
-
-/** About the size of a request or a response. */
-export function payloadBytes(message: object): number {
-  const { value, data, mutations, kvs, pairs } = message as Payload;
-  let bytes = (value?.length ?? 0) + (data?.length ?? 0);
-  for (const entry of mutations ?? kvs ?? pairs ?? []) bytes += entry.key.length + entry.value.length;
-  return bytes;
 }

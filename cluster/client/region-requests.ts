@@ -4,10 +4,11 @@ import type { RegionError } from '#kit/wire/error';
 import type { Context } from '#kit/wire/kvrpc';
 import type { Peer, Region } from '#kit/wire/meta';
 import { cover } from '#cluster/coverage';
-import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
+import { payloadBytes } from '#cluster/services/payload-bytes';
+import { isReadOnly, STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
 
 import { Backoff } from './backoff';
-import { ClientWindows, QUEUED_SHARE, type RegionLoad, payloadBytes } from './client-windows';
+import { ClientWindows, QUEUED_SHARE, type RegionLoad } from './client-windows';
 import type { FairWindow, Release } from './fair-window';
 import { type CachedRegion, RegionCache, type RegionSource } from './region-cache';
 import { RequestRefused, isBelowSafePoint } from './request-refused';
@@ -57,12 +58,6 @@ const DEFAULTS = {
  * stores in turn, because those that it has avoided may have recovered, and may be the majority.
  */
 const AVOIDS_SILENT_MS = 3_000;
-
-/**
- * The read-only methods. Their errors are passed to the caller even after an unanswered attempt, because that attempt
- * cannot have changed anything.
- */
-const READS: readonly (keyof StoreMethods)[] = ['rawGet', 'rawScan', 'kvGet', 'kvScan', 'kvScanLock', 'coprocessor'];
 
 const NO_PLACE = { kind: 'refused', isOverloaded: true } as const;
 
@@ -164,7 +159,7 @@ export class RegionRequests {
     const cached = this.cache.find(key) ?? (await this.findUntil(key, calledAt + timeoutMs));
     if (cached === undefined) return { kind: 'refused' };
     // This message is only measured. Each attempt builds its own, with the current leader and a current TTL.
-    const bytes = READS.includes(method) ? undefined : payloadBytes(request(contextOf(cached), cached.region) ?? {});
+    const bytes = isReadOnly(method) ? undefined : payloadBytes(request(contextOf(cached), cached.region));
     const placeAtOnce = window.tryAcquire(cached.region.id, cached.load.weight(bytes));
     // The cache may replace the region while the request waits.
     const load = (): RegionLoad => (this.cache.find(key) ?? cached).load;
@@ -222,14 +217,14 @@ export class RegionRequests {
           // `RequestRefused` promises that nothing was changed. After an unanswered write we cannot promise that, so
           // the result is `unknown`.
           const isTooOld = isBelowSafePoint(error);
-          if (lostAttempts > 0 && (isTooOld || error instanceof RequestRefused) && !READS.includes(method)) break;
+          if (lostAttempts > 0 && (isTooOld || error instanceof RequestRefused) && !isReadOnly(method)) break;
           throw isTooOld ? new Unavailable(error.message.replace(/^InvalidArgument: /, '')) : error;
         }
         const tookMs = runtime.now() - calledAt;
         cached.load.attempted(tookMs);
         if (this.learnFrom(result, cached, target, key) && result.kind === 'answered') {
           this.tryTimeout.answered(tookMs);
-          if (READS.includes(method)) cached.load.wasRead(result.response);
+          if (isReadOnly(method)) cached.load.wasRead(result.response);
           return { ...result, region, hasLostAttempt: lostAttempts > 0 };
         }
         if (result.kind === 'unknown') lostAttempts++;

@@ -5,7 +5,8 @@
  */
 import type { Caller } from '#cluster/services/caller';
 import { methodNames } from '#cluster/services/method-table';
-import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
+import { payloadBytes } from '#cluster/services/payload-bytes';
+import { isReadOnly, STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
 import { notLeader, staleCommand } from '#kit/store/region-errors';
 import type { RegionError } from '#kit/wire/error';
 
@@ -20,9 +21,6 @@ const SMALL_REQUEST_BYTES_MAX = 64 * 1024;
 /** About the memory that a waiting request needs besides its keys and values, and the same for each key. */
 const REQUEST_BYTES = 2 * 1024;
 const KEY_BYTES = 128;
-
-/** The methods whose answers have values. They change nothing, so they can be refused at any point. */
-const READS: readonly (keyof StoreMethods)[] = ['rawGet', 'rawScan', 'kvGet', 'kvScan', 'coprocessor'];
 
 /** The clients of all releases retry after this region error, because it says that the request had no effect. */
 export const BUSY: RegionError = {
@@ -44,11 +42,12 @@ export function withAdmission(
   const refusalFor = (regionId: number): RegionError =>
     store.leaderTerm(regionId) === undefined ? notLeader(regionId, undefined) : BUSY;
   const admitted = (method: keyof StoreMethods): Handle => {
-    const isRead = READS.includes(method);
+    // A read can be refused at any point. A scan of locks is not counted, because it drops most of what it reads.
+    const isRead = isReadOnly(method) && method !== 'kvScanLock';
     const refused = (regionId: number): unknown =>
       STORE_METHODS[method].response.create({ regionError: refusalFor(regionId) });
     return async (request, caller) => {
-      const bytes = requestBytes(request);
+      const bytes = REQUEST_BYTES + payloadBytes(request, KEY_BYTES);
       const regionId = request.context?.regionId ?? 0;
       const budget = bytes <= SMALL_REQUEST_BYTES_MAX ? small : large;
       if (!budget.tryAcquire(regionId, bytes)) return refused(regionId);
@@ -70,27 +69,4 @@ export function withAdmission(
   };
   const methods = methodNames(STORE_METHODS).filter((method) => calls[method] !== undefined);
   return Object.fromEntries(methods.map((method) => [method, admitted(method)]));
-}
-
-/** The fields of all requests that can be large. */
-interface Payload {
-  readonly key?: Uint8Array;
-  readonly value?: Uint8Array;
-  readonly data?: Uint8Array;
-  readonly startKey?: Uint8Array;
-  readonly endKey?: Uint8Array;
-  readonly keys?: readonly Uint8Array[];
-  readonly secondaries?: readonly Uint8Array[];
-  readonly mutations?: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[];
-  readonly ranges?: readonly { readonly start: Uint8Array; readonly end: Uint8Array }[];
-}
-
-function requestBytes(request: Request): number {
-  const { key, value, data, startKey, endKey, keys, secondaries, mutations, ranges } = request as Payload;
-  let bytes = REQUEST_BYTES + (key?.length ?? 0) + (value?.length ?? 0) + (data?.length ?? 0);
-  bytes += (startKey?.length ?? 0) + (endKey?.length ?? 0);
-  for (const { length } of keys ?? secondaries ?? []) bytes += KEY_BYTES + length;
-  for (const mutation of mutations ?? []) bytes += KEY_BYTES + mutation.key.length + mutation.value.length;
-  for (const { start, end } of ranges ?? []) bytes += KEY_BYTES + start.length + end.length;
-  return bytes;
 }

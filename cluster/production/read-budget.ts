@@ -12,6 +12,7 @@ import type { StorageReader } from '#kit/storage';
 import { Unavailable } from '#kit/unavailable';
 
 import { RequestBudget } from './request-budget';
+import { Semaphore } from './semaphore';
 
 const READ_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -33,8 +34,8 @@ const NO_ROOM = new Unavailable('the store has no room for the answer');
 export class ReadBudget {
   readonly bytes = new RequestBudget(READ_BYTES_MAX);
   /** Gets have their own slots, so that they do not wait for scans which read from the disk. */
-  readonly gets = new Slots();
-  readonly iterators = new Slots();
+  readonly gets = new Semaphore(ENGINE_READS_MAX);
+  readonly iterators = new Semaphore(ENGINE_READS_MAX);
   /**
    * The checksums of keys at which a large value was read and dropped. While there is no room, the retries are refused
    * without that work. A wrong entry is harmless: it only refuses a request while the store is overloaded.
@@ -195,31 +196,5 @@ export class MeteredRead implements Caller, ReadMeter {
     this.release();
     this.stoppedBy = error;
     throw error;
-  }
-}
-
-/** A semaphore. It serves first come, first served. */
-class Slots {
-  private free = ENGINE_READS_MAX;
-  /** A queue of two stacks: `shift` would move all waiters each time. */
-  private arrived: (() => void)[] = [];
-  private next: (() => void)[] = [];
-
-  tryAcquire(): boolean {
-    if (this.free === 0) return false;
-    this.free--;
-    return true;
-  }
-
-  /** Completes when another read has passed on its slot. */
-  wait(): Promise<void> {
-    return new Promise((resolve) => this.arrived.push(resolve));
-  }
-
-  release(): void {
-    if (this.next.length === 0) [this.next, this.arrived] = [this.arrived.reverse(), this.next];
-    const wake = this.next.pop();
-    if (wake === undefined) this.free++;
-    else wake();
   }
 }

@@ -64,6 +64,20 @@ export const STORE_METHODS = {
 /** The types of each method's request and response. */
 export interface StoreMethods extends MessagesOf<typeof STORE_METHODS> {}
 
+const READS: ReadonlySet<keyof StoreMethods> = new Set([
+  'rawGet',
+  'rawScan',
+  'kvGet',
+  'kvScan',
+  'kvScanLock',
+  'coprocessor',
+]);
+
+/** Whether a method changes nothing in a store. Its request is small, and its response can be large. */
+export function isReadOnly(method: keyof StoreMethods): boolean {
+  return READS.has(method);
+}
+
 /** The methods that read and write keys outside of transactions. */
 export type RawMethods = Pick<StoreMethods, Extract<keyof StoreMethods, `raw${string}`>>;
 

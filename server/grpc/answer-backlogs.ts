@@ -1,4 +1,5 @@
 import type { ClientBacklog } from '#cluster/services/caller';
+import { payloadBytes } from '#cluster/services/payload-bytes';
 
 import type { Hangup } from './remote-caller';
 
@@ -35,47 +36,48 @@ export class Backlog implements ClientBacklog {
 }
 
 /** The part that one unary call has in the backlog of its connection. */
-interface CallBacklog extends ClientBacklog {
-  add(response: unknown): void;
+class CallBacklog implements ClientBacklog {
+  readBytes = 0;
+
+  constructor(
+    private readonly backlogs: AnswerBacklogs,
+    private readonly peer: string,
+    private readonly hangup: Hangup,
+  ) {}
+
+  get isLong(): boolean {
+    return this.backlogs.byPeer.get(this.peer)?.isLong === true;
+  }
+
+  /** The response counts until the call ends. */
+  add(response: unknown): void {
+    const bytes = payloadBytes(response);
+    if (this.hangup.hasHappened || bytes === 0) return;
+    const { peer } = this;
+    const { byPeer } = this.backlogs;
+    const backlog = byPeer.get(peer) ?? this.backlogs.open();
+    byPeer.set(peer, backlog);
+    backlog.resize(backlog.bytes + bytes);
+    this.hangup.listeners.add(() => {
+      backlog.resize(backlog.bytes - bytes);
+      if (backlog.bytes === 0) byPeer.delete(peer);
+    });
+  }
 }
 
 /** Counts the answers that a store has produced, and that have not left it yet. */
 export class AnswerBacklogs {
   private readonly shared = { freeBytes: STORE_BYTES_MAX };
   /** The backlogs of unary calls, by the address and port of the client. None of them is empty. */
-  private readonly byPeer = new Map<string, Backlog>();
+  readonly byPeer = new Map<string, Backlog>();
 
   /** A backlog for a stream. Its owner resizes it to 0 at the end. */
   open(): Backlog {
     return new Backlog(this.shared);
   }
 
-  /** The response of the call counts until `hangup` happens. */
+  /** @param hangup the end of the call */
   ofCall(peer: string, hangup: Hangup): CallBacklog {
-    const { byPeer } = this;
-    return {
-      readBytes: 0,
-      get isLong() {
-        return byPeer.get(peer)?.isLong === true;
-      },
-      add: (response) => {
-        const bytes = payloadBytes(response);
-        if (hangup.hasHappened || bytes === 0) return;
-        const backlog = byPeer.get(peer) ?? this.open();
-        byPeer.set(peer, backlog);
-        backlog.resize(backlog.bytes + bytes);
-        hangup.listeners.add(() => {
-          backlog.resize(backlog.bytes - bytes);
-          if (backlog.bytes === 0) byPeer.delete(peer);
-        });
-      },
-    };
+    return new CallBacklog(this, peer, hangup);
   }
-}
-
-/** The bytes of all keys, values and other binary fields in a message. */
-function payloadBytes(message: unknown): number {
-  if (ArrayBuffer.isView(message)) return message.byteLength;
-  if (typeof message !== 'object' || message === null) return 0;
-  return Object.values(message).reduce((bytes: number, field) => bytes + payloadBytes(field), 0);
 }
