@@ -9,6 +9,7 @@ import { bytesOf, concatBytes } from '#kit/bytes';
 import { connect, type Data, NotCommitted, Unavailable } from '#server/connect/connect';
 import { freePorts } from '#server/supervisor/free-ports';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
+import { inTurns } from '#tools/bench/comparison';
 
 import { type Keys, RAW_KEYS, REGION_STARTS, TRANSACTION_KEYS } from './benched-regions';
 import { closedLoop, emptyTally } from './closed-loop';
@@ -99,14 +100,20 @@ export class OverloadBench {
     ];
   }
 
+  /**
+   * The capacity falls while the stores fill and LevelDB begins to compact. So the loads first rise and then fall,
+   * between two measurements of the capacity, and each figure is the mean of its two windows.
+   */
   private async measure(cluster: LocalCluster, name: string, operate: Operate): Promise<OverloadCase> {
     // The first measurement warms the processes up.
     await this.capacity(operate, this.windowMs);
-    const capacityPerSecond = await this.capacity(operate, this.windowMs);
-    const figures: OverloadFigure[] = [];
-    for (const factor of FACTORS)
-      figures.push({ factor, ...(await this.offer(cluster, factor * capacityPerSecond, operate)) });
-    return { name, capacityPerSecond, figures };
+    const before = await this.capacity(operate, this.windowMs);
+    const windows: OverloadFigure[] = [];
+    for (const factor of inTurns(FACTORS, 2))
+      windows.push({ factor, ...(await this.offer(cluster, factor * before, operate)) });
+    const after = await this.capacity(operate, this.windowMs);
+    const figures = FACTORS.map((factor) => windows.filter((window) => window.factor === factor).reduce(combine));
+    return { name, capacityPerSecond: (before + after) / 2, figures };
   }
 
   private async capacity(operate: Operate, durationMs: number): Promise<number> {
@@ -136,6 +143,18 @@ export class OverloadBench {
       if (result !== undefined) return { ...result, ...failures, peakMemoryBytes };
     }
   }
+}
+
+/** The figure of two windows with the same load. */
+function combine(first: OverloadFigure, second: OverloadFigure): OverloadFigure {
+  return {
+    factor: first.factor,
+    offeredPerSecond: (first.offeredPerSecond + second.offeredPerSecond) / 2,
+    completedPerSecond: (first.completedPerSecond + second.completedPerSecond) / 2,
+    refusals: first.refusals + second.refusals,
+    otherFailures: first.otherFailures + second.otherFailures,
+    peakMemoryBytes: Math.max(first.peakMemoryBytes, second.peakMemoryBytes),
+  };
 }
 
 /** Waits until each region has answered a read. */
