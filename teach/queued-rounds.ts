@@ -7,10 +7,10 @@ import { writeReport } from '#grader/output/write-report';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { findHelpers } from '#harness/workers/loader/helper-files';
-import { requireWithGroup } from '#tools/packages/groups';
 
 import { type GradeJob, type JobEnd, encodeFiles } from './class/jobs/job';
-import type * as SharedQueueFile from './class/jobs/shared-queue';
+import { loadSharedQueue } from './class/jobs/load-redis-queue';
+import type { SharedQueue } from './class/jobs/shared-queue';
 import { filesOfPart } from './hand-in/part-files';
 
 /** @throws UsageError if there is no server at this address */
@@ -21,7 +21,7 @@ export async function queuedRounds(
   const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
   for (const [path, file] of findHelpers(Object.values(folders))) files.push([path, readFileSync(file)]);
   const options = { parts: parts.map(({ name }) => name), assumed: [...assumed], seeds: null, seedBase: 1 };
-  const { SharedQueue } = requireWithGroup<typeof SharedQueueFile>('queue', '#teach/class/jobs/shared-queue');
+  const { SharedQueue } = loadSharedQueue();
   return new QueuedRounds(await SharedQueue.connect(url, { report: print }), {
     options,
     files: encodeFiles(files),
@@ -37,7 +37,7 @@ class QueuedRounds implements Rounds {
 
   /** @param job the job with the solution's files. Each round adds its own tests and seeds to it */
   constructor(
-    private readonly queue: SharedQueueFile.SharedQueue,
+    private readonly queue: SharedQueue,
     private readonly job: GradeJob,
   ) {}
 

@@ -5,8 +5,6 @@ import { dirname, join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { THIS_SYSTEM } from '#server/system/system';
 
-import { installGroup } from './packages/groups';
-
 /** The name and the sources of protoc, for messages. */
 export const PROTOC = 'protoc (Debian: protobuf-compiler; macOS: protobuf; npm: grpc-tools)';
 
@@ -90,6 +88,5 @@ function run(protoc: string, { sources, imports }: Generation, outputOptions: re
 
 /** The plugin of ts-proto. On Windows this is the wrapper that npm makes, because protoc starts it without a shell. */
 function pluginPath(): string {
-  installGroup('proto');
   return join(PROJECT_ROOT, 'node_modules', '.bin', `protoc-gen-ts_proto${THIS_SYSTEM.isWindows ? '.cmd' : ''}`);
 }

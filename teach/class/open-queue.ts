@@ -2,13 +2,12 @@
 import { availableParallelism } from 'node:os';
 
 import { print } from '#cli/print';
-import { requireWithGroup } from '#tools/packages/groups';
 
 import { DEFAULT_LIMITS, missingLimits } from './jobs/grade-process';
 import type { JobQueue } from './jobs/job';
+import { loadSharedQueue } from './jobs/load-redis-queue';
 import { LocalQueue } from './jobs/local-queue';
 import { type Sandbox, chooseSandbox } from './jobs/sandbox';
-import type * as SharedQueueFile from './jobs/shared-queue';
 
 export interface QueueFlags {
   readonly minutes: number;
@@ -35,6 +34,6 @@ function localQueue({ workers = availableParallelism(), minutes }: QueueFlags, s
 
 /** Connects to a shared queue, whose workers can run on any number of machines. */
 function connectQueue(url: string, requiresSandbox: boolean): Promise<JobQueue> {
-  const { SharedQueue } = requireWithGroup<typeof SharedQueueFile>('queue', '#teach/class/jobs/shared-queue');
+  const { SharedQueue } = loadSharedQueue();
   return SharedQueue.connect(url, { requiresSandbox, report: print });
 }

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 
 import { DEFAULT_LIMITS, missingLimits } from '#teach/class/jobs/grade-process';
 import { LocalQueue } from '#teach/class/jobs/local-queue';
-import type * as QueueWorkerFile from '#teach/class/jobs/queue-worker';
+import { loadQueueWorker } from '#teach/class/jobs/load-redis-queue';
 import { chooseSandbox } from '#teach/class/jobs/sandbox';
 import { quantity } from '#kit/quantity';
 import type { Action } from '#cli/commands';
@@ -12,7 +12,6 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { positiveInteger, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
-import { requireWithGroup } from '#tools/packages/groups';
 import { showInTerminal } from '#cli/progress/progress';
 
 interface WorkerFlags {
@@ -36,7 +35,7 @@ export const optionRules: OptionRules<WorkerFlags> = always('queue', 'minutes', 
 /** Takes jobs of `class` and `soak` from a queue, until it is interrupted or the server fails for too long. */
 async function work(flags: WorkerFlags): Promise<ExitCode> {
   const { queue, minutes, workers = availableParallelism(), requireSandbox = false } = flags;
-  const { QueueWorker } = requireWithGroup<typeof QueueWorkerFile>('queue', '#teach/class/jobs/queue-worker');
+  const { QueueWorker } = loadQueueWorker();
   const sandbox = chooseSandbox(requireSandbox, print);
   const missing = missingLimits();
   if (missing !== undefined) print(missing);

@@ -19,7 +19,6 @@ const COMMON = [
   'jest.config.js',
   'harness/typescript/plain-exports.js',
   'tools/jest/',
-  'tools/packages/',
 ];
 
 /** Folders in the root that hold no sources. */

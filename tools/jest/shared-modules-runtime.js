@@ -1,6 +1,5 @@
 'use strict';
 
-const { existsSync, readdirSync } = require('node:fs');
 const { createRequire, isBuiltin } = require('node:module');
 const path = require('node:path');
 
@@ -11,16 +10,6 @@ const { plainExports } = require('#harness/typescript/plain-exports');
 const { noteModule, notePackage } = require('./inputs.js');
 const Sources = require('./sources.js');
 const TestContext = require('./test-context.js');
-
-const GROUPS_FOLDER = path.join(__dirname, '..', 'packages');
-
-/** The groups that this process has not yet installed, by the names of their packages. */
-const pendingGroups = new Map(
-  readdirSync(GROUPS_FOLDER).flatMap((group) => {
-    const file = path.join(GROUPS_FOLDER, group, 'package.json');
-    return existsSync(file) ? Object.keys(require(file).dependencies).map((name) => [name, group]) : [];
-  }),
-);
 
 /** The `require` of Node, by the folder of the importing file. */
 const requires = new Map();
@@ -38,8 +27,7 @@ const sharedByProject = new Map();
  * jest's module loader, except that a worker loads most modules only once. jest would load all of them again for every
  * test file, and V8 would have to optimize them again.
  *
- * - Node loads the packages. `jest.mock` still replaces a package for our modules. A package of `tools/packages/` is
- *   installed when a test imports it.
+ * - Node loads the packages. `jest.mock` still replaces a package for our modules.
  * - The files of the unit tests share our modules that have no state: see `sources.js`.
  */
 module.exports = class SharedModulesRuntime extends Runtime {
@@ -88,10 +76,6 @@ module.exports = class SharedModulesRuntime extends Runtime {
   #requirePackage(from, name) {
     const [packageName] = /^(?:@[^/]+\/)?[^/]+/.exec(name);
     notePackage(packageName);
-    if (pendingGroups.has(packageName)) {
-      super.requireModule(from, path.join(GROUPS_FOLDER, 'groups.ts')).installGroup(pendingGroups.get(packageName));
-      pendingGroups.delete(packageName);
-    }
     return requireOf(from)(name);
   }
 };

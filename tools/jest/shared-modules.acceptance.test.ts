@@ -54,7 +54,7 @@ function testChanged(...words: readonly string[]): string[] {
 const passed = (...names: readonly string[]): string[] => names.map((name) => `PASS ${name}`);
 
 beforeAll(() => {
-  const folders = ['tools/jest', 'tools/packages', 'harness/typescript', 'harness/language'];
+  const folders = ['tools/jest', 'harness/typescript', 'harness/language'];
   for (const name of ['package.json', 'jest.config.js', ...folders])
     cpSync(join(PROJECT_ROOT, name), join(root, name), { recursive: true, filter: (path) => !path.endsWith('.ts') });
   symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(root, 'node_modules'), 'junction');

@@ -7,8 +7,6 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { installGroup } from '#tools/packages/groups';
-
 import { inTree } from './rule-tester';
 
 const MISTAKES = `
@@ -58,8 +56,6 @@ interface Diagnostic {
   readonly code: string;
   readonly message: string;
 }
-
-installGroup('lint');
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-lint-')));
 let diagnostics: readonly Diagnostic[];
