@@ -1,7 +1,7 @@
 /**
  * Five projects:
  *
- * - `unit`: tests of TypeKV itself, fast enough for every change (`npm test`).
+ * - `unit`: tests of TypeKV itself, fast enough for every change (`npm test`). They run without jest's sandbox.
  * - `acceptance`: slower checks of TypeKV itself, in files `*.acceptance.test.ts` (`npm run test:acceptance`).
  * - `nightly`: checks that take too long for every change, or load the machine on purpose (`npm run test:nightly`).
  * - `graded`: the graded tests of the labs (`npx jest -t lab2b`).
@@ -9,9 +9,6 @@
  *
  * jest loads every test file before it filters by name. A command line that names neither a project nor a file means
  * the graded tests, so only their file is loaded.
- *
- * `npm test` gives V8 a larger heap to begin with, which saves garbage collections, and no threads for them, because
- * every core has a worker already.
  */
 const { existsSync } = require('node:fs');
 const { availableParallelism } = require('node:os');
@@ -38,35 +35,26 @@ const shared = {
   modulePathIgnorePatterns: ['<rootDir>/.cache/', '<rootDir>/reports/', '<rootDir>/site/', '<rootDir>/dist/'],
 };
 
-const ours = {
+/** Imports of lab code (`#labs/…`) resolve to the reference solution. */
+const withReference = {
   ...shared,
-  testEnvironment: '<rootDir>/tools/jest/native-environment.js',
-  runtime: '<rootDir>/tools/jest/shared-modules-runtime.js',
-  // The condition `reference` makes imports of lab code (`#labs/…`) resolve to the reference solution.
+  testEnvironment: '<rootDir>/tools/jest/environment.js',
   testEnvironmentOptions: { customExportConditions: ['node', 'require', 'default', 'reference'] },
 };
 
 const unit = {
-  ...ours,
+  ...shared,
   displayName: 'unit',
-  // A test that hangs is reported within a minute. The slowest test needs about 2 s, so a busy machine does not fail
-  // it.
-  testTimeout: 45_000,
+  runner: 'jest-light-runner/child-process',
+  setupFiles: ['<rootDir>/tools/jest/unit-setup.js'],
+  // Only `--onlyChanged` and `--watch` read this, to find the tests of a file.
+  moduleNameMapper: { '^#(?:labs/|(?=lab))(.*)$': '<rootDir>/reference/$1' },
   testMatch: ['<rootDir>/**/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/labs/', '\\.(?:graded|acceptance|nightly)\\.test\\.ts$'],
 };
 
-const acceptance = {
-  ...ours,
-  displayName: 'acceptance',
-  testMatch: ['<rootDir>/**/*.acceptance.test.ts'],
-};
-
-const nightly = {
-  ...ours,
-  displayName: 'nightly',
-  testMatch: ['<rootDir>/**/*.nightly.test.ts'],
-};
+const acceptance = { ...withReference, displayName: 'acceptance', testMatch: ['<rootDir>/**/*.acceptance.test.ts'] };
+const nightly = { ...withReference, displayName: 'nightly', testMatch: ['<rootDir>/**/*.nightly.test.ts'] };
 
 /** The project for students' own tests, as in a project of their own. Imports of lab code resolve to `labs/`. */
 const own = {
@@ -96,8 +84,8 @@ if (noProject !== undefined)
     `${noProject} is not a project of jest. For some files of a project: --testPathPatterns=${noProject}`,
   );
 
-// The test timeout in milliseconds for all projects except `unit`. It is far longer than any test takes, so that a busy
-// machine does not fail a test.
+// The test timeout in milliseconds. It is far longer than any test takes, so that a busy machine does not fail a test.
+// The unit tests have their own, in tools/jest/load-unit-test.js.
 const testTimeout = 300_000;
 
 // Acceptance tests get more workers than there are cores, because many of them mostly wait for other processes.

@@ -7,14 +7,24 @@ const { existsSync } = require('node:fs');
 const Module = require('node:module');
 const path = require('node:path');
 
+const { imports } = require('../../package.json');
+
 const ROOT = path.join(__dirname, '..', '..');
 
-/** Maps import prefixes to folders (`#kit/` → `…/kit/`), except for conditional imports. */
-const folders = new Map(
-  Object.entries(require('../../package.json').imports)
-    .filter(([name, target]) => target === `./${name.slice(1)}.ts`)
-    .map(([name]) => [name.slice(0, -1), path.join(ROOT, name.slice(1, -1))]),
-);
+/** Maps the prefixes of imports to those of paths (`#kit/` → `…/kit/`), except for conditional imports. */
+const prefixes = Object.entries(imports)
+  .filter(([name, target]) => target === `./${name.slice(1)}.ts`)
+  .map(prefixesOf);
+
+/** Makes our files follow a condition of the imports, as `node -C` does, in a process that has started without it. */
+exports.useCondition = function useCondition(condition) {
+  for (const [name, targets] of Object.entries(imports))
+    if (targets[condition] !== undefined) prefixes.push(prefixesOf([name, targets[condition]]));
+};
+
+function prefixesOf([name, target]) {
+  return [name.slice(0, -'*'.length), path.join(ROOT, target.slice(0, -'*.ts'.length))];
+}
 
 const resolveFilename = Module._resolveFilename;
 
@@ -33,7 +43,6 @@ function findOwnFile(name, importer) {
 }
 
 function nameInFolder(name) {
-  const end = name.indexOf('/') + 1;
-  const folder = folders.get(name.slice(0, end));
-  return folder === undefined || name.includes('..') ? undefined : path.join(folder, name.slice(end));
+  const [prefix, start] = prefixes.find(([candidate]) => name.startsWith(candidate)) ?? [];
+  return prefix === undefined || name.includes('..') ? undefined : path.normalize(start + name.slice(prefix.length));
 }

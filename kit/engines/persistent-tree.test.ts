@@ -2,6 +2,8 @@
  * Tests our assumptions about memdown's private tree: each member that `PersistentTree` declares, and that old versions
  * never change. A new release of memdown must pass these tests before package.json may use it.
  */
+import { createRequire } from 'node:module';
+
 import fc from 'fast-check';
 
 import { emptyPersistentTree, type PersistentTree, type TreeIterator } from './persistent-tree';
@@ -19,7 +21,7 @@ function keysFrom(position: TreeIterator): number[] {
 }
 
 test('the version is the one that was read', () => {
-  const { version } = jest.requireActual<{ version: string }>('memdown/package.json');
+  const { version } = createRequire(__filename)('memdown/package.json') as { version: string };
   expect(version).toBe('6.1.1');
 });
 

@@ -16,6 +16,7 @@ import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { SimulatedTransport } from '#harness/simulation/network/simulated-transport';
+import { requireModule } from '#harness/testing/require-module';
 import { Unavailable } from '#kit/unavailable';
 
 const CLUSTER_ID = 1;
@@ -133,9 +134,6 @@ test('no timestamp is below one received before its request, while schedulers cr
 /** The store of a member, as `AssembledStore` creates it. */
 function createStore(basics: StoreConfig, environment: StoreEnvironment): Store {
   const config = { ...basics, ...groupConfig() };
-  const { policies } = new Optimizations(
-    { load: <Exports>(name: string) => jest.requireActual(name) as Exports },
-    config,
-  );
+  const { policies } = new Optimizations({ load: requireModule }, config);
   return new Store(config, { ...environment, policies });
 }

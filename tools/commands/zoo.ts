@@ -118,7 +118,7 @@ export function define(command: Command): Action {
         HALVES,
       ),
     )
-    .option('--sample <n>', 'with --explanations: only this many mutants, evenly drawn', positiveInteger)
+    .option('--sample <n>', 'only this many mutants, evenly drawn from all selected parts', positiveInteger)
     .option('--patches <folder>', 'with --explanations: the .patch files in this folder instead of the zoo')
     .option('--solution <PATH>', 'with --patches: the correct solution that they change (default: reference)');
   return (parts: readonly string[], flags: ZooFlags) => {
@@ -129,11 +129,10 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<ZooFlags> = {
   ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'import', 'rebase', 'explanations'),
+  sample: ({ rebase: isRebase, import: diff }) =>
+    (isRebase === true || diff !== undefined) && `with ${isRebase === true ? '--rebase' : '--import'}`,
   variation: (flags) => flags.import === undefined && 'without --import',
-  ...sameRule(
-    ['half', 'sample', 'patches'],
-    ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations',
-  ),
+  ...sameRule(['half', 'patches'], ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations'),
   solution: ({ patches }) => patches === undefined && 'without --patches',
   ...sameRule(
     ['base', 'rename', 'resolved'],
@@ -180,7 +179,7 @@ function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFl
  */
 async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
   checkWritable(flags);
-  const results = await grade(selectMutants(parts, flags.bug, findMutants()), flags);
+  const results = await grade(evenSample(selectMutants(parts, flags.bug, findMutants()), flags.sample), flags);
   process.stdout.write(printZoo(results));
   if (flags.shrink === true) process.stdout.write(printShrinking(results));
   if (flags.all === true) process.stdout.write(printUse(testIds(parts), results));

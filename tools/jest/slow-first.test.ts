@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
 
-const { SLOW } = jest.requireActual<{ readonly SLOW: readonly string[] }>('./slow-first.js');
+const { SLOW } = createRequire(__filename)('./slow-first.js') as { readonly SLOW: readonly string[] };
 
 const ROOT = join(__dirname, '..', '..');
 const FOLDERS = ['browser', 'grader', 'harness', 'tests', 'tools'];

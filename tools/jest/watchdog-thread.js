@@ -53,9 +53,10 @@ function cpuMs() {
 function end(reason) {
   const [name] = Buffer.from(step.name).toString().split('\0');
   clearInterval(timer);
-  withStack((frames) => {
+  inspectMainThread((title, frames) => {
     try {
-      writeSync(2, ['', `A test hangs: ${name}`, `${reason} Its process is killed.`, ...frames, ''].join('\n'));
+      const heading = `A test hangs: ${title === undefined ? name : `${name} › ${title}`}`;
+      writeSync(2, ['', heading, `${reason} Its process is killed.`, ...frames, ''].join('\n'));
     } finally {
       process.kill(process.pid, 'SIGKILL');
     }
@@ -63,11 +64,12 @@ function end(reason) {
 }
 
 /**
- * Adds the main thread's stack to the report. The frames have no line numbers, because the inspector knows only those
- * of the compiled code.
+ * Asks the main thread for its stack, and for the title of a unit test, which jest-light-runner tells no hook. The
+ * frames have no line numbers, because the inspector knows only those of the compiled code.
  */
-function withStack(report) {
-  setTimeout(() => report([]), PAUSE_TIMEOUT_MS);
+function inspectMainThread(report) {
+  let title;
+  setTimeout(() => report(title, []), PAUSE_TIMEOUT_MS);
   const session = new inspector.Session();
   session.connectToMainThread();
   const files = new Map();
@@ -75,11 +77,14 @@ function withStack(report) {
   session.on('Debugger.paused', ({ params }) => {
     const frames = params.callFrames.slice(0, FRAMES_MAX);
     report(
+      title,
       frames.map(
         ({ functionName, location }) => `    at ${functionName || '(anonymous)'} (${files.get(location.scriptId)})`,
       ),
     );
   });
+  const expression = 'globalThis.expect?.getState().currentTestName';
+  session.post('Runtime.evaluate', { expression }, (_, answer) => (title = answer?.result.value));
   session.post('Debugger.enable');
   session.post('Debugger.pause');
 }

@@ -1,6 +1,6 @@
 /**
  * Goal: simulated code uses no nondeterministic API, and the message names what to use instead. Method: each case lints
- * one use of such an API. A local name that only looks like a global must pass. configuration.test.ts tests which files
+ * one use of such an API. A local name that only looks like a global must pass. configuration.acceptance.test.ts tests which files
  * the rule covers.
  */
 import { rules } from './index';

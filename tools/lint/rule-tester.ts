@@ -4,7 +4,7 @@ import { parser } from 'typescript-eslint';
 
 /**
  * The rule tester of ESLint. oxlint has the same interface for rules, but its own tester needs Node 22.
- * configuration.test.ts runs the rules in oxlint.
+ * configuration.acceptance.test.ts runs the rules in oxlint.
  */
 export const ruleTester = new RuleTester({ languageOptions: { parser, sourceType: 'module' } });
 

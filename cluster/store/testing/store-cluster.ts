@@ -1,4 +1,5 @@
 import { type AssemblyConfig, Optimizations, type StoreCode } from '#cluster/assemble-policies';
+import { requireModule } from '#harness/testing/require-module';
 import { concatBytes } from '#kit/bytes';
 import type { Runtime } from '#kit/runtime';
 import { Unavailable } from '#kit/unavailable';
@@ -17,7 +18,7 @@ interface Running {
   timers: (() => void)[];
 }
 
-const CODE: StoreCode = { load: <Exports>(name: string) => jest.requireActual(name) as Exports };
+const CODE: StoreCode = { load: requireModule };
 
 /** How often `settle` delivers all messages in flight before it gives up. Correct stores need far fewer rounds. */
 const SETTLE_ROUNDS_MAX = 1_000;

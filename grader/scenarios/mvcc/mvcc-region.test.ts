@@ -3,6 +3,7 @@
  * describe these requests in words.
  */
 import { runScenario } from '#harness/scenario/run-scenario';
+import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
 import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
@@ -10,7 +11,7 @@ import { MvccRegion } from './mvcc-region';
 import { committedPut, lockedBy } from './records';
 
 /** Load all modules from the same files as the grader does. */
-const code = { instance: () => ({ load: <Module>(name: string) => jest.requireActual<object>(name) as Module }) };
+const code = { instance: () => ({ load: requireModule }) };
 
 test('requests read and write the disk, and the trace has them in words', async () => {
   const [key, value] = [bytesOf('k'), bytesOf('new')];

@@ -5,13 +5,14 @@
 import type { CodeSource } from '#harness/simulation/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
+import { requireModule } from '#harness/testing/require-module';
 
 import { ALL_FAULTS } from './faults';
 import { simulateCluster } from './simulate-cluster';
 import { STORE_DEFAULTS } from './store-defaults';
 
 const code: CodeSource = {
-  instance: () => ({ load: <Exports>(name: string) => jest.requireActual<object>(name) as Exports }),
+  instance: () => ({ load: requireModule }),
 };
 
 const scenario: Scenario = {

@@ -1,11 +1,12 @@
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource } from '#harness/simulation/code-source';
 import { WAIT_KINDS } from '#harness/simulation/held-waits';
+import { requireModule } from '#harness/testing/require-module';
 
 import { compactedLogs } from './simulations';
 
 const code: CodeSource = {
-  instance: () => ({ load: <Exports>(name: string) => jest.requireActual<object>(name) as Exports }),
+  instance: () => ({ load: requireModule }),
 };
 
 test('a leader whose tick is held is not accused of a long log', async () => {

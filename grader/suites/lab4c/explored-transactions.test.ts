@@ -7,6 +7,7 @@ import type { Disturbances } from '#harness/exploration/transactions/group-steps
 import { printPath } from '#harness/exploration/transactions/step';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
+import { requireModule } from '#harness/testing/require-module';
 import type { CheckTxnStatusResponse } from '#kit/wire/kvrpc';
 
 import { type ExploredPair, skewed, transfers } from './explored-pairs';
@@ -23,7 +24,7 @@ async function explore(
   disturbances: Disturbances,
   replaced: Modules = {},
 ): Promise<TransactionExploration> {
-  const load = <Exports>(name: string): Exports => (replaced[name] ?? jest.requireActual<object>(name)) as Exports;
+  const load = <Exports>(name: string): Exports => (replaced[name] ?? requireModule<object>(name)) as Exports;
   let result: TransactionExploration | undefined;
   const run = async (context: ScenarioContext): Promise<void> =>
     void (result = await explorePair(context, pair, disturbances));

@@ -12,6 +12,7 @@ import type { CodeSource } from '#harness/simulation/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 import { purpose } from '#harness/simulation/choices/choices';
+import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { ConfChangeV2, EntryType, MessageType } from '#kit/wire/raft';
@@ -23,7 +24,7 @@ import { lastHeartbeatsLost, leavingLeaders } from './leaving-leaders';
 import { simulateJoint, simulatedJoint } from './simulation';
 
 const code: CodeSource = {
-  instance: () => ({ load: <Exports>(name: string) => jest.requireActual<object>(name) as Exports }),
+  instance: () => ({ load: requireModule }),
 };
 
 test.each([{ preVote: 'asks' }, { readsWithoutLog: true }] as const)(

@@ -9,6 +9,7 @@ import { Store, type StoreEnvironment } from '#cluster/store/store';
 import type { StoreConfig } from '#cluster/store/store-config';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
+import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
@@ -47,7 +48,7 @@ async function script(context: ScenarioContext): Promise<void> {
 
 function run(StoreClass: typeof Store): Promise<RunResult> {
   const load = <Module>(name: string): Module =>
-    name === '#cluster/store/store' ? ({ Store: StoreClass } as Module) : (jest.requireActual<object>(name) as Module);
+    name === '#cluster/store/store' ? ({ Store: StoreClass } as Module) : (requireModule<object>(name) as Module);
   const code = { instance: () => ({ load }) };
   return runScenario({ id: 'volatile commit', faults: [], run: script }, { seed: 1, code, keepEvents: false });
 }

@@ -1,6 +1,7 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { hostTurn } from '#harness/simulation/yield';
+import { requireModule } from '#harness/testing/require-module';
 
 /** The simulations of the current test, from the oldest to the newest. */
 let running: SteppedSimulation[] = [];
@@ -26,7 +27,7 @@ export class SteppedSimulation {
   private resume = (): void => undefined;
 
   private constructor(replaced: Readonly<Record<string, object>>, onStart: () => void) {
-    const load = <Exports>(name: string): Exports => (replaced[name] ?? jest.requireActual(name)) as Exports;
+    const load = <Exports>(name: string): Exports => (replaced[name] ?? requireModule(name)) as Exports;
     const run = (context: ScenarioContext): Promise<void> => {
       this.context = context;
       onStart();

@@ -10,6 +10,7 @@ import { RegionRequests } from '#cluster/client/region-requests';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { wholeRegion } from '#cluster/keys/whole-region';
+import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import { CommitRequest, GetRequest, Op, PrewriteRequest } from '#kit/wire/kvrpc';
@@ -37,11 +38,7 @@ beforeAll(async () => {
     throw error;
   };
   const options = { storeId: 1, addresses: [[1, address]] as const, directory, wasInitialized: false };
-  store = await runStore(
-    options,
-    { load: (name) => jest.requireActual<never>(name) },
-    { initialized: async () => undefined, leads, failed },
-  );
+  store = await runStore(options, { load: requireModule }, { initialized: async () => undefined, leads, failed });
   connection = new GrpcConnection(new Map([[1, address]]));
   await elected;
   // Connect in advance, because on a busy machine connecting can exceed a call's connect timeout.

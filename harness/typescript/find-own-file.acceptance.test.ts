@@ -44,6 +44,7 @@ test.each(['#grader/catalogue/extra-tests', './extra-tests', '../catalogue/extra
     };
     runInNewContext(readFileSync(join(__dirname, 'find-own-file.js'), 'utf8'), {
       require: (module: string): unknown => windows[module] ?? createRequire(__filename)(module),
+      exports: {},
       __dirname: 'C:\\kv\\harness\\typescript',
     });
     const file = Module._resolveFilename(name, { filename: 'C:\\kv\\grader\\catalogue\\suites.ts' });

@@ -1,0 +1,15 @@
+'use strict';
+
+const { fileURLToPath, pathToFileURL } = require('node:url');
+
+/**
+ * Node's `load` hook. jest-light-runner loads a test file with `import()`, but our TypeScript is CommonJS. So the file
+ * is replaced with a module that requires it.
+ */
+exports.load = function load(url, context, nextLoad) {
+  // The runner appends a query to the URL.
+  if (!url.includes('.test.ts?')) return nextLoad(url, context);
+  const loader = JSON.stringify(pathToFileURL(require.resolve('./load-unit-test.js')));
+  const source = `import loadUnitTest from ${loader}; loadUnitTest(${JSON.stringify(fileURLToPath(url))});`;
+  return { format: 'module', source, shortCircuit: true };
+};
