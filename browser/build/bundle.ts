@@ -1,8 +1,7 @@
-import { basename, join, relative, sep } from 'node:path';
-import type { Plugin } from 'esbuild';
+import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
+import { type BundleOptions, cachedBundles } from '#harness/typescript/cached-bundles';
 import { treeFiles } from '#server/system/list-files';
-import { type BundleKind, cachedBundles } from './cached-bundles';
 import { HOST_FILES, NODE_MODULES } from './host-files';
 
 /** Bundles an entry point, such as `browser/worker/worker.ts`, into one script for a browser. */
@@ -11,49 +10,27 @@ export async function bundle(entryPoint: string): Promise<string> {
 }
 
 /** Like `bundle` for each entry point, but faster if they have many files in common. */
-export function bundleAll(entryPoints: readonly string[]): Promise<string[]> {
-  return cachedBundles(WITH_BROWSER_HOST, entryPoints);
+export async function bundleAll(entryPoints: readonly string[]): Promise<string[]> {
+  const replaced: Record<string, string> = { 'grader/worker/shared-modules.ts': sharedModules(PROJECT_ROOT) };
+  for (const [file, counterpart] of Object.entries(HOST_FILES))
+    replaced[`${file}.ts`] = `export * from './${counterpart}.ts';`;
+  return (await cachedBundles(PROJECT_ROOT, OPTIONS, entryPoints, replaced)).map(({ code }) => code);
 }
 
-const browserHost: Plugin = {
-  name: 'browser host',
-  setup({ onLoad }) {
-    // Each file that matches the filter costs a round trip from esbuild's process to this one.
-    const names = ['shared-modules', ...Object.keys(HOST_FILES)].map((file) => basename(file));
-    onLoad({ filter: new RegExp(`(?:${names.join('|')})\\.ts$`) }, ({ path }) => {
-      const file = relative(PROJECT_ROOT, path).split(sep).join('/').slice(0, -3);
-      if (file === 'grader/worker/shared-modules')
-        return { contents: sharedModules(PROJECT_ROOT), loader: 'js', resolveDir: PROJECT_ROOT };
-      const counterpart = HOST_FILES[file];
-      if (counterpart === undefined) return undefined;
-      return {
-        contents: `export * from ${JSON.stringify(`${join(PROJECT_ROOT, counterpart)}.ts`)};`,
-        loader: 'ts',
-        resolveDir: PROJECT_ROOT,
-      };
-    });
-  },
-};
-
-const WITH_BROWSER_HOST: BundleKind = {
-  options: {
-    bundle: true,
-    format: 'iife',
-    platform: 'browser',
-    target: 'es2022',
-    conditions: ['reference'],
-    minifyWhitespace: true,
-    minifySyntax: true,
-    // Keep the names of classes and functions, because they appear in messages.
-    minifyIdentifiers: false,
-    banner: { js: '"use strict";' },
-    alias: NODE_MODULES,
-    inject: ['browser/host/process.ts'],
-    define: { global: 'globalThis' },
-    plugins: [browserHost],
-  },
-  code: [__filename, join(__dirname, 'host-files.ts')],
-  searched: ['kit', 'grader/suites'],
+const OPTIONS: BundleOptions = {
+  bundle: true,
+  format: 'iife',
+  platform: 'browser',
+  target: 'es2022',
+  conditions: ['reference'],
+  minifyWhitespace: true,
+  minifySyntax: true,
+  // Keep the names of classes and functions, because they appear in messages.
+  minifyIdentifiers: false,
+  banner: { js: '"use strict";' },
+  alias: NODE_MODULES,
+  inject: ['browser/host/process.ts'],
+  define: { global: 'globalThis' },
 };
 
 /** The files of kit that need Node, and cannot run in a browser. */

@@ -7,7 +7,7 @@ import type { Command } from 'commander';
 import { type RenderOptions, fromCheckout, requireCheckout } from '#cli/checkout';
 import { projectSite } from '#cli/docs/project-site';
 import { SiteStamp } from '#cli/docs/site-stamp';
-import { checkWritable, filesOfSite, writeSite } from '#cli/docs/write-site';
+import { REDIRECT, checkWritable, filesOfSite, writeSite } from '#cli/docs/write-site';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -92,7 +92,7 @@ function show(address: string, { output, open }: DocsFlags): ExitCode {
   print(`Open this page in a browser:\n${new URL(address, pathToFileURL(resolve(output, 'index.html'))).href}`);
   if (!open || !process.stdout.isTTY) return EXIT.pass;
   // Windows and macOS drop the `#fragment` when they open a file, so open a page that redirects to the full address.
-  const redirect = resolve(output, 'open.html');
+  const redirect = resolve(output, REDIRECT);
   writeFileSync(redirect, `<!doctype html>\n<meta http-equiv="refresh" content="0; url=${address}">\n`);
   openInBrowser(redirect);
   return EXIT.pass;

@@ -10,7 +10,8 @@ const stamp = (options = {}): SiteStamp => new SiteStamp(join(root, 'site'), opt
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'typekv-stamp-'));
-  for (const folder of ['docs', 'node_modules']) mkdirSync(join(root, folder));
+  for (const folder of ['docs', 'node_modules', 'new-folder', 'reports']) mkdirSync(join(root, folder));
+  writeFileSync(join(root, '.gitignore'), 'node_modules\n/.cache/\n/reports/\n');
   writeFileSync(join(root, 'docs', 'a.md'), '# A');
   const first = stamp();
   writeSite(join(root, 'site'), new Map([['a.html', 'A']]));
@@ -22,13 +23,22 @@ test('a site is current if nothing has changed, but not for other options', () =
   expect([stamp().isCurrent(), stamp({ withoutSolutions: true }).isCurrent()]).toEqual([true, false]);
 });
 
-test.each(['docs/a.md', 'docs/new.md', 'README.md', 'node_modules/.package-lock.json', 'site/a.html'])(
-  'a site is outdated after %s is written',
-  (path) => {
-    writeFileSync(join(root, path), 'Another text');
-    expect(stamp().isCurrent()).toBe(false);
-  },
-);
+test.each([
+  'docs/a.md',
+  'docs/new.md',
+  'new-folder/a.ts',
+  'README.md',
+  'node_modules/.package-lock.json',
+  'site/a.html',
+])('a site is outdated after %s is written', (path) => {
+  writeFileSync(join(root, path), 'Another text');
+  expect(stamp().isCurrent()).toBe(false);
+});
+
+test.each(['reports/a.html', 'site/open.html'])('a site stays current after %s is written', (path) => {
+  writeFileSync(join(root, path), 'Another text');
+  expect(stamp().isCurrent()).toBe(true);
+});
 
 test.each(['docs/a.md', 'site/a.html', 'site'])('a site is outdated after %s is removed', (path) => {
   rmSync(join(root, path), { recursive: true });

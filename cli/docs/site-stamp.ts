@@ -1,31 +1,21 @@
 /**
  * Tells whether the site of a checkout must be built again. Skipping the build is safe because the site depends only on
- * the options, the checkout's files and the installed packages. The stamp has the path and size of each of these files
- * and of each file of the site, and the time of its last change, which no program can set.
+ * the options, the checkout's files and the installed packages. A page can show any file, so all of them count.
  */
 import { createHash } from 'node:crypto';
-import { statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
 
-import { readCache, writeCache } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
-import { listEntries } from '#server/system/list-files';
+import { BuildInputs } from '#harness/typescript/build-inputs';
+import { decodeText } from '#kit/decode-text';
+import { listEntries, treeFiles } from '#server/system/list-files';
 
-import { filesOfSite } from './write-site';
-
-/** The folders whose files a page can show or run. The files at the top of the checkout count, too. */
-const SOURCES = [
-  ...['kit', 'labs', 'reference', 'releases', 'cluster', 'server', 'sql', 'harness', 'grader', 'cli', 'browser'],
-  ...['docs', 'tools', 'teach', 'tests', '.ci', '.devcontainer', '.github', '.vscode'],
-];
-
-/** npm writes this file whenever it changes the installed packages. */
-const INSTALLED_PACKAGES = join('node_modules', '.package-lock.json');
+import { MANIFEST, REDIRECT, filesOfSite } from './write-site';
 
 export class SiteStamp {
-  /** Taken before the build, so that an edit during the build is noticed the next time. */
-  private readonly sources: string;
-  private readonly file: string;
+  private readonly inputs: BuildInputs<true>;
+  private readonly wasCurrent: boolean;
 
   /** @param options all else that changes the site */
   constructor(
@@ -33,45 +23,34 @@ export class SiteStamp {
     options: object,
     root = PROJECT_ROOT,
   ) {
-    const files = [...sourceFiles(root), resolve(root, INSTALLED_PACKAGES)];
-    this.sources = hash([JSON.stringify(options), ...files.map(describe)]);
-    this.file = hash([resolve(output)]);
+    const written = new Set([MANIFEST, REDIRECT, ...filesOfSite(output)].map((path) => resolve(output, path)));
+    const sources = sourceFiles(root).filter((file) => !written.has(file));
+    const name = `site-${createHash('sha256').update(resolve(output)).digest('hex')}`;
+    this.inputs = new BuildInputs(root, name, [options, sources]);
+    this.wasCurrent = this.inputs.load() === true;
+    // Add them before the build, so that an edit during the build is noticed the next time.
+    for (const file of sources) this.inputs.add(file);
   }
 
   /** Whether `output` has the site that these sources give, with no file changed or missing. */
   isCurrent(): boolean {
-    return readCache('site', this.file).toString() === this.stamp();
+    return this.wasCurrent;
   }
 
   /** Call it after the site was written. */
   save(): void {
-    writeCache('site', this.file, this.stamp());
-  }
-
-  private stamp(): string {
-    return hash([this.sources, ...filesOfSite(this.output).map((path) => describe(resolve(this.output, path)))]);
+    for (const path of filesOfSite(this.output)) this.inputs.add(resolve(this.output, path));
+    this.inputs.save(true);
   }
 }
 
+/** All files of the checkout, except for the top folders that `.gitignore` names: programs write those. */
 function sourceFiles(root: string): string[] {
-  const files: string[] = [];
-  // The option `recursive` and `join` would take a fifth of the time of a command that finds no change.
-  const visit = (folder: string, isTop: boolean): void => {
-    for (const entry of listEntries(folder)) {
-      const path = `${folder}/${entry.name}`;
-      if (isTop ? SOURCES.includes(entry.name) : entry.isDirectory()) visit(path, false);
-      else if (!entry.isDirectory()) files.push(path);
-    }
-  };
-  visit(resolve(root), true);
-  return files.sort();
-}
-
-function describe(file: string): string {
-  const { size, mtimeMs, ctimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
-  return `${file} ${size} ${mtimeMs} ${ctimeMs}`;
-}
-
-function hash(lines: readonly string[]): string {
-  return createHash('sha256').update(lines.join('\n')).digest('hex');
+  const gitignore = join(root, '.gitignore');
+  const ignored = existsSync(gitignore) ? decodeText(readFileSync(gitignore)).replaceAll('/', '').split('\n') : [];
+  const options = { isSkipped: (name: string) => name === 'node_modules', skipsUnreadable: true };
+  return listEntries(root)
+    .filter(({ name }) => name !== '.git' && !ignored.includes(name))
+    .flatMap((entry) => (entry.isDirectory() ? treeFiles(root, entry.name, options) : entry.name))
+    .map((path) => root + sep + path.replaceAll('/', sep));
 }

@@ -6,7 +6,10 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { overwriteFile, removeIfEmpty, removeIfExists } from '#server/system/files';
 
 /** Lists the written files, so that the next build can remove outdated pages and nothing else. */
-const MANIFEST = 'typekv-site.json';
+export const MANIFEST = 'typekv-site.json';
+
+/** The page that `typekv docs` writes into the site each time that it opens a browser. */
+export const REDIRECT = 'open.html';
 
 /**
  * Checks that the site can be written, before the slow rendering starts. It leaves no new folder behind, because

@@ -24,12 +24,15 @@ export function reportFiles({ base, report }: ReportSource): string[] {
   );
 }
 
+/** The script of all reports. A read-only checkout has no cache, and would build it for each of them. */
+let script: string | undefined;
+
 /** Writes a failing run as a page and as text, and a file for `--replay` if a command can use it. */
 export function writeReport({ base, replay, report }: ReportSource): void {
   makeFolder(dirname(base));
   if (report.replay !== '') writeFileSync(`${base}.replay.json`, `${JSON.stringify(replay, null, 2)}\n`);
   writeFileSync(`${base}.txt`, printReport(report));
-  writeFileSync(`${base}.html`, renderReport(visibleTexts(report), htmlBundle()));
+  writeFileSync(`${base}.html`, renderReport(visibleTexts(report), (script ??= htmlBundle())));
 }
 
 export function explanationOf({ report: { story, clues, hint, events } }: ReportSource): Explanation {

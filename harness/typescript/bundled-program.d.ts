@@ -1,5 +1,4 @@
-/**
- * Bundles a program into one file. Returns the code and its input files, relative to `root`, the folder of
- * `package.json`.
- */
-export function bundleProgram(root: string, source: string): { code: string; inputs: string[] };
+import type { Bundle } from './cached-bundles';
+
+/** Bundles a program for Node into one file. `source` is relative to `root`, the folder of `package.json`. */
+export function bundleProgram(root: string, source: string): Bundle;

@@ -5,6 +5,9 @@
  */
 const { mkdirSync, readFileSync, renameSync, unlinkSync, writeFileSync } = require('node:fs');
 const path = require('node:path');
+const { crc32 } = require('node:zlib');
+
+const CHECKSUM_BYTES = 4;
 
 /** Returns an empty buffer if the file cannot be read. */
 function readCacheFile(file) {
@@ -32,4 +35,20 @@ function writeCacheFile(file, content) {
   }
 }
 
-module.exports = { readCacheFile, writeCacheFile };
+/**
+ * Reads a cache file and verifies its checksum. `undefined` if the file is missing or damaged, or if its checksum was
+ * computed with another initial value `seed`.
+ */
+function readCheckedFile(file, seed) {
+  const bytes = readCacheFile(file);
+  const content = bytes.subarray(CHECKSUM_BYTES);
+  return content.length > 0 && bytes.readUInt32LE() === crc32(content, seed) ? content : undefined;
+}
+
+function writeCheckedFile(file, seed, content) {
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
+  checksum.writeUInt32LE(crc32(content, seed));
+  writeCacheFile(file, Buffer.concat([checksum, content]));
+}
+
+module.exports = { readCacheFile, readCheckedFile, writeCacheFile, writeCheckedFile };

@@ -15,7 +15,6 @@ import { StoreWatch } from './store-watch';
 const SCRIPT = {
   name: 'status-page',
   entryPoint: 'browser/status-page/main.ts',
-  sources: ['browser/status-page', 'cli/cluster/status-page', 'browser/report', 'kit'],
 };
 
 /**

@@ -4,5 +4,4 @@ import type { PageScript } from '#grader/output/html-bundle';
 export const CLASS_PAGE_SCRIPT: PageScript = {
   name: 'class-page',
   entryPoint: 'browser/class-overview/main.ts',
-  sources: ['browser/class-overview', 'browser/report'],
 };

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 
-import { BuildInputs } from '#browser/build/build-inputs';
 import { PROJECT_ROOT } from '#grader/root';
+import { BuildInputs } from '#harness/typescript/build-inputs';
 
 import { TracingLoader } from './tracing-loader';
 
@@ -16,8 +16,7 @@ const UNUSED_CHARACTERS_MAX = 3_000_000;
  * The functions must take and return plain data, and depend only on their arguments and on files.
  */
 export class CachedModule {
-  private readonly entryName: string;
-  private readonly inputs: BuildInputs;
+  private readonly inputs: BuildInputs<[string, string][]>;
   private readonly loader: TracingLoader;
   /** The results as JSON, by a hash of the call. The most recently used come first. */
   private readonly earlier: ReadonlyMap<string, string>;
@@ -26,10 +25,9 @@ export class CachedModule {
 
   /** @param source the module's file, as an absolute path */
   constructor(private readonly source: string) {
-    this.entryName = relative(PROJECT_ROOT, source);
-    const known = BuildInputs.load<ReadonlyMap<string, string>>(this.entryName);
-    this.inputs = known?.inputs ?? BuildInputs.of([__filename]);
-    this.earlier = known?.result ?? new Map();
+    this.inputs = new BuildInputs(PROJECT_ROOT, relative(PROJECT_ROOT, source));
+    this.earlier = new Map(this.inputs.load());
+    this.inputs.add(__filename);
     this.loader = new TracingLoader(this.inputs);
   }
 
@@ -48,7 +46,7 @@ export class CachedModule {
     const unused = [...this.earlier].filter(
       ([key, json]) => !this.used.has(key) && (characters += json.length) <= UNUSED_CHARACTERS_MAX,
     );
-    this.inputs.save(this.entryName, new Map([...this.used, ...unused]));
+    this.inputs.save([...this.used, ...unused]);
   }
 
   private compute(name: string, parameters: readonly unknown[]): string {

@@ -9,7 +9,7 @@ import { createRequire } from 'node:module';
 import { dirname, resolve, sep } from 'node:path';
 import { compileFunction } from 'node:vm';
 
-import type { BuildInputs } from '#browser/build/build-inputs';
+import type { BuildInputs } from '#harness/typescript/build-inputs';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 
 const OPTIONS = {

@@ -2,19 +2,20 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { bundleAll } from '#browser/build/bundle';
-import { type BundleKind, cachedBundles } from '#browser/build/cached-bundles';
 import { DEBUGGER_ENTRY_POINTS } from '#browser/build/debugger-programs';
 import { PLAYGROUND_FOLDER as FOLDER } from '#cli/docs/playground-data';
+import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
 import { STORY_STYLE } from '#harness/story/html/style';
+import { type BundleOptions, cachedBundles } from '#harness/typescript/cached-bundles';
 import { decodeText } from '#kit/decode-text';
 import { FREE_PLAY_PAGE } from '#tools/site/figures';
 
 import { FREE_PLAY, REPORT_FRAME } from './playground-page';
 
 /** The compiler is added as it is installed: bundling it takes seconds, and would add a megabyte to the package. */
-const SCRIPTS: BundleKind = { options: { ...BUNDLE_OPTIONS, external: ['typescript'] } };
+const SCRIPTS: BundleOptions = { ...BUNDLE_OPTIONS, external: ['typescript'] };
 
 /**
  * The programs and styles of the playground, by their paths in the site. They are the same in every edition.
@@ -22,12 +23,12 @@ const SCRIPTS: BundleKind = { options: { ...BUNDLE_OPTIONS, external: ['typescri
  */
 export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
   const [[page, report, types, freePlay], [program]] = await Promise.all([
-    cachedBundles(SCRIPTS, [
+    cachedBundles(PROJECT_ROOT, SCRIPTS, [
       'browser/playground/page/main.ts',
       'browser/playground/report/main.ts',
       'browser/playground/types/worker.ts',
       'browser/playground/page/free-play.ts',
-    ]),
+    ]).then((bundles) => bundles.map(({ code }) => code)),
     // The playground needs the debugger, too. It has mostly the same files, so this build puts it into the cache.
     bundleAll(['browser/playground/program/program.ts', ...DEBUGGER_ENTRY_POINTS]),
   ]);
