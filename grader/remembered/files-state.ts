@@ -5,7 +5,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { folded } from '#harness/workers/loader/find-file';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { decodeText } from '#kit/decode-text';
-import { listEntries } from '#server/system/list-files';
+import { isForeign, listEntries } from '#server/system/list-files';
 
 /** A fingerprint of a set of files at one moment. */
 export interface FilesState {
@@ -29,7 +29,8 @@ const MAX_BYTES = 1_000_000;
 export function partState(folder: string): FilesState | undefined {
   return unlessUnreadable(() => {
     if (lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink() === true) return undefined;
-    const files = filesBelow(folder, (name) => folded(name).endsWith('.ts')).map(read);
+    const entries = entriesBelow(folder).filter(({ name, isLink }) => isLink || folded(name).endsWith('.ts'));
+    const files = findEntries(folder, entries).map(read);
     const sources = files.filter(({ name }) => !/\.test\.ts$/i.test(name));
     // A helper is read as a link, so that the state changes if it becomes one.
     const helpers = [...findHelpers([folder]).keys()].flatMap((name) =>
@@ -40,34 +41,35 @@ export function partState(folder: string): FilesState | undefined {
   });
 }
 
-/** Folders of TypeKV whose files a test can load, or that decide its verdict. `--assume` loads the reference. */
-const OWN_FOLDERS = ['kit', 'reference', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader', 'teach'];
+/** The top folders that are not TypeKV's code. A solution has its own fingerprints: see `partState`. */
+const NOT_OWN = ['labs', 'tests'];
+
+/** The entry point, and the settings of npm and of the compiler. Other files at the top may be a user's. */
+const TOP_FILES = ['typekv', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
 /**
- * Files that record package versions and compiler settings. npm writes the second one, which lists the installed
- * packages.
- */
-const OWN_FILES = ['package-lock.json', 'node_modules/.package-lock.json', 'package.json', 'tsconfig.json', 'typekv'];
-
-/** Matches TypeKV's own tests and the mutants, which graded tests never load. */
-const IS_TEST = /\.test\.ts$|^zoo[\\/]/;
-
-/**
- * Fingerprints the files and packages of TypeKV that a test can load or that decide its verdict.
+ * Fingerprints TypeKV's own code, without its tests. The hash is the same on all machines with the same files.
  *
  * @param root the folder of TypeKV
  * @param before an earlier state; if no file was written since, no file is read
  */
 export function typekvState(root: string, before?: FilesState): FilesState | undefined {
   return unlessUnreadable(() => {
-    const files = [
-      ...OWN_FOLDERS.flatMap((folder) =>
-        filesBelow(join(root, folder), (name) => /\.(?:ts|js|json)$/.test(name) && !IS_TEST.test(name)),
-      ),
-      ...OWN_FILES.flatMap((name) => findEntry(root, { name, isLink: false })),
-    ];
+    const entries = sourceFolders(root).flatMap((folder) => entriesBelow(root, `${folder}/`, isForeign));
+    const code = entries.filter(({ name, isLink }) => isLink || /(?<!\.test)\.(?:ts|js|json)$/.test(name));
+    const files = findEntries(root, [...code, ...TOP_FILES.map((name) => ({ name, isLink: false }))]);
     return stampOf(files) === before?.stamp ? before : stateOf(files.map(read));
   });
+}
+
+/**
+ * The top folders from which code can be imported, as `imports` of `package.json` maps them. Not every top folder is a
+ * source: people also keep submissions, results and sites there.
+ */
+function sourceFolders(root: string): readonly string[] {
+  const { imports } = JSON.parse(decodeText(readFileSync(join(root, 'package.json')))) as { imports: object };
+  const folders = new Set(JSON.stringify(imports).match(/(?<="\.\/)[^/"]+(?=\/)/g));
+  return [...folders].filter((folder) => !NOT_OWN.includes(folder));
 }
 
 /**
@@ -119,28 +121,29 @@ function stampOf(files: readonly FoundFile[]): string {
   );
 }
 
-/**
- * The files below `folder` with an accepted name, and all links, in a defined order. None if there is no such folder.
- */
-function filesBelow(folder: string, accepts: (name: string) => boolean): readonly FoundFile[] {
-  if (statSync(folder, { throwIfNoEntry: false }) === undefined) return [];
-  return entriesBelow(folder, '')
-    .filter(({ name, isLink }) => isLink || accepts(name))
+/** Looks the entries up, and returns them in a defined order. */
+function findEntries(folder: string, entries: readonly Entry[]): readonly FoundFile[] {
+  return [...entries]
     .sort((left, right) => (left.name < right.name ? -1 : 1))
     .flatMap((entry) => findEntry(folder, entry));
 }
 
 interface Entry {
-  /** Relative to the folder. */
+  /** Relative to the folder, with `/` on every system. */
   readonly name: string;
   readonly isLink: boolean;
 }
 
-/** @param prefix empty, or the name of a folder below `folder`, with a separator */
-function entriesBelow(folder: string, prefix: string): readonly Entry[] {
+/**
+ * The files and links below `folder`/`prefix`. None if there is no such folder.
+ * @param prefix empty, or the name of a folder below `folder`, with a final `/`
+ */
+function entriesBelow(folder: string, prefix = '', isSkipped?: (name: string) => boolean): readonly Entry[] {
+  if (statSync(folder + sep + prefix, { throwIfNoEntry: false }) === undefined) return [];
   return listEntries(folder + sep + prefix).flatMap((entry) => {
+    if (isSkipped?.(entry.name) === true) return [];
     const name = prefix + entry.name;
-    return entry.isDirectory() ? entriesBelow(folder, name + sep) : [{ name, isLink: entry.isSymbolicLink() }];
+    return entry.isDirectory() ? entriesBelow(folder, `${name}/`, isSkipped) : { name, isLink: entry.isSymbolicLink() };
   });
 }
 

@@ -1,6 +1,6 @@
 /** Goal: a remembered result is the result that the test would have now. */
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { assert, constantFrom, property, array, record } from 'fast-check';
@@ -108,10 +108,12 @@ test('after any edits, a grade with remembered results equals a fresh one', () =
   const plans = ['lab1', 'lab2aa', 'lab2b'].map((part) => planOf(part));
   const file = constantFrom(...GIVEN_FILES, ...OTHER_FILES, ...SOLUTION_FILES.map((name) => `labs/${name}`));
   const edits = array(record({ file, text: constantFrom('one', 'two') }), { minLength: 1, maxLength: 12 });
+  const { imports } = JSON.parse(readFileSync(join(course.root, 'package.json'), 'utf8')) as { imports: object };
   let used = 0;
   const check = property(edits, (list) => {
     for (const edit of list) {
-      writeFileSync(join(course.root, edit.file), edit.text);
+      // The text is valid as package.json, too.
+      course.write(edit.file, JSON.stringify({ imports, text: edit.text }));
       const memory = remembered();
       const fresh = plans.map(run);
       const known = plans.map((planned) => memory.passed(planned));

@@ -2,10 +2,8 @@
  * Goal: a test's cache key changes with every file that the test can load, and with no other file. Method: edit each
  * file of a miniature project.
  */
-import { readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { appendFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-
-import { PROJECT_ROOT } from '#grader/root';
 
 import { GIVEN_FILES, type InventedCourse, OTHER_FILES, inventCourse, planOf } from './testing/invented-course';
 import { typekvState } from './files-state';
@@ -30,7 +28,7 @@ function changedBy(edit: () => void): string[] {
 }
 
 test.each(GIVEN_FILES)('an edit of %s changes all keys', (file) => {
-  expect(changedBy(() => course.write(file, 'edited'))).toEqual(['lab1', 'lab2aa', 'lab2b']);
+  expect(changedBy(() => appendFileSync(join(course.root, file), ' '))).toEqual(['lab1', 'lab2aa', 'lab2b']);
 });
 
 test.each([...OTHER_FILES, 'labs/lab1/mine.test.ts', 'labs/lab1/notes.md'])('an edit of %s changes no key', (file) => {
@@ -86,19 +84,17 @@ test('the flags of Node count', () => {
   process.env['NODE_OPTIONS'] = before ?? '';
 });
 
-test('the folders of TypeKV whose code a worker loads are those that count', () => {
-  // The `#…` import aliases that graded code can use, except those of the parts.
-  const { imports } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as { imports: object };
-  const folders = Object.keys(imports).map((name) => name.slice(1).split('/')[0]!);
-  const counted = new Set(GIVEN_FILES.map((file) => file.split('/')[0]));
-  expect(folders.filter((name) => !counted.has(name)).sort()).toEqual([
-    'browser',
-    'cli',
-    'lab*',
-    'labs',
-    'tests',
-    'tools',
-  ]);
+test('a new top folder counts as soon as code can import it', () => {
+  course.write('package.json', JSON.stringify({ imports: { '#new/*': './new/*.ts' } }));
+  expect(changedBy(() => course.write('new/limits.ts', 'edited'))).toHaveLength(3);
+});
+
+test('two machines agree on the fingerprint of TypeKV, even if npm has installed other binaries on them', () => {
+  const other = inventCourse();
+  other.write('node_modules/.package-lock.json', 'the packages of another system');
+  const state = typekvState(other.root);
+  other.discard();
+  expect(state!.hash).toBe(typekvState(course.root)!.hash);
 });
 
 test('if a file of TypeKV was written after this process started, there is no key: the old code may be loaded', () => {

@@ -1,16 +1,17 @@
 import { createHash } from 'node:crypto';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 
 import { extraFilesOf } from '#grader/catalogue/extra-tests';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { PartFolders } from '#grader/worker/task';
+import { readCacheFile } from '#harness/typescript/cache-file';
 import type { Part } from '#kit/parts';
 import { isOfFirstRelease } from '#releases/first-release';
 
 import { type FilesState, partState, typekvState } from './files-state';
-import { readLastState, writeLastState } from './last-state';
+import { typekvFingerprint } from './fingerprint';
 
 /** Everything that the result of a test depends on. */
 export interface TestInputs {
@@ -28,9 +29,7 @@ let loaded: FilesState | undefined;
  * have the old code and others the new.
  */
 function loadedState(): FilesState | undefined {
-  const before = loaded ?? readLastState();
-  const now = typekvState(PROJECT_ROOT, before);
-  if (now !== undefined && now !== before) writeLastState(now);
+  const now = loaded === undefined ? typekvFingerprint() : typekvState(PROJECT_ROOT, loaded);
   loaded ??= now;
   if (now === undefined || now.changedMs > performance.timeOrigin) return undefined;
   return now.stamp === loaded?.stamp ? now : undefined;
@@ -53,7 +52,10 @@ export class InputFiles {
     this.typekv = root === PROJECT_ROOT ? loadedState() : typekvState(root);
     this.parts = new Map(Object.entries(folders).map(([part, folder]) => [part, partState(folder)]));
     const { versions, arch, platform, execArgv, env } = process;
+    // npm's list of the installed packages differs between systems, so it is not part of TypeKV's fingerprint.
+    const packages = readCacheFile(join(root, 'node_modules', '.package-lock.json'));
     this.environment = [
+      createHash('sha256').update(packages).digest('hex'),
       versions,
       arch,
       platform,

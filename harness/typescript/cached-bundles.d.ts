@@ -2,7 +2,7 @@ import type { BuildOptions } from 'esbuild';
 
 export interface Bundle {
   readonly code: string;
-  /** The files that esbuild has read for this program, relative to the root. */
+  /** The files whose code is in the bundle, relative to the root. */
   readonly inputs: readonly string[];
 }
 

@@ -1,5 +1,5 @@
 'use strict';
-/** Bundles programs with esbuild, and builds a program again only if a file that esbuild has read for it has changed. */
+/** Bundles programs with esbuild, and builds a program again only if one of its own files has changed. */
 const path = require('node:path');
 const { crc32 } = require('node:zlib');
 
@@ -63,14 +63,14 @@ class Build {
     for (const entryPoint of this.outdated) {
       const output = entryPoint.replace(/ts$/, 'js');
       const { text } = outputFiles.find((file) => file.path === path.join(this.root, output));
-      // The imports omit the files that a pattern has found, and the output omits those of which nothing remains.
-      const roots = [entryPoint, ...(this.options.inject ?? []), ...Object.keys(metafile.outputs[output].inputs)];
-      const bundle = { code: text, inputs: reachable(metafile, roots) };
+      const bundle = { code: text, inputs: Object.keys(metafile.outputs[output].inputs) };
       this.bundles.set(entryPoint, bundle);
 
       const entry = this.entryOf(entryPoint);
       entry.add(__filename);
-      for (const file of bundle.inputs) addSource(entry, file, metafile.inputs[file]?.imports ?? []);
+      // The imports omit the files that a pattern has found, and the output omits those of which nothing remains.
+      for (const file of reachable(metafile, [entryPoint, ...(this.options.inject ?? []), ...bundle.inputs]))
+        addSource(entry, file, metafile.inputs[file]?.imports ?? []);
       if (!entry.hasChangedSince(this.begunMs)) entry.save(bundle);
     }
   }
@@ -82,7 +82,7 @@ function reachable({ inputs }, roots) {
   // A loop over a set also visits the elements that are added meanwhile.
   for (const file of files)
     for (const each of inputs[file]?.imports ?? []) if (each.path in inputs) files.add(each.path);
-  return [...files];
+  return files;
 }
 
 /** Adds a source file, and all else that decides how esbuild compiles it and resolves its imports. */

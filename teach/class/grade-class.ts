@@ -1,10 +1,8 @@
 import { createHash } from 'node:crypto';
 
 import { extraTestFiles } from '#grader/catalogue/extra-tests';
-import { PROJECT_ROOT } from '#grader/root';
 import { areGuessesOn } from '#grader/guess/setting';
-import { readLastState } from '#grader/remembered/last-state';
-import { typekvState } from '#grader/remembered/files-state';
+import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import type { Selection } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
 import { passedTests } from '#teach/course/work-score';
@@ -80,7 +78,7 @@ function withTypeErrors(result: SubmissionResult, byHash: ReadonlyMap<string, re
 class ClassGrading {
   readonly options: ClassOptions;
   readonly tests: readonly ClassTest[];
-  private readonly typekv = typekvState(PROJECT_ROOT, readLastState())?.hash;
+  private readonly typekv = typekvFingerprint()?.hash;
   /**
    * The outcome of each grading job, so that identical submissions are graded only once. Many students hand in the
    * unchanged stubs.

@@ -18,9 +18,7 @@ import {
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
-import { typekvState } from '#grader/remembered/files-state';
-import { readLastState } from '#grader/remembered/last-state';
-import { PROJECT_ROOT } from '#grader/root';
+import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
@@ -163,7 +161,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     ...{ out: flags.out, remove, selection, assignment, seeds: seeds ?? null, seedBase },
     options: [...(roster ? ['--roster'] : []), ...(flags.compareWith ? ['--compare-with'] : [])],
     requiresSandbox: flags.requireSandbox,
-    typekv: typekvState(PROJECT_ROOT, readLastState())?.hash,
+    typekv: typekvFingerprint()?.hash,
   });
 
   showProgress('Reading the submissions');

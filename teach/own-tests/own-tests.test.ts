@@ -1,5 +1,5 @@
 /** Goal: the tests of a course file join their parts, mistakes in them are refused, and hidden ones stay hidden. */
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -143,6 +143,7 @@ test('a replay command is offered only to a reader who has the test', () => {
 });
 
 test("an edit of a helper file outdates the remembered results of the instructor's tests, and no others", () => {
+  writeFileSync(join(folder, 'package.json'), '{ "imports": {} }');
   const keysWith = (helper: string): (string | undefined)[] => {
     useOwnTests({ course: courseWith({ 'a.ts': `import './c';\n${testSource('a')}`, 'c.ts': helper }) });
     const files = new InputFiles({}, folder);

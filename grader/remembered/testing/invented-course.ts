@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
@@ -20,6 +21,7 @@ export const GIVEN_FILES = [
   'releases/renamed.ts',
   'grader/suites/lab1/tests.ts',
   'grader/run/check-answer.ts',
+  'cli/commands/grade.ts',
   'teach/class/results.ts',
   'package.json',
   'package-lock.json',
@@ -35,6 +37,9 @@ export const OTHER_FILES = [
   'grader/zoo/lab1/store.mutants',
   'tests/grader/requirements.ts',
   'README.md',
+  'reports/lab1/put.replay.json',
+  'submissions/ada/labs/lab1/raw-api.ts',
+  'results.json',
 ];
 
 /** Files of a solution. */
@@ -64,6 +69,7 @@ export function inventCourse(): InventedCourse {
   };
   for (const file of [...GIVEN_FILES, ...OTHER_FILES, ...SOLUTION_FILES.map((name) => `labs/${name}`)])
     write(file, `// ${file}\n`);
+  copyFileSync(join(PROJECT_ROOT, 'package.json'), join(root, 'package.json'));
   const solution = { name: 'invented', folder: join(root, 'labs') };
   const folders = foldersFor(solution, PARTS.slice(0, PARTS.findIndex(({ name }) => name === 'lab2b') + 1), new Set());
   return { root, solution, folders, write, discard: () => rmSync(root, { recursive: true, force: true }) };

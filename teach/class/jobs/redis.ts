@@ -1,8 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 
-import { readLastState } from '#grader/remembered/last-state';
-import { typekvState } from '#grader/remembered/files-state';
-import { PROJECT_ROOT } from '#grader/root';
+import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 
@@ -12,7 +10,7 @@ import { decodeText } from '#kit/decode-text';
  * @param requiresSandbox whether it is the queue from which only workers with a sandbox take jobs
  */
 export function queueName(requiresSandbox = false): string {
-  const state = typekvState(PROJECT_ROOT, readLastState());
+  const state = typekvFingerprint();
   assert(state !== undefined, 'the files of TypeKV cannot be read');
   return `typekv-${state.hash.slice(0, 16)}${requiresSandbox ? '-sandbox' : ''}`;
 }
