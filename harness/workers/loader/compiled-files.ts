@@ -1,30 +1,32 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { readCacheFile, writeCacheFile } from '#harness/typescript/cache-file';
 import type { TextStore } from '#harness/workers/loader/source-cache';
-import { decodeText } from '#kit/decode-text';
+import { treeFiles } from '#server/system/list-files';
 
-const FOLDER = join(__dirname, '..', '..', '..', '.cache', 'solution-code');
+const ROOT = join(__dirname, '..', '..', '..');
+const FOLDER = join(ROOT, '.cache', 'solution-code');
 
-/**
- * The files that the cached values depend on, apart from the sources: the compiler packages, and our code that calls
- * them.
- */
-const MAKERS = [
-  ...['@swc/core', 'acorn', 'eslint-scope', 'typescript'].map((name) => require.resolve(`${name}/package.json`)),
-  ...['javascript.ts', 'dependencies.ts', 'findings.ts', 'transpile.ts', 'shared/module-state.ts'].map((name) =>
-    join(__dirname, name),
-  ),
-];
+/** Hashes all that the cached values depend on, apart from the sources: the loader's code and the packages. */
+function hashOfMakers(loader: string): string {
+  const code = treeFiles(loader).filter((name) => /(?<!\.test)\.ts$/.test(name));
+  const packages = ['package.json', 'node_modules/.package-lock.json'];
+  const hash = createHash('sha256');
+  for (const file of [...code.map((name) => join(loader, name)), ...packages.map((name) => join(ROOT, name))])
+    hash.update(readCacheFile(file));
+  return hash.digest('hex');
+}
 
 /** Stores cached texts as files in `.cache/solution-code`. */
 export class CompiledFiles implements TextStore {
   /** A hash that is written at both ends of each file, to detect outdated and incomplete files. */
-  private readonly mark = createHash('sha256')
-    .update(MAKERS.map((path) => decodeText(readFileSync(path))).join('\n'))
-    .digest('hex');
+  private readonly mark: string;
+
+  /** @param loader the folder of the code that makes the values */
+  constructor(loader = __dirname) {
+    this.mark = hashOfMakers(loader);
+  }
 
   read(name: string): string | undefined {
     const content = readCacheFile(join(FOLDER, name)).toString();
