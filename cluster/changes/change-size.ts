@@ -1,7 +1,5 @@
+import { CHANGE_BYTES } from '#cluster/store/applied-writes';
 import type { Change } from '#kit/changes/change';
-
-/** About the memory that a change needs besides its key and value. Without it, deletes would be almost free. */
-export const CHANGE_BYTES = 256;
 
 export function changeBytes({ key, value }: Pick<Change, 'key' | 'value'>): number {
   return CHANGE_BYTES + key.length + (value?.length ?? 0);

@@ -1,12 +1,13 @@
 import type { RegionFeed } from '#labs/lab6c/region-feed';
 import { type Caller, CallerLeft } from '#cluster/services/caller';
+import { CHANGE_BYTES } from '#cluster/store/applied-writes';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { RegionChanges } from '#kit/changes/region-feed-host';
 import { Unavailable } from '#kit/unavailable';
 
 import { type ChangePosition, compareChanges, isBefore } from './change-position';
-import { CHANGE_BYTES, totalBytes } from './change-size';
+import { totalBytes } from './change-size';
 
 export interface ChangesPage {
   readonly changes: readonly Change[];

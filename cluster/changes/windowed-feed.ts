@@ -1,11 +1,12 @@
 import { RegionFeed } from '#labs/lab6c/region-feed';
+import { CHANGE_BYTES } from '#cluster/store/applied-writes';
 import type { RegionChanges, RegionFeedHost, RegionFeedOptions, RegionRead } from '#kit/changes/region-feed-host';
 import type { EngineIterator } from '#kit/engine';
 import { decodeVersionKey, versionKey } from '#kit/mvcc/keys';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 import type { StorageReader } from '#kit/storage';
 
-import { CHANGE_BYTES, changeBytes, compareCommits, lastFitting } from './change-size';
+import { changeBytes, compareCommits, lastFitting } from './change-size';
 
 /** A change whose value has not been read. */
 interface WriteRecord {

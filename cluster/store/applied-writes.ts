@@ -4,8 +4,8 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 /** A subscription is dropped if it is not polled for this many ticks. */
 const UNPOLLED_TICKS_MAX = 1_200;
 
-/** About the memory that a buffered operation needs besides its key and value. */
-const OPERATION_BYTES = 256;
+/** About the memory that a change needs besides its key and value. Without it, deletes would be almost free. */
+export const CHANGE_BYTES = 256;
 
 /** Limits the bytes that all subscriptions of a store buffer together. Above it, the largest one is dropped. */
 export class SubscriptionBudget {
@@ -60,7 +60,7 @@ export class WriteSubscription {
   add(batch: WriteBatch): void {
     if (this.batches === undefined) return;
     this.batches.push(batch);
-    let bytes = OPERATION_BYTES * batch.length;
+    let bytes = CHANGE_BYTES * batch.length;
     for (const operation of batch)
       bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
     this.budget.add(this, bytes);

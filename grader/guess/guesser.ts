@@ -1,11 +1,10 @@
 import { extraFilesOf } from '#grader/catalogue/extra-tests';
-import { isExplainable } from '#grader/run/explain/confirm';
-import type { PlannedRun } from '#grader/run/explain/explain-failures';
+import { type PlannedRun, isExplainable } from '#grader/run/explain/confirm';
 import { inOrderOfWork } from '#grader/run/explain/order-of-work';
+import { urgently } from '#grader/run/budgets';
 import type { GradePool } from '#grader/run/make-pool';
 import type { RunTestsOptions } from '#grader/run/run-tests';
 import type { GuessTask } from '#grader/worker/task';
-import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { COURSE_PARTS } from '#kit/parts';
 
 import type { PartPasses } from './earlier-parts';
@@ -13,12 +12,6 @@ import { areGuessesOn } from './setting';
 
 /** These failures name their cause exactly, or are not about one run. */
 const WITHOUT_GUESS: ReadonlySet<string> = new Set(['not implemented', 'forbidden call', 'determinism']);
-
-/**
- * Limits of CPU time, in seconds. The guess limits itself by counting, and normally needs about one second. These
- * limits only end a worker in which a switch has caused an endless loop in code without probes.
- */
-const [CPU_SECONDS_MAX, SPIN_CPU_SECONDS_MAX] = [20, 2];
 
 /**
  * Creates the option `guess` of `runTests`. It sets `TestRun.guess` of the failure that a grade prints first, if there
@@ -37,10 +30,10 @@ async function guessFirstFailure(
   const first = firstFailure(runs);
   const task = first && guessTask(first, runs, passes);
   if (first === undefined || task === undefined) return;
-  const budget = new CpuBudget('test', CPU_SECONDS_MAX);
-  const end = await pool.submit(task, { budget, spinCpuSeconds: () => SPIN_CPU_SECONDS_MAX, order: -1 }).end;
+  const options = urgently();
+  const end = await pool.submit(task, options).end;
   const { run } = first;
-  run.guessSeconds = budget.usedSeconds;
+  run.guessSeconds = options.budget.usedSeconds;
   await explained;
   // The confirmation may have replaced the failure.
   if (firstFailure(runs) !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;

@@ -1,4 +1,5 @@
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
+import type { SubmitOptions } from '#harness/workers/pool/worker-pool';
 
 import type { PlannedTest } from './plan/plan';
 
@@ -15,6 +16,18 @@ export function gradeBudget(planned: readonly PlannedTest[]): CpuBudget {
 
 export function testBudget(plan: PlannedTest, whole?: CpuBudget): CpuBudget {
   return new CpuBudget('test', CPU_SECONDS_PER_TEST * Math.max(1, shareOfSeeds(plan)), whole);
+}
+
+/**
+ * Limits of CPU time, in seconds. A guess or a preview limits itself by counting, and normally needs about one second.
+ * These limits only end a worker that has run into an endless loop.
+ */
+const [URGENT_CPU_SECONDS_MAX, URGENT_SPIN_CPU_SECONDS_MAX] = [20, 2];
+
+/** The options of a short task that runs ahead of all waiting tests, with a CPU budget of its own. */
+export function urgently(): SubmitOptions<number> & { readonly budget: CpuBudget } {
+  const budget = new CpuBudget('test', URGENT_CPU_SECONDS_MAX);
+  return { budget, spinCpuSeconds: () => URGENT_SPIN_CPU_SECONDS_MAX, order: -1 };
 }
 
 function shareOfSeeds({ test, seeds }: PlannedTest): number {

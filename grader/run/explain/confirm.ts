@@ -3,7 +3,16 @@ import { firstDifference } from '#harness/trace/text';
 import type { ExplainTask, PartFolders } from '#grader/worker/task';
 
 import type { GradePool } from '#grader/run/make-pool';
+import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
+
+/** A finished test run, together with its plan. */
+export interface PlannedRun {
+  readonly plan: PlannedTest;
+  /** The folders that the test could load. */
+  readonly folders: PartFolders;
+  readonly run: TestRun;
+}
 
 /** The kinds of failures that have no useful run to show, because another process detected them or nothing ran. */
 const WITHOUT_RUN = new Set([
@@ -36,28 +45,27 @@ export function needsConfirmation(run: TestRun): boolean {
   return run.smallestFailure!.failure.property !== 'not implemented';
 }
 
-export type ConfirmOptions = Pick<ExplainTask, 'variation' | 'maxEvents'>;
+/** The task that runs the failing seed again, and shrinks it with a budget of `maxEvents`. */
+export function explainTask({ plan, folders, run }: PlannedRun, maxEvents: number): ExplainTask {
+  const { test, variation } = plan;
+  const { seed } = run.smallestFailure!;
+  return { kind: 'explain', testId: test.id, extraTests: extraFilesOf(test.id), folders, seed, variation, maxEvents };
+}
 
 /**
  * Runs a failing seed again in another process before it is reported, and shrinks it there. The report shows the shrunk
  * run. If the two runs of the seed differ, the nondeterminism is reported instead.
  */
-export async function confirmFailure(
-  pool: GradePool,
-  folders: PartFolders,
-  run: TestRun,
-  options: ConfirmOptions,
-): Promise<void> {
-  const { seed } = run.smallestFailure!;
-  const { id: testId } = run.test;
-  const task: ExplainTask = { kind: 'explain', testId, extraTests: extraFilesOf(testId), folders, seed, ...options };
+export async function confirmFailure(pool: GradePool, failed: PlannedRun, maxEvents: number): Promise<void> {
+  const { run } = failed;
+  const task = explainTask(failed, maxEvents);
   const usedBefore = run.budget.usedSeconds;
   const end = await pool.runApart(task, run.budget);
   run.explainSeconds = run.budget.usedSeconds - usedBefore;
   // The explanation is optional. If it fails, report the failure as it was found.
   if (end.kind !== 'done' || end.result.kind !== 'explain') return;
   const { traceHash, explained } = end.result;
-  const hash = run.runOf(seed)!.traceHash;
+  const hash = run.runOf(task.seed)!.traceHash;
   if (traceHash !== hash)
     return reportDifference(run, traceHash, await compareRuns(pool, { ...task, maxEvents: 0, compares: true }));
   run.explanation = explained;

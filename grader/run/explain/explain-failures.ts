@@ -1,19 +1,7 @@
-import type { PartFolders } from '#grader/worker/task';
-
-import { confirmFailure, isExplainable, needsConfirmation } from './confirm';
+import { type PlannedRun, confirmFailure, isExplainable, needsConfirmation } from './confirm';
 import type { GradePool } from '#grader/run/make-pool';
-import type { PlannedTest } from '#grader/run/plan/plan';
 import { groupByReason } from './reasons';
 import { shrinkBudgets } from './shrink-budgets';
-import type { TestRun } from '#grader/run/test-run';
-
-/** A finished test run, together with its plan. */
-export interface PlannedRun {
-  readonly plan: PlannedTest;
-  /** The folders that the test could load. */
-  readonly folders: PartFolders;
-  readonly run: TestRun;
-}
 
 /**
  * Confirms and shrinks the failures. This happens after all tests have run, because failures with the same reason share
@@ -34,8 +22,8 @@ export async function explainFailures(
   let left = budgets.size;
   if (left > 0) onProgress(left);
   await Promise.all(
-    [...budgets].map(async ([{ plan, folders, run }, maxEvents]) => {
-      await confirmFailure(pool, folders, run, { variation: plan.variation, maxEvents });
+    [...budgets].map(async ([failure, maxEvents]) => {
+      await confirmFailure(pool, failure, maxEvents);
       onProgress(--left);
     }),
   );

@@ -1,17 +1,11 @@
-import { extraFilesOf } from '#grader/catalogue/extra-tests';
+import { urgently } from '#grader/run/budgets';
 import type { GradePool } from '#grader/run/make-pool';
 import { TestRun } from '#grader/run/test-run';
-import type { ExplainTask } from '#grader/worker/task';
-import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 
-import { isExplainable, needsConfirmation } from './confirm';
-import type { PlannedRun } from './explain-failures';
+import { type PlannedRun, explainTask, isExplainable, needsConfirmation } from './confirm';
 
 /** The budget of shrinking, in events: about half a second in a worker that has just started. */
 const SHRINK_EVENTS_MAX = 6_000;
-
-/** Limits of CPU time, in seconds. They only end a worker in which a smaller run has found an endless loop. */
-const [CPU_SECONDS_MAX, SPIN_CPU_SECONDS_MAX] = [20, 2];
 
 /** Whether the test has failed in a way that has a story. A stub needs none. */
 export function hasStory(run: TestRun): boolean {
@@ -24,20 +18,14 @@ export function hasStory(run: TestRun): boolean {
  *
  * @returns a separate `TestRun` with only this failure and its explanation; `undefined` if there is none
  */
-export async function previewFailure(
-  pool: GradePool,
-  { plan, folders, run }: PlannedRun,
-): Promise<TestRun | undefined> {
-  const { test, variation } = plan;
-  const { seed } = run.smallestFailure!;
-  const about = { testId: test.id, extraTests: extraFilesOf(test.id), folders, seed, variation };
-  const task: ExplainTask = { kind: 'explain', ...about, maxEvents: SHRINK_EVENTS_MAX };
-  const budget = new CpuBudget('test', CPU_SECONDS_MAX);
-  const end = await pool.submit(task, { budget, spinCpuSeconds: () => SPIN_CPU_SECONDS_MAX, order: -1 }).end;
+export async function previewFailure(pool: GradePool, failed: PlannedRun): Promise<TestRun | undefined> {
+  const task = explainTask(failed, SHRINK_EVENTS_MAX);
+  const options = urgently();
+  const end = await pool.submit(task, options).end;
   const explained = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.explained : undefined;
   if (explained === undefined) return undefined;
-  const preview = new TestRun(test, 1, budget);
-  preview.fail(seed, explained);
+  const preview = new TestRun(failed.plan.test, 1, options.budget);
+  preview.fail(task.seed, explained);
   preview.explanation = explained;
   return preview;
 }
