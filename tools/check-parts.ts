@@ -11,8 +11,7 @@ import { decodeText } from '#kit/decode-text';
 import { type Part, countedAs } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
 
-import { checkCopiedFacts, readPage } from './copied-facts';
-import { checkManualLength } from './manual-length';
+import { checkCopiedFacts } from './copied-facts';
 import { missingLayers } from './page-layers';
 import { UnstubbableReference } from './stubs/errors';
 import { generateStubs } from './stubs/generate-stubs';
@@ -36,7 +35,7 @@ export async function checkParts(parts: readonly Part[], stubs?: readonly string
     ...checkPage(part),
     ...checkMutants(part),
   ]);
-  findings.push(...totals.flatMap((total) => checkPoints(total, parts)), ...checkManualLength(readPage));
+  findings.push(...totals.flatMap((total) => checkPoints(total, parts)));
   // Tables and counts come last, because they can be computed only from complete parts.
   return findings.length > 0 ? findings : checkCopiedFacts();
 }

@@ -17,7 +17,7 @@ export function checkCopiedFacts(read = readPage): Finding[] {
 }
 
 /** A missing page counts as empty, because the check of its part reports it. */
-export function readPage(file: string): string {
+function readPage(file: string): string {
   const path = join(PROJECT_ROOT, file);
   return existsSync(path) ? decodeText(readFileSync(path)) : '';
 }

@@ -36,11 +36,6 @@ export function withoutTables(page: string): string {
   );
 }
 
-/** Keeps only what people have written. */
-export function withoutGeneratedBlocks(page: string): string {
-  return withoutTables(page).replace(BLOCK, (block: string, name: string) => (name === 'kit' ? '' : block));
-}
-
 /**
  * Regenerates the tables in the pages' Markdown files.
  * @returns whether a file has changed
