@@ -4,7 +4,7 @@ import { PROJECT_ROOT } from '#grader/root';
 
 import { storeProgram } from './store-program';
 
-const FIRST_RELEASE = join(PROJECT_ROOT, 'releases/09afe4b');
+const FIRST_RELEASE = join(PROJECT_ROOT, 'tests/releases/fixtures/first');
 
 test('a solution that ends with lab2 can run as a cluster: no later part is asked for', () => {
   const { words } = storeProgram(FIRST_RELEASE);

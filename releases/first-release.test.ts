@@ -6,7 +6,7 @@ test('a solution of the first release is recognized by any of its parts, and lat
   const partsOf = (solution: string): string[] =>
     ['lab1', 'lab2b'].map((part) => join(__dirname, '..', solution, part));
   expect(
-    ['releases/09afe4b', 'releases/154c0e9', 'reference', 'labs'].map((solution) =>
+    ['tests/releases/fixtures/first', 'tests/releases/fixtures/second', 'reference', 'labs'].map((solution) =>
       isOfFirstRelease(partsOf(solution)),
     ),
   ).toEqual([true, false, false, false]);

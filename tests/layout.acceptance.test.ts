@@ -9,7 +9,7 @@ import { PROJECT_ROOT } from '#grader/root';
  * Files whose formatting is not checked: generated files, released files and solutions. The reference and the stubs
  * have their own line width.
  */
-const NOT_OURS_TO_FORMAT = /^(?:reference|labs|releases\/\w+|tests\/grader\/cheats)\/|\/gen\//;
+const NOT_OURS_TO_FORMAT = /^(?:reference|labs|releases\/\w+|tests\/(?:grader\/cheats|releases\/fixtures))\/|\/gen\//;
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 
@@ -29,7 +29,7 @@ test('a folder has at most 25 source files, except for the graded suites', () =>
 });
 
 /** Tests have local classes, and all solutions of a part have the same ones. */
-const TESTS_AND_SOLUTIONS = /\.test\.ts$|^(?:labs|releases\/\w+|tests\/grader|docs)\/|\/testing\/solutions\//;
+const TESTS_AND_SOLUTIONS = /\.test\.ts$|^(?:labs|tests\/(?:grader|releases\/fixtures)|docs)\/|\/testing\/solutions\//;
 
 test('no two classes have the same name', () => {
   const names = CODE.filter((file) => !TESTS_AND_SOLUTIONS.test(file)).flatMap(

@@ -14,7 +14,7 @@ import type { Database } from '#server/connect/database';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 import { CheckoutProgram } from '#tools/release/checkout-program';
-import { COMMITS, readNames, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { readNames, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
 
 /** `key-3` and `key-8` were deleted, and `key-2` was put twice. */
 const RAW = [1, 2, 4, 5, 6, 7, 9].map((i) => [`key-${i}`, i === 2 ? 'changed' : `value-${i}`]);
@@ -99,6 +99,6 @@ describe.each(RELEASES)('release %s', (release) => {
     await typekv.run(['kv', 'import', join(RELEASES_FOLDER, release, 'export.jsonl'), ...inDirectory]);
     expect([await entriesOf(database.raw), await entriesOf(database)]).toEqual([RAW, ACCOUNTS]);
     // An export of version 0.1.0 has no tables.
-    if (release !== COMMITS['0.1.0']) expect(await rows(ALL_ORDERS)).toEqual(ORDERS);
+    if (release !== '0.1.0') expect(await rows(ALL_ORDERS)).toEqual(ORDERS);
   });
 });

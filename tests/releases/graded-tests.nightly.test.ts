@@ -12,7 +12,7 @@ import type { GradeResults } from '#grader/run/results';
 import { PARTS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { writeCourse } from '#teach/own-tests/testing/sample-course';
-import { RELEASES, readNames } from '#tools/release/names';
+import { RELEASES, readNames, releaseCommits } from '#tools/release/names';
 
 jest.setTimeout(1_200_000);
 
@@ -20,10 +20,11 @@ const git = (...words: string[]): string => execFileSync('git', words, { cwd: PR
 
 /** The files of a released suite that define or list tests. They import all other files by their names of today. */
 function releasedFiles(release: string, suite: string): Record<string, string> {
-  const found = git('grep', '-lE', String.raw`docsAnchor|const tests\b`, release, '--', suite, ':!*.test.ts');
+  const commit = releaseCommits().get(release)!;
+  const found = git('grep', '-lE', String.raw`docsAnchor|const tests\b`, commit, '--', suite, ':!*.test.ts');
   const paths = found.match(/(?<=:).*(?=\.ts$)/gm)!;
   const asInstructor = (path: string): string =>
-    git('show', `${release}:${path}.ts`).replaceAll(/from '(\.[^']*)'/g, (written, name: string) => {
+    git('show', `${commit}:${path}.ts`).replaceAll(/from '(\.[^']*)'/g, (written, name: string) => {
       const imported = posix.join(posix.dirname(path), name);
       return paths.includes(imported) ? written : `from '#${imported}'`;
     });

@@ -16,7 +16,7 @@ import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { startTypeCheck } from '#grader/run/type-check';
 import { PART_FOLDERS } from '#kit/parts';
-import { COMMITS, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
 
 jest.setTimeout(600_000);
 
@@ -28,8 +28,8 @@ const REJECTED_EARLIER = 'If a member rejects an earlier request and then grants
 
 /** The tests that a released solution rightly fails, each with the bug that the test finds. */
 const LOST: Readonly<Record<string, string>> = {
-  [`${COMMITS.first}: lab2aa/majority-of-votes`]: REJECTED_EARLIER,
-  [`${COMMITS.first}: lab2aa/election-rules`]: REJECTED_EARLIER,
+  'first: lab2aa/majority-of-votes': REJECTED_EARLIER,
+  'first: lab2aa/election-rules': REJECTED_EARLIER,
 };
 
 const isQuick = (test: GradedTest): boolean =>
@@ -60,15 +60,15 @@ const CHANGED = RELEASES.map((release) => [release, changedParts(release)] as co
 );
 
 test('the first release has other code in lab2a', () => {
-  expect(CHANGED).toContainEqual([COMMITS.first, expect.arrayContaining(['lab2a'])]);
+  expect(CHANGED).toContainEqual(['first', expect.arrayContaining(['lab2a'])]);
 });
 
-test.each(CHANGED)('the solution of release %s keeps its points in %j', async (commit, parts) => {
+test.each(CHANGED)('the solution of release %s keeps its points in %j', async (release, parts) => {
   const selection = select({ parts, seeds: 1 });
-  const solution = findSolution(join(RELEASES_FOLDER, commit));
+  const solution = findSolution(join(RELEASES_FOLDER, release));
   const quick = selection.tests.filter(({ test }) => isQuick(test));
   const runs = await runTests(pool, foldersFor(solution, selection.parts, new Set()), quick, { confirm: false });
-  const failures = runs.filter((run) => run.verdict() !== 'pass' && !(`${commit}: ${run.test.id}` in LOST));
+  const failures = runs.filter((run) => run.verdict() !== 'pass' && !(`${release}: ${run.test.id}` in LOST));
   expect(failures.map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
   expect(runs.length).toBeGreaterThanOrEqual(parts.length);
 });
@@ -76,6 +76,6 @@ test.each(CHANGED)('the solution of release %s keeps its points in %j', async (c
 // Later releases need no such test, because the repository's own type check covers their solutions.
 test('the type check accepts the solution of the first release', async () => {
   const { parts } = select({ parts: ['lab1', 'lab2'] });
-  const folders = foldersFor(findSolution(join(RELEASES_FOLDER, COMMITS.first)), parts, new Set());
+  const folders = foldersFor(findSolution(join(RELEASES_FOLDER, 'first')), parts, new Set());
   expect(await startTypeCheck(folders, parts).errors()).toEqual([]);
 });

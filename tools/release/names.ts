@@ -1,5 +1,5 @@
-/** The names that a release offers to programs, as `releases/COMMIT/names.json` stores them. */
-import { readdirSync, readFileSync } from 'node:fs';
+/** The names that a release offers to programs, as its `names.json` stores them. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
@@ -23,15 +23,19 @@ export interface ReleasedNames {
   readonly testImports?: Names;
 }
 
-export const RELEASES_FOLDER = join(PROJECT_ROOT, 'releases');
+export const RELEASES_FOLDER = join(PROJECT_ROOT, 'tests/releases/fixtures');
 
-/** The abbreviated commits of all recorded releases. Each is the name of a folder. */
+/** The names of all recorded releases: `first`, `second`, and then their versions. Each is the name of a folder. */
 export const RELEASES: readonly string[] = readdirSync(RELEASES_FOLDER)
-  .filter((name) => /^[\da-f]{7,}$/.test(name))
+  .filter((name) => existsSync(join(RELEASES_FOLDER, name, 'names.json')))
   .sort();
 
-/** The commits of the releases that tests single out. `docs/upgrading.md` has the table of all releases. */
-export const COMMITS = { first: '09afe4b', second: '154c0e9', '0.1.0': 'fd4f6c0a' } as const;
+/** The abbreviated commit of each release, by its name, from the table in `docs/upgrading.md`. */
+export function releaseCommits(): ReadonlyMap<string, string> {
+  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs/upgrading.md')));
+  const rows = page.matchAll(/^\| (?:the|version) (\S+)[^|]*\| `([\da-f]{7,})` \|/gm);
+  return new Map(Array.from(rows, ([, name, commit]) => [name!, commit!]));
+}
 
 export function readJson<Value>(...path: string[]): Value {
   return JSON.parse(decodeText(readFileSync(join(...path)))) as Value;

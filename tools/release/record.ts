@@ -1,6 +1,6 @@
 /**
- * `npm run record:release COMMIT` runs the TypeKV of that commit, and writes what it offers into `releases/COMMIT/`.
- * A file or folder that is there already stays as it is.
+ * `npm run record:release COMMIT` runs the TypeKV of that commit, and writes what it offers into
+ * `tests/releases/fixtures/VERSION/`. A file or folder that is there already stays as it is.
  */
 import { execFileSync } from 'node:child_process';
 import {
@@ -26,7 +26,7 @@ import { recordAnchors } from '../site/old-links/released-anchors';
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
 import { ExportedNames } from './exported-names';
-import { formatNames, projectNames, readJson, RELEASES, RELEASES_FOLDER } from './names';
+import { formatNames, projectNames, readJson, releaseCommits, RELEASES_FOLDER } from './names';
 import { publicModules, resultModules } from './public-modules';
 import { sampleCluster, sampleGrades } from './sample-runs';
 import { testImports } from './test-imports';
@@ -50,6 +50,7 @@ const NOT_RECORDED = /\.test\.ts$|^(?:LOCK|LOG(?:\.old)?|store-\d+\.log)$/;
 async function record(revision: string, folder: string): Promise<string> {
   const commit = git('rev-parse', '--verify', `${revision}^{commit}`).toString().trim();
   const root = join(folder, 'checkout');
+  const release = join(RELEASES_FOLDER, releaseName(commit));
   checkOut(commit, root);
   const typekv = new CheckoutProgram(root);
   const commands = await commandNames(typekv.print);
@@ -72,12 +73,21 @@ async function record(revision: string, folder: string): Promise<string> {
   const leak = filesBelow(staged).find((file) => readFileSync(file).includes(basename(folder)));
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
 
-  const release = join(RELEASES_FOLDER, RELEASES.find((name) => commit.startsWith(name)) ?? commit.slice(0, 8));
   for (const name of readdirSync(staged))
     if (!existsSync(join(release, name))) cpSync(join(staged, name), join(release, name), { recursive: true });
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
   await recordAnchors(PROJECT_ROOT, publishedPages(commit, root));
   return release;
+}
+
+/** The name of a commit in the table of releases. A new release is named after its version. */
+function releaseName(commit: string): string {
+  const commits = releaseCommits();
+  for (const [name, listed] of commits) if (commit.startsWith(listed)) return name;
+  const { version } = JSON.parse(git('show', `${commit}:package.json`).toString()) as { version: string };
+  if (commits.has(version))
+    throw new Error(`Version ${version} was released from ${commits.get(version)}. Set a new version in package.json.`);
+  return version;
 }
 
 /** The text of each Markdown file that has a page in the site, by its path. */

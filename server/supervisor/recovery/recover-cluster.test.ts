@@ -21,7 +21,7 @@ let directory: string;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'typekv-recovery-'));
-  cpSync(join(__dirname, '../../../releases/154c0e9/data'), directory, { recursive: true });
+  cpSync(join(__dirname, '../../../tests/releases/fixtures/second/data'), directory, { recursive: true });
 });
 
 afterEach(() => rmSync(directory, { recursive: true }));
