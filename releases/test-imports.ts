@@ -49,6 +49,7 @@ export const CHANGED_MODULES: ReadonlyMap<string, Adapter> = new Map<string, Ada
   ['#harness/scenario/sql/sql-cluster', renamed('SqlCluster', 'SimulatedSqlCluster')],
   ['#harness/scenario/verdict', moved('#harness/verdict/verdict')],
   ['#harness/simulation/failure-from', renamed('textOf', 'describeThrown')],
+  ['#harness/simulation/network/simulated-transport', moved('#harness/scenario/store/simulated-transport')],
 ]);
 
 /** The module of the solution that handles a request: `#labs/lab4c/batch-rollback` for `kvBatchRollback`. */

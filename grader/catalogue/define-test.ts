@@ -1,5 +1,6 @@
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { DATABASE_REPORTING } from '#harness/scenario/database/reporting';
 
 /** The default number of seeds. It suits tests in which only election timeouts and disk latencies are random. */
 const DEFAULT_SEEDS = 3;
@@ -18,8 +19,9 @@ interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'kind' |
 export type TestDefinition = Required & Optional;
 
 /**
- * Defines a graded test that runs in the simulation. Defaults: 3 seeds, no random faults, no coverage points, and the
- * limits and network of `Scenario`. The method is `simulation` if there are random faults, and `scripted` otherwise.
+ * Defines a graded test that runs in the simulation. Defaults: 3 seeds, no random faults, no coverage points, the
+ * database's reporting, and the limits and network of `Scenario`. The method is `simulation` if there are random
+ * faults, and `scripted` otherwise.
  *
  * @param name the test's name within its part; its id is `part/name`
  */
@@ -40,6 +42,7 @@ export function gradedTest(
     seeds: DEFAULT_SEEDS,
     faults: [],
     coveragePoints: [],
+    reporting: DATABASE_REPORTING,
     ...definition,
     ...(recordsName ? { run } : {}),
   };

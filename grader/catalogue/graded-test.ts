@@ -1,3 +1,5 @@
+// Gives `code.load` the types of the database's modules, in every program that has a graded test.
+import type {} from '#harness/scenario/database/modules';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { ModuleScope } from '#harness/simulation/code-source';
 

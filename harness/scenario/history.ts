@@ -2,7 +2,7 @@ import type { Operation } from '#harness/checkers/linearizability/history';
 import type { SequentialModel } from '#harness/checkers/linearizability/model';
 import type { CallEnd } from '#harness/trace/vocabulary';
 import type { ClientOperation } from '#harness/verdict/verdict';
-import type { CallResult } from '#cluster/client/store-connection';
+import type { CallResult } from '#harness/simulation/node-call';
 
 /** Decides which operations a run executes. A shrunk run leaves some of them out. */
 export interface OperationFilter {

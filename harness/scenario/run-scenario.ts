@@ -120,6 +120,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     trace,
     code: options.code,
     linesFrom: options.linesFrom,
+    reporting: scenario.reporting,
     maxEvents: maxEventsOf(scenario),
     maxMilliseconds: scenario.maxMilliseconds ?? 60_000,
     beats: options.beats,

@@ -1,5 +1,6 @@
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
+import type { Reporting } from '#harness/simulation/simulation';
 import type { ScenarioContext } from '#harness/scenario/context';
 
 /**
@@ -32,6 +33,8 @@ export interface Scenario {
   run(context: ScenarioContext): Promise<void>;
   /** The one-way latency of the network. Default: 50 to 500 virtual microseconds. */
   readonly network?: NetworkOptions;
+  /** Describes the protocol's requests, records and changes in the trace. Default: plain texts. */
+  readonly reporting?: Reporting;
   /** The bounds of a run. A longer run is `stuck`. Default: 200,000 events, 60,000 virtual milliseconds. */
   readonly maxEvents?: number;
   readonly maxMilliseconds?: number;

@@ -1,4 +1,3 @@
-import type { CallResult } from '#cluster/client/store-connection';
 import type { Address } from '#harness/simulation/address';
 
 /** A request to a node: a method of its service, and the argument. It is plain data, and the receiver gets a copy. */
@@ -17,6 +16,12 @@ export interface NodeAnswer {
   readonly outcome: 'answered' | 'refused' | 'unknown';
   readonly response?: unknown;
 }
+
+/** The outcome of a call, as far as the caller knows it. A refused call took no effect. An unknown one may have. */
+export type CallResult<Response> =
+  | { readonly kind: 'answered'; readonly response: Response }
+  | { readonly kind: 'refused' }
+  | { readonly kind: 'unknown' };
 
 /** The methods of a service that can be called: those with at most one parameter. */
 export type MethodOf<Service> = {

@@ -1,9 +1,7 @@
-import type { CallResult } from '#cluster/client/store-connection';
-import { printAnswer } from '#harness/trace/print-answer';
-import { printRequest } from '#harness/trace/print-request';
 import { clientAddress } from '#harness/simulation/address';
 import type { EventSubject } from '#harness/simulation/event-queue';
 import {
+  type CallResult,
   type MethodOf,
   type NodeAnswer,
   OpenCalls,
@@ -38,7 +36,7 @@ export class SimulatedClient {
     let requests = 0;
     this.calls = new OpenCalls({
       nextNumber: () => ++requests,
-      send: (to, call) => network.send(address, to, requestMessage(call)),
+      send: (to, call) => network.send(address, to, requestMessage(call, simulation.printers)),
       schedule: (milliseconds, run) => {
         const event = simulation.schedule(Math.round(milliseconds * MICROSECONDS_PER_MILLISECOND), run, timers);
         return { cancel: () => (event.run = undefined) };
@@ -59,7 +57,7 @@ export class SimulatedClient {
     request: RequestOf<Service, Method>,
     timeoutMs = Infinity,
   ): Promise<CallResult<ResponseOf<Service, Method>>> {
-    const told = { what: () => printRequest({ name, method, request }) };
+    const told = { what: () => this.simulation.printers.request({ name, method, request }) };
     return this.operation(name, () => this.ask(node, name, method, request, timeoutMs), node.actor, told);
   }
 
@@ -81,7 +79,7 @@ export class SimulatedClient {
     const outcome = await run();
     arrived();
     this.simulation.record(this.actor, 'return', { operation, outcome: outcome.kind }, () => ({
-      result: told.result?.() ?? resultOf(outcome),
+      result: told.result?.() ?? (outcome.kind === 'answered' ? this.simulation.printers.answer(outcome.response) : ''),
     }));
     return outcome;
   }
@@ -98,8 +96,4 @@ export class SimulatedClient {
       CallResult<ResponseOf<Service, Method>>
     >;
   }
-}
-
-function resultOf(outcome: CallResult<unknown>): string {
-  return outcome.kind === 'answered' ? printAnswer(outcome.response) : '';
 }

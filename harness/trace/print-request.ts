@@ -4,14 +4,7 @@ import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 import type { TsoResponse } from '#kit/wire/scheduler';
 
 import { printAnswer } from './print-answer';
-
-/** The fields of a call to a node that the trace needs. */
-interface Call {
-  /** The fallback description of the call. */
-  readonly name: string;
-  readonly method: string;
-  readonly request: unknown;
-}
+import type { Call } from './printers';
 
 /** Prints a request as one line. Transactional requests are described by their content. */
 export function printRequest({ name, method, request }: Call): string {

@@ -15,8 +15,8 @@ import type { StoreConfig } from '#cluster/store/store-config';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { SimulatedTransport } from '#harness/simulation/network/simulated-transport';
 import { requireModule } from '#harness/testing/require-module';
+import { SimulatedTransport } from '#harness/scenario/store/simulated-transport';
 import { Unavailable } from '#kit/unavailable';
 
 const CLUSTER_ID = 1;

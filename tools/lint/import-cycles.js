@@ -46,6 +46,24 @@ const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
   })),
 );
 
+/** The code with which any protocol can be simulated. `primary-backup` is such a protocol. */
+const CORE = '^harness/(simulation/|scenario/[^/]+$|shrinking/|testing/primary-backup/)';
+
+/** The code of Raft, the store and SQL, and the hosts and checkers for it. */
+const DATABASE = [
+  '^(cluster|server|sql|reference|labs|releases)/',
+  '^kit/(changes|mvcc|raft|scheduler|sql|store|wire)/',
+  '^harness/(scenario/[^/]+|checkers/(raft|snapshot-isolation|store))/',
+];
+
+const protocolFreeCore = {
+  name: 'core-knows-no-protocol',
+  comment: 'The core imports nothing of the database, not even indirectly. Pass it in, as `Scenario.reporting` does.',
+  severity: 'error',
+  from: { path: CORE, pathNot: '[.]test[.]ts$' },
+  to: { path: DATABASE, reachable: true },
+};
+
 /**
  * Rejects import cycles between files, also of imports that are types only. `npm run lint` runs it with
  * dependency-cruiser: a lint rule looks at one file at a time, and would parse the whole repository for each.
@@ -63,6 +81,7 @@ module.exports = {
       to: { circular: true },
     },
     ...oneWay,
+    protocolFreeCore,
   ],
   options: {
     // Also count type-only imports, which compilation removes.

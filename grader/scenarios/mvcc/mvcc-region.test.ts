@@ -2,6 +2,7 @@
  * Goal: `MvccRegion` answers transaction requests, both directly and through the simulated network, and reports
  * describe these requests in words.
  */
+import { DATABASE_REPORTING } from '#harness/scenario/database/reporting';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
@@ -38,7 +39,7 @@ test('requests read and write the disk, and the trace has them in words', async 
     ]);
   };
   const { failure, trace } = await runScenario(
-    { id: 'mvcc region', faults: [], run },
+    { id: 'mvcc region', faults: [], reporting: DATABASE_REPORTING, run },
     { seed: 1, code, keepEvents: true },
   );
   expect(failure).toBeUndefined();

@@ -1,4 +1,4 @@
-/** Versions of the given code's modules that report to `ChangeNotes`, and otherwise behave as the originals do. */
+/** Versions of given modules that report to `DatabaseChangeNotes`, and otherwise behave as the originals do. */
 import type { RaftNode } from '#cluster/raft-node';
 import type { WatchedCallback } from '#cluster/store/watched-callback';
 import type { LatchedStore } from '#cluster/transactions/latched-store';
@@ -10,7 +10,7 @@ import type { Callback } from '#kit/store/callback';
 import type { RaftState } from '#kit/raft/state';
 import type { Proposal } from '#kit/store/store-peer';
 
-/** What the modules report to. `ChangeNotes` documents the methods. */
+/** What the modules report to. `DatabaseChangeNotes` documents the methods. */
 export interface ChangeListener {
   runningLine(): LineFields;
   change(actor: string, field: string, value: () => unknown): void;

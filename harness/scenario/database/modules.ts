@@ -2,7 +2,7 @@
 import type { StoreModules } from '#cluster/store-modules';
 
 /** The exports of each module that is loaded by its name. To load another module, add its line. */
-export interface Modules extends StoreModules {
+interface DatabaseModules extends StoreModules {
   '#cluster/changes/change-reader': typeof import('#cluster/changes/change-reader');
   '#cluster/changes/expired-locks': typeof import('#cluster/changes/expired-locks');
   '#cluster/client/kv-client': typeof import('#cluster/client/kv-client');
@@ -73,4 +73,6 @@ export interface Modules extends StoreModules {
   '#sql/sql-node': typeof import('#sql/sql-node');
 }
 
-export type ModuleName = keyof Modules;
+declare module '#harness/simulation/modules' {
+  interface Modules extends DatabaseModules {}
+}

@@ -3,7 +3,7 @@ import { describeLog, describeReads } from '#harness/trace/describe-state';
 import { describeConfState } from '#kit/raft/conf-state';
 import type { LogState, Progress, RaftState } from '#kit/raft/state';
 
-import { watchFields, watchMethods, watchedCopy } from './watch';
+import { watchFields, watchMethods, watchedCopy } from '#harness/simulation/changes/watch';
 
 /** `value` describes the new value. It may throw, because the solution may have stored anything. */
 type Change = readonly [field: string, value: () => unknown];

@@ -1,3 +1,4 @@
+import { DatabaseChangeNotes } from '#harness/scenario/database/database-change-notes';
 import type { ObservedPeer, StoreObserver } from '#cluster/store/store-observer';
 import type { EngineSnapshot } from '#kit/engine';
 import type { RaftStatus } from '#kit/raft/state';
@@ -39,7 +40,8 @@ export class IncarnationObserver implements StoreObserver {
   }
 
   private recordStatus(peer: ObservedPeer): void {
-    this.simulation.changes?.setRegion(peer.inspect(), this.nameRegion(peer).region);
+    const { changes } = this.simulation;
+    if (changes instanceof DatabaseChangeNotes) changes.setRegion(peer.inspect(), this.nameRegion(peer).region);
     this.notes.show(() => ({ ...this.nameRegion(peer), ...describePeer(peer) }));
     const status = peer.raft.status();
     const before = this.recorded.get(peer.regionId);

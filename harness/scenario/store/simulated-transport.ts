@@ -9,9 +9,9 @@ import { describeCommand } from '#kit/store/describe-command';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 import { RunningHash } from '#harness/trace/hash';
-import { copyMessage } from './copy-message';
+import { copyMessage } from '#harness/simulation/network/copy-message';
 import { ownBytes } from '#harness/simulation/own-data';
-import type { StoreMessages } from './store-messages';
+import type { StoreMessages } from '#harness/simulation/network/store-messages';
 import type { Address } from '#harness/simulation/address';
 
 /** One piece of a snapshot. */

@@ -21,7 +21,7 @@ import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedNode, NodeInterfaces } from '#harness/simulation/simulated-node';
-import { SimulatedTransport } from '#harness/simulation/network/simulated-transport';
+import { SimulatedTransport } from '#harness/scenario/store/simulated-transport';
 
 import { IncarnationObserver } from './incarnation-observer';
 import { addressOf, ReplicatedScheduler, type ReplicatedSchedulerOptions } from './replicated-scheduler';

@@ -1,13 +1,8 @@
+import type { Printers } from '#harness/trace/printers';
 import type { Trace } from '#harness/trace/trace';
 import type { LineFields, MessageLines, NoteData, NoteKind } from '#harness/trace/vocabulary';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
-import type { RaftState } from '#kit/raft/state';
-import { describeKey, describeRecord } from '#kit/store/describe-record';
-import type { Message } from '#kit/wire/raft';
 
-import { type ChangeListener, GIVEN_MODULES, notingCalls } from './given-modules';
-import { RaftChanges } from './raft-changes';
-import { brokenInvariant, stateBefore } from './raft-invariants';
 import { watchMethods } from './watch';
 
 /** The maximum length of the value in a note. */
@@ -19,30 +14,21 @@ const STACKS_MAX = { atStart: 1_000, inRun: 6_000 };
 /** What the notes need of the `Simulation`. */
 interface Simulation {
   readonly trace: Trace;
+  readonly printers: Printers;
   note<Kind extends NoteKind>(actor: string, kind: Kind, data: () => NoteData[Kind]): void;
   runningLine(): LineFields;
   firstLine(defined: (...args: never[]) => unknown): LineFields;
 }
 
-/** Where the notes about a Raft node belong. */
-interface NodeHome {
-  readonly actor: string;
-  region?: number | undefined;
-}
-
 /**
- * Records the `change` and `broken` notes of a run, and remembers the lines behind messages and batches that are sent
- * or written later. No method throws or changes what the solution does.
+ * Records the `change` notes of a run, and remembers the lines behind batches that are written later. A subclass can
+ * watch the state and the messages of a protocol. No method throws or changes what the solution does.
  */
-export class ChangeNotes implements ChangeListener {
-  /** The actor of the latest object that a scripted test has created. A new Raft node of that store belongs to it. */
+export class ChangeNotes {
+  /** The actor of the latest object that a scripted test has created. */
   subject = '';
-  private readonly homes = new WeakMap<RaftState, NodeHome>();
   /** The lines that have queued a message or asked for a batch. */
-  private readonly origins = new WeakMap<object, LineFields>();
-  /** The lines of messages by `messageKey`, because a host may send a copy of a message. */
-  private readonly latestOrigins = new Map<string, LineFields>();
-  private isBroken = false;
+  protected readonly origins = new WeakMap<object, LineFields>();
   private changes = 0;
   private stacks = 0;
   /** Whether the last call of `mayReadStack` has returned false. */
@@ -50,7 +36,7 @@ export class ChangeNotes implements ChangeListener {
 
   /** @param linesFrom see `SimulationOptions.linesFrom` */
   constructor(
-    private readonly simulation: Simulation,
+    protected readonly simulation: Simulation,
     private readonly linesFrom: number,
   ) {}
 
@@ -66,11 +52,8 @@ export class ChangeNotes implements ChangeListener {
   }
 
   /** The exports that the code of `actor` gets for a module of the given code, or that given code gets. */
-  replaceModule(actor: string, name: string, exports: object): object {
-    if (name.startsWith('#labs/')) return { __esModule: true, ...exports, ...notingCalls(exports, this, actor) };
-    const replace = GIVEN_MODULES.get(name);
-    if (replace === undefined) return exports;
-    return Object.freeze({ __esModule: true, ...exports, ...replace(exports as never, this, actor) });
+  replaceModule(_actor: string, _name: string, exports: object): object {
+    return exports;
   }
 
   runningLine(): LineFields {
@@ -101,62 +84,9 @@ export class ChangeNotes implements ChangeListener {
     };
   }
 
-  /** Returns the state that a new Raft node must use instead of `fresh`. */
-  watchState(store: string, fresh: RaftState): RaftState {
-    const home: NodeHome = { actor: this.subject.startsWith(`${store}, `) ? this.subject : store };
-    const { state } = new RaftChanges(fresh, {
-      changed: (...changes) => {
-        const lines = this.runningLine();
-        for (const [field, value] of changes) this.change(home.actor, field, value, home.region, lines);
-      },
-      queued: (messages) => attempt(() => this.queued(store, messages as Message[])),
-    });
-    this.homes.set(state, home);
-    return state;
-  }
-
-  /** Sets the region that the notes about a node name. */
-  setRegion(state: RaftState, region: number | undefined): void {
-    const home = this.homes.get(state);
-    if (home !== undefined) home.region = region;
-  }
-
-  /** Makes a call of a Raft node, and records the run's first broken invariant. A call that throws is not checked. */
-  checkAfter<Result>(state: RaftState, call: () => Result): Result {
-    const before = this.isBroken ? undefined : attempt(() => stateBefore(state));
-    const result = call();
-    const broken = before && attempt(() => brokenInvariant(state, before));
-    if (broken === undefined || this.isBroken) return result;
-    this.isBroken = true;
-    const { actor, region } = this.homes.get(state)!;
-    this.simulation.note(actor, 'broken', () => ({ ...broken, ...(region && { region }) }));
-    return result;
-  }
-
-  private queued(store: string, messages: readonly Message[]): void {
-    let lines: LineFields | undefined;
-    for (const message of messages) {
-      if (typeof message !== 'object' || this.origins.has(message)) continue;
-      lines ??= this.runningLine();
-      this.origins.set(message, lines);
-      this.latestOrigins.set(messageKey(store, message), lines);
-    }
-  }
-
-  /**
-   * The lines of a message that `actor` sends now.
-   * @param body a Raft message, an envelope or a piece of a snapshot that contains one, or any other message
-   */
-  messageLines(actor: string, body: unknown): MessageLines {
-    const running = this.runningLine();
-    const origin = this.latestOrigins.size === 0 ? undefined : attempt(() => this.origin(actor, body as Message));
-    if (origin === undefined) return running;
-    return running.line === undefined ? origin : { ...origin, sentLine: running.line, sentBy: running.by };
-  }
-
-  private origin(actor: string, body: Message | { readonly message: Message }): LineFields | undefined {
-    if ('message' in body) return this.origin(actor, body.message);
-    return this.origins.get(body) ?? this.latestOrigins.get(messageKey(actor, body));
+  /** The lines of a message that `actor` sends now. */
+  messageLines(_actor: string, _body: unknown): MessageLines {
+    return this.runningLine();
   }
 
   /**
@@ -176,28 +106,25 @@ export class ChangeNotes implements ChangeListener {
   /** Records operations for a batch. Skips other values. */
   operations(actor: string, operations: readonly unknown[]): void {
     const lines = this.runningLine();
+    const { printers } = this.simulation;
     for (const operation of operations as WriteOperation[]) {
-      const field = attempt(() => describeKey(operation.cf, operation.key));
-      if (field !== undefined) this.change(actor, field, () => describeEffect(operation, field), undefined, lines);
+      const field = attempt(() => printers.key(operation.cf, operation.key));
+      if (field !== undefined)
+        this.change(actor, field, () => describeEffect(printers, operation, field), undefined, lines);
     }
   }
 }
 
 /** Describes what an operation does to its key, without the key. */
-function describeEffect(operation: WriteOperation, key: string): string {
+function describeEffect(printers: Printers, operation: WriteOperation, key: string): string {
   if (operation.type === 'delete') return 'deleted';
-  const record = describeRecord(operation.cf, operation.key, operation.value);
+  const record = printers.record(operation.cf, operation.key, operation.value);
   const prefix = [`${key}: `, `${key}=`].find((each) => record.startsWith(each)) ?? '';
   return record.slice(prefix.length);
 }
 
-/** The fields that a host keeps when it copies or merges messages. */
-function messageKey(store: string, { msgType, to, index, reject }: Message): string {
-  return `${store} ${msgType} ${to} ${index} ${reject}`;
-}
-
 /** Returns `undefined` if `compute` throws. It reads values of the solution, which may be invalid. */
-function attempt<Value>(compute: () => Value): Value | undefined {
+export function attempt<Value>(compute: () => Value): Value | undefined {
   try {
     return compute();
   } catch {

@@ -3,8 +3,8 @@ import { columnFamilyIndex } from '#kit/column-family-index';
 import type { IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
 import type { BackendCursor, BackendView, EngineBackend } from '#kit/engines/engine-backend';
 import type { MemTree } from '#kit/engines/mem-tree';
-import { describeBatch, describeKey, describeRecord } from '#kit/store/describe-record';
 import { RunningHash } from '#harness/trace/hash';
+import type { Printers } from '#harness/trace/printers';
 import type { EventData, EventKind } from '#harness/trace/vocabulary';
 import type { SimulatedDisk } from './disk';
 import type { DiskTiming } from './disk-timing';
@@ -19,6 +19,10 @@ export class SimulatedBackend implements EngineBackend {
     private readonly timing: DiskTiming,
   ) {}
 
+  private get printers(): Printers {
+    return this.incarnation.simulation.printers;
+  }
+
   open(): Promise<void> {
     return this.incarnation.later(this.timing.latency('read'), () => undefined);
   }
@@ -30,7 +34,7 @@ export class SimulatedBackend implements EngineBackend {
     const { number } = begun;
     const { simulation } = this.incarnation;
     this.record('write', { number, sync, digest: digestBatch(begun.batch) }, () => ({
-      operations: describeBatch(begun.batch),
+      operations: this.printers.batch(begun.batch),
       ...(simulation.changes?.batchLines(batch) ?? simulation.runningLine()),
     }));
     const completed = simulation.earlyAnswers?.write(this.incarnation.actor);
@@ -39,7 +43,9 @@ export class SimulatedBackend implements EngineBackend {
       this.disk.complete(begun, sync);
       this.record('written', { number });
     };
-    const subject = this.incarnation.operation(() => `write ${number} is complete: ${describeBatch(begun.batch)}`);
+    const subject = this.incarnation.operation(
+      () => `write ${number} is complete: ${this.printers.batch(begun.batch)}`,
+    );
     const wait = { kind: 'disk write', name: sync ? 'synced' : 'unsynced' } as const;
     return this.incarnation.later(this.timing.latency(sync ? 'sync' : 'write'), complete, subject, wait);
   }
@@ -56,7 +62,7 @@ export class SimulatedBackend implements EngineBackend {
   private get(tree: MemTree, cf: string, key: Uint8Array): Promise<Uint8Array | undefined> {
     const value = tree.get(cf, key);
     this.record('get', { cf, key: copyBytes(key), found: value !== undefined }, () => ({
-      record: value === undefined ? `${describeKey(cf, key)}: nothing` : describeRecord(cf, key, value),
+      record: value === undefined ? `${this.printers.key(cf, key)}: nothing` : this.printers.record(cf, key, value),
       ...this.incarnation.simulation.runningLine(),
     }));
     return this.read(cf, value);
@@ -67,7 +73,7 @@ export class SimulatedBackend implements EngineBackend {
     const next = (): Promise<KeyValue | undefined> => {
       const entry = cursor.next();
       this.record('next', { cf, key: entry === undefined ? '(end)' : copyBytes(entry.key) }, () => ({
-        record: entry === undefined ? `${cf}: no more` : describeRecord(cf, entry.key, entry.value),
+        record: entry === undefined ? `${cf}: no more` : this.printers.record(cf, entry.key, entry.value),
         ...this.incarnation.simulation.runningLine(),
       }));
       return this.read(cf, entry);

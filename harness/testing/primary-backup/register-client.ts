@@ -1,7 +1,7 @@
 import type { KeyValueInput, KeyValueOutput } from '#harness/checkers/linearizability/models/key-value';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { History } from '#harness/scenario/history';
-import type { CallResult } from '#cluster/client/store-connection';
+import type { CallResult } from '#harness/simulation/node-call';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { bytesOf } from '#kit/bytes';

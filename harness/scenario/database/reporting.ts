@@ -1,0 +1,20 @@
+import type { Reporting } from '#harness/simulation/simulation';
+import { printAnswer } from '#harness/trace/print-answer';
+import { nameRequest, printRequest, printResponse } from '#harness/trace/print-request';
+import { describeBatch, describeKey, describeRecord } from '#kit/store/describe-record';
+
+import { DatabaseChangeNotes } from './database-change-notes';
+
+/** Lets the events of a run describe Raft's state, the store's records, and the requests of transactions. */
+export const DATABASE_REPORTING: Reporting = {
+  printers: {
+    request: printRequest,
+    requestName: nameRequest,
+    response: printResponse,
+    answer: printAnswer,
+    key: describeKey,
+    record: describeRecord,
+    batch: describeBatch,
+  },
+  ChangeNotes: DatabaseChangeNotes,
+};

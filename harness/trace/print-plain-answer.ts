@@ -1,0 +1,41 @@
+import { printBytes } from '#kit/bytes';
+import { printTimestamp } from '#kit/timestamp';
+
+const MAX_LENGTH = 80;
+
+/** Prints the messages that a protocol knows; returns `undefined` for any other. */
+type PrintKnown = (message: object) => string | undefined;
+
+/**
+ * Prints an answer as one short line. Bytes appear as text, unset fields of a message are omitted, and `null` means
+ * "not found".
+ * @param maxLength in characters
+ */
+export function printPlainAnswer(answer: unknown, maxLength = MAX_LENGTH, printKnown?: PrintKnown): string {
+  const text = answer === null ? 'nothing' : print(answer, printKnown) || 'ok';
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+}
+
+function print(value: unknown, printKnown?: PrintKnown): string {
+  if (value instanceof Uint8Array) return printBytes(value);
+  if (Array.isArray(value)) return `[${value.map((item) => print(item, printKnown)).join(', ')}]`;
+  if (typeof value === 'object' && value !== null) return printKnown?.(value) ?? printFields(value, printKnown);
+  return value === undefined || value === null ? '' : String(value);
+}
+
+/** Prints the fields of a message that are set. Empty strings, false and missing values count as not set. */
+function printFields(message: object, printKnown?: PrintKnown): string {
+  const isSet = (value: unknown): boolean =>
+    value !== undefined && value !== '' && value !== false && !(value instanceof Uint8Array && value.length === 0);
+  return Object.entries(message)
+    .filter(([, value]) => isSet(value))
+    .map(([name, value]) => (value === true ? name : `${name} ${printField(name, value, printKnown)}`))
+    .join(', ');
+}
+
+/** Matches the names of the fields that hold a timestamp: `commitTs`, `lockVersion`. */
+const TIMESTAMP_FIELD = /(?:Ts|[vV]ersion|[tT]imestamp)$/;
+
+function printField(name: string, value: unknown, printKnown?: PrintKnown): string {
+  return typeof value === 'bigint' && TIMESTAMP_FIELD.test(name) ? printTimestamp(value) : print(value, printKnown);
+}
