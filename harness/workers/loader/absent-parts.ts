@@ -3,7 +3,7 @@
  * builds on, so that unfinished work in later parts does not lower the grade.
  */
 import { NotImplemented } from '#kit/errors';
-import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { ForbiddenCall } from '#harness/workers/loader/solution-error';
 import { laterPartRule } from '#harness/workers/loader/import-rules';
 
 /** All loaders use the same placeholders, so that they can share the modules that import them. */

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { ForbiddenCall } from '#harness/workers/loader/solution-error';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-capabilities-'));

@@ -1,6 +1,6 @@
 import type { CodeWatcher } from '#harness/simulation/code-source';
 import { deepFreeze, hostFunction } from '#harness/workers/deep-freeze';
-import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { ForbiddenCall } from '#harness/workers/loader/solution-error';
 import {
   ALLOWED_GLOBALS,
   CAPABILITY_NAMES,

@@ -1,7 +1,6 @@
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
 import { PART_FOLDERS } from '#kit/parts';
-import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import { findHelpers, isHelperPath, pathFromPart } from '#harness/workers/loader/helper-files';
 import {
   importedBy,
@@ -12,7 +11,7 @@ import {
   standardName,
 } from '#harness/workers/loader/import-rules';
 import { filesBelow } from '#harness/workers/loader/similar-names';
-import { SolutionError } from '#harness/workers/loader/solution-error';
+import { ForbiddenCall, SolutionError } from '#harness/workers/loader/solution-error';
 import { describeMissing, typescriptFile } from '#harness/workers/loader/solution-files';
 import { brokenInstallation } from '#harness/verdict/verdict';
 import { currentImport } from '#releases/renamed';

@@ -1,7 +1,7 @@
 /** Which names a solution may import, and the messages about imports. */
 import { isBuiltin } from 'node:module';
 
-import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { ForbiddenCall } from '#harness/workers/loader/solution-error';
 import { forbiddenMessage } from '#harness/workers/loader/globals';
 import { isOfferedNodeModule } from '#harness/workers/loader/node-api/node-modules';
 import { showPath } from '#harness/workers/loader/show-path';

@@ -1,4 +1,4 @@
-import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
+import { ForbiddenCall } from '#harness/workers/loader/solution-error';
 import { deepFreeze, hostFunction } from '#harness/workers/deep-freeze';
 import { forbiddenMessage } from '#harness/workers/loader/globals';
 
