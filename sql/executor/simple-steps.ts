@@ -5,7 +5,7 @@ import type { SqlType } from '#sql/values/sql-type';
 import { Decimal } from '#kit/sql/decimal';
 import type { Row, Value } from '#kit/sql/value';
 
-import { type Execution, type PlanLine, type PlanNode, inBatches } from './plan-node';
+import type { Execution, PlanLine, PlanNode } from './plan-node';
 import { type RowFilter, filterRows } from './row-filter';
 
 /** Yields one empty row, as the input of a query without a table, such as `SELECT 1`. */
@@ -17,18 +17,6 @@ export class OneRow implements PlanNode {
 
   async *rows(): AsyncGenerator<readonly Row[]> {
     yield [new Array<null>(this.width).fill(null)];
-  }
-}
-
-/** Yields a fixed list of rows. */
-export class ConstantRows implements PlanNode {
-  readonly inputs = [];
-  readonly line = { step: 'known rows' };
-
-  constructor(private readonly known: readonly Row[]) {}
-
-  rows(execution: Execution): AsyncGenerator<readonly Row[]> {
-    return inBatches(this.known, execution);
   }
 }
 

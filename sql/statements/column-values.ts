@@ -41,12 +41,6 @@ export function defaultNowFor(column: Column, nowMs: number): string {
   return nowFor(column, nowMs - (nowMs % unitMs));
 }
 
-/** @throws SqlError ER_BAD_NULL_ERROR if a `NOT NULL` column is NULL */
-export function checkNotNull(table: Table, row: Row): void {
-  for (const id of table.order)
-    if (row[id] === null && !table.columns[id]!.isNullable) throw cannotBeNull(table.columns[id]!);
-}
-
 /**
  * The handle of a row: its encoded primary key.
  * @param rowId the generated id that is used instead if the table has no primary key
