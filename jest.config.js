@@ -1,8 +1,9 @@
 /**
- * Five projects:
+ * Six projects:
  *
- * - `unit`: tests of TypeKV itself, fast enough for every change (`npm test`). They run without jest's sandbox.
+ * - `unit`: tests of TypeKV itself, fast enough for every change (`npm test`).
  * - `acceptance`: slower checks of TypeKV itself, in files `*.acceptance.test.ts` (`npm run test:acceptance`).
+ * - `sandboxed`: those that mock modules, in files `*.sandboxed.test.ts` (`npm run test:acceptance`, too).
  * - `nightly`: checks that take too long for every change, or load the machine on purpose (`npm run test:nightly`).
  * - `graded`: the graded tests of the labs (`npx jest -t lab2b`).
  * - `own`: students' tests beside their files in `labs/` (`npx jest labs/lab2a`).
@@ -23,6 +24,10 @@ const namesFile = words.some(
 if (words.some((word) => /^(?:-t|--testNamePattern|--test-name-pattern)(?:=|$)/.test(word)))
   process.env.NIGHT ||= 'all';
 
+// jest-light-runner ignores this option, so pass it on to tools/jest/load-test-file.js.
+const timeout = /--(?:testTimeout|test-timeout)[= ](\d+)/.exec(words.join(' '))?.[1];
+if (timeout !== undefined) process.env.JEST_TEST_TIMEOUT = timeout;
+
 const shared = {
   rootDir: __dirname,
   transform: {
@@ -35,26 +40,36 @@ const shared = {
   modulePathIgnorePatterns: ['<rootDir>/.cache/', '<rootDir>/reports/', '<rootDir>/site/', '<rootDir>/dist/'],
 };
 
-/** Imports of lab code (`#labs/…`) resolve to the reference solution. */
-const withReference = {
+/** Runs tests in Node itself. In jest's sandbox, our simulations take twice as long. See tools/jest/setup.js. */
+const light = {
   ...shared,
-  testEnvironment: '<rootDir>/tools/jest/environment.js',
-  testEnvironmentOptions: { customExportConditions: ['node', 'require', 'default', 'reference'] },
+  runner: 'jest-light-runner/child-process',
+  setupFiles: ['<rootDir>/tools/jest/setup.js'],
+  // Only `--onlyChanged` and `--watch` read this, to find the tests of a file.
+  moduleNameMapper: { '^#(?:labs/|(?=lab))(.*)$': '<rootDir>/reference/$1' },
 };
 
 const unit = {
-  ...shared,
+  ...light,
   displayName: 'unit',
-  runner: 'jest-light-runner/child-process',
-  setupFiles: ['<rootDir>/tools/jest/unit-setup.js'],
-  // Only `--onlyChanged` and `--watch` read this, to find the tests of a file.
-  moduleNameMapper: { '^#(?:labs/|(?=lab))(.*)$': '<rootDir>/reference/$1' },
   testMatch: ['<rootDir>/**/*.test.ts'],
-  testPathIgnorePatterns: ['/node_modules/', '<rootDir>/labs/', '\\.(?:graded|acceptance|nightly)\\.test\\.ts$'],
+  testPathIgnorePatterns: [
+    '/node_modules/',
+    '<rootDir>/labs/',
+    '\\.(?:graded|acceptance|sandboxed|nightly)\\.test\\.ts$',
+  ],
 };
 
-const acceptance = { ...withReference, displayName: 'acceptance', testMatch: ['<rootDir>/**/*.acceptance.test.ts'] };
-const nightly = { ...withReference, displayName: 'nightly', testMatch: ['<rootDir>/**/*.nightly.test.ts'] };
+const acceptance = { ...light, displayName: 'acceptance', testMatch: ['<rootDir>/**/*.acceptance.test.ts'] };
+const nightly = { ...light, displayName: 'nightly', testMatch: ['<rootDir>/**/*.nightly.test.ts'] };
+
+const sandboxed = {
+  ...shared,
+  displayName: 'sandboxed',
+  testMatch: ['<rootDir>/**/*.sandboxed.test.ts'],
+  // The condition `reference` makes imports of lab code (`#labs/…`) resolve to the reference solution.
+  testEnvironmentOptions: { customExportConditions: ['node', 'require', 'default', 'reference'] },
+};
 
 /** The project for students' own tests, as in a project of their own. Imports of lab code resolve to `labs/`. */
 const own = {
@@ -70,23 +85,19 @@ const graded = {
   testMatch: ['<rootDir>/grader/**/*.graded.test.ts'],
 };
 
+const projects = [unit, acceptance, sandboxed, nightly, graded, own];
+
 // jest treats all words after --selectProjects as project names, and silently ignores unknown ones. A file name in that
 // position would be ignored and every test would run, so reject it.
 const afterOption = words.slice(words.findIndex((word) => word.startsWith('--selectProjects')) + 1);
 const named = namesProject
   ? afterOption.slice(0, (afterOption.findIndex((word) => word.startsWith('-')) + 1 || Infinity) - 1)
   : [];
-const noProject = named.find(
-  (word) => ![unit, acceptance, nightly, graded, own].some(({ displayName }) => displayName === word),
-);
+const noProject = named.find((word) => !projects.some(({ displayName }) => displayName === word));
 if (noProject !== undefined)
   throw new Error(
     `${noProject} is not a project of jest. For some files of a project: --testPathPatterns=${noProject}`,
   );
-
-// The test timeout in milliseconds. It is far longer than any test takes, so that a busy machine does not fail a test.
-// The unit tests have their own, in tools/jest/load-unit-test.js.
-const testTimeout = 300_000;
 
 // Acceptance tests get more workers than there are cores, because many of them mostly wait for other processes.
 // Nightly test files run one after another, because one of them loads the machine and others need an idle one.
@@ -94,11 +105,12 @@ const selects = (project) => words.some((word) => word.endsWith(`=${project}`));
 const maxWorkers = selects('nightly') ? 1 : Math.ceil(availableParallelism() * (selects('acceptance') ? 1.5 : 1));
 
 module.exports = {
-  testTimeout,
+  // Far longer than any test takes, so that a busy machine does not fail it.
+  testTimeout: 300_000,
   maxWorkers,
   // On a busy machine, a worker needs more than the default of 500 ms to exit, and jest would report a leak.
   workerGracefulExitTimeout: 5_000,
   globalTeardown: './tools/jest/exit-after-run.js',
   testSequencer: './tools/jest/slow-first.js',
-  projects: namesProject || namesFile ? [unit, acceptance, nightly, graded, own] : [graded],
+  projects: namesProject || namesFile ? projects : [graded],
 };

@@ -13,7 +13,7 @@ test.each(['http_proxy', 'https_proxy', 'grpc_proxy'])('clients connect directly
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
   const server = await startStoreServer({ listen: '127.0.0.1:0', inspect: async () => ({}), handlers });
-  jest.replaceProperty(process, 'env', { [name]: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` });
+  process.env = { [name]: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   const [channel, raw] = [openChannel(server.address), new GrpcRawClient(server.address)];
   try {
     expect(await becomesReady(channel, 30_000)).toBe(true);

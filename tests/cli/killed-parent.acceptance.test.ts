@@ -8,7 +8,6 @@ import { inDelete } from '#grader/run/testing/broken-solution';
 
 import { startTypekv } from './testing/run-typekv';
 
-const TIMEOUT_MS = 240_000;
 /** Enough polls to wait for at least a minute. */
 const TRIES_MAX = 600;
 
@@ -26,20 +25,16 @@ function processes(): { id: number; parent: number; command: string }[] {
 
 const soon = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 100));
 
-test(
-  'a grade that is killed leaves no worker and no type check behind',
-  async () => {
-    const spinning = inDelete('    for (;;);');
-    const child = startTypekv('grade', 'lab1', '--solution', spinning.folder, '--seeds', '1000000', '--workers', '2');
-    const children = (): number[] => processes().flatMap(({ id, parent }) => (parent === child.pid ? [id] : []));
-    // Wait for two workers and the type check.
-    while (children().length < 3) await soon();
-    const started = children();
-    child.kill('SIGKILL');
-    const left = (): string[] => processes().flatMap(({ id, command }) => (started.includes(id) ? [command] : []));
-    for (let tries = 0; tries < TRIES_MAX && left().length > 0; tries++) await soon();
-    spinning.discard();
-    expect(left()).toEqual([]);
-  },
-  TIMEOUT_MS,
-);
+test('a grade that is killed leaves no worker and no type check behind', async () => {
+  const spinning = inDelete('    for (;;);');
+  const child = startTypekv('grade', 'lab1', '--solution', spinning.folder, '--seeds', '1000000', '--workers', '2');
+  const children = (): number[] => processes().flatMap(({ id, parent }) => (parent === child.pid ? [id] : []));
+  // Wait for two workers and the type check.
+  while (children().length < 3) await soon();
+  const started = children();
+  child.kill('SIGKILL');
+  const left = (): string[] => processes().flatMap(({ id, command }) => (started.includes(id) ? [command] : []));
+  for (let tries = 0; tries < TRIES_MAX && left().length > 0; tries++) await soon();
+  spinning.discard();
+  expect(left()).toEqual([]);
+});

@@ -117,7 +117,7 @@ test('--test with --replay must select the test of the file', () => {
 });
 
 test.each(['kv', 'sql', 'changefeed'])('%s uses a given directory instead of an address', async (name) => {
-  jest.replaceProperty(process, 'env', { TYPEKV_ADDRESS: '127.0.0.1:2' });
+  process.env = { TYPEKV_ADDRESS: '127.0.0.1:2' };
   expect(await parse(name)).toMatchObject({ address: '127.0.0.1:2' });
   expect(await parse(`${name} --directory DIR`)).toMatchObject({ address: undefined });
   expect(await parse(`${name} --directory DIR --address localhost:1`)).toMatchObject({ address: undefined });

@@ -17,6 +17,8 @@ import { freePorts } from '#server/supervisor/free-ports';
 
 import { type Ended, runTypekv } from './testing/run-typekv';
 
+jest.setTimeout(1_800_000);
+
 const TIMESTAMPS = 1_000_000;
 const CLIENTS = 50;
 const CONNECTIONS = 10;
@@ -78,4 +80,4 @@ test('a million timestamps are unique and ascend per client and in real time, de
   expect(new Set(found.flat()).size).toBe(TIMESTAMPS);
   expect(readFileSync(join(directory, 'output.txt'), 'utf8')).toContain('SIGKILL');
   expect(kills).toBeGreaterThan(1);
-}, 1_800_000);
+});

@@ -8,7 +8,7 @@ import { makeProgram } from '#cli/program';
 
 import { runNpm, runNpx, runTypekv } from './testing/run-typekv';
 
-test.concurrent.each([
+test.each([
   ['an unknown part', ['grade', 'lab9'], ["'lab9'", 'lab1']],
   ['an unknown part to assume', ['grade', '--assume', 'lab9'], ["'lab9'", 'lab1']],
   [
@@ -53,7 +53,7 @@ test.concurrent.each([
   expect(stderr).not.toMatch(/^ +at |\w+Error: /m);
 });
 
-test.concurrent.each([
+test.each([
   ['--seed 7', ['lab1', '--seed', '7'], '--seed as its own option and did not pass it on'],
   [
     'several options',

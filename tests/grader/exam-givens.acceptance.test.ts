@@ -49,16 +49,12 @@ test.each([
   ['what a fake would return', 'lab2b/overwritten-proposal', /^if .*isStale/, /raft.propose returns \d/],
   ['the peers of a region', 'lab3b/transfer-command', /^if /, /peers 71 on store 1/],
   ['the transaction of a call', 'lab4a/deletes-are-versions', /Kind.Put \|\|/, /in transaction \d/],
-])(
-  'a sheet shows %s',
-  async (_, test, code, shown) => {
-    const { next, bug } = await sheetsFor(test, code);
-    expect(bug).toMatch(shown);
-    expect(next).toMatch(shown);
-  },
-  120_000,
-);
+])('a sheet shows %s', async (_, test, code, shown) => {
+  const { next, bug } = await sheetsFor(test, code);
+  expect(bug).toMatch(shown);
+  expect(next).toMatch(shown);
+});
 
 test('nobody is asked to predict a step that depends on the size of the group, which no sheet shows', async () => {
   expect((await sheetsFor('lab2aa/majority-of-votes', /^term !== state.term$/)).next).toBeUndefined();
-}, 120_000);
+});

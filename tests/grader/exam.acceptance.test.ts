@@ -22,7 +22,7 @@ test('a part with a failing test gets questions from its other tests, and a run 
   } finally {
     broken.discard();
   }
-}, 120_000);
+});
 
 test('a second attempt asks about other lines, even with the same seed', async () => {
   const test = ['get-locked', 'prewrite-conflicts', 'prewrite-repeated', 'commit-repeated', 'commit-all-or-nothing'];
@@ -33,7 +33,7 @@ test('a second attempt asks about other lines, even with the same seed', async (
   const first = await linesOf([]);
   const lines = [...first, ...(await linesOf(first))].map(({ file, line }) => `${file}:${line}`);
   expect(new Set(lines).size).toBe(6);
-}, 120_000);
+});
 
 test('stubs get no questions, and neither does an assumed part', async () => {
   const exam = await examOf(pool, join(PROJECT_ROOT, 'labs'), { parts: ['lab4a', 'lab4b'], assume: 'lab4a' }, 1);

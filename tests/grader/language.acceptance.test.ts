@@ -259,7 +259,7 @@ test.each(['/(?i:a)/;', '/(?<a>x)|(?<a>y)/;', 'await 1;'])(
 );
 
 test('a solution sees the variable DEBUG, and no other', async () => {
-  jest.replaceProperty(process, 'env', { ...process.env, DEBUG: 'raft' });
+  process.env = { ...process.env, DEBUG: 'raft' };
   const workers = makePool(1);
   const message = await grade(running("assert.deepEqual(process.env, { DEBUG: 'raft' });"), workers);
   workers.close();

@@ -117,7 +117,7 @@ export const WALKS: readonly Walk[] = [
     page: 'docs/course-file.md',
     skipped: {
       'npx typekv class': 'tests/cli/course-file.acceptance.test.ts runs it, and checks the scores',
-      'npx typekv term': 'teach/term/term.acceptance.test.ts runs it, and checks the scores',
+      'npx typekv term': 'teach/term/term.sandboxed.test.ts runs it, and checks the scores',
       'npx typekv gradescope': AUTOGRADER,
     },
     before: { 'npx typekv grade ': listOwnTest },

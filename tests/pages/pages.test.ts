@@ -9,7 +9,7 @@ import { NOT_WALKED, WALKS } from './followed-pages';
 import { readSteps } from './page-steps';
 import { difference } from './shown-output';
 
-/** The commands that depend on no earlier command. documented-commands.acceptance.test.ts checks their options and tests. */
+/** The commands that depend on no earlier command. The test `documented-commands` checks their options and tests. */
 const INDEPENDENT = /^(?:npm ci$|(?:npx typekv|npm run) (?:grade|next|soak|debug|docs|bench|torture)\b)/;
 
 function commands(page: string, sections?: readonly string[]): { line: number; text: string }[] {

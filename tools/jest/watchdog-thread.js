@@ -1,6 +1,6 @@
 'use strict';
 /**
- * The thread that ends a process in which a test hangs. jest's timeout is a timer of the main thread, so it cannot
+ * The thread that ends a process in which a test hangs. A timer of the main thread could not
  * interrupt a synchronous loop, an endless chain of microtasks, or a synchronous wait for another process.
  *
  * The limit for loops is CPU time: on a busy machine, a test that waits for a core does not hang.
@@ -14,11 +14,6 @@ const SAMPLE_MS = 250;
 const IDLE_CPU_MS = 5;
 /** A test counts as hanging once its CPU time exceeds this fraction of its timeout. */
 const CPU_SHARE = 1 / 3;
-/**
- * The watchdog waits this much longer than jest's timeout. It is better if jest ends the test, because jest then runs
- * the cleanup hooks and the remaining tests.
- */
-const GRACE_MS = 5_000;
 /** How long to wait for the main thread to pause. A native function cannot be paused; the report then has no stack. */
 const PAUSE_TIMEOUT_MS = 2_000;
 const FRAMES_MAX = 10;
@@ -38,7 +33,7 @@ function sample() {
   watched.cpuAtSampleMs = cpuNowMs;
   if (cpuNowMs - watched.cpuAtStartMs > CPU_SHARE * timeoutMs)
     end(`It used more than ${Math.round((CPU_SHARE * timeoutMs) / 1000)} s of CPU time.`);
-  else if (watched.idleMs > timeoutMs + GRACE_MS) end(`It waited for more than ${timeoutMs / 1000} s.`);
+  else if (watched.idleMs > timeoutMs) end(`It waited for more than ${timeoutMs / 1000} s.`);
 }
 
 function cpuMs() {
@@ -64,7 +59,7 @@ function end(reason) {
 }
 
 /**
- * Asks the main thread for its stack, and for the title of a unit test, which jest-light-runner tells no hook. The
+ * Asks the main thread for its stack, and for the title of its test, which jest-light-runner tells no hook. The
  * frames have no line numbers, because the inspector knows only those of the compiled code.
  */
 function inspectMainThread(report) {

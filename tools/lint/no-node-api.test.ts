@@ -1,7 +1,7 @@
 /**
  * Goal: simulated code uses no nondeterministic API, and the message names what to use instead. Method: each case lints
- * one use of such an API. A local name that only looks like a global must pass. configuration.acceptance.test.ts tests which files
- * the rule covers.
+ * one use of such an API. A local name that only looks like a global must pass. The test of the configuration checks
+ * which files the rule covers.
  */
 import { rules } from './index';
 import { ruleTester } from './rule-tester';

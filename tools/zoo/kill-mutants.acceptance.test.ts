@@ -80,7 +80,7 @@ test('stores load mutated given code, and a mutant of a file that no node loads 
   const results = await grade([loaded, unloaded], { [loaded.id]: kill, [unloaded.id]: kill });
   expect(results[0]).toMatchObject({ caught: true, by: [kill.test] });
   expect(results[1]!.broken).toContain('No store and no SQL node loads sql/server.ts');
-}, 120_000);
+});
 
 test('an injected mutant leaves nothing in the working tree', () => {
   const names = readdirSync(join(PROJECT_ROOT, 'reference', 'lab1'));

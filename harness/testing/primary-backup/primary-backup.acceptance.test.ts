@@ -7,9 +7,6 @@ import { COVERAGE_POINTS, primaryBackup } from './scenario';
 import { run } from './soak';
 import { VARIANTS, type VariantName } from './variants';
 
-/** A generous test timeout in milliseconds, because the machine may be busy. */
-const PATIENCE = 300_000;
-
 const NAMES = Object.keys(VARIANTS) as VariantName[];
 
 /** Enough seeds to find every injected bug. */
@@ -17,25 +14,17 @@ const SEEDS = 150;
 
 const NO_CHECKS = { history: false, invariants: false, liveness: false };
 
-test(
-  'the right protocol survives all faults, every seed repeats its trace, and every goal is reached',
-  async () => {
-    const { covered } = await run({ firstSeed: 1, seeds: 100 });
-    expect([...covered]).toEqual(expect.arrayContaining([...COVERAGE_POINTS]));
-  },
-  PATIENCE,
-);
+test('the right protocol survives all faults, every seed repeats its trace, and every goal is reached', async () => {
+  const { covered } = await run({ firstSeed: 1, seeds: 100 });
+  expect([...covered]).toEqual(expect.arrayContaining([...COVERAGE_POINTS]));
+});
 
 describe('each mistake is caught', () => {
-  test.each(NAMES)(
-    '%s',
-    async (name) => {
-      const { protocol, properties } = VARIANTS[name];
-      const caught = await firstFailure(protocol, { seeds: SEEDS });
-      expect(properties).toContain(caught?.failure?.property);
-    },
-    PATIENCE,
-  );
+  test.each(NAMES)('%s', async (name) => {
+    const { protocol, properties } = VARIANTS[name];
+    const caught = await firstFailure(protocol, { seeds: SEEDS });
+    expect(properties).toContain(caught?.failure?.property);
+  });
 });
 
 describe('each check catches what no other one does', () => {
@@ -43,33 +32,25 @@ describe('each check catches what no other one does', () => {
     ['history', 'answers-another-request'],
     ['invariants', 'forgets-leases'],
     ['liveness', 'does-not-retransmit'],
-  ] as const)(
-    'without %s, %s passes',
-    async (check, name) => {
-      const { protocol } = VARIANTS[name];
-      expect(await firstFailure(protocol, { seeds: 50, checks: { [check]: false } })).toBeUndefined();
-      expect(await firstFailure(protocol, { seeds: 50, checks: { ...NO_CHECKS, [check]: true } })).toBeDefined();
-    },
-    PATIENCE,
-  );
+  ] as const)('without %s, %s passes', async (check, name) => {
+    const { protocol } = VARIANTS[name];
+    expect(await firstFailure(protocol, { seeds: 50, checks: { [check]: false } })).toBeUndefined();
+    expect(await firstFailure(protocol, { seeds: 50, checks: { ...NO_CHECKS, [check]: true } })).toBeDefined();
+  });
 
-  test(
-    'a protocol that does less than it should breaks no rule, but leaves a goal unmet',
-    async () => {
-      const covered = new Set<string>();
-      for (let seed = 1; seed <= 20; seed++) {
-        const result = await runScenario(primaryBackup({ liveness: false }), {
-          seed,
-          code: codeOf({ Backup: NeverReads }),
-          keepEvents: false,
-        });
-        expect(result.failure).toBeUndefined();
-        for (const point of result.covered) covered.add(point);
-      }
-      expect(COVERAGE_POINTS.filter((point) => !covered.has(point))).toEqual(['a backup answered a read']);
-    },
-    PATIENCE,
-  );
+  test('a protocol that does less than it should breaks no rule, but leaves a goal unmet', async () => {
+    const covered = new Set<string>();
+    for (let seed = 1; seed <= 20; seed++) {
+      const result = await runScenario(primaryBackup({ liveness: false }), {
+        seed,
+        code: codeOf({ Backup: NeverReads }),
+        keepEvents: false,
+      });
+      expect(result.failure).toBeUndefined();
+      for (const point of result.covered) covered.add(point);
+    }
+    expect(COVERAGE_POINTS.filter((point) => !covered.has(point))).toEqual(['a backup answered a read']);
+  });
 });
 
 test('a run that is stuck names the operations that wait, on which stores, and what those did last', async () => {

@@ -27,19 +27,13 @@ function watched(program: string): Promise<WatchdogReport | undefined> {
   });
 }
 
-const TEST_TIMEOUT_MS = 60_000;
-
 test.each([
   ['a synchronous loop', 'function spin() { for (;;); }  setTimeout(spin, 100);'],
   ['an endless chain of microtasks', 'async function spin() { for (;;) await null; }  setTimeout(spin, 100);'],
-])(
-  '%s is reported with its stack',
-  async (_, program) => {
-    const report = (await watched(program)) as { kind: string; stack: { name: string }[] };
-    expect([report.kind, report.stack.map(({ name }) => name).includes('spin')]).toEqual(['spinning', true]);
-  },
-  TEST_TIMEOUT_MS,
-);
+])('%s is reported with its stack', async (_, program) => {
+  const report = (await watched(program)) as { kind: string; stack: { name: string }[] };
+  expect([report.kind, report.stack.map(({ name }) => name).includes('spin')]).toEqual(['spinning', true]);
+});
 
 const SHORT_LOOP =
   'function sum() { let all = 0; for (let i = 0; i < 1e6; i++) all = (all * 31 + i) % 7; return all; }';
@@ -58,64 +52,40 @@ test.each([
     `${SHORT_LOOP} async function step() { await null; return sum(); ` +
       '} async function spin() { for (;;) await step(); } setTimeout(async () => { await spin(); }, 100);',
   ],
-])(
-  'of %s, the function that does not return is found',
-  async (_, program) => {
-    const report = (await watched(program)) as Spin;
-    expect(report.endless?.[0]).toMatchObject({ name: 'spin' });
-  },
-  TEST_TIMEOUT_MS,
-);
+])('of %s, the function that does not return is found', async (_, program) => {
+  const report = (await watched(program)) as Spin;
+  expect(report.endless?.[0]).toMatchObject({ name: 'spin' });
+});
 
-test(
-  'a built-in function that does not end is reported without a stack',
-  async () => {
-    const program = 'setTimeout(() => Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1), 100);';
-    expect(await watched(program)).toEqual({ kind: 'spinning', stack: [] });
-  },
-  TEST_TIMEOUT_MS,
-);
+test('a built-in function that does not end is reported without a stack', async () => {
+  const program = 'setTimeout(() => Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1), 100);';
+  expect(await watched(program)).toEqual({ kind: 'spinning', stack: [] });
+});
 
-test(
-  'a main thread that waits for something outside is reported, though it uses no CPU time',
-  async () => {
-    const program = 'setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0), 100);';
-    expect(await watched(program)).toEqual({ kind: 'blocked' });
-  },
-  TEST_TIMEOUT_MS,
-);
+test('a main thread that waits for something outside is reported, though it uses no CPU time', async () => {
+  const program = 'setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0), 100);';
+  expect(await watched(program)).toEqual({ kind: 'blocked' });
+});
 
-test(
-  'memory that V8 does not count is counted',
-  async () => {
-    const program = 'const held = []; setInterval(() => { counters[0]++; held.push(Buffer.alloc(50e6, 1)); }, 20);';
-    expect(await watched(program)).toEqual({ kind: 'memory' });
-  },
-  TEST_TIMEOUT_MS,
-);
+test('memory that V8 does not count is counted', async () => {
+  const program = 'const held = []; setInterval(() => { counters[0]++; held.push(Buffer.alloc(50e6, 1)); }, 20);';
+  expect(await watched(program)).toEqual({ kind: 'memory' });
+});
 
-test(
-  'a process with events, or without a task, is left alone',
-  async () => {
-    const busy = 'const timer = setInterval(() => counters[0]++, 50); setTimeout(() => clearInterval(timer), 2500);';
-    const idle = 'counters[1] = 0; setTimeout(() => undefined, 2500);';
-    expect(await Promise.all([watched(busy), watched(idle)])).toEqual([undefined, undefined]);
-  },
-  TEST_TIMEOUT_MS,
-);
+test('a process with events, or without a task, is left alone', async () => {
+  const busy = 'const timer = setInterval(() => counters[0]++, 50); setTimeout(() => clearInterval(timer), 2500);';
+  const idle = 'counters[1] = 0; setTimeout(() => undefined, 2500);';
+  expect(await Promise.all([watched(busy), watched(idle)])).toEqual([undefined, undefined]);
+});
 
-test(
-  'a process that nobody listens to any more is ended, though its main thread spins',
-  async () => {
-    const child = spawn(process.execPath, ['-e', `${SETUP}\ncounters[1] = 0; setTimeout(() => { for (;;); }, 100);`], {
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    // Close the pipe, as a killed parent would. The watchdog may first notice either the closed pipe or its new parent.
-    child.stdout.once('data', () => child.stdout.destroy());
-    const signal = new Promise((resolve) => child.on('exit', (_, by) => resolve(by)));
-    const tooLate = setTimeout(() => child.kill('SIGINT'), 20_000);
-    expect(await signal).toBe('SIGKILL');
-    clearTimeout(tooLate);
-  },
-  TEST_TIMEOUT_MS,
-);
+test('a process that nobody listens to any more is ended, though its main thread spins', async () => {
+  const child = spawn(process.execPath, ['-e', `${SETUP}\ncounters[1] = 0; setTimeout(() => { for (;;); }, 100);`], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  // Close the pipe, as a killed parent would. The watchdog may first notice either the closed pipe or its new parent.
+  child.stdout.once('data', () => child.stdout.destroy());
+  const signal = new Promise((resolve) => child.on('exit', (_, by) => resolve(by)));
+  const tooLate = setTimeout(() => child.kill('SIGINT'), 20_000);
+  expect(await signal).toBe('SIGKILL');
+  clearTimeout(tooLate);
+});

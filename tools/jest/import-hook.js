@@ -9,7 +9,7 @@ const { fileURLToPath, pathToFileURL } = require('node:url');
 exports.load = function load(url, context, nextLoad) {
   // The runner appends a query to the URL.
   if (!url.includes('.test.ts?')) return nextLoad(url, context);
-  const loader = JSON.stringify(pathToFileURL(require.resolve('./load-unit-test.js')));
-  const source = `import loadUnitTest from ${loader}; loadUnitTest(${JSON.stringify(fileURLToPath(url))});`;
+  const loader = JSON.stringify(pathToFileURL(require.resolve('./load-test-file.js')));
+  const source = `import loadTestFile from ${loader}; loadTestFile(${JSON.stringify(fileURLToPath(url))});`;
   return { format: 'module', source, shortCircuit: true };
 };

@@ -5,13 +5,15 @@ function declare(ci: string, isInstalled: boolean): { runs: boolean; declared: (
   const declared: (() => void)[] = [];
   const fake = Object.assign((_: string, body: () => void) => declared.push(body), { skip: () => undefined });
   const real = test;
-  jest.replaceProperty(process, 'env', { CI: ci });
+  const { env } = process;
+  process.env = { CI: ci };
   jest.spyOn(process.stderr, 'write').mockReturnValue(true);
   Object.assign(globalThis, { test: fake });
   try {
     return { runs: Object.is(needing('protoc', isInstalled).test, fake), declared };
   } finally {
     Object.assign(globalThis, { test: real });
+    process.env = env;
     jest.restoreAllMocks();
   }
 }

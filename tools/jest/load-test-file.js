@@ -1,0 +1,45 @@
+'use strict';
+
+const path = require('node:path');
+
+const { watchStep } = require('./watchdog.js');
+
+/** The timeouts are far longer than any test takes, so that a busy machine does not fail it. */
+const UNIT_TIMEOUT_MS = 45_000;
+const SLOW_TIMEOUT_MS = 300_000;
+
+/** Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a cleanup after the file. */
+module.exports = function loadTestFile(file) {
+  const name = path.relative(process.cwd(), file);
+  const isSlow = /\.(?:acceptance|nightly)\.test\.ts$/.test(file);
+  // Unit tests share their modules, which saves more time than they need themselves.
+  if (isSlow) forgetOurModules();
+
+  let timeoutMs = Number(process.env.JEST_TEST_TIMEOUT ?? (isSlow ? SLOW_TIMEOUT_MS : UNIT_TIMEOUT_MS));
+  const watch = () => watchStep(name, timeoutMs);
+  jest.setTimeout = (ms) => {
+    timeoutMs = ms;
+    watch();
+  };
+  const { env } = process;
+  const end = () => {
+    process.env = env;
+    jest.restoreAllMocks();
+    expect.setState({ currentTestName: undefined });
+    watchStep(name, 0);
+  };
+
+  watch();
+  beforeEach(watch);
+  try {
+    require(file);
+  } catch (error) {
+    end();
+    throw error;
+  }
+  afterAll(end);
+};
+
+function forgetOurModules() {
+  for (const file of Object.keys(require.cache)) if (file.endsWith('.ts')) delete require.cache[file];
+}
