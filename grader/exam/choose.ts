@@ -5,11 +5,11 @@ import type { Story } from '#harness/story/story';
 import type { Property } from '#harness/verdict/property';
 
 import { DETAILS_MAX, type ExamWithQuestions } from './exam';
-import { FAILURES_MAX, isAboutProperty, isRandom } from './find-cases';
+import { FAILURES_MAX, isRandom } from './find-cases';
 import { harmOf } from './harms';
 import { changedExcerpt, markedExcerpt } from './listing';
 import { type MutationKind, isRemoval, nameOf, weakensGuard } from './mutations';
-import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, whyLineQuestion } from './questions';
+import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, shownRun, whyLineQuestion } from './questions';
 import { describeDeeds } from './turning-point';
 
 /** A number from 0 to 1 that depends only on the exam's seed and a name. */
@@ -112,6 +112,8 @@ const CHORES: ReadonlySet<string> = new Set<Property>([
   'closed readers',
   'named errors',
   'impossible commands',
+  'transfer command',
+  'proposing a split',
   'complete answers',
   'missing and empty',
   'batch of a request',
@@ -134,19 +136,34 @@ const ABOUT_SPEED: ReadonlySet<string> = new Set<Property>([
 function rateRun(found: ToldCase): number {
   const { mutation, run, failures, failure, point } = found;
   const { property, verdict } = failure;
-  const delay = point === undefined ? 2.5 : Math.min(6, point.distance / 2);
-  // Without a wait, the order is wrong in most tests, although the line has a single purpose.
-  const breadth = mutation.kind === 'await' ? 0 : failures - 1;
+  const delay =
+    point === undefined ? 2.5 : Math.min(failures === 1 && found.next !== undefined ? 1 : 6, point.distance / 2);
   const flaws =
-    (isAboutProperty(found) ? 0 : 3) +
-    (harmOf(property) === undefined ? 2 : 0) +
+    (harmOf(found, point) === undefined ? 6 : 0) +
+    (/…|among other things/.test(runText(found)) ? 4 : 0) +
     (CHORES.has(property) || /\.close\(\)|\binstanceof\b/.test(mutation.from) ? 4 : 0) +
     (ABOUT_SPEED.has(property) ? 1.5 : 0) +
     (ABOUT_SHARING.has(property) ? 3 : 0) +
     (EMPTINESS_CHECK.test(mutation.from) ? 3 : 0) +
     (isRandom(run) && !hasFault(found.story) ? 2 : 0) +
     (verdict === 'stuck' ? 3 : 0);
-  return -breadth - delay - flaws;
+  return 1 - failures - delay - flaws;
+}
+
+/** What a sheet or a key prints of the run. */
+function runText(found: ToldCase): string {
+  const { story, givens } = shownRun(found);
+  const { point } = found;
+  const deeds = point && [
+    describeDeeds(point, point.real, point.changed),
+    describeDeeds(point, point.changed, point.real),
+  ];
+  return [...story.steps.map(({ say }) => say), ...(givens?.lines ?? []), ...(deeds ?? [])].join('\n');
+}
+
+/** A test may name a key or a value after its purpose, such as `"refused"`, and so hint at the answer. */
+function hasTellingName({ point }: ToldCase): boolean {
+  return point !== undefined && /"[a-z][a-z ]{4,}"/.test(inputText(point.passed.episode));
 }
 
 /** A shortcut for an empty list mostly saves work, and protects nothing. */
@@ -158,8 +175,8 @@ function hasFault({ steps }: Story): boolean {
 
 /** How well each kind of mutation stands for a decision. Anybody finds an opposite operator or a missing action. */
 const DECISIVE: Readonly<Record<MutationKind, number>> = {
-  ...{ boundary: 2, condition: 2, guard: 2, always: 2, await: 2 },
-  ...{ operand: 0, value: -3, operator: -4, removal: -5 },
+  ...{ condition: 2, guard: 2, always: 2, await: 2 },
+  ...{ boundary: 0, operand: 0, value: -3, operator: -4, removal: -5 },
 };
 
 /** A value such as `sync: true` is a guard, too, if it matters only in a run with a fault. */
@@ -174,8 +191,7 @@ function rateKind(found: ToldCase): number {
 function rateNext(found: ToldCase): number | undefined {
   const { point, next, failures, failure } = found;
   if (point === undefined || next === undefined || ABOUT_SHARING.has(failure.property)) return undefined;
-  const input = inputText(point.passed.episode);
-  const answer = describeDeeds(point, point.real, point.changed);
+  const answer = describeDeeds(point, point.real, []);
   const shown = [...next.story.steps.map(({ say }) => say), ...next.state].join('\n');
   // Nobody can predict a key or a value that the sheet does not show. A quotation that is cut cannot be checked.
   const isShown = (literal: string): boolean => shown.includes(literal) || literal === '""';
@@ -184,10 +200,9 @@ function rateNext(found: ToldCase): number | undefined {
   const hasContext = next.state.length > 0 || next.story.steps.length > 1;
   const isOnlyOrder =
     new Set([...point.real, ...point.changed]).size === Math.min(new Set(point.real).size, new Set(point.changed).size);
-  const isTold = /"(?:refused|accepted|ignored)"/.test(input);
   const flaws =
     (hasContext ? 0 : 3) +
-    (isTold ? 6 : 0) +
+    (hasTellingName(found) ? 4 : 0) +
     (failures === FAILURES_MAX && !hasFault(next.story) ? 3 : 0) +
     (isOnlyOrder ? 6 : 0) +
     (point.distance > 0 ? 1 : 0);
@@ -198,19 +213,21 @@ function rateNext(found: ToldCase): number | undefined {
 }
 
 function rateBug(found: ToldCase): number | undefined {
-  const { mutation, story, givens, isComplete } = found;
-  const lines = messageLines(found);
+  const { mutation, next, isComplete } = found;
+  const lines = next === undefined ? messageLines(found) : [];
+  if ((next === undefined && !isComplete) || lines.length > DETAILS_MAX) return undefined;
   // Nobody overlooks `if (true)`.
-  if (!isComplete || lines.length > DETAILS_MAX || mutation.from.includes('\n') || mutation.kind === 'always')
-    return undefined;
-  const reading = textLength(story) + [...givens, ...lines].join().length;
+  if (mutation.from.includes('\n') || mutation.kind === 'always') return undefined;
+  const reading = runText(found).length + lines.join().length;
   const size = mutation.function.last - mutation.function.first + 1;
-  return rateKind(found) - (isRemoval(mutation) ? 3 : 0) - (size < 5 ? 1 : 0) - excess(reading, 900) / 150;
+  const flaws =
+    (next === undefined ? 4 : 0) + (hasTellingName(found) ? 4 : 0) + (isRemoval(mutation) ? 3 : 0) + (size < 5 ? 1 : 0);
+  return rateKind(found) - flaws - excess(reading, 700) / 150;
 }
 
 /** The line must be a guard, a part of one, or a wait. The name of a function already says why its action is there. */
 function rateWhy(found: ToldCase): number | undefined {
-  const { mutation, failure, failures, isComplete } = found;
+  const { mutation, failures, next, isComplete } = found;
   const { kind, from } = mutation;
   if (!weakensGuard(mutation) && !protectsAgainstFault(found)) return undefined;
   const flaws =
@@ -222,12 +239,12 @@ function rateWhy(found: ToldCase): number | undefined {
     (/['"`](?:\S+ ){3}/.test(from) ? 3 : 0) +
     // Why a comparison is strict is a smaller question than why it is there.
     (kind === 'boundary' ? 3 : 0) +
-    (isComplete ? 0 : 2);
+    (next !== undefined ? 0 : isComplete ? 1 : 3);
   return (
     (kind === 'condition' ? 1 : 2) -
     flaws -
     (from.split('\n').length - 1) / 2 -
-    excess(failure.message.length, 400) / 150
+    excess(runText(found).length, 700) / 150
   );
 }
 

@@ -64,7 +64,7 @@ export interface NextStepQuestion extends BaseQuestion {
 /** "Find the bug." */
 export interface FindBugQuestion extends BaseQuestion {
   readonly kind: 'bug';
-  /** The run of the changed code. Its last step states the violation. */
+  /** The run up to the first wrong step. If a sheet cannot show that step alone, the run up to the violation. */
   readonly story: Story;
   /** The state before the step in which the change first matters, and the results of fakes and the faults in it. */
   readonly givens?: Details;
@@ -109,8 +109,12 @@ export interface Key {
   readonly property: string;
   /** The title of the test of `run`. It states the rule that the line serves. */
   readonly rule: string;
+  /** The message of that test in `run`, unless it is too long. */
+  readonly report?: string;
   /** The story of `run`, if the sheet has no story. */
   readonly story?: Story;
+  /** The givens of the decisive step of `story`. */
+  readonly givens?: Details;
   readonly run: ConfirmingRun;
 }
 

@@ -34,6 +34,7 @@ export function withoutPlaces(message: string): string {
   const kept = stack < 0 ? lines : lines.slice(0, Math.max(1, stack - 1));
   return kept
     .join('\n')
+    .replaceAll('an error without a name', 'an error')
     .replace(/(?<=\.) [^.\n]*:$/, '')
     .replace(/(?:, )?[^,\n]*\.ts:\d+.*/g, '.');
 }

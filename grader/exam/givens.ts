@@ -6,12 +6,15 @@ import { type Episode, STATE_KINDS, endIndex, eventsOfKind, inputText } from '#h
 import { sentenceFor, withoutEmptyItems } from '#harness/report/story/sentences';
 import { subjectIn } from '#harness/report/story/subject';
 
-import { DESCRIBED_COMMAND, READY_NOTE, type RunStep, isInput, isRound } from './turning-point';
+import { READY_NOTE, type RunStep, isFakePeer, isInput } from './turning-point';
 
 /** The note of a call that a fake answers: `raft.propose throws NotLeader: …`. */
 const FAKE_NOTE = /^(raft\.propose\w*|checkApply)\b.*? ((?:returns|throws) .+)$/s;
 
 const SHORT_VALUE_MAX = 12;
+
+/** These fields do not decide whether a peer accepts a command, or how it changes its region. */
+const LOG_FIELDS = ['log', 'commit', 'applied', 'raftState', 'applyState'];
 
 export function isFault({ cause }: Episode): boolean {
   return cause === 'crash' || cause === 'loss' || cause === 'pause' || cause === 'fault';
@@ -23,14 +26,12 @@ export function isFault({ cause }: Episode): boolean {
  */
 export function describeGivens(step: RunStep, other: RunStep): string[] {
   const notes = notesOf(step);
-  const commands = isRound(step.episode) ? [] : notes.flatMap((note) => DESCRIBED_COMMAND.exec(note)?.[1] ?? []);
   const readies = notes.filter((note) => READY_NOTE.test(note));
   const during = [step, other].flatMap((each) => [
     ...fakeResults(each).map((result) => `If it is called, ${result}.`),
     ...faultsDuring(each).map((fault) => `In this step: ${sentenceFor(fault, subjectIn(each.run), 0)}`),
   ]);
   return [
-    ...commands.slice(0, 1).map((text) => `The command: ${text}.`),
     ...describeState(step),
     ...readies.map((note) => `Its ready has ${withoutEmptyItems(note.replace(READY_NOTE, ''))}`),
     ...new Set(during),
@@ -65,7 +66,6 @@ export function stateBefore({ run, episode }: RunStep): ReadonlyMap<string, stri
   for (const { actor, kind, data } of earlier)
     if (actor === episode.actor && STATE_KINDS.has(kind))
       for (const [name, value] of Object.entries(data)) fields.set(name, String(value));
-  if (inputText(episode).startsWith('propose')) for (const name of ['raftState', 'applyState']) fields.delete(name);
   fields.delete('lastIndex');
   return fields;
 }
@@ -73,7 +73,12 @@ export function stateBefore({ run, episode }: RunStep): ReadonlyMap<string, stri
 /** One line for the short fields together, and one for each long field. */
 function describeState(step: RunStep): string[] {
   const { actor } = step.episode;
-  const set = [...stateBefore(step)].filter(([, value]) => value !== '');
+  const input = inputText(step.episode);
+  const unused = [
+    ...(input === 'tick' ? [] : ['timer']),
+    ...(/^(?:propose|transfer|applyAdmin (?!compact))/.test(input) && isFakePeer(step.episode) ? LOG_FIELDS : []),
+  ];
+  const set = [...stateBefore(step)].filter(([name, value]) => value !== '' && !unused.includes(name));
   const isShort = ([, value]: readonly string[]): boolean => value!.length <= SHORT_VALUE_MAX;
   const short = set.filter(isShort).map(([name, value]) => `${name} ${value}`);
   const long = set.filter((field) => !isShort(field)).map(([name, value]) => `  ${name}: ${value}`);

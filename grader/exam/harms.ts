@@ -1,10 +1,13 @@
 /**
- * Why each property matters: the harm that its violation does in a real system. A key gives it to the examiner, because
- * a test's message states only a symptom. A text must fit every line that can violate its property.
+ * The harm that the violation of each property does in a real system. A key gives it to the examiner, because a test's
+ * message states only a symptom. If a property can be violated in opposite ways, it has one text for each way.
  */
 import type { GradedProperty } from '#harness/verdict/property';
 
-type Harms = Readonly<Partial<Record<GradedProperty, string>>>;
+import { type Case, FAILURES_MAX, isAboutProperty } from './find-cases';
+import { type Conduct, type TurningPoint, conductsAt } from './turning-point';
+
+type Harms = Readonly<Partial<Record<GradedProperty, string | Partial<Record<Conduct, string>>>>>;
 
 const LEAK =
   'An open reader or iterator pins old data in the engine, so each such request leaks memory and disk space.';
@@ -20,7 +23,14 @@ const NEEDLESS_ELECTIONS =
 const SENT_EARLY =
   'A message is a promise about the sender’s disk. If it leaves before term, vote and entries are durable, a crash ' +
   'lets the node vote twice, or lose an entry that the leader has counted as committed.';
-const SLOW_SYNCS = 'A sync is the slowest step of a write. Each needless one delays all commands of the store.';
+const NO_VOTE =
+  'The candidate lacks a vote that it should get, so the election can fail, and clients wait for a leader.';
+const PASSED_LOCK =
+  'The reader ignores a write that is still undecided. If such a write commits with a timestamp up to the ' +
+  'reader’s, the reader has missed a part of its snapshot, and a second read gives another result.';
+const LATER_LOCK =
+  'A transaction that started after the read’s timestamp cannot commit into its snapshot. So the reader waits for a ' +
+  'lock that cannot affect it.';
 
 const STANDALONE: Harms = {
   answers: 'A client acts on the answer, so it must describe what the store has really done.',
@@ -56,29 +66,48 @@ const RAFT: Harms = {
   'elected by a majority': TWO_LEADERS,
   'election safety': TWO_LEADERS,
   'one vote per term': TWO_LEADERS,
-  elections:
-    'A leader needs the votes of a majority, and each node has one vote per term. If a node leads with less or ' +
-    'forgets its vote, a term can have two leaders. If nobody wins or gives way, the group cannot serve clients.',
-  votes:
-    'One vote per term prevents two leaders, and a vote only for an up-to-date log keeps committed entries. A vote ' +
-    'that is refused without need, as for a repeated request, delays the election.',
+  elections: {
+    acts:
+      'A node campaigns, votes or leads when it must not. A needless campaign deposes a working leader, and a ' +
+      'second vote or a false majority allows two leaders in one term.',
+    refuses: 'A node gives up an election that it can win, so the group is without a leader for longer.',
+    omits: 'A node misses its change of role, so the election does not end, and clients wait for a leader.',
+  },
+  votes: {
+    acts:
+      'A candidate can get a vote that it must not get. A second vote in a term allows two leaders, and a vote ' +
+      'for an outdated log allows a leader that lacks committed entries.',
+    refuses: NO_VOTE,
+    omits: NO_VOTE,
+  },
   'vote for an up-to-date log': `A candidate that lacks entries overwrites them as leader. ${LOST_ENTRY}`,
-  terms:
-    'Terms tell current messages from stale ones. A node that obeys an old term, or keeps its role or vote in a new ' +
-    'one, follows a deposed leader or blocks the new one.',
+  terms: {
+    acts:
+      'A message of another term counts as current, so a deposed leader or an old election can still change the ' +
+      'node.',
+    refuses: 'A node gives up its role or refuses a message without a newer term, so the group loses a working leader.',
+    omits: 'A node keeps something of an old term, so it follows a deposed leader or blocks the new one.',
+  },
   'monotonic term': 'A node whose term goes back can vote again in that term, which can then have two leaders.',
   'elected leader': NEEDLESS_ELECTIONS,
   'election timeout': NEEDLESS_ELECTIONS,
   'stable leader': NEEDLESS_ELECTIONS,
-  heartbeats:
-    'Heartbeats keep followers from starting elections, and tell them what is committed. Too few depose a healthy ' +
-    'leader, too many waste the network, and a wrong commit index commits entries that do not match.',
-  'quorum check':
-    'A leader without a majority can commit nothing, so it must step down and let its clients look elsewhere. A ' +
-    'leader that has a majority must stay, or the group suffers needless elections.',
-  commit:
-    'Nodes apply what is committed. If the commit index is too high, they apply an entry that a later leader can ' +
-    'overwrite. If it lags or goes back, clients wait for writes that are already safe.',
+  heartbeats: {
+    acts: 'The leader sends needless heartbeats, which take the network away from the messages that commit entries.',
+    omits: 'A heartbeat is late or missing, so a follower can time out and depose a healthy leader.',
+  },
+  'quorum check': {
+    refuses: 'A leader steps down although it should stay, so clients wait for a needless election.',
+    omits:
+      'A leader without a majority stays. It can commit nothing, so its clients wait and do not look for the new ' +
+      'leader.',
+  },
+  commit: {
+    acts:
+      'An entry counts as committed although a later leader can still overwrite it. It is applied and ' +
+      'acknowledged, and then lost.',
+    omits: 'Entries that could be committed are not, so their clients wait.',
+  },
   quorum: `An entry is safe exactly when more than half of the members have it. ${LOST_ENTRY}`,
   'monotonic commit index': 'If the commit index goes back, entries that were applied can be overwritten.',
   'leader completeness': LOST_ENTRY,
@@ -86,20 +115,28 @@ const RAFT: Harms = {
   'state machine safety': LOST_ENTRY,
   'log matching': 'Index and term must identify an entry and all before it. Otherwise stores diverge unnoticed.',
   'entries from the leader': 'Only the leader creates entries. Otherwise one index and term name two commands.',
-  appends:
-    'A follower may keep, confirm and commit only entries that are known to match the leader’s log. Otherwise it ' +
-    'applies an entry that is later overwritten, or a committed one is lost. If it refuses a match, it lags.',
+  appends: {
+    acts:
+      'The follower keeps or commits entries that are not known to match the leader’s log. It can apply an entry ' +
+      'that is later overwritten, so the stores diverge.',
+    refuses: 'The follower refuses entries that match, so it lags and does not count for a majority.',
+    omits: 'The follower does not take over the leader’s entries or commit index, so it lags behind.',
+  },
   log: 'Votes, appends and commits rely on these indexes and terms. A wrong one loses entries or lets logs diverge.',
   'log window': 'A compacted log must act like the whole log. Otherwise a follower gets wrong entries, or none.',
-  proposals:
-    'Only a leader may append, or one index and term can name two commands. During a transfer it must not, or the ' +
-    'target never catches up. A new leader needs an entry of its own term to commit the earlier ones.',
+  proposals: {
+    acts:
+      'A node appends although it must refuse. If it is no leader, one index and term can name two commands. If ' +
+      'it is handing over, the target may never catch up.',
+    refuses: 'A working leader refuses a proposal, so its clients cannot write.',
+  },
   backtracking:
     'A rejection tells the leader where the logs can match. If it goes back too far or trusts a stale rejection, it ' +
     'sends again what the follower has. If it goes back too little, the follower catches up slowly or never.',
-  pipelining:
-    'The leader must send each entry soon, once, and within its limits. Otherwise it floods a slow follower, or a ' +
-    'follower stalls and commits wait for it.',
+  pipelining: {
+    acts: 'The leader sends more than the follower needs or may have in flight, so it floods a slow follower.',
+    omits: 'The leader holds back entries that the follower needs, so the follower stalls and commits wait for it.',
+  },
   replication: 'A follower that does not get its entries cannot count for a majority, so commits stall.',
   messages: 'Needless messages grow with the load, and take the network away from those that commit entries.',
   'persisted before sent': SENT_EARLY,
@@ -121,19 +158,33 @@ const REPLICATED: Harms = {
     'All stores must apply the same commands once, in order, and record that with the data. Otherwise they diverge, ' +
     'a restart repeats or skips a command, or a client gets an answer that the data do not bear out.',
   'complete answers': 'The client needs the term and one response per request, or it cannot use the answer.',
-  'group commit': SLOW_SYNCS,
-  'number of writes': SLOW_SYNCS,
+  'group commit': 'A sync is the slowest step of a write. Each needless one delays all commands of the store.',
+  'number of writes': 'Each needless write occupies the disk, and delays all commands of the store.',
   'slow disk': 'A majority is enough to commit, so one slow disk must not delay the clients.',
-  'impossible commands': 'Once such a command is committed, every store fails to apply it, even after a restart.',
-  'log on disk':
-    'After a restart, a node knows only its disk. If that differs from the log and the hard state, the node forgets ' +
-    'a vote or an entry, or revives an overwritten one. Needless records slow every write.',
-  'not leader':
-    'Only the leader of the command’s term may propose it. Any other peer must say so at once and name the leader, ' +
-    'so that the client can retry safely. A wrong refusal sends the client away from a working leader.',
-  'one answer each':
-    'Index and term decide whether a command took effect. A false success loses a write, a false refusal makes the ' +
-    'client apply it twice, and without an answer the client hangs.',
+  'impossible commands': {
+    acts: 'Once such a command is committed, every store fails to apply it, even after a restart.',
+    refuses: 'A valid command is refused, so the client cannot store its data.',
+  },
+  'log on disk': {
+    omits:
+      'After a restart, a node knows only its disk. It then forgets a vote or an entry that it has promised, or ' +
+      'revives an entry that was overwritten.',
+  },
+  'not leader': {
+    acts:
+      'A command is proposed by a peer that is not the leader of the command’s term. The client gets no refusal, ' +
+      'and its outdated command can take effect after it has retried elsewhere.',
+    refuses: 'The client is sent away from a leader that could serve it.',
+  },
+  'one answer each': {
+    acts:
+      'The client is told that its command took effect although that is not certain, so an acknowledged write can ' +
+      'be lost.',
+    refuses:
+      'The client is told that its command failed although it can take effect. It retries, and the write is ' +
+      'applied twice.',
+    omits: 'The client gets no answer although the outcome is decided, so it hangs instead of continuing or retrying.',
+  },
   'one entry each': 'Two equal commands are two writes. If they share an entry, one is acknowledged and never applied.',
   'one reader per answer': LEAK,
   'write failed':
@@ -196,33 +247,51 @@ const REGIONS: Harms = {
   'early right half':
     'The peer of the right half may have voted before the split. If the split resets its term or vote, it can vote ' +
     'twice in one term, and the new region can have two leaders.',
-  'keys of a region': 'A key outside the range belongs to another Raft group. A write here is lost to its readers.',
-  'leader of two peers':
-    'If the leader of two removes itself and its last message is lost, the other peer needs a vote that never ' +
-    'comes. So the leadership must move first, and only in this case.',
-  'proposing a change of peers':
-    'A committed change cannot be refused, so an invalid one, such as a second peer on a store, must be refused ' +
-    'before. A valid one must be proposed and answered, or the scheduler cannot repair or move the region.',
+  'keys of a region':
+    'A key outside the range belongs to another Raft group. A command with such a key writes data that no reader ' +
+    'finds, or creates a region that overlaps another one.',
+  'leader of two peers': {
+    acts:
+      'The leader of two peers proposes its own removal. If that is committed and its last message is lost, the ' +
+      'other peer needs a vote that never comes. If Raft refuses it, only a transfer can lead to the removal.',
+  },
+  'proposing a change of peers': {
+    acts:
+      'An invalid change enters the log, and a committed change cannot be refused. The region gets peers that it ' +
+      'must not have, such as two on one store, which one failure takes together.',
+    refuses: 'A valid change is never proposed, so the scheduler cannot repair or move the region.',
+  },
   'proposing a split':
     'A committed split is applied on every store. An invalid one creates an empty region, or peers without an id, ' +
     'so it must be refused before it enters the log.',
-  'region epoch':
-    'The epoch shows that a sender knows the current range and peers. A stale command can touch keys that have ' +
-    'moved, or undo a change. A needless refusal makes clients retry.',
-  'removed peer':
-    'Exactly the removed peer must leave a tombstone and discard its data. Otherwise a late message revives it ' +
-    'without its vote, or a live replica is destroyed.',
+  'region epoch': {
+    acts:
+      'A command from a sender with an outdated range or outdated peers is accepted, so it can touch keys that ' +
+      'have moved, or undo a change.',
+    refuses: 'A valid command is refused, so its client retries without need.',
+  },
+  'removed peer': {
+    acts: 'A peer that is still a member destroys itself, so the region loses a live replica.',
+    omits:
+      'The removed peer leaves no tombstone or keeps running. It holds data that it no longer owns, and a late ' +
+      'message or a restart can revive it.',
+  },
   'removed right half':
     'A removed peer that is created again has forgotten its votes, and keeps data that nobody owns.',
   splitting:
     'The halves must cover the old range exactly, with a new version, and be on disk before the new peer starts. ' +
     'Otherwise keys have two owners or none, or a crash loses a half.',
-  'stale commands':
-    'The region can change between the proposal and its application. A command that is not checked again writes ' +
-    'keys that now belong to another region, and that acknowledged write is lost.',
-  'transfer command':
-    'The scheduler relies on the answer. A transfer to a peer that the region lacks must be refused, and a valid ' +
-    'one must start, or the leadership is not where the scheduler believes.',
+  'stale commands': {
+    acts:
+      'The region has changed between the proposal and its application, and the command still takes effect. It ' +
+      'can write keys that now belong to another region, and that acknowledged write is lost.',
+  },
+  'transfer command': {
+    acts:
+      'A transfer that cannot happen is reported as started, so the leadership is not where the scheduler ' +
+      'believes.',
+    refuses: 'A valid transfer is refused, so the scheduler cannot move the leadership.',
+  },
   'back and forth': 'Each move copies a whole region. Moves that undo each other load the cluster forever.',
   tolerance:
     'A move must not make the target fuller than the source, or the next move undoes it, forever. If the rule is ' +
@@ -257,12 +326,17 @@ const TRANSACTIONS: Harms = {
   'visible version':
     'A transaction must read the last put or delete that was committed up to its start. Otherwise it sees the ' +
     'future, a deleted value, or nothing behind a rollback, and its snapshot is inconsistent.',
-  'all or nothing':
-    'The client takes an error to mean that nothing happened, and a success that everything did. A partial request ' +
-    'leaves locks that block others, or commits half of a transaction.',
-  'commit of a transaction':
-    'Success must mean that this transaction’s own lock became a record at its commit timestamp. Otherwise a client ' +
-    'believes in a write that was rolled back, or commits the lock of another transaction.',
+  'all or nothing': {
+    acts:
+      'A request takes effect although one of its keys fails. So only a part of the transaction is locked or ' +
+      'committed, and the client’s answer does not say so.',
+  },
+  'commit of a transaction': {
+    acts:
+      'The commit succeeds without this transaction’s own lock. The client believes in a write that was rolled ' +
+      'back or never prewritten.',
+    refuses: 'A transaction that holds its locks cannot commit, so it aborts without need.',
+  },
   latches: 'Two requests both check a key before either writes, so both succeed, and one update is lost.',
   'needless writes': 'A request that changes nothing should not cost a write through Raft.',
   prewrite:
@@ -271,27 +345,37 @@ const TRANSACTIONS: Harms = {
   'reads at a timestamp':
     'A read must return what was committed up to its timestamp, whatever happens later. Otherwise a transaction ' +
     'sees an inconsistent snapshot, or waits for a write that it cannot see.',
-  'reads of locked keys':
-    'A lock that is not later than the read may still commit before the read’s timestamp, so a read past it can ' +
-    'miss a write of its snapshot. A later lock cannot, so waiting for it only blocks the reader.',
-  'repeated requests':
-    'A client repeats a request whose answer was lost, so the repetition must have the same outcome. Otherwise the ' +
-    'client aborts on its own lock, or takes a committed transaction as failed and runs it twice.',
-  'write conflicts':
-    'Of two overlapping transactions that write one key, only one may commit, or an update is lost. A rollback ' +
-    'record must stop a late prewrite in the same way. Without an overlap, a refusal is a needless abort.',
+  'reads of locked keys': {
+    acts: PASSED_LOCK,
+    refuses: LATER_LOCK,
+  },
+  'repeated requests': {
+    refuses:
+      'A client repeats a request whose answer was lost, and gets an error for its own earlier success. It aborts ' +
+      'without need, or runs a committed transaction twice.',
+  },
+  'write conflicts': {
+    acts:
+      'A transaction locks a key that another one has locked or written since its start. Both can commit, and one ' +
+      'update is lost.',
+    refuses: 'A transaction that overlaps with no other writer of the key is aborted without need.',
+  },
   'committed transactions': 'A commit is final. If a rollback succeeds after it, half of the transaction disappears.',
-  'expired locks':
-    'The TTL decides when others may give up on a transaction. A rollback before that aborts a live transaction, ' +
-    'and without one after it, the locks of a dead client block the key.',
-  'keys of a scan':
-    'A scan must agree with a get of each key. Otherwise a transaction misses, repeats or invents rows.',
-  'locks in a scan':
-    'A lock that is not later than the scan may still commit into its snapshot, so a scan that passes it can miss ' +
-    'a write. A later lock cannot, so reporting it only blocks the reader.',
-  'reading and latching':
-    'A lock that was read before the latch may be gone. Acting on it ends a key twice, or removes the lock of ' +
-    'another transaction.',
+  'expired locks': {
+    acts: 'A transaction whose TTL has not passed is rolled back, so a live client loses its transaction.',
+    refuses:
+      'An expired lock is not rolled back, so a dead client’s lock still blocks all readers and writers of the ' +
+      'key.',
+  },
+  'locks in a scan': {
+    acts: PASSED_LOCK,
+    refuses: LATER_LOCK,
+  },
+  'reading and latching': {
+    acts:
+      'A lock that was read before the latch may be gone. Acting on it ends a key twice, or removes the lock of ' +
+      'another transaction.',
+  },
   'resolving locks':
     'All locks of a transaction must end as its primary key did, and no other lock. Otherwise it is committed in ' +
     'part or at a wrong time, or another transaction loses its lock.',
@@ -306,7 +390,14 @@ const TRANSACTIONS: Harms = {
 
 const HARMS: Harms = { ...STANDALONE, ...RAFT, ...REPLICATED, ...MEMBERSHIP, ...REGIONS, ...TRANSACTIONS };
 
-/** @returns `undefined` for the properties that only optional labs or whole simulations have */
-export function harmOf(property: string): string | undefined {
-  return Object.hasOwn(HARMS, property) ? HARMS[property as GradedProperty] : undefined;
+/** The harm of a change. It is `undefined` unless the run shows that a text is about this change. */
+export function harmOf(found: Case, point: TurningPoint | undefined): string | undefined {
+  const harm = HARMS[found.failure.property as GradedProperty];
+  // Without a wait, or without a line of the main path, a run violates whichever property the test checks first.
+  if (found.mutation.kind === 'await' || found.failures === FAILURES_MAX) return undefined;
+  const [real, changed] = point === undefined ? [] : conductsAt(point);
+  if (typeof harm === 'object') return changed === real ? undefined : harm[changed!];
+  // A single text is about a missing protection. It fits neither a refusal, nor the same outcome in other words.
+  const isHarmless = changed === 'refuses' || (changed === 'omits' && real === 'omits');
+  return isAboutProperty(found) && found.failures < FAILURES_MAX - 1 && !isHarmless ? harm : undefined;
 }

@@ -28,7 +28,7 @@ export function nextStep(point: TurningPoint, mutation: Mutation): NextStep | un
   const ended = episodes.filter((each) => endIndex(each) < start);
   const isListed = point.distance === 0 && isSelfContained(run.message);
   const isGiven = isListed || hasState(point.passed);
-  const related = isGiven && !isRound(episode) ? [] : findWitness(run, subject, [...ended, episode]).episodes;
+  const related = isGiven ? [] : findWitness(run, subject, [...ended, episode]).episodes;
   const context = related.filter((each) => each !== episode).slice(-CONTEXT_STEPS_MAX);
   const required = isGiven ? [] : ended.filter((each) => mayDecide(each, point));
   const last = { ...episode, events: episode.events.slice(0, 1), changes: new Map() };
@@ -41,8 +41,9 @@ export function nextStep(point: TurningPoint, mutation: Mutation): NextStep | un
   const { actors, steps } = tellEpisodes(run, subject, { episodes: shown, culprit: undefined }, [...ended, last]).story;
   const told = steps.slice(0, -1);
   const { say, listed } = tellInput(episode, told.at(-1)!.say);
-  // The message describes the moment of the failure.
-  const described = point.distance === 0 ? situationIn(run.message) : [];
+  // The message describes the moment of the failure. Its prose hints at the answer, so the state replaces it.
+  const described =
+    point.distance === 0 ? [...(isGiven ? [] : situationIn(run.message)), ...recordsIn(run.message)] : [];
   const news = described.filter((line) => !inputText(episode).includes(line.replace(/\.$/, '')));
   const state = [...news, ...describeGivens(point.passed, point.failed), ...listed];
   if (state.length > DETAILS_MAX) return undefined;
@@ -62,8 +63,9 @@ function mayDecide(earlier: Episode, point: TurningPoint): boolean {
 function hasHiddenInput(point: TurningPoint): boolean {
   const { passed, failed, aspect, real, changed } = point;
   const input = inputText(passed.episode);
-  // The write of a request that is still in flight can appear in the step of a later call.
-  if (aspect === 'write' && /^\w+$/.test(input)) return true;
+  // The trace of a whole cluster has only the name of a request. And a request that is still in flight can write in
+  // the step of a later call.
+  if (/^\w+$/.test(input) && (passed.episode.cause === 'request' || aspect === 'write')) return true;
   // Which timers a tick ends depends on the settings.
   if (input === 'tick') return true;
   if (!isRound(passed.episode)) return false;
@@ -103,22 +105,22 @@ function tellInput(episode: Episode, told: string): { say: string; listed: strin
 const REASON = /\b(?:because|which|must|should|[Ss]o)\b/;
 const RESULT = /\b(?:return(?:s|ed)|answered|thr[eo]ws?|got|gave|sent|became|wrote|accepted|refused|failed)\b/;
 
-/** What a failure's message says before it judges, and its list of the records on the disk. */
+/** What a failure's message says before it judges. */
 function situationIn(message: string): string[] {
-  const lines = message.split('\n');
   const [before = ''] = message.split(/\b(?:[Ee]xpected|The response is|[Ff]ound)\b/, 1);
   const isNeutral = before !== message && /^[A-Z]/.test(before) && !REASON.test(before) && !RESULT.test(before);
   const situation = isNeutral ? before.replace(/[:,]\s*$/, '.').split('\n') : [];
+  return situation.map((line) => line.trimEnd()).filter((line) => line !== '');
+}
+
+/** The list of the records on the disk that a failure's message has. */
+function recordsIn(message: string): string[] {
+  const lines = message.split('\n');
   const first = lines.findIndex((line) => RECORDS.test(line));
+  if (first < 0) return [];
   const end = lines.findIndex((line, i) => i > first && !line.startsWith(' '));
-  const records = first < 0 ? [] : lines.slice(first + 1, end < 0 ? undefined : end);
-  const title =
-    first < 0
-      ? []
-      : [
-          RECORDS.exec(lines[first]!)![1]!
-            .replace(/^Before, the region had/, 'The region has')
-            .replace(' of these keys', ', for these keys'),
-        ];
-  return [...situation.map((line) => line.trimEnd()).filter((line) => line !== ''), ...title, ...records];
+  const title = RECORDS.exec(lines[first]!)![1]!
+    .replace(/^Before, the region had/, 'The region has')
+    .replace(' of these keys', ', for these keys');
+  return [title, ...lines.slice(first + 1, end < 0 ? undefined : end)];
 }

@@ -1,9 +1,15 @@
 /** Words the three questions about a case, and their keys. */
-import { clipped } from '#harness/report/story/sentences';
 import type { Story } from '#harness/story/story';
 
-import type { FindBugQuestion, Key, NextStepQuestion, WhyLineQuestion } from './exam';
-import { withoutPlaces } from './failed-run';
+import {
+  DETAILS_MAX,
+  type Details,
+  type FindBugQuestion,
+  type Key,
+  type NextStepQuestion,
+  type WhyLineQuestion,
+} from './exam';
+import { RECORDS, withoutPlaces } from './failed-run';
 import type { Case } from './find-cases';
 import { harmOf } from './harms';
 import type { Excerpt } from './listing';
@@ -18,13 +24,12 @@ export interface ToldCase extends Case, ToldFailure {
   readonly next: NextStep | undefined;
 }
 
-/** The maximum numbers of characters of quoted code, of a line of details, and of a quotation from the run. */
-const [CODE_MAX, DETAIL_MAX, QUOTED_MAX] = [110, 590, 240];
+/** The maximum number of characters of a quotation from the run. A key leaves out a longer one. */
+const QUOTED_MAX = 450;
 
 export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: NextStep): NextStepQuestion {
   const { mutation, part } = found;
   const step = `step ${next.story.steps.length}`;
-  const lines = next.state.map((line) => clipped(line, DETAIL_MAX));
   const otherwise = `${ifChanged(mutation)}, it ${describeDeeds(point, point.changed, point.real)}.`;
   return {
     kind: 'next',
@@ -33,11 +38,11 @@ export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: Nex
       `This is a run of your own code. ${askFor(point, step)} ` +
       'Which line of your code decides this, and what would go wrong if it decided otherwise?',
     story: next.story,
-    ...(lines.length > 0 && { details: { title: `Given for ${step}`, lines } }),
+    details: shownRun(found).givens,
     key: {
       ...keyOf(found),
-      answer: `In ${step}, it ${describeDeeds(point, point.real, point.changed)}.`,
-      mentions: [`The deciding line (below), or its idea. ${otherwise}`, reasonFor(found)],
+      answer: `In ${step}, it ${describeDeeds(point, point.real, [])}.`,
+      mentions: [`The deciding line (below), or its idea. ${otherwise}`, harmFor(found)],
     },
   };
 }
@@ -52,20 +57,36 @@ function askFor({ aspect, passed: { episode } }: TurningPoint, step: string): st
   return `What happens to the ${FIELDS.get(aspect)} of ${episode.actor} in ${step}, if anything?`;
 }
 
+/** The run that a question prints: the decisive step alone if a sheet can show it, and otherwise the whole failure. */
+export function shownRun(found: ToldCase): { story: Story; step: number | undefined; givens: Details | undefined } {
+  const { next, turningStep } = found;
+  const [story, step, lines] =
+    next === undefined
+      ? [messageLines(found).length > 0 ? withShortVerdict(found) : found.story, turningStep, found.givens]
+      : [next.story, next.story.steps.length, next.state];
+  const isShown = lines.length > 0 && lines.length <= DETAILS_MAX;
+  return { story, step, givens: isShown ? { title: `Given for step ${step}`, lines } : undefined };
+}
+
 export function findBugQuestion(found: ToldCase, { listing, number }: Excerpt): FindBugQuestion {
-  const { mutation, part, story, givens, turningStep } = found;
-  const lines = messageLines(found);
+  const { mutation, part, point, next } = found;
+  const { story, step, givens } = shownRun(found);
+  // The test's message explains the right result, so a sheet has it only if it cannot show the wrong step instead.
+  const lines = next === undefined ? messageLines(found) : [];
+  const symptom =
+    next === undefined
+      ? 'Now this run fails.'
+      : `In step ${step}, the changed code ${describeDeeds(point!, point!.changed, point!.real)}. That is wrong.`;
   const isRemoved = isRemoval(mutation);
   const task = isRemoved
-    ? 'One line of your code below was removed, and now this run fails. What is missing?'
-    : 'One line of your code below was changed, and now this run fails. Which line?';
-  const seen = `The test finds the violation in step ${story.steps.length}.`;
+    ? `One statement of your code below was removed. ${symptom} What is missing?`
+    : `One line of your code below was changed. ${symptom} Which line is it?`;
   return {
     kind: 'bug',
     part,
-    ask: `${task} How does that cause the failure, and what harm would it do in a real system?`,
-    story: lines.length > 0 ? withShortVerdict(found) : story,
-    ...(givens.length > 0 && { givens: { title: `Given for step ${turningStep}`, lines: givens } }),
+    ask: `${task} What should happen instead, and what harm would the bug do in a real system?`,
+    story,
+    givens,
     ...(lines.length > 0 && { details: { title: 'The test says', lines } }),
     code: listing,
     key: {
@@ -73,7 +94,7 @@ export function findBugQuestion(found: ToldCase, { listing, number }: Excerpt): 
       answer: isRemoved
         ? `After line ${number} of the sheet, ${quotedCode(mutation.from)} is missing.`
         : `Line ${number} of the sheet ${describeChange(mutation)}. Any repair that means the same is right.`,
-      mentions: [`The cause. ${contrast(found, 'of the sheet') ?? ''} ${seen}`, reasonFor(found)],
+      mentions: [`What should happen. ${contrast(found, 'of the sheet') ?? ''}`, harmFor(found)],
     },
   };
 }
@@ -89,16 +110,24 @@ function withShortVerdict({ story, failure }: ToldCase): Story {
 export function messageLines({ failure, story }: ToldCase): string[] {
   const message = withoutPlaces(failure.message).trim();
   const said = story.steps.map(({ say }) => say).join(' ');
-  return said.includes(message) ? [] : message.split('\n').map((line) => clipped(line, DETAIL_MAX));
+  return said.includes(message) ? [] : message.split('\n');
+}
+
+/** The test's message for a key, without its list of records, which the givens have. */
+function reportOf({ failure }: ToldCase): string | undefined {
+  const message = withoutPlaces(failure.message);
+  const [, records] = RECORDS.exec(message) ?? [];
+  const text = (records === undefined ? message : message.slice(0, message.indexOf(records))).trim();
+  const line = text
+    .replace(/(?<=[.:])\s*\n\s*/g, ' ')
+    .replace(/\s*\n\s*/g, '; ')
+    .replaceAll('`', "'");
+  return line.length > QUOTED_MAX ? undefined : line;
 }
 
 export function whyLineQuestion(found: ToldCase, { listing }: Excerpt): WhyLineQuestion {
-  const { mutation, part, failure, story } = found;
-  const message = withoutPlaces(failure.message)
-    .trim()
-    .replace(/\s*\n\s*/g, ' ');
-  const report = `The test reports: ${clipped(message.replaceAll('`', "'"), QUOTED_MAX + 160)}`;
-  const difference = contrast(found, 'of the run below');
+  const { mutation, part } = found;
+  const { story, givens } = shownRun(found);
   return {
     kind: 'why',
     part,
@@ -106,12 +135,10 @@ export function whyLineQuestion(found: ToldCase, { listing }: Excerpt): WhyLineQ
     code: listing,
     key: {
       ...keyOf(found),
-      answer: difference ?? report,
-      mentions: [
-        `A situation in which the line matters; another one is right too. ${difference === undefined ? '' : report}`,
-        reasonFor(found),
-      ],
-      story: messageLines(found).length > 0 ? withShortVerdict(found) : story,
+      answer: contrast(found, 'of the run below') ?? 'With the change, the run below fails.',
+      mentions: [`A situation like that of the run below; another one can be right too.`, harmFor(found)],
+      story,
+      givens,
     },
   };
 }
@@ -124,22 +151,24 @@ function supposition(mutation: Mutation): string {
 }
 
 /** What a student who understands the line says, beyond the symptom that the test sees. */
-function reasonFor({ mutation, failure: { property } }: ToldCase): string {
-  const harm = harmOf(property) ?? 'What a user of this code loses if the claim of the test below does not hold.';
-  // A missing wait violates whichever property the test checks first, so that property may not be the line's purpose.
-  const own = mutation.kind === 'await' ? `${WITHOUT_AWAIT} ` : '';
-  return `The reason. ${own}Accept any real harm of this change. Why ${code(property)} matters in general: ${harm}`;
+function harmFor(found: ToldCase): string {
+  const general = found.mutation.kind === 'await' ? WITHOUT_AWAIT : 'Accept any harm that follows from this run.';
+  return `The harm. ${harmOf(found, found.point) ?? general}`;
 }
 
-const WITHOUT_AWAIT = 'The code continues before the call has ended, and does not learn of its error.';
+const WITHOUT_AWAIT =
+  'The code continues before the call has ended, and does not learn of its error. So what follows relies on an ' +
+  'effect that has not happened yet, and may never happen.';
 
-function keyOf({ mutation, run, failure }: ToldCase): Omit<Key, 'answer' | 'mentions'> {
+function keyOf(found: ToldCase): Omit<Key, 'answer' | 'mentions'> {
+  const { mutation, run, failure } = found;
   const { change, function: inside } = mutation;
   const { seed, variation, property } = failure;
   return {
     place: { file: change.file, line: change.line, function: inside.name, text: change.before.split('\n')[0]!.trim() },
     property,
     rule: run.test.title,
+    report: reportOf(found),
     run: { testId: run.test.id, seed, ...(Object.keys(variation).length > 0 && { variation }), change },
   };
 }
@@ -148,14 +177,16 @@ function keyOf({ mutation, run, failure }: ToldCase): Omit<Key, 'answer' | 'ment
  * The step in which the two versions of the code first differ, if the story shows one.
  * @param where names the story
  */
-function contrast({ point, mutation, turningStep }: ToldCase, where: string): string | undefined {
+function contrast(found: ToldCase, where: string): string | undefined {
+  const { point, mutation } = found;
+  const turningStep = shownRun(found).step;
   if (point === undefined || turningStep === undefined) return undefined;
   const [real, changed] = [
     describeDeeds(point, point.real, point.changed),
     describeDeeds(point, point.changed, point.real),
   ];
   const step = `step ${turningStep} ${where}`;
-  if (real.length + changed.length > 1.5 * QUOTED_MAX) return `The change first shows in ${step}.`;
+  if (real.length + changed.length > QUOTED_MAX) return `The change first shows in ${step}.`;
   const otherwise = isRemoval(mutation) ? 'Without the line' : 'With the change';
   return `In ${step}, the student's own code ${real}. ${otherwise}, it ${changed}.`;
 }
@@ -176,5 +207,5 @@ function ifChanged(mutation: Mutation): string {
 }
 
 function quotedCode(text: string): string {
-  return code(clipped(text.replace(/\s+/g, ' '), CODE_MAX));
+  return code(text.replace(/\s+/g, ' '));
 }

@@ -12,7 +12,7 @@ import { DETAILS_MAX } from './exam';
 import { failedRun, isSelfContained } from './failed-run';
 import type { Case } from './find-cases';
 import { describeGivens, faultsDuring, hasState, isFault } from './givens';
-import { type TurningPoint, deedsIn, describeInput, isInput } from './turning-point';
+import { type TurningPoint, deedsIn, describeDeeds, describeInput, isInput } from './turning-point';
 
 export interface ToldFailure {
   readonly story: Story;
@@ -44,9 +44,18 @@ export function tellFailure(found: Case, point: TurningPoint | undefined): ToldF
   const { story, episodes } = tellEpisodes(run, subject, { ...witness, episodes: shown }, all);
   const givens = point === undefined ? [] : describeGivens(point.failed, point.passed);
   const turningStep = point && episodes.indexOf(point.failed.episode) + 1;
+  // A report may tell another effect of that step than the one in which the two runs differ.
+  const steps = story.steps.map((step, i) =>
+    i + 1 === turningStep && !step.isBroken ? { ...step, say: tellTurn(point!) } : step,
+  );
   // The records in a message are those before the last step, so an earlier step would lack its own.
   const lacksRecords = point !== undefined && point.distance > 0 && isSelfContained(run.message);
-  return { story, turningStep, givens, isComplete: givens.length <= DETAILS_MAX && !lacksRecords };
+  return { story: { ...story, steps }, turningStep, givens, isComplete: givens.length <= DETAILS_MAX && !lacksRecords };
+}
+
+function tellTurn(point: TurningPoint): string {
+  const input = capitalized(describeInput(point.failed.episode));
+  return `${input}. The changed code ${describeDeeds(point, point.changed, point.real)}.`;
 }
 
 function lastCall(all: readonly Episode[]): Witness {

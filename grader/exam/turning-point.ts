@@ -41,9 +41,6 @@ export const FIELDS: ReadonlyMap<string, string> = new Map(
 /** The note of a fake Raft node that gives the solution its input. */
 export const READY_NOTE = /^raft\.ready returns /;
 
-/** The note of an answer, if the test describes the command and its situation with a sentence. */
-export const DESCRIBED_COMMAND = /^answers "([A-Z].*)": /s;
-
 const END_NOTE = /^\w+ (?:returns|completes)$/;
 
 export function findTurningPoint(found: Case): TurningPoint | undefined {
@@ -114,19 +111,45 @@ function answersIn(episode: Episode): string[] {
   const notes = eventsOfKind(episode, 'result')
     .map(({ data }) => String(data['what']).replace(/^the function (adds .*)\. It returns$/s, '$1'))
     .filter((note) => !READY_NOTE.test(note) && !/RunFailed|^raft\.advance/.test(note));
-  const answers = notes.filter((note) => !END_NOTE.test(note)).map((note) => predicate(note, episode));
+  const answers = notes.filter((note) => !END_NOTE.test(note)).flatMap((note) => predicates(note, episode));
   // A proposal of a peer that throws leaves no note.
   const hasThrown = isFakePeer(episode) && inputText(episode).startsWith('propose') && notes.length === 0;
   return hasThrown ? ['throws an error'] : answers;
 }
 
-function predicate(note: string, episode: Episode): string {
+function predicates(note: string, episode: Episode): string[] {
   const [, command, answer] = /^answers "(.*)": (.+)$/s.exec(note) ?? [];
-  const receiver = DESCRIBED_COMMAND.test(note) && !isRound(episode) ? '' : ` to ${code(command ?? '')}`;
-  if (answer !== undefined) return `answers ${code(answer.replace(/^(\w+) \(.*\)$/s, '$1'))}${receiver}`;
+  // Only a round can answer several commands, so only a round needs the test's name for a command.
+  const receiver = isRound(episode) ? command?.replace(/^[A-Z]/, (letter) => letter.toLowerCase()) : 'the command';
+  if (answer !== undefined) return [`answers ${receiver} with ${describeAnswer(answer)}`];
   const [, verb, object] = /^(returns|throws|sends|adds to the batch):? (.+)$/s.exec(note) ?? [];
-  if (verb === undefined) return `calls ${code(note.replace(/ (?:returns|throws|is called).*/, ''))}`;
-  return `${verb} ${code(withoutEmptyItems(object!))}`;
+  if (verb === undefined) return [`calls ${code(note.replace(/ (?:returns|throws|is called).*/, ''))}`];
+  const items = verb === 'adds to the batch' ? object!.split('; ') : [withoutEmptyItems(object!)];
+  return items.map((item) => `${verb} ${code(item)}`);
+}
+
+/** @param answer as `FakeCallback` records it */
+function describeAnswer(answer: string): string {
+  if (answer === 'done') return 'success';
+  if (answer === 'a call of outcomeUnknown') return code('outcomeUnknown');
+  const [, name, message] = /^(\w+ )?.*?\((.*)\)$/s.exec(answer.replace('an error without a name ', ''))!;
+  return `the error ${code(name?.trim() ?? message!)}`;
+}
+
+/** What one version of the code does that the other does not: an action, a refusal, or nothing. */
+export type Conduct = 'acts' | 'refuses' | 'omits';
+
+/** The words with which traces describe an error, a rejection, or a node that steps down. */
+const REFUSAL =
+  /^throws|with the error|`(?:error|regionError|abort|locked|write conflict)\b| is locked by |rejected|`follower`/;
+
+export function conductsAt({ real, changed }: TurningPoint): readonly [real: Conduct, changed: Conduct] {
+  const outcome = (deed: string): string => deed.replace(/, because [^`]*/, '');
+  const conduct = (deeds: readonly string[], others: readonly string[]): Conduct => {
+    const own = deeds.filter((deed) => !others.map(outcome).includes(outcome(deed)));
+    return own.length === 0 ? 'omits' : own.some((deed) => REFUSAL.test(deed)) ? 'refuses' : 'acts';
+  };
+  return [conduct(real, changed), conduct(changed, real)];
 }
 
 /** Whether the actor is a peer with a fake Raft node, whose state the test sets. */
@@ -141,7 +164,7 @@ export function code(text: string): string {
 /** The input of an episode, as a clause: ``node 1 receives `vote …` from node 2``. */
 export function describeInput(episode: Episode): string {
   const { cause, actor, origin } = episode;
-  const [fake, text] = [fakeMessageIn(episode), inputText(episode)];
+  const [fake, text] = [fakeMessageIn(episode), inputText(episode).replace(/with peers $/, 'with no peers')];
   if (fake !== undefined) return `${actor} receives ${code(`${fake.type}, ${fake.content}`)} from ${fake.from}`;
   if (cause === 'delivery')
     return `${actor} receives ${code(text.replace(/ \d+→\d+/, ','))} from ${origin?.send.actor}`;
@@ -166,10 +189,9 @@ export function describeDeeds(
   const missing = others.find((deed) => !deeds.includes(deed));
   // The trace does not say whether a round throws.
   if (deeds.length === 0 && aspect === 'answer' && isRound(passed.episode)) return 'answers no command';
-  // A forbidden call ends the run, so the further answers of the other version are no difference.
-  if (deeds.length > 2 && missing?.startsWith('calls ') === true) return `does not ${missing.replace(/s /, ' ')}`;
   if (deeds.length === 0) return NOTHING[aspect] ?? `keeps its ${FIELDS.get(aspect)}`;
-  if (deeds.length === 1) return `${missing !== undefined && own.length === 0 ? 'only ' : ''}${deeds[0]}`;
-  if (own.length > 0) return deeds.length === 2 ? deeds.join(' and ') : `${own[0]}, among other things`;
+  // A forbidden call ends the run, so the further answers of the other version are no difference.
+  const isCut = deeds.length > 2 && missing?.startsWith('calls ') === true;
+  if (own.length > 0 && !isCut) return (deeds.length === 2 ? deeds : own).join(' and ');
   return missing === undefined ? deeds.join(', then ') : `does not ${missing.replace(/s /, ' ')}`;
 }

@@ -59,7 +59,10 @@ export function isExam(value: unknown, parts: readonly string[], files: readonly
   const change = fields({ file: oneOf(...files), line: count, before: text, after: text });
   const place = fields({ file: text, line: count, function: text, text });
   const run = fields({ testId, seed: count, change }, { variation: isRecord });
-  const key = fields({ answer: text, mentions: list(text, 5), property: text, rule: text, place, run }, { story });
+  const key = fields(
+    { answer: text, mentions: list(text, 5), property: text, rule: text, place, run },
+    { story, givens: details, report: text },
+  );
   const question = (kind: string, own: Record<string, Check>): Check =>
     fields({ kind: oneOf(kind), part: oneOf(...parts), ask: text, key, ...own }, { details, givens: details });
   const questions = [question('next', { story }), question('bug', { story, code }), question('why', { code })];

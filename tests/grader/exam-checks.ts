@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { testById } from '#grader/catalogue/suites';
 import type { ConfirmingRun, Exam, ExamWithQuestions, KeyPlace, NextStepQuestion } from '#grader/exam/exam';
 import { DETAILS_MAX, LISTING_LINES_MAX } from '#grader/exam/exam';
-import { harmOf } from '#grader/exam/harms';
 import { prepareExam } from '#grader/exam/prepare-exam';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -100,8 +99,7 @@ function expectFair(questions: ExamWithQuestions['questions']): void {
   expect(new Set(questions.map(({ key }) => `${key.run.testId} ${key.property}`)).size).toBe(3);
   expect(next.story.steps.some(({ isBroken }) => isBroken)).toBe(false);
   expect(next.key.answer).toContain(`In step ${next.story.steps.length},`);
-  expect(bug.key.mentions[0]).toContain(`violation in step ${bug.story.steps.length}.`);
-  for (const { key } of questions) expect(key.mentions.at(-1)).toContain(harmOf(key.property) ?? key.property);
+  for (const { key } of questions) expect(key.mentions.at(-1)).toMatch(/^The harm\. \w/);
   // A plain statement is an action, so the question about a line never deletes one.
   const { before, after } = why.key.run.change;
   if (after.trim() === '') expect(before).toMatch(/^\s*if\b[^]*\b(?:return|throw|continue|break)\b/);

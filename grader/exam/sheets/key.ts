@@ -6,7 +6,7 @@ import { renderCodeLine } from '#harness/story/html/render-clue';
 import { renderPaperSentences } from '#harness/story/html/render-paper';
 
 import { type Addressee, renderPage, withShortTexts } from './paper';
-import { type SheetContent, inSheetOrder, renderHeading } from './sheet';
+import { type SheetContent, inSheetOrder, renderDetails, renderHeading } from './sheet';
 
 const INSTRUCTIONS =
   'Tick what the student mentions; other words are fine. Each test below passes with the student’s code, and fails ' +
@@ -25,7 +25,7 @@ export function renderKey(addressee: Addressee, content: SheetContent, commands:
 }
 
 function renderAnswer(question: ExamQuestion, index: number, command: string): string {
-  const { answer, mentions, place, property, rule, story, run } = question.key;
+  const { answer, mentions, place, property, rule, report, story, givens, run } = question.key;
   const where = `${place.file}:${place.line}${place.function === '' ? '' : `, in ${place.function}`}`;
   const words = command.split(/ (?=--)/).map((part) => `<span>${escapeMarkup(part)}</span>`);
   const rows = [
@@ -33,8 +33,11 @@ function renderAnswer(question: ExamQuestion, index: number, command: string): s
     ['Listen for', `<ul>${mentions.map((mention) => `<li>${sentence(mention)}</li>`).join('')}</ul>`],
     ['The line', `${escapeMarkup(where)}${renderChange(run.change)}`],
     ['The test', `${sentence(rule)}. The change violates: <b>${sentence(property)}</b>.`],
+    ...(report === undefined ? [] : [['Its message', escapeMarkup(report)]]),
     // The examiner has the sheet, so the key does not repeat the steps that are printed there.
-    ...(question.kind === 'why' && story !== undefined ? [['Failing run', renderPaperSentences(story)]] : []),
+    ...(question.kind === 'why' && story !== undefined
+      ? [['The run', renderPaperSentences(story) + renderDetails(givens)]]
+      : []),
     ['Command', `<code class="repeat">${words.join(' ')}</code>`],
   ];
   return `<section>${renderHeading(question, index)}\

@@ -54,7 +54,7 @@ function renderQuestion(question: ExamQuestion, index: number): string {
 <p class="answer">Your answer</p></section>`;
 }
 
-function renderDetails(details: Details | undefined): string {
+export function renderDetails(details: Details | undefined): string {
   if (details === undefined) return '';
   const { title, lines } = details;
   return `<figure class="details"><figcaption>${escapeMarkup(title)}</figcaption>\
