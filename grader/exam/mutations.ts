@@ -177,7 +177,8 @@ function ofBinary(node: ts.BinaryExpression): Replacement[] {
 function isCondition(node: ts.Node): boolean {
   const { parent } = node;
   if (ts.isConditionalExpression(parent)) return parent.condition === node;
-  if (ts.isParenthesizedExpression(parent) || ts.isBinaryExpression(parent)) return isCondition(parent);
+  const isLogical = ts.isBinaryExpression(parent) && ['&&', '||'].includes(parent.operatorToken.getText());
+  if (ts.isParenthesizedExpression(parent) || isLogical) return isCondition(parent);
   return ts.isIfStatement(parent) || ts.isIterationStatement(parent, false) || ts.isPrefixUnaryExpression(parent);
 }
 

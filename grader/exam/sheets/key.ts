@@ -32,7 +32,7 @@ function renderAnswer(question: ExamQuestion, index: number, command: string): s
     ['Answer', `<b>${sentence(answer)}</b>`],
     ['Listen for', `<ul>${mentions.map((mention) => `<li>${sentence(mention)}</li>`).join('')}</ul>`],
     ['The line', `${escapeMarkup(where)}${renderChange(run.change)}`],
-    ['The test', `${sentence(rule)}. The change violates: <b>${sentence(property)}</b>.`],
+    ['Found by', `The test “${sentence(rule)}”, in its check of <b>${sentence(property)}</b>.`],
     ...(report === undefined ? [] : [['Its message', escapeMarkup(report)]]),
     // The examiner has the sheet, so the key does not repeat the steps that are printed there.
     ...(question.kind === 'why' && story !== undefined
