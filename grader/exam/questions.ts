@@ -36,13 +36,13 @@ export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: Nex
     part,
     ask:
       `This is a run of your own code. ${askFor(point, step)} ` +
-      'Which line of your code decides this, and what would go wrong if it decided otherwise?',
+      'Which rule does your code follow here, and what would go wrong without that rule?',
     story: next.story,
     details: shownRun(found).givens,
     key: {
       ...keyOf(found),
       answer: `In ${step}, it ${describeDeeds(point, point.real, [])}.`,
-      mentions: [`The deciding line (below), or its idea. ${otherwise}`, harmFor(found)],
+      mentions: [`The rule of the deciding line (below). ${otherwise}`, harmFor(found)],
     },
   };
 }
