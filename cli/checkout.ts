@@ -1,9 +1,9 @@
 /**
- * Some student commands have extra features in a checkout of TypeKV. The code of these features is not in the npm
- * package, so `cli/` must not import it. This file declares their functions, and loads each one dynamically by its file
- * name.
+ * Some commands have extra features for instructors, or in a checkout of TypeKV. The code of these features is not in
+ * every edition, so a command must not import it. This file declares their functions, and loads each one dynamically by
+ * its file name.
  */
-import type { Edition } from '#grader/edition';
+import { thisKind } from '#grader/edition';
 import type { Selection } from '#grader/run/plan/plan';
 import type { Solution } from '#grader/run/plan/solution';
 import { IS_INSTALLED } from '#grader/root';
@@ -17,19 +17,25 @@ import type { Rounds } from './soak/rounds';
 
 /** The functions that only a checkout has. Each is documented in its file. */
 export interface Checkout {
-  buildDist(dist: string, edition: Edition): Promise<void>;
+  buildDist(dist: string): Promise<void>;
+  bundleStep(step: AutograderStep): Promise<Uint8Array>;
   checkParts(parts: readonly Part[]): Promise<readonly Finding[]>;
   debuggerPrograms(): Promise<DebuggerPrograms>;
-  examineClass(folder: string, flags: ExamFlags): Promise<ExitCode>;
   generateStubs(options: { check: true; root: string }): Promise<{ readonly guided: ReadonlyMap<string, string> }>;
-  queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
   renderSite(options: RenderOptions): Promise<number | undefined>;
-  tryOwnTests(course: string): void;
   withLaterStubs(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): Promise<MadeFolders>;
 }
 
-const FILES: Readonly<Record<keyof Checkout, string>> = {
+/** The functions that instructors have, in the npm package and in a checkout. */
+export interface Teach {
+  examineClass(folder: string, flags: ExamFlags): Promise<ExitCode>;
+  queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
+  tryOwnTests(course: string): void;
+}
+
+const FILES: Readonly<Record<keyof (Checkout & Teach), string>> = {
   buildDist: '#tools/package/build-dist',
+  bundleStep: '#tools/package/bundle-step',
   checkParts: '#tools/check-parts',
   debuggerPrograms: '#browser/build/debugger-programs',
   examineClass: '#teach/exam/examine-class',
@@ -50,6 +56,18 @@ export function fromCheckout<Name extends keyof Checkout>(name: Name): Checkout[
   return (require(FILES[name]) as Checkout)[name];
 }
 
+/** Like `fromCheckout`, for a function of instructors. Do not call this in an edition for students. */
+export function fromTeach<Name extends keyof Teach>(name: Name): Teach[Name] {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return (require(FILES[name]) as Teach)[name];
+}
+
+/** @throws UsageError in an edition for students, which does not have `teach/` */
+export function requireTeach(option: string): void {
+  if (thisKind() === 'students')
+    throw new UsageError(`${option} is for instructors: this edition does not have the files that it needs.`);
+}
+
 /** @throws UsageError in the npm package, which does not have the files for work on TypeKV itself */
 export function requireCheckout(option: string): void {
   if (IS_INSTALLED)
@@ -66,6 +84,10 @@ export interface Finding {
   /** Tells the user how to fix the problem. */
   readonly action: string;
 }
+
+/** The programs that an autograder for Gradescope runs before and after the grade. */
+export const AUTOGRADER_STEPS = ['read-submission', 'apply-course'] as const;
+export type AutograderStep = (typeof AUTOGRADER_STEPS)[number];
 
 export interface DebuggerPrograms {
   readonly page: string;

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 
+import { type EditionKind, includesKind, thisKind } from '#grader/edition';
 import { pagePaths } from '#grader/output/page-path';
-import { IS_INSTALLED } from '#grader/root';
 
 import type { ExitCode } from './exit-codes';
 import type { OptionRule } from './option-rules';
@@ -51,8 +51,13 @@ const GROUPS = {
 
 type Group = keyof typeof GROUPS;
 
-/** The groups whose files are in the npm package. */
-const PACKAGED_GROUPS: readonly Group[] = ['students', 'operators'];
+/** The smallest kind of edition that has the files of each group. */
+const KINDS: Readonly<Record<Group, EditionKind>> = {
+  students: 'students',
+  instructors: 'instructors',
+  operators: 'students',
+  contributors: 'checkout',
+};
 const ALL_GROUPS = Object.keys(GROUPS) as readonly Group[];
 
 function findGroup(name: string): Group | undefined {
@@ -64,23 +69,28 @@ export function helpHeading(name: string): string {
   return `Commands for ${findGroup(name)}:`;
 }
 
-/** The commands of a checkout, or of a project in which TypeKV is a package: name and description. */
-export function commandsIn(place: 'checkout' | 'project'): Descriptions {
-  const groups = place === 'checkout' ? ALL_GROUPS : PACKAGED_GROUPS;
+/** The smallest kind of edition that has a command. */
+export function kindWith(name: string): EditionKind {
+  return KINDS[findGroup(name)!];
+}
+
+/** The commands of an edition: name and description. */
+export function commandsIn(kind: EditionKind): Descriptions {
+  const groups = ALL_GROUPS.filter((group) => includesKind(kind, KINDS[group]));
   return Object.fromEntries(groups.flatMap((group) => Object.entries(GROUPS[group])));
 }
 
-const PLACE: 'checkout' | 'project' = IS_INSTALLED ? 'project' : 'checkout';
+const KIND = thisKind();
 
 /** The commands that can run here. */
-export const COMMANDS = commandsIn(PLACE);
+export const COMMANDS = commandsIn(KIND);
 
-/** Explains why a checkout-only command is not available in a project. `undefined` if `name` is not such a command. */
+/** Explains why a project lacks a command of other editions. `undefined` if `name` is not such a command. */
 export function whyNotInProject(name: string): string | undefined {
   const group = findGroup(name);
   if (group === 'instructors')
     return (
-      `${name} is for instructors, in a checkout of TypeKV; to hand in your work, read: ` +
+      `${name} is for instructors, and this edition is for students; to hand in your work, read: ` +
       `${pagePaths('docs/start.md#hand-in')}`
     );
   return group === 'contributors' ? `${name} is for people who work on TypeKV itself, in a checkout of it.` : undefined;
@@ -99,9 +109,9 @@ export interface CommandFile {
 }
 
 /** The import name of the file of a command. */
-export function fileOf(name: string, place = PLACE): string {
+export function fileOf(name: string, kind = KIND): string {
   // A checkout has more benchmarks than a project.
-  if (name === 'bench' && place === 'checkout') return '#tools/commands/bench';
+  if (name === 'bench' && kind === 'checkout') return '#tools/commands/bench';
   const group = findGroup(name);
   if (group === 'instructors') return `#teach/commands/${name}`;
   return group === 'contributors' ? `#tools/commands/${name}` : `#cli/commands/${name}`;

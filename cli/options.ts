@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
-import { hasReferenceOf, thisEdition } from '#grader/edition';
+import { hasReferenceOf, thisEdition, thisKind } from '#grader/edition';
 import { IS_INSTALLED } from '#grader/root';
 import type { TestTexts } from '#grader/run/plan/plan';
 
@@ -12,7 +12,7 @@ interface PageDescription {
   readonly description: string;
   readonly defaultText?: string | undefined;
   /** The editions that offer the option. Default: all. */
-  readonly condition?: 'checkout' | 'reference';
+  readonly condition?: 'checkout' | 'instructors' | 'reference';
 }
 
 /** What the pages say about the options that differ between editions. */
@@ -93,12 +93,17 @@ export function assumeOption(): Option {
 
 /** An option that only a checkout accepts: see `requireCheckout`. The help of the package does not offer it. */
 export function checkoutOption(flags: string, description: string): Option {
-  return forCheckouts(new Option(flags, description));
+  return onPages(new Option(flags, description).hideHelp(IS_INSTALLED), { condition: 'checkout' });
 }
 
-/** Like `checkoutOption`, for an option that exists already. */
-export function forCheckouts(option: Option): Option {
-  return onPages(option.hideHelp(IS_INSTALLED), { condition: 'checkout' });
+/** An option that an edition for students does not offer: see `requireTeach`. */
+export function instructorOption(flags: string, description: string): Option {
+  return forInstructors(new Option(flags, description));
+}
+
+/** Like `instructorOption`, for an option that exists already. */
+export function forInstructors(option: Option): Option {
+  return onPages(option.hideHelp(thisKind() === 'students'), { condition: 'instructors' });
 }
 
 /** If a non-repeatable option is given several times, the last value wins. Calls `warn` for each ignored value. */

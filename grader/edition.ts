@@ -4,13 +4,15 @@ import { join } from 'node:path';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { PART_FOLDERS, partsNamed } from '#kit/parts';
 
+/**
+ * Each kind has the commands and pages of the one before it, and adds its own: the file that `pack` writes for students,
+ * the npm package for instructors, and a git checkout for contributors.
+ */
+export type EditionKind = 'students' | 'instructors' | 'checkout';
+
 /** Describes what this distribution of TypeKV contains, so that pages and messages recommend only what works in it. */
 export interface Edition {
-  /**
-   * Whether this is a git checkout. Unlike the npm package, a checkout has the commands and pages for instructors and
-   * contributors.
-   */
-  readonly isCheckout: boolean;
+  readonly kind: EditionKind;
   /** The folders of the parts whose reference solution is included: `lab1`, `lab2a`. */
   readonly reference: ReadonlySet<string>;
 }
@@ -18,7 +20,18 @@ export interface Edition {
 /** Returns the edition of the running TypeKV. */
 export function thisEdition(): Edition {
   const reference = PART_FOLDERS.filter((folder) => existsSync(join(PROJECT_ROOT, 'reference', folder)));
-  return { isCheckout: !IS_INSTALLED, reference: new Set(reference) };
+  return { kind: thisKind(), reference: new Set(reference) };
+}
+
+export function thisKind(): EditionKind {
+  if (!IS_INSTALLED) return 'checkout';
+  return existsSync(join(PROJECT_ROOT, 'teach')) ? 'instructors' : 'students';
+}
+
+/** Whether an edition of this kind has what was made for the kind `needed`. */
+export function includesKind(kind: EditionKind, needed: EditionKind): boolean {
+  const kinds: readonly EditionKind[] = ['students', 'instructors', 'checkout'];
+  return kinds.indexOf(kind) >= kinds.indexOf(needed);
 }
 
 /** The labs whose code a cluster needs for all its features. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { type BundleOptions, cachedBundles } from '#harness/typescript/cached-bundles';
 import { treeFiles } from '#server/system/list-files';
@@ -14,7 +15,8 @@ export async function bundleAll(entryPoints: readonly string[]): Promise<string[
   const replaced: Record<string, string> = { 'grader/worker/shared-modules.ts': sharedModules(PROJECT_ROOT) };
   for (const [file, counterpart] of Object.entries(HOST_FILES))
     replaced[`${file}.ts`] = `export * from './${counterpart}.ts';`;
-  return (await cachedBundles(PROJECT_ROOT, OPTIONS, entryPoints, replaced)).map(({ code }) => code);
+  const bundles = await cachedBundles(PROJECT_ROOT, OPTIONS, entryPoints, replaced);
+  return bundles.map(({ code, inputs }) => withLicences(code, inputs));
 }
 
 const OPTIONS: BundleOptions = {

@@ -4,18 +4,18 @@ import { pathToFileURL } from 'node:url';
 
 import type { Command } from 'commander';
 
-import { type RenderOptions, fromCheckout, requireCheckout } from '#cli/checkout';
-import { projectSite } from '#cli/docs/project-site';
+import { type RenderOptions, fromCheckout, requireCheckout, requireTeach } from '#cli/checkout';
+import { projectSite, publicSite } from '#cli/docs/project-site';
 import { SiteStamp } from '#cli/docs/site-stamp';
 import { REDIRECT, checkWritable, filesOfSite, writeSite } from '#cli/docs/write-site';
-import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { IS_INSTALLED } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { findPage, pageNamed } from '#cli/docs/find-page';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { checkoutOption } from '#cli/options';
+import { checkoutOption, instructorOption } from '#cli/options';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 
@@ -28,9 +28,9 @@ export function define(command: Command): Action {
     .argument('[page]', 'the page to open, or one of its sections: lab2b, lab1#durability')
     .option('--output <dir>', 'folder for the site', 'site')
     .option('--no-open', 'do not open the page, even if the output is a terminal')
-    .addOption(checkoutOption('--without-solutions', 'leave out the reference and the answers'))
+    .addOption(instructorOption('--without-solutions', 'leave out the reference and the answers'))
     .addOption(checkoutOption('--check', 'only check links, anchors and blocks; write nothing'));
-  return IS_INSTALLED ? docsOfProject : docsOfCheckout;
+  return IS_INSTALLED ? docsOfPackage : docsOfCheckout;
 }
 
 export const optionRules: OptionRules<DocsFlags> = {
@@ -38,13 +38,13 @@ export const optionRules: OptionRules<DocsFlags> = {
   output: ({ check }) => check === true && 'with --check, which writes nothing',
 };
 
-/** Shows the documentation in a student's project. The npm package contains the pages already rendered. */
-async function docsOfProject(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
+/** Shows the documentation of an installed TypeKV, which contains the pages already rendered. */
+async function docsOfPackage(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
   const { output, check, withoutSolutions } = flags;
   if (check === true) requireCheckout('--check');
-  if (withoutSolutions === true) requireCheckout('--without-solutions');
+  if (withoutSolutions === true) requireTeach('--without-solutions');
   showProgress('Writing the pages');
-  const files = await projectSite(join(PROJECT_ROOT, 'dist', 'site'), '.');
+  const files = await (withoutSolutions === true ? publicSite() : projectSite('.'));
   const address = findPage(page ?? 'index', [...files.keys()]);
   if (filesOfSite(output).length === 0 && [...files.keys()].some((path) => existsSync(join(output, path))))
     throw new UsageError(

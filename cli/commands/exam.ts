@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-import { fromCheckout } from '#cli/checkout';
+import { fromTeach } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import type { ExamFlags } from '#cli/exam/exam-flags';
 import { practise } from '#cli/exam/practise';
@@ -8,15 +8,15 @@ import type { ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import {
   assumeOption,
-  checkoutOption,
-  forCheckouts,
+  forInstructors,
+  instructorOption,
   integer,
   listOption,
   positiveInteger,
   solutionOption,
   workersOption,
 } from '#cli/options';
-import { IS_INSTALLED } from '#grader/root';
+import { thisKind } from '#grader/edition';
 import { UsageError } from '#grader/usage-error';
 
 export function define(command: Command): Action {
@@ -31,15 +31,17 @@ export function define(command: Command): Action {
     .addOption(assumeOption())
     .option('--no-open', 'do not open the page, even if the output is a terminal')
     .addOption(workersOption())
-    .addOption(checkoutOption('--out <dir>', 'folder for the sheets and keys of a class. Run again to continue'))
-    .addOption(forCheckouts(listOption('--parts <parts>', 'labs or parts (comma-separated; default: the graded ones)')))
-    .addOption(forCheckouts(listOption('--student <keys>', 'only these students or teams; other sheets are kept')))
-    .addOption(forCheckouts(listOption('--earlier <dirs>', 'the folders of earlier attempts: ask about other lines')))
+    .addOption(instructorOption('--out <dir>', 'folder for the sheets and keys of a class. Run again to continue'))
     .addOption(
-      checkoutOption('--minutes <n>', 'the time that one sheet may take (default: 60)').argParser(positiveInteger),
+      forInstructors(listOption('--parts <parts>', 'labs or parts (comma-separated; default: the graded ones)')),
     )
-    .addOption(checkoutOption('--require-sandbox', 'never run a submission without the sandbox, as in class'))
-    .addOption(checkoutOption('--queue <url>', 'use the workers of this Redis or Valkey server: redis://host:6379'));
+    .addOption(forInstructors(listOption('--student <keys>', 'only these students or teams; other sheets are kept')))
+    .addOption(forInstructors(listOption('--earlier <dirs>', 'the folders of earlier attempts: ask about other lines')))
+    .addOption(
+      instructorOption('--minutes <n>', 'the time that one sheet may take (default: 60)').argParser(positiveInteger),
+    )
+    .addOption(instructorOption('--require-sandbox', 'never run a submission without the sandbox, as in class'))
+    .addOption(instructorOption('--queue <url>', 'use the workers of this Redis or Valkey server: redis://host:6379'));
   return exam;
 }
 
@@ -59,8 +61,8 @@ export const optionRules: OptionRules<ExamFlags> = {
 function exam(words: readonly string[], flags: ExamFlags): Promise<ExitCode> {
   if (flags.practice === true) return practise(words, flags);
   const practice = 'To get a sheet about your own code, run: npx typekv exam --practice';
-  if (IS_INSTALLED) throw new UsageError(`Your instructor makes the sheets of the real exam. ${practice}`);
+  if (thisKind() === 'students') throw new UsageError(`Your instructor makes the sheets of the real exam. ${practice}`);
   if (words.length !== 1)
     throw new UsageError(`Name the one folder that class wrote: npx typekv exam FOLDER --out DIR\n${practice}`);
-  return fromCheckout('examineClass')(words[0]!, flags);
+  return fromTeach('examineClass')(words[0]!, flags);
 }

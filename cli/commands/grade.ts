@@ -9,7 +9,7 @@ import { seedRule } from '#cli/grade/seed-rule';
 import type * as GradingFile from '#cli/grade/grading';
 import {
   assumeOption,
-  checkoutOption,
+  instructorOption,
   integer,
   positiveInteger,
   solutionOption,
@@ -23,7 +23,7 @@ export function define(command: Command): Action {
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(testOption())
-    .addOption(checkoutOption('--course <file>', 'also run the tests of this course file, and apply its key guesses'))
+    .addOption(instructorOption('--course <file>', 'also run the tests of this course file, and apply its key guesses'))
     .option(
       '--seed <n>',
       'run only this seed, and print its trace hash and the last 200 lines that your code has printed',

@@ -1,7 +1,7 @@
 import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
-import { type MadeFolders, fromCheckout, requireCheckout } from '#cli/checkout';
+import { type MadeFolders, fromCheckout, fromTeach, requireCheckout, requireTeach } from '#cli/checkout';
 import { SUITES, isWithoutPoints } from '#grader/catalogue/suite-list';
 import { UsageError } from '#grader/usage-error';
 import { applyGates } from '#grader/run/gates';
@@ -14,7 +14,7 @@ import { checkWritable, writeResults } from '#grader/output/write-results';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { assumeOption, checkoutOption, integer, solutionOption, workersOption } from '#cli/options';
+import { assumeOption, checkoutOption, instructorOption, integer, solutionOption, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { planRound } from '#cli/soak/plan-round';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
@@ -50,7 +50,10 @@ export function define(command: Command): Action {
     .option('--seed-base <n>', 'the first seed', integer, 1_000_000)
     .addOption(workersOption())
     .addOption(
-      checkoutOption('--queue <url>', 'run the seeds on the workers of this Redis or Valkey server: redis://host:6379'),
+      instructorOption(
+        '--queue <url>',
+        'run the seeds on the workers of this Redis or Valkey server: redis://host:6379',
+      ),
     )
     .option('--json <file>', 'write the sums of all rounds as JSON, in the format of a grade');
   return soak;
@@ -107,8 +110,8 @@ async function roundsFor(
   const { queue, workers, laterStubs = false } = flags;
   const options = { workers, loadsLaterParts: laterStubs, reportFolder: REPORT_FOLDER };
   if (queue === undefined) return new LocalRounds(folders, { solution, assumed: selection.assumed }, options);
-  requireCheckout('--queue');
-  return fromCheckout('queuedRounds')(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
+  requireTeach('--queue');
+  return fromTeach('queuedRounds')(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
 }
 
 /**

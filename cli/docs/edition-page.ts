@@ -7,11 +7,12 @@
  *     <!-- if CONDITION -->a passage<!-- else: the text for other editions -->
  *     | a row of a table, or an item of a list <!-- only if CONDITION --> |
  *
- * The conditions are `checkout`, `reference` (of any part), and `reference lab1,lab2a` (of all these parts).
+ * The conditions are `checkout`, `instructors` (their package or a checkout), `reference` (of any part), and
+ * `reference lab1,lab2a` (of all these parts).
  *
- * The blocks `::: answer` are for instructors: only a checkout with the reference keeps them.
+ * The blocks `::: answer` are for instructors: only their editions keep them, and only with the reference.
  */
-import { CLUSTER_LABS, type Edition, hasReferenceOf } from '#grader/edition';
+import { CLUSTER_LABS, type EditionKind, hasReferenceOf, includesKind } from '#grader/edition';
 
 const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
 /** Matches an innermost conditional passage. Passages can be nested. */
@@ -19,41 +20,60 @@ const PASSAGE = /<!-- if ([^>]*?) -->((?:(?!<!-- if )[^])*?)<!-- (?:end|else: ([
 /** Matches an answer, which may be indented in a list, and the empty line after it. */
 const ANSWER = /^ *::: answer\b[^]*?^ *::: *$\n{0,2}/gm;
 
+/** Matches an innermost passage that `pageFor` has left open. These brackets pass through Markdown, HTML and JSON. */
+const OPEN_PASSAGE = /⟦if ([^⟧]*)⟧([^⟦]*)⟦else⟧([^⟦]*)⟦end⟧/g;
+
+/** The edition that a page describes. */
+export interface PageEdition {
+  readonly kind: EditionKind;
+  /**
+   * `undefined` leaves the passages about the reference open, and `withReference` chooses them after the page is
+   * rendered. So the npm package can make the pages of every edition for students, although it cannot render Markdown.
+   */
+  readonly reference: ReadonlySet<string> | undefined;
+}
+
 /**
  * The text of a page in an edition. For a checkout, line numbers are preserved. A malformed comment stays in the text.
  */
-export function pageFor(edition: Edition, page: string): string {
-  const hasAnswers = edition.isCheckout && edition.reference.size > 0;
+export function pageFor(edition: PageEdition, page: string): string {
+  const hasAnswers = edition.kind !== 'students' && edition.reference?.size !== 0;
   const lines = (hasAnswers ? page : page.replace(ANSWER, '')).replace(
     MARKED_LINE,
     (line, before: string, condition: string, after: string) => choose(edition, condition, before + after, '') ?? line,
   );
-  const text = withPassagesOf(edition, lines);
-  return hasReferenceOf(CLUSTER_LABS, edition) ? text : withOwnSolution(text);
+  return withOwnSolution(edition, withPassages(PASSAGE, edition, lines));
 }
 
-function withPassagesOf(edition: Edition, page: string): string {
+/** Chooses the passages that `pageFor` has left open, in any text that was made from its result. */
+export function withReference(reference: ReadonlySet<string>, text: string): string {
+  return withPassages(OPEN_PASSAGE, { kind: 'students', reference }, text);
+}
+
+function withPassages(pattern: RegExp, edition: PageEdition, page: string): string {
   const text = page.replace(
-    PASSAGE,
+    pattern,
     (passage, condition: string, body: string, otherwise: string = '') =>
       choose(edition, condition, body, otherwise) ?? passage,
   );
-  return text === page ? text : withPassagesOf(edition, text);
+  return text === page ? text : withPassages(pattern, edition, text);
 }
 
 /** Returns the text that the condition selects, or `undefined` if the condition is unknown. */
-function choose(edition: Edition, condition: string, ifTrue: string, ifFalse: string): string | undefined {
+function choose(edition: PageEdition, condition: string, ifTrue: string, ifFalse: string): string | undefined {
+  const { kind, reference } = edition;
   const [name, parts] = condition.split(' ');
-  if (name === 'checkout') return edition.isCheckout ? ifTrue : ifFalse;
+  if (name === 'checkout' || name === 'instructors') return includesKind(kind, name) ? ifTrue : ifFalse;
   if (name !== 'reference') return undefined;
-  return (parts === undefined ? edition.reference.size > 0 : hasReferenceOf(parts.split(','), edition))
-    ? ifTrue
-    : ifFalse;
+  if (reference === undefined) return `⟦if ${condition}⟧${ifTrue}⟦else⟧${ifFalse}⟦end⟧`;
+  const holds = parts === undefined ? reference.size > 0 : hasReferenceOf(parts.split(','), { kind, reference });
+  return holds ? ifTrue : ifFalse;
 }
 
-/** Rewrites example commands to run the student's code, for an edition that lacks the reference. */
-function withOwnSolution(page: string): string {
+/** Rewrites example commands to run the student's code, if the edition lacks the reference. */
+function withOwnSolution(edition: PageEdition, page: string): string {
+  const either = (ours: string, own: string): string => choose(edition, `reference ${CLUSTER_LABS.join()}`, ours, own)!;
   return page
-    .replaceAll(/(npx typekv [^`\n]*?) --solution reference/g, '$1')
-    .replaceAll('with the code of reference', 'with the code of labs');
+    .replaceAll(/(npx typekv [^`\n]*?) --solution reference/g, `$1${either(' --solution reference', '')}`)
+    .replaceAll('with the code of reference', `with the code of ${either('reference', 'labs')}`);
 }

@@ -1,3 +1,4 @@
+import type { EditionKind } from '#grader/edition';
 import { COURSE_PARTS, PARTS, type Part } from '#kit/parts';
 
 /** A group of pages in the sidebar. */
@@ -78,14 +79,20 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const CHECKOUT_PAGES = 'architecture|course-file|exam|gradebook|instructors|performance|submissions|decisions/.*';
-const FOR_CHECKOUTS = new RegExp(`^(?:docs/(?:${CHECKOUT_PAGES})|CONTRIBUTING|SECURITY)\\.md$`);
+const FOR_CHECKOUTS = /^(?:docs\/(?:architecture|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+const FOR_INSTRUCTORS = /^docs\/(?:course-file|exam|gradebook|instructors|submissions)\.md$/;
 
-/** The pages of the npm package: those for students. */
-export const PACKAGE_NAVIGATION: readonly NavigationGroup[] = NAVIGATION.map(({ title, files }) => ({
-  title,
-  files: files.filter((file) => !FOR_CHECKOUTS.test(file)),
-})).filter(({ files }) => files.length > 0);
+/** Whether an edition has a file, as far as the pages decide that. */
+export function hasPage(kind: EditionKind, file: string): boolean {
+  if (FOR_CHECKOUTS.test(file)) return kind === 'checkout';
+  return kind !== 'students' || !FOR_INSTRUCTORS.test(file);
+}
+
+/** The pages that an edition has. */
+export function navigationOf(kind: EditionKind): readonly NavigationGroup[] {
+  const groups = NAVIGATION.map(({ title, files }) => ({ title, files: files.filter((file) => hasPage(kind, file)) }));
+  return groups.filter(({ files }) => files.length > 0);
+}
 
 /** Files whose links are checked, but which have no page: people read them in the repository. */
 export const CHECKED_ONLY: readonly string[] = ['README.md'];

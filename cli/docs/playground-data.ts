@@ -12,6 +12,7 @@ import { deflateSync } from 'node:zlib';
 import { renderDebugger } from '#cli/debug/html/page';
 import { loadPrograms } from '#cli/debug/programs';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
+import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
@@ -37,7 +38,11 @@ export async function withPlaygroundData(
       files.set(`${PLAYGROUND_FOLDER}/${name}`, `${program}Object.assign(${variable}, ${JSON.stringify(data())});\n`);
   };
   extend('grader.js', 'TYPEKV_GRADER', () => ({ given: givenSources(PROJECT_ROOT), pages: pages() }));
-  extend('types.js', 'TYPEKV_TYPES', () => ({ compiler: read(require.resolve('typescript')), files: typeFiles() }));
+  const compiler = require.resolve('typescript');
+  extend('types.js', 'TYPEKV_TYPES', () => ({
+    compiler: withLicences(read(compiler), [compiler]),
+    files: typeFiles(),
+  }));
   files.set(`${PLAYGROUND_FOLDER}/debugger.html`, renderDebugger({ run: undefined, ...(await loadPrograms()) }));
   return files;
 }
@@ -61,7 +66,7 @@ export function codeScripts(reference: ReadonlySet<string>): readonly (readonly 
 /** The pages of the parts as students get them, without answers, for `next` and the hints. */
 function pages(): Readonly<Record<string, string>> {
   const names = [...new Set([...PARTS.map(({ page }) => `${page}.md`), 'debugging.md'])];
-  const edition = { isCheckout: false, reference: new Set<string>() };
+  const edition = { kind: 'students', reference: new Set<string>() } as const;
   return Object.fromEntries(names.map((name) => [name, pageFor(edition, read(join(PROJECT_ROOT, 'docs', name)))]));
 }
 

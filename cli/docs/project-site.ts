@@ -1,15 +1,17 @@
 /**
- * Builds the documentation site for a student's project. It uses the prerendered pages of the npm package, and inserts
- * the student's own files into the pages that show `labs/`. It also completes the playground.
+ * Builds the documentation site of an installed TypeKV. It uses the prerendered pages, and inserts the student's own
+ * files into the pages that show `labs/`. It also completes the playground.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import { thisEdition } from '#grader/edition';
+import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 
+import { withReference } from './edition-page';
 import { fileOfSourcePage } from './output-path';
 import { withPlaygroundData } from './playground-data';
 import { filesOfSite } from './write-site';
@@ -17,16 +19,36 @@ import { filesOfSite } from './write-site';
 /** In a prerendered page of the package, this placeholder marks where the student's file is inserted. */
 export const OWN_FILE = '<!-- the file in your project -->';
 
-/**
- * @param rendered the folder of the package's site
- * @returns the files of the site, by their paths in it
- */
-export function projectSite(rendered: string, project: string): Promise<ReadonlyMap<string, string>> {
+/** The folders of the prerendered pages in `dist/`. */
+export const SITES = { students: 'site', instructors: 'teach/site' } as const;
+
+/** The files of a site, by their paths in it. */
+type SiteFiles = ReadonlyMap<string, string>;
+
+/** The pages of this edition, for the user who works in the folder `project`. */
+export function projectSite(project: string): Promise<SiteFiles> {
+  const { kind, reference } = thisEdition();
+  const site = kind === 'students' ? SITES.students : SITES.instructors;
+  return completeSite(site, reference, (path) => ownFile(resolve(project, path)));
+}
+
+/** The pages that an instructor can publish: those for students, with the stubs and without solutions. */
+export function publicSite(): Promise<SiteFiles> {
+  return completeSite(SITES.students, new Set(), (path) => codeOf(join(PROJECT_ROOT, path)));
+}
+
+/** @param show renders a file of `labs/` */
+function completeSite(
+  site: string,
+  reference: ReadonlySet<string>,
+  show: (path: string) => string,
+): Promise<SiteFiles> {
+  const rendered = join(PROJECT_ROOT, 'dist', site);
   const files = filesOfSite(rendered).map((path) => {
-    const text = decodeText(readFileSync(join(rendered, path)));
-    return [path, text.replace(OWN_FILE, () => ownFile(resolve(project, fileOfSourcePage(path))))] as const;
+    const text = withReference(reference, decodeText(readFileSync(join(rendered, path))));
+    return [path, text.replace(OWN_FILE, () => show(fileOfSourcePage(path)))] as const;
   });
-  return withPlaygroundData(new Map(files), thisEdition().reference);
+  return withPlaygroundData(new Map(files), reference);
 }
 
 /**
@@ -38,6 +60,9 @@ function ownFile(file: string): string {
   const editor = escapeMarkup(`vscode://file${pathToFileURL(file).pathname}`);
   return `<p>Your file is ${path}. <a href="${editor}">Open it in VS Code</a>, or in another editor.</p>
 <p>This was its text when you last ran <code>npx typekv docs</code>:</p>
-<pre tabindex="0"><code>${escapeMarkup(decodeText(readFileSync(file)))}</code></pre>
-`;
+${codeOf(file)}`;
+}
+
+function codeOf(file: string): string {
+  return `<pre tabindex="0"><code>${escapeMarkup(decodeText(readFileSync(file)))}</code></pre>\n`;
 }

@@ -1,4 +1,4 @@
-import { fromCheckout, requireCheckout } from '#cli/checkout';
+import { fromTeach, requireTeach } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
@@ -69,8 +69,8 @@ export async function gradeParts(
   takePool: () => GradePool,
 ): Promise<ExitCode> {
   if (flags.course !== undefined) {
-    requireCheckout('--course');
-    fromCheckout('tryOwnTests')(flags.course);
+    requireTeach('--course');
+    fromTeach('tryOwnTests')(flags.course);
   }
   const selection = select({ parts, ...flags }, SUITES);
   const solution = findSolution(flags.solution);

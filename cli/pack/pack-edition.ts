@@ -1,15 +1,20 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { fromCheckout } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
 import { readProjectFile } from '#cli/project/project-files';
-import { pageFor } from '#cli/docs/edition-page';
+import { pageFor, withReference } from '#cli/docs/edition-page';
+import { hasPage } from '#cli/docs/navigation';
+import { SITES } from '#cli/docs/project-site';
+import { filesOfSite } from '#cli/docs/write-site';
 import { asStep, showProgress } from '#cli/progress/progress';
 import { type Edition, thisEdition } from '#grader/edition';
 import { areGuessesOn } from '#grader/guess/setting';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isLitter, listNames, treeFiles } from '#server/system/list-files';
@@ -19,17 +24,17 @@ import { stubTexts } from './stub-texts';
 export interface PackOptions {
   /** The folders of the parts whose reference is in the package. Default: all that this TypeKV has. */
   readonly reference?: ReadonlySet<string> | undefined;
-  /** The tests that a checkout adds to the package. An installed package keeps the ones that it has. */
+  /** The tests that an instructor adds to the package. An edition for students keeps the ones that it has. */
   readonly extraTests?: ExtraTestFiles | undefined;
-  /** Whether projects get guided stubs by default. An installed package keeps its setting. */
+  /** Whether projects get guided stubs by default. An edition for students keeps its setting. */
   readonly guided?: boolean | undefined;
 }
 
 /**
- * Writes an npm package of this TypeKV. Its `labs/` contains the stubs, even if the `labs/` of this checkout has been
- * edited.
+ * Writes an edition for students, as an npm package. A checkout and its npm package write the same bytes. Its `labs/`
+ * contains the stubs, even if the `labs/` of this checkout has been edited.
  *
- * @throws UsageError if npm fails
+ * @throws UsageError if npm fails, or if an extra test imports a file that the edition does not have
  */
 export function packEdition(file: string, options: PackOptions = {}): Promise<void> {
   return asStep(() => pack(file, options));
@@ -38,15 +43,17 @@ export function packEdition(file: string, options: PackOptions = {}): Promise<vo
 async function pack(file: string, options: PackOptions): Promise<void> {
   const { reference = thisEdition().reference, extraTests, guided = false } = options;
   showProgress('Making the stubs');
-  const edition = { isCheckout: false, reference };
+  const edition: Edition = { kind: 'students', reference };
   const stubs = await stubTexts();
   const folder = makeTemporaryFolder('typekv-pack-');
   try {
     showProgress('Copying the files of the package');
-    const files = IS_INSTALLED ? installedFiles() : checkoutFiles();
-    for (const path of files.filter((name) => isIncluded(name, edition))) copy(path, folder, edition);
+    const files = (IS_INSTALLED ? installedFiles() : checkoutFiles()).filter((name) => isIncluded(name, edition));
+    if (extraTests !== undefined) checkImports(extraTests, files);
+    for (const path of files) write(join(folder, path), contentOf(path, edition));
     // Only a checkout can build `dist/`. An installed package already contains it.
-    if (!IS_INSTALLED) await fromCheckout('buildDist')(join(folder, 'dist'), edition);
+    if (!IS_INSTALLED) await fromCheckout('buildDist')(join(folder, 'dist'));
+    choosePassages(join(folder, 'dist', SITES.students), reference);
     for (const [path, text] of stubs) write(join(folder, path), text);
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
     writeFileSync(join(folder, 'package.json'), packageFile(guided));
@@ -55,6 +62,18 @@ async function pack(file: string, options: PackOptions): Promise<void> {
   } finally {
     discardFiles(folder);
   }
+}
+
+/** A checkout has more modules than an edition, such as test helpers, so a test may load only there. */
+function checkImports(tests: ExtraTestFiles, files: readonly string[]): void {
+  const packed = new Set(files.map((path) => join(PROJECT_ROOT, path)));
+  const loader = new ExtraTestLoader(tests.sources, EXTRA_TESTS_FOLDER, (file) => packed.has(file));
+  for (const path of [...tests.public, ...tests.hidden]) loader.testsIn(path);
+}
+
+function choosePassages(site: string, reference: ReadonlySet<string>): void {
+  for (const file of filesOfSite(site).map((path) => join(site, path)))
+    writeFileSync(file, withReference(reference, decodeText(readFileSync(file))));
 }
 
 /**
@@ -71,15 +90,10 @@ function installedFiles(): readonly string[] {
   return treeFiles(PROJECT_ROOT, '.', { isSkipped: (name) => name === '.cache' || name === 'node_modules' });
 }
 
-/**
- * The files that `files` in `package.json` selects, without `dist/` and the stubs: `dist/` may be a build of another
- * edition, and `labs/` may have been edited.
- */
+/** The files that `files` in `package.json` selects, without `dist/`, which may be outdated. */
 function checkoutFiles(): readonly string[] {
   const output = runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']);
-  return listedFiles(output).filter(
-    (name) => !/^(?:dist\/|labs\/(?!tsconfig\.json$))/.test(name) && !name.split('/').some(isLitter),
-  );
+  return listedFiles(output).filter((name) => !name.startsWith('dist/') && !name.split('/').some(isLitter));
 }
 
 /**
@@ -96,36 +110,55 @@ export function listedFiles(output: string): readonly string[] {
   return Object.values(packages).flatMap(({ files }) => files.map(({ path }) => path));
 }
 
-/** A dependency that is left out of the package: no command there needs it, and installing it downloads a binary. */
-const ONLY_IN_A_CHECKOUT = 'grpc-tools';
+/** The dependencies that no command of an edition needs: those of `teach/`, and the compiler for `proto`. */
+export const NOT_FOR_STUDENTS = [
+  'bullmq',
+  'csv-parse',
+  'csv-stringify',
+  'grpc-tools',
+  'ioredis',
+  'luxon',
+  'tar',
+  'yaml',
+  'yauzl',
+];
+
+type Dependencies = Readonly<Record<string, string>>;
+
+function forStudents(dependencies: Dependencies): Dependencies {
+  return Object.fromEntries(Object.entries(dependencies).filter(([name]) => !NOT_FOR_STUDENTS.includes(name)));
+}
 
 /** The `package.json` of the package. It omits the scripts, which need a checkout. */
 function packageFile(guided: boolean): string {
   const file = JSON.parse(readProjectFile('package.json')) as {
     readonly typekv?: object;
-    readonly optionalDependencies: Readonly<Record<string, string>>;
+    readonly dependencies: Dependencies;
+    readonly optionalDependencies: Dependencies;
   };
-  const optional = Object.entries(file.optionalDependencies).filter(([name]) => name !== ONLY_IN_A_CHECKOUT);
   const settings = { ...file.typekv, ...(guided && { guided }), ...(!areGuessesOn() && { guesses: false }) };
   const packed = {
     ...file,
     ...(Object.keys(settings).length > 0 && { typekv: settings }),
     scripts: undefined,
-    optionalDependencies: Object.fromEntries(optional),
+    dependencies: forStudents(file.dependencies),
+    optionalDependencies: forStudents(file.optionalDependencies),
   };
   return `${JSON.stringify(packed, null, 2)}\n`;
 }
 
-function isIncluded(path: string, { reference }: Edition): boolean {
+/** The files of `labs/` may have been edited, so the edition gets generated stubs instead. */
+function isIncluded(path: string, { kind, reference }: Edition): boolean {
   const [, part] = /^reference\/([^/]+)\//.exec(path) ?? [];
-  return part === undefined || reference.has(part);
+  if (part !== undefined) return reference.has(part);
+  return !/^(?:dist\/)?teach\/|^labs\/(?!tsconfig\.json$)/.test(path) && hasPage(kind, path);
 }
 
-function copy(path: string, folder: string, edition: Edition): void {
-  const target = join(folder, path);
-  if (path === 'README.md') return write(target, readProjectFile('cli/pack/package-readme.md'));
-  if (/^docs\/.*\.md$/.test(path)) return write(target, withLinksToProject(pageFor(edition, readProjectFile(path))));
-  copyFiles(join(PROJECT_ROOT, path), target);
+/** Files are read and written, because a copy would keep the mode of a read-only installation. */
+function contentOf(path: string, edition: Edition): string | Uint8Array {
+  if (path === 'README.md') return readProjectFile('cli/pack/package-readme.md');
+  if (/^docs\/.*\.md$/.test(path)) return withLinksToProject(pageFor(edition, readProjectFile(path)));
+  return readFileSync(join(PROJECT_ROOT, path));
 }
 
 /**
@@ -136,9 +169,9 @@ function withLinksToProject(page: string): string {
   return page.replaceAll('](../labs/', '](../../../labs/');
 }
 
-function write(file: string, text: string): void {
+function write(file: string, content: string | Uint8Array): void {
   makeFolder(dirname(file));
-  writeFileSync(file, text);
+  writeFileSync(file, content);
 }
 
 /** Packs a folder with npm. Returns the archive, which is written into that folder. */

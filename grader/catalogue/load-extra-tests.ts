@@ -14,12 +14,10 @@ import type { GradedTest } from './graded-test';
 type Exports = Readonly<Record<string, unknown>>;
 
 /** The modules that a test may import: they exist in every edition, and in the sandbox of a class. */
-const AVAILABLE = /^(?:node:|#(?:kit|cluster|server|sql|harness|grader\/(?:catalogue|scenarios|suites))\/)/;
+const AVAILABLE = /^(?!.*\.\.)(?:node:|#(?:kit|cluster|server|sql|harness|grader\/(?:catalogue|scenarios|suites))\/)/;
 
-/** The files in these folders that only a checkout has: see `files` in package.json. */
-const ONLY_IN_A_CHECKOUT =
-  /^(?!#kit).*\/testing\/|\.(?:test|bench)$|engines\/conformance(?:\/lifecycle|\/model)?$|\.\./;
-
+const NOT_AVAILABLE =
+  'it is not available wherever tests run. Import only what the graded tests in grader/suites/ import.';
 const UPGRADING = 'If an earlier version had it, see docs/upgrading.md.';
 
 /** The paths that a relative import can mean, in the order in which they are tried. */
@@ -38,10 +36,12 @@ export class ExtraTestLoader {
   /**
    * @param sources the texts of the files, by path
    * @param folder where stack traces locate the files, relative to the root of TypeKV
+   * @param isPacked whether a file of TypeKV is in the edition for which the tests are meant
    */
   constructor(
     private readonly sources: Readonly<Record<string, string>>,
     private readonly folder: string,
+    private readonly isPacked: (file: string) => boolean = () => true,
   ) {}
 
   /**
@@ -111,14 +111,14 @@ export class ExtraTestLoader {
     }
     if (name.startsWith('#lab'))
       refuse("a test loads the solution with code.load in context.store. For types, write 'import type'.");
-    if (!AVAILABLE.test(name) || ONLY_IN_A_CHECKOUT.test(name))
-      refuse('it is not available wherever tests run. Import only what the graded tests in grader/suites/ import.');
+    if (!AVAILABLE.test(name)) refuse(NOT_AVAILABLE);
     const load = (current: string): Exports => {
       try {
         require.resolve(current);
       } catch {
         refuse(`there is no such module. ${UPGRADING}`);
       }
+      if (current.startsWith('#') && !this.isPacked(require.resolve(current))) refuse(NOT_AVAILABLE);
       // eslint-disable-next-line @typescript-eslint/no-require-imports
       return require(current) as Exports;
     };

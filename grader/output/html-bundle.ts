@@ -6,6 +6,8 @@ import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { cachedBundle } from '#harness/typescript/cached-bundles';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 
+import { withLicences } from './licence-notices';
+
 /** The script of a page, in several source files. */
 export interface PageScript {
   /** The name of the bundle in `dist/`. */
@@ -22,5 +24,6 @@ const REPORT_PAGE: PageScript = { name: 'report-page', entryPoint: BUNDLE_OPTION
  */
 export function htmlBundle(script = REPORT_PAGE): string {
   if (IS_INSTALLED) return decodeText(readFileSync(join(PROJECT_ROOT, 'dist', `${script.name}.js`)));
-  return cachedBundle(PROJECT_ROOT, BUNDLE_OPTIONS, script.entryPoint).code;
+  const { code, inputs } = cachedBundle(PROJECT_ROOT, BUNDLE_OPTIONS, script.entryPoint);
+  return withLicences(code, inputs);
 }

@@ -1,1 +1,2 @@
 export function describeInstallationError(error: unknown): string | undefined;
+export function findPackage(folder: string, name: string): string | undefined;

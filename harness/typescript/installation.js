@@ -19,10 +19,7 @@ function checkPackages(folder, checked = new Set()) {
   checked.add(folder);
   const file = path.join(folder, 'package.json');
   const { name, dependencies = {}, optionalDependencies = {} } = JSON.parse(readFileSync(file, 'utf8'));
-  // `require.resolve` would fail for packages that have only types, or that do not export their package.json.
-  const places = createRequire(file).resolve.paths('any-package');
-  const find = (wanted) =>
-    places.map((place) => path.join(place, wanted)).find((each) => existsSync(path.join(each, 'package.json')));
+  const find = (wanted) => findPackage(folder, wanted);
   for (const wanted of Object.keys(dependencies).filter((each) => !(each in optionalDependencies))) {
     const found = find(wanted);
     if (found === undefined) throw notFound(`the package ${wanted} is missing`);
@@ -34,6 +31,13 @@ function checkPackages(folder, checked = new Set()) {
   const binaries = Object.keys(optionalDependencies).filter((each) => each.includes(SYSTEM));
   const hasBinary = (found) => found !== undefined && readdirSync(found).some((each) => each.endsWith('.node'));
   if (!binaries.map(find).some(hasBinary)) throw missingBinary(name);
+}
+
+/** @returns {string | undefined} the folder in which the package in `folder` finds the package `name` */
+function findPackage(folder, name) {
+  // `require.resolve` would fail for packages that have only types, or that do not export their package.json.
+  const places = createRequire(path.join(folder, 'package.json')).resolve.paths('any-package');
+  return places.map((place) => path.join(place, name)).find((each) => existsSync(path.join(each, 'package.json')));
 }
 
 /** @param {string} name a package with native code */
@@ -67,4 +71,4 @@ function describeInstallationError(error) {
   );
 }
 
-module.exports = { checkPackages, describeInstallationError, missingBinary };
+module.exports = { checkPackages, describeInstallationError, findPackage, missingBinary };

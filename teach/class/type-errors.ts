@@ -4,7 +4,7 @@ import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
-import { PROJECT_ROOT } from '#grader/root';
+import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, solutionProject } from '#grader/run/type-check';
 import { decodeText } from '#kit/decode-text';
@@ -134,13 +134,7 @@ function projectFor(folders: readonly string[], { selection: { parts, assumed } 
 
 /** @returns what the compiler prints; `undefined` if it has failed */
 async function compile(home: string, sandbox: Sandbox | undefined): Promise<string | undefined> {
-  const packages = join(PROJECT_ROOT, 'node_modules');
-  // Rewrite the real paths of packages to paths in the project's `node_modules`. That folder may be a symbolic link,
-  // and the sandbox does not contain the link's target.
-  const words = [...compilerCommand(), '-p', home, '--pretty', 'false'].map((word) => {
-    const path = relative(realpathSync(packages), word);
-    return path.startsWith('..') || path === word ? word : join(packages, path);
-  });
+  const words = [...compilerCommand().map(inSandbox), '-p', home, '--pretty', 'false'];
   const [program, ...rest] = sandbox?.wrap(home, words) ?? words;
   const child = spawn(program!, rest, {
     cwd: home,
@@ -154,4 +148,15 @@ async function compile(home: string, sandbox: Sandbox | undefined): Promise<stri
     child.on('close', resolve).on('error', () => resolve(null)),
   );
   return code === 0 || /error TS\d+/.test(output) ? output : undefined;
+}
+
+/**
+ * Rewrites the real path of a package to a path in the checkout's `node_modules`. That folder may be a symbolic link,
+ * and the sandbox does not contain the link's target.
+ */
+function inSandbox(file: string): string {
+  if (IS_INSTALLED) return file;
+  const packages = join(PROJECT_ROOT, 'node_modules');
+  const path = relative(realpathSync(packages), file);
+  return path.startsWith('..') || path === file ? file : join(packages, path);
 }

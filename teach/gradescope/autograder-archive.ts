@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import { type Zippable, strToU8, zipSync } from 'fflate';
 
 import { extraTestFiles } from '#grader/catalogue/extra-tests';
+import { type AutograderStep, fromCheckout } from '#cli/checkout';
 import { packEdition } from '#cli/pack/pack-edition';
-import { PROJECT_ROOT } from '#grader/root';
+import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { shellCommand } from '#grader/shell-command';
 import { decodeText } from '#kit/decode-text';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import type { GradescopePolicy } from '#teach/course/gradescope-score';
-
-import { bundleStep } from './bundle-step';
 
 export interface Autograder {
   /** The folders of the parts that a student hands in. */
@@ -42,9 +41,9 @@ export async function autograderArchive({ parts, words, seconds, reference, poli
   const files = {
     'setup.sh': withMode(0o755, strToU8(template('setup.sh', values))),
     run_autograder: withMode(0o755, strToU8(template('run_autograder', values))),
-    'read-submission.js': withMode(0o644, await bundleStep('read-submission')),
+    'read-submission.js': withMode(0o644, await programOf('read-submission')),
     ...(policy && {
-      'apply-course.js': withMode(0o644, await bundleStep('apply-course')),
+      'apply-course.js': withMode(0o644, await programOf('apply-course')),
       'policy.json': withMode(0o644, strToU8(JSON.stringify(policy))),
     }),
     'package.json': withMode(0o644, strToU8(`${JSON.stringify(PACKAGE, null, 2)}\n`)),
@@ -57,6 +56,12 @@ export async function autograderArchive({ parts, words, seconds, reference, poli
 function withMode(mode: number, bytes: Uint8Array): Zippable[string] {
   const [unix, regularFile] = [3, 0o100000];
   return [bytes, { os: unix, attrs: (regularFile + mode) * 2 ** 16 }];
+}
+
+/** The npm package has the steps prebuilt, and a checkout builds them on demand. */
+async function programOf(step: AutograderStep): Promise<Uint8Array> {
+  if (IS_INSTALLED) return readFileSync(join(PROJECT_ROOT, 'dist', 'teach', `${step}.js`));
+  return fromCheckout('bundleStep')(step);
 }
 
 function template(name: string, values: Readonly<Record<string, string>>): string {

@@ -75,7 +75,7 @@ test('a file that another assignment hides is not public', () => {
 
 test('a hidden file in the checkout is refused, because an edition could include it', () => {
   const hidden = [join(PROJECT_ROOT, 'grader', 'root.ts')];
-  expect(() => readTestFiles(PROJECT_ROOT, { public: [], hidden }, hidden)).toThrow('inside the checkout');
+  expect(() => readTestFiles(PROJECT_ROOT, { public: [], hidden }, hidden)).toThrow('inside the folder of TypeKV');
 });
 
 test.each([
@@ -90,7 +90,7 @@ test.each([
   ],
   ["import '#labs/lab1/raw-api';", 'a test loads the solution with code.load'],
   ["import 'fast-check';", 'it is not available wherever tests run'],
-  ["import '#harness/scenario/testing/stepped-stores';", 'it is not available wherever tests run'],
+  ["import '#kit/../teach/queued-rounds';", 'it is not available wherever tests run'],
   ['export const tests = [];', 'a.ts exports no tests.'],
   [testSource('a', '', 'lab2'), "a.ts: the test lab2/a names the unknown part 'lab2'. Available parts: lab1, lab2aa"],
   [testSource('a', '', 'lab4a'), 'would never count: the assignment that lists this file grades only lab1.'],

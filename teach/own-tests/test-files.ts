@@ -40,8 +40,8 @@ export function readTestFiles(folder: string, listed: ListedTests, secret: reado
   const packed = [...ofHidden.keys()].find((path) => isBelow(realFile(PROJECT_ROOT, '.'), realFile(folder, path)));
   if (packed !== undefined)
     throw new UsageError(
-      `${packed} belongs to hidden tests, but it is inside the checkout of TypeKV, from which editions are made. ` +
-        'Move the course file and its tests to a folder beside the checkout.',
+      `${packed} belongs to hidden tests, but it is inside the folder of TypeKV, from which editions are made. ` +
+        'Move the course file and its tests to another folder.',
     );
   return {
     all: { public: shown, hidden, sources: sourcesOf(new Map([...ofShown, ...ofHidden])) },

@@ -1,10 +1,11 @@
 import { debuggerPrograms } from '#browser/build/debugger-programs';
-import { type Checkout, fromCheckout } from '#cli/checkout';
+import { type Checkout, type Teach, fromCheckout, fromTeach } from '#cli/checkout';
 import { examineClass } from '#teach/exam/examine-class';
 import { tryOwnTests } from '#teach/own-tests/own-tests';
 import { queuedRounds } from '#teach/queued-rounds';
 import { checkParts } from '#tools/check-parts';
 import { buildDist } from '#tools/package/build-dist';
+import { bundleStep } from '#tools/package/bundle-step';
 import { renderSite } from '#tools/site/render-site';
 import { generateStubs } from '#tools/stubs/generate-stubs';
 import { withLaterStubs } from '#tools/stubs/later-stubs';
@@ -12,16 +13,19 @@ import { withLaterStubs } from '#tools/stubs/later-stubs';
 /** The type check compares each function with its declaration in `cli/`. */
 const FUNCTIONS: Checkout = {
   buildDist,
+  bundleStep,
   checkParts,
   debuggerPrograms,
-  examineClass,
   generateStubs,
-  queuedRounds,
   renderSite,
-  tryOwnTests,
   withLaterStubs,
 };
+const OF_TEACH: Teach = { examineClass, queuedRounds, tryOwnTests };
 
 test.each(Object.keys(FUNCTIONS) as (keyof Checkout)[])('a checkout finds %s by the name of its file', (name) => {
   expect(fromCheckout(name)).toBe(FUNCTIONS[name]);
+});
+
+test.each(Object.keys(OF_TEACH) as (keyof Teach)[])('an instructor finds %s by the name of its file', (name) => {
+  expect(fromTeach(name)).toBe(OF_TEACH[name]);
 });

@@ -56,6 +56,6 @@ test('it installs neither TypeScript, swc nor LevelDB, and no package with an in
 
 test('it has its licence, and bundles only gRPC and its ordered map, each with its licence', () => {
   expect(project.read('node_modules/typekv-client/LICENSE')).toContain('Apache License');
-  const licenses = readdirSync(join(project.path, 'node_modules', 'typekv-client', 'licenses'));
-  expect(licenses.sort()).toEqual(['grpc-js.txt', 'ordered-map.txt']);
+  const names = project.read('node_modules/typekv-client/index.js').match(/(?<=^Licence of ).*(?=:$)/gm);
+  expect(names).toEqual(['@grpc/grpc-js', '@js-sdsl/ordered-map']);
 });

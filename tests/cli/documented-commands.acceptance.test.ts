@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { commandsIn } from '#cli/commands';
 import { pageFor } from '#cli/docs/edition-page';
-import { DOCUMENTS, PACKAGE_NAVIGATION } from '#cli/docs/navigation';
+import { DOCUMENTS, navigationOf } from '#cli/docs/navigation';
 import { makeProgram } from '#cli/program';
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
@@ -87,15 +87,17 @@ describe.each([
   ['the reference of labs 1 to 4', PART_FOLDERS.filter((folder) => folder < 'lab5')],
   ['the whole reference', PART_FOLDERS],
 ])('the pages of a package with %s', (_, folders) => {
-  const edition = { isCheckout: false, reference: new Set(folders) };
-  const lines = PACKAGE_NAVIGATION.flatMap(({ files }) => files).flatMap((file) =>
-    pageFor(edition, readFileSync(join(PROJECT_ROOT, file), 'utf8'))
-      .split('\n')
-      .map((line) => `${file}: ${line}`),
-  );
+  const edition = { kind: 'students', reference: new Set(folders) } as const;
+  const lines = navigationOf('students')
+    .flatMap(({ files }) => files)
+    .flatMap((file) =>
+      pageFor(edition, readFileSync(join(PROJECT_ROOT, file), 'utf8'))
+        .split('\n')
+        .map((line) => `${file}: ${line}`),
+    );
 
   test('name no command, script or option that only a checkout has', () => {
-    const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('project')));
+    const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('students')));
     const scriptsAndOptions =
       'npm ci|npm run (?!grade|docs)|--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
     const ofCheckouts = new RegExp(`${scriptsAndOptions}|npx typekv (?:${missing.join('|')})\\b`);
@@ -116,6 +118,16 @@ describe.each([
     expect(lines.filter((line) => line.includes('<!--'))).toEqual([]);
     expect(await buildSite({ output: undefined, edition })).toBeGreaterThan(100);
   });
+});
+
+test('the pages of the package for instructors name no command that only a checkout has', () => {
+  const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('instructors')));
+  const ofCheckouts = new RegExp(`--later-stubs|--check\\b|npx typekv (?:${missing.join('|')})\\b`);
+  const edition = { kind: 'instructors', reference: new Set(PART_FOLDERS) } as const;
+  const files = navigationOf(edition.kind).flatMap((group) => group.files);
+  const lines = files.flatMap((file) => pageFor(edition, readFileSync(join(PROJECT_ROOT, file), 'utf8')).split('\n'));
+  expect(files).toContain('docs/instructors.md');
+  expect(lines.filter((line) => ofCheckouts.test(line))).toEqual([]);
 });
 
 test('every call of typekv that is mentioned is correct', () => {

@@ -137,7 +137,7 @@ describe('a new project', () => {
 
   test('no help and no message recommends the reference', async () => {
     const typekv = 'node node_modules/typekv/typekv';
-    const helps = Object.keys(commandsIn('project')).map((name) => `${typekv} ${name} --help`);
+    const helps = Object.keys(commandsIn('students')).map((name) => `${typekv} ${name} --help`);
     const failing = [
       'grade lab2b --test restart',
       'grade --solution nowhere',

@@ -37,7 +37,7 @@ async function parse(line: string, load = loadCommand): Promise<object | undefin
   return flags;
 }
 
-test.each([...Object.keys(COMMANDS).map((name) => fileOf(name)), fileOf('bench', 'project')])(
+test.each([...Object.keys(COMMANDS).map((name) => fileOf(name)), fileOf('bench', 'students')])(
   '%s has exactly one rule for each of its options',
   (file) => {
     // eslint-disable-next-line @typescript-eslint/no-require-imports

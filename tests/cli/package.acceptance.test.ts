@@ -22,7 +22,7 @@ import { unzipSync } from 'fflate';
 import { EXIT } from '#cli/exit-codes';
 import { gradescopePolicy } from '#teach/course/gradescope-policy';
 import { DUE, LATE, assignmentWith } from '#teach/course/testing/sample-assignment';
-import { bundleStep } from '#teach/gradescope/bundle-step';
+import { sampleCourse, testSource } from '#teach/own-tests/testing/sample-course';
 import { PROJECT_ROOT } from '#grader/root';
 import { freePorts } from '#server/supervisor/free-ports';
 
@@ -116,7 +116,7 @@ describe('the archive for Gradescope', () => {
     autograder = join(program.path, 'autograder');
     const [source, bin] = ['source', 'bin'].map((name) => join(autograder, name)) as [string, string];
     for (const folder of [source, bin]) mkdirSync(folder, { recursive: true });
-    await program.output(`${TYPEKV_OF_CHECKOUT} gradescope lab1 --test put-then-get --out autograder.zip`);
+    await program.output('npx typekv gradescope lab1 --test put-then-get --out autograder.zip');
     const files = unzipSync(readFileSync(join(program.path, 'autograder.zip')));
     for (const [name, bytes] of Object.entries(files)) writeFileSync(join(source, name), bytes);
     writeFileSync(join(bin, 'npm'), NPM_THAT_UNPACKS, { mode: 0o755 });
@@ -139,11 +139,22 @@ describe('the archive for Gradescope', () => {
     return [status, existsSync(results) ? readFileSync(results, 'utf8') : ''];
   }
 
-  test('its packed file has the same files as the installation from git, except for the reference', () => {
-    const isCommon = (name: string): boolean => !name.startsWith('reference/');
+  test('its edition has the same bytes as the one that a checkout packs, and nothing for instructors', async () => {
+    await program.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --out edition.tgz`);
+    const edition = readFileSync(join(program.path, 'edition.tgz'));
+    expect(edition.equals(readFileSync(join(autograder, 'source', 'typekv.tgz')))).toBe(true);
     const packed = filesOf(join(autograder, 'source', 'node_modules', 'typekv'));
-    expect(filesOf(home).filter(isCommon)).toEqual(packed.filter(isCommon));
     expect(packed).toContain('dist/site/lab1.html');
+    expect(packed.filter((name) => /^(?:dist\/)?teach\/|^reference\/.*\/|instructors/.test(name))).toEqual([]);
+  });
+
+  test('its edition offers no command for instructors, and says how to hand in', async () => {
+    const typekv = `node "${join(autograder, 'source', 'node_modules', 'typekv', 'typekv')}"`;
+    expect(await program.output(`${typekv} --help`)).not.toMatch(/instructors|pack |gradescope/);
+    expect(await program.run(`${typekv} pack --out handin.tgz`)).toMatchObject({
+      status: EXIT.usage,
+      stderr: expect.stringContaining('npx typekv docs start#hand-in') as string,
+    });
   });
 
   test('a solution gets its points, and a failure has a command for the project of the student', async () => {
@@ -160,7 +171,7 @@ describe('the archive for Gradescope', () => {
     const policy = join(autograder, 'source', 'policy.json');
     const metadata = join(autograder, 'submission_metadata.json');
     const solve = (folder: string): void => cpSync(join(home, 'reference'), folder, { recursive: true });
-    writeFileSync(join(autograder, 'source', 'apply-course.js'), await bundleStep('apply-course'));
+    cpSync(join(home, 'dist', 'teach', 'apply-course.js'), join(autograder, 'source', 'apply-course.js'));
     writeFileSync(policy, JSON.stringify(gradescopePolicy(assignmentWith(...DUE, LATE))));
     try {
       expect(await gradeSubmission(solve)).toEqual([3, '']);
@@ -202,17 +213,22 @@ test('every name of the kit in the stubs has its source and its types in the pac
   expect(opened.filter((file) => !existsSync(join(home, file)))).toEqual([]);
 });
 
-test('the package has no tests, no mutants, and no commands for instructors or for work on TypeKV itself', async () => {
+test('pack refuses a test that imports a file which only a checkout has', async () => {
+  program.write('course/course.yml', sampleCourse()['course.yml']!.replace(/.*hidden: true.*/, ''));
+  const source = `import '#harness/scenario/testing/stepped-stores';\n${testSource('own')}`;
+  program.write('course/tests/large-value.ts', source);
+  expect(await program.run(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out own.tgz`)).toMatchObject({
+    status: EXIT.usage,
+    stderr: expect.stringContaining('it is not available wherever tests run') as string,
+  });
+});
+
+test('the package has no tests, no mutants, and no commands for work on TypeKV itself', async () => {
   const examples = join('docs', 'examples');
   const isOfCheckout = (name: string): boolean =>
     /\.test\.ts$|\.mutants$|^dist.labs/.test(name) && dirname(name) !== examples;
   expect(filesOf(home).filter(isOfCheckout)).toEqual([]);
-  expect(await program.output('npx typekv --help')).not.toMatch(/zoo|stubs|pack |gradescope/);
-  const pack = await program.run('npx typekv pack --out handin.tgz');
-  expect(pack).toMatchObject({
-    status: EXIT.usage,
-    stderr: expect.stringContaining('npx typekv docs start#hand-in') as string,
-  });
+  expect(await program.output('npx typekv --help')).not.toMatch(/zoo|stubs/);
   expect(await program.output('npx typekv parts')).toContain('lab4c');
   const refused = await program.run('npx typekv parts --check');
   expect(refused).toMatchObject({

@@ -19,17 +19,21 @@ export function keepsRunning(command: string): boolean {
 }
 
 export class CommandsHere {
-  private constructor(private readonly firstPort: number) {}
+  private constructor(
+    private readonly firstPort: number,
+    private readonly typekv: string,
+  ) {}
 
-  static async withFreePorts(): Promise<CommandsHere> {
-    return new CommandsHere(await freePorts(PORTS.length));
+  /** @param typekv the command that starts TypeKV */
+  static async withFreePorts(typekv = `node "${join(PROJECT_ROOT, 'typekv')}"`): Promise<CommandsHere> {
+    return new CommandsHere(await freePorts(PORTS.length), typekv);
   }
 
   /** The command to run in `folder` instead of the page's. */
   command(text: string, folder: string): string {
     const explicit = text.replace(TYPEKV, (_, name: string, words: string) => {
       const own = words.replace('--solution labs', '--solution ./labs');
-      return `node "${join(PROJECT_ROOT, 'typekv')}" ${[name, ...defaults(name, words, folder)].join(' ')}${own}`;
+      return `${this.typekv} ${[name, ...defaults(name, words, folder)].join(' ')}${own}`;
     });
     // The test runs in a checkout that is installed already.
     return this.addresses(explicit.replace(/^npm ci(?: && |$)/, ''));

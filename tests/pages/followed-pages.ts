@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { callCluster } from '#server/supervisor/control-client';
+import { sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import type { PageReader, Walk } from './page-reader';
 import {
@@ -11,6 +12,7 @@ import {
   enterOutdatedClone,
   listOwnTest,
   readAccounts,
+  receivePackage,
   writeUnsyncedLab1,
 } from './reader-work';
 
@@ -101,14 +103,12 @@ export const WALKS: readonly Walk[] = [
   },
   {
     page: 'docs/instructors.md',
-    skipped: {
-      'npx typekv grade': 'CI grades the whole reference',
-      'npx typekv pack': EDITION,
-      'npx typekv gradescope': AUTOGRADER,
-      'npx typekv docs': 'a second build of the site takes too long; without-solutions.test.ts checks its programs',
-    },
+    installs: true,
     before: {
-      'npx typekv class ../my-kv': (reader) => reader.type('tar -czf ../my-kv.tar.gz labs'),
+      'mkdir teaching': receivePackage,
+      'npx typekv class ../my-kv': (reader) =>
+        reader.type('tar -czf ../my-kv.tar.gz -C node_modules/typekv/reference lab1'),
+      'npx typekv pack --without-solutions --reveal': ({ home }) => writeCourse(join(home, '..'), sampleCourse()),
       'npx typekv class ../submissions.zip --parts lab1 --dry-run': downloadFromCanvas,
     },
   },

@@ -1,4 +1,5 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
@@ -23,6 +24,8 @@ export interface Walk {
   readonly needs?: string;
   /** The folders of `labs/` that the reader has written, such as `lab2a`. The others have stubs. Default: all. */
   readonly written?: readonly string[];
+  /** The page installs TypeKV into the folder `teaching`. So the reader begins outside of the checkout, with no files. */
+  readonly installs?: boolean;
   /** The commands that are not run, by their beginning, each with the reason. */
   readonly skipped?: Readonly<Record<string, string>>;
   /** What the reader does by hand before a command, by the beginning of that command. */
@@ -39,8 +42,6 @@ const PROCESSES = ['4712', '4711', '4713'];
 
 /** A reader who types the commands of pages in a fresh folder. Call `leave` in the end. */
 export class PageReader {
-  /** The folder in which the reader begins. */
-  readonly home: string;
   private shell: Shell;
   private readonly terminals: Terminal[] = [];
   /** The terminals whose commands keep running, the newest last. */
@@ -50,21 +51,27 @@ export class PageReader {
   /** The directory of the last cluster that was started, and the ids of the stores that `PROCESSES` stand for. */
   private cluster: { readonly directory: string; storeIds?: readonly number[] } | undefined;
 
+  /** @param home the folder in which the reader runs TypeKV */
   private constructor(
     private readonly root: string,
+    readonly home: string,
     readonly here: CommandsHere,
+    start = home,
   ) {
-    this.home = join(root, 'typekv');
     const variables = Object.entries(withoutNpm()).filter(([name]) => !name.startsWith('TYPEKV_'));
     const PATH = [dirname(process.execPath), process.env['PATH']].join(delimiter);
-    this.shell = { ...Object.fromEntries(variables), PATH, PWD: this.home };
+    this.shell = { ...Object.fromEntries(variables), PATH, PWD: start };
   }
 
-  static async arrive(written: readonly string[] = ['.']): Promise<PageReader> {
+  static async arrive({ written = ['.'], installs }: Partial<Walk> = {}): Promise<PageReader> {
+    if (installs === true) {
+      const course = mkdtempSync(join(tmpdir(), 'typekv course '));
+      return new PageReader(course, join(course, 'teaching'), await CommandsHere.withFreePorts('npx typekv'), course);
+    }
     // Inside of the checkout, a script finds the packages and the settings of TypeScript.
     mkdirSync(join(PROJECT_ROOT, '.cache'), { recursive: true });
-    const here = await CommandsHere.withFreePorts();
-    const reader = new PageReader(mkdtempSync(join(PROJECT_ROOT, '.cache', 'page-')), here);
+    const root = mkdtempSync(join(PROJECT_ROOT, '.cache', 'page-'));
+    const reader = new PageReader(root, join(root, 'typekv'), await CommandsHere.withFreePorts());
     const labs = join(reader.home, 'labs');
     cpSync(join(PROJECT_ROOT, 'labs'), labs, { recursive: true });
     for (const part of written) cpSync(join(PROJECT_ROOT, 'reference', part), join(labs, part), { recursive: true });

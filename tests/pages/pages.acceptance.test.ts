@@ -11,10 +11,10 @@ let reader: PageReader | undefined;
 afterEach(() => reader?.leave());
 
 for (const walk of WALKS) {
-  const { page, sections, written, needs = 'bash' } = walk;
+  const { page, sections, needs = 'bash' } = walk;
   const name = sections === undefined ? page : `${page}#${sections.join(', #')}`;
   needing(needs, spawnSync(needs, ['--version']).error === undefined).test(`a reader can follow ${name}`, async () => {
-    reader = await PageReader.arrive(written);
+    reader = await PageReader.arrive(walk);
     await reader.follow(walk);
   });
 }

@@ -17,9 +17,17 @@ export function writeUnsyncedLab1(project: string): void {
   writeFileSync(file, decodeText(readFileSync(file)).replace('{ sync: true }', '{ sync: false }'));
 }
 
-/** Downloads Ada's lab1 and the roster from Canvas, and puts them beside the checkout. */
+/** Makes the package with `npm pack`. It works in a copy of the checkout, because it writes `dist/`. */
+export async function receivePackage(reader: PageReader): Promise<void> {
+  await reader.type(`
+    mkdir checkout && ln -s "${PROJECT_ROOT}/node_modules" checkout/
+    (cd "${PROJECT_ROOT}" && git ls-files -z --cached --others --exclude-standard | tar --null -cT -) | tar -xC checkout
+    (cd checkout && npm pack --silent --pack-destination ..) && rm -r checkout`);
+}
+
+/** Downloads Ada's lab1 and the roster from Canvas, and puts them beside the reader's folder. */
 export function downloadFromCanvas({ home }: PageReader): void {
-  const lab1 = join(home, 'labs', 'lab1');
+  const lab1 = join(PROJECT_ROOT, 'reference', 'lab1');
   const files = readdirSync(lab1).map((name) => [`my-kv/labs/lab1/${name}`, readFileSync(join(lab1, name))] as const);
   const download = zipSync({ 'lovelaceada_123_4567_my-kv.zip': zipSync(Object.fromEntries(files)) });
   writeFileSync(join(home, '..', 'submissions.zip'), download);

@@ -2,12 +2,17 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
+import { AUTOGRADER_STEPS } from '#cli/checkout';
 import { BUILT } from '#cli/debug/programs';
+import type { PageEdition } from '#cli/docs/edition-page';
+import { SITES } from '#cli/docs/project-site';
 import { guidedStubs } from '#cli/pack/stub-texts';
 import { showProgress } from '#cli/progress/progress';
+import { thisEdition } from '#grader/edition';
 import { GUIDED_STUBS } from '#grader/next/hints-of-part';
-import type { Edition } from '#grader/edition';
+import { htmlBundle } from '#grader/output/html-bundle';
 import { removeFolder } from '#server/system/files';
+import { CLASS_PAGE_SCRIPT } from '#teach/class/overview/client-script';
 import { buildSite } from '#tools/site/build-site';
 import { withCachedGenerators } from '#tools/site/cache/generators';
 import { playgroundAssets } from '#tools/site/playground/playground-assets';
@@ -15,16 +20,32 @@ import { tasksScript } from '#tools/site/playground/task-list';
 import type { Library } from '#tools/site/read-documents';
 
 import { compilePrograms } from './build';
+import { bundleStep } from './bundle-step';
 
 /**
- * Builds what only the npm package has: compiled programs, the pages with the playground, and the guided stubs.
+ * Builds what every edition for students needs: compiled programs, the pages with the playground, and the guided stubs.
  *
  * @param dist the folder, as an absolute path. Its files are replaced.
  */
-export async function buildDist(dist: string, edition: Edition): Promise<void> {
+export async function buildDist(dist: string): Promise<void> {
   removeFolder(dist);
   showProgress('Compiling the programs of the package');
   compilePrograms(dist);
+  await buildPages(join(dist, SITES.students), { kind: 'students', reference: undefined });
+  const { page, worker } = await debuggerPrograms();
+  writeFileSync(join(dist, BUILT.page), page);
+  writeFileSync(join(dist, BUILT.worker), worker);
+  writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs())));
+}
+
+/** Adds the folder `teach/` to `dist`: the pages for instructors, and the scripts that their commands write. */
+export async function buildForInstructors(dist: string): Promise<void> {
+  await buildPages(join(dist, SITES.instructors), { ...thisEdition(), kind: 'instructors' });
+  writeFileSync(join(dist, `${CLASS_PAGE_SCRIPT.name}.js`), htmlBundle(CLASS_PAGE_SCRIPT));
+  for (const step of AUTOGRADER_STEPS) writeFileSync(join(dist, 'teach', `${step}.js`), await bundleStep(step));
+}
+
+async function buildPages(output: string, edition: PageEdition): Promise<void> {
   // The bundler works in another process, so start it now. Its error is reported when its result is needed.
   const programs = playgroundAssets();
   programs.catch(() => undefined);
@@ -32,10 +53,6 @@ export async function buildDist(dist: string, edition: Edition): Promise<void> {
   const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
     new Map([...(await programs), tasksScript(library, await guidedStubs())]);
   await withCachedGenerators((generators) =>
-    buildSite({ output: join(dist, 'site'), edition, playground, generators, progress: showProgress }),
+    buildSite({ output, edition, playground, generators, progress: showProgress }),
   );
-  const { page, worker } = await debuggerPrograms();
-  writeFileSync(join(dist, BUILT.page), page);
-  writeFileSync(join(dist, BUILT.worker), worker);
-  writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs())));
 }

@@ -15,16 +15,12 @@ import { join } from 'node:path';
 
 import { type BuildOptions, buildSync } from 'esbuild';
 
-import { BUNDLE_OPTIONS } from '#harness/report/html/page';
+import { STATUS_PAGE_SCRIPT } from '#cli/cluster/status-page/status-page';
+import { htmlBundle } from '#grader/output/html-bundle';
+import { withLicences } from '#grader/output/licence-notices';
 import { bundleProgram } from '#harness/typescript/bundled-program';
 import { compilerCommand } from '#grader/run/compiler';
 import { treeFiles } from '#server/system/list-files';
-
-/** The scripts of pages, by the names that `htmlBundle` uses. */
-const PAGES = {
-  'report-page': BUNDLE_OPTIONS.entryPoints[0],
-  'status-page': 'browser/status-page/main.ts',
-};
 
 const ROOT = join(__dirname, '..', '..');
 
@@ -65,13 +61,8 @@ export function compilePrograms(output: string): void {
   compileKit(output);
   const client = { entryPoints: [`${CLIENT_MODULE}.ts`], outfile: join(output, 'index.js') };
   buildSync({ ...FOR_NODE, ...client, bundle: true, packages: 'external', external: ['#kit/*'] });
-  writeFileSync(join(output, 'kv.js'), bundleProgram(ROOT, 'cli/kv/main.ts').code);
-  for (const [name, entryPoint] of Object.entries(PAGES))
-    buildSync({
-      ...BUNDLE_OPTIONS,
-      absWorkingDir: ROOT,
-      entryPoints: [entryPoint],
-      write: true,
-      outfile: join(output, `${name}.js`),
-    });
+  const kv = bundleProgram(ROOT, 'cli/kv/main.ts');
+  writeFileSync(join(output, 'kv.js'), withLicences(kv.code, kv.inputs));
+  writeFileSync(join(output, 'report-page.js'), htmlBundle());
+  writeFileSync(join(output, 'status-page.js'), htmlBundle(STATUS_PAGE_SCRIPT));
 }

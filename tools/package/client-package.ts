@@ -8,6 +8,7 @@ import { dirname, join, posix } from 'node:path';
 import { buildSync } from 'esbuild';
 
 import { runNpm } from '#cli/package-manager';
+import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
@@ -42,7 +43,8 @@ export function packClient(destination: string): string {
   const [folder, allTypes] = [join(temporary, 'package'), join(temporary, 'types')];
   try {
     const manifest = clientManifest();
-    copyLicenses(bundleClient(join(folder, 'index.js')), folder);
+    copyFiles(join(PROJECT_ROOT, 'LICENSE'), join(folder, 'LICENSE'));
+    writeFileSync(join(folder, 'index.js'), bundleClient());
     writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
     writeTypes(allTypes);
     copyTypes(allTypes, join(folder, 'types'));
@@ -56,27 +58,16 @@ export function packClient(destination: string): string {
   }
 }
 
-/** @returns the folders of the packages whose code is in the bundle */
-function bundleClient(outfile: string): ReadonlySet<string> {
-  const { metafile } = buildSync({
+function bundleClient(): string {
+  const { outputFiles, metafile } = buildSync({
     ...FOR_NODE,
     entryPoints: [`${CLIENT_MODULE}.ts`],
-    outfile,
     bundle: true,
     external: [PROTOBUF, PROTO_LOADER],
+    write: false,
     metafile: true,
   });
-  return new Set(
-    Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []),
-  );
-}
-
-/** Copies the licence of TypeKV, and those of the bundled packages. */
-function copyLicenses(bundled: ReadonlySet<string>, target: string): void {
-  copyFiles(join(PROJECT_ROOT, 'LICENSE'), join(target, 'LICENSE'));
-  mkdirSync(join(target, 'licenses'));
-  for (const folder of bundled)
-    copyFiles(join(PROJECT_ROOT, folder, 'LICENSE'), join(target, 'licenses', `${posix.basename(folder)}.txt`));
+  return withLicences(outputFiles[0]!.text, Object.keys(metafile.inputs));
 }
 
 function clientManifest(): Manifest & Readonly<Record<string, unknown>> {

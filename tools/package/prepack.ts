@@ -1,9 +1,9 @@
 /** Builds `dist/` in the checkout, for a package that npm or pnpm makes from it. */
 import { join } from 'node:path';
 
-import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 
-import { buildDist } from './build-dist';
+import { buildDist, buildForInstructors } from './build-dist';
 
-void buildDist(join(PROJECT_ROOT, 'dist'), { ...thisEdition(), isCheckout: false });
+const dist = join(PROJECT_ROOT, 'dist');
+void buildDist(dist).then(() => buildForInstructors(dist));

@@ -2,10 +2,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
-import { NAVIGATION, type NavigationGroup, PACKAGE_NAVIGATION } from '#cli/docs/navigation';
+import type { PageEdition } from '#cli/docs/edition-page';
+import { type NavigationGroup, navigationOf } from '#cli/docs/navigation';
 import { addToSite, checkWritable, writeSite } from '#cli/docs/write-site';
 import type { FirstPage } from '#cli/checkout';
-import { type Edition, thisEdition } from '#grader/edition';
+import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { BrokenDocs } from './broken-docs';
@@ -32,7 +33,7 @@ export interface BuildOptions {
    * The edition of TypeKV that the pages describe, such as the one without solutions. Default: the edition that
    * is running.
    */
-  readonly edition?: Edition;
+  readonly edition?: PageEdition;
   /**
    * Makes the files that the page of the playground loads, by their paths in the site. Default: the site has no
    * playground.
@@ -96,7 +97,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
 
 async function readSite(options: BuildOptions, highlight: Highlighter): Promise<Site> {
   const { root = PROJECT_ROOT, edition = thisEdition(), generators = UNCACHED, playground, progress } = options;
-  const { navigation = edition.isCheckout ? NAVIGATION : PACKAGE_NAVIGATION } = options;
+  const { navigation = navigationOf(edition.kind) } = options;
   const library = await readDocuments({ root, navigation, highlight, edition, generators });
   const sidebar = sidebarOf(library.published, navigation);
   const pages = pageRenderers(library, sidebar, root, edition);

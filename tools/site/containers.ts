@@ -1,6 +1,5 @@
 import container from 'markdown-it-container';
-import { pageFor } from '#cli/docs/edition-page';
-import type { Edition } from '#grader/edition';
+import { type PageEdition, pageFor } from '#cli/docs/edition-page';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { RENAMED_EXPORTS } from '#releases/first-release';
 import type { Generators } from './cache/generators';
@@ -25,7 +24,7 @@ import type { Markdown, Token } from './markdown-types';
  * - `renamed-exports` becomes a table of the names that exports had in the first release.
  * - `metrics` and `sql-…` become the tables of `database-tables.ts`.
  */
-export function addContainers(markdown: Markdown, edition: Edition, generators: Generators): void {
+export function addContainers(markdown: Markdown, edition: PageEdition, generators: Generators): void {
   add(markdown, 'note', 'Note', (title) => [
     `<aside class="box note"><p class="box-title">${title}</p>\n`,
     '</aside>\n',

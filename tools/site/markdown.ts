@@ -1,5 +1,6 @@
 import MarkdownIt from 'markdown-it';
 
+import type { PageEdition } from '#cli/docs/edition-page';
 import { thisEdition } from '#grader/edition';
 import { slug } from '#grader/next/slug';
 import { escapeMarkup } from '#harness/story/html/escape';
@@ -41,7 +42,7 @@ export async function codeHighlighter(generators: Generators): Promise<Highlight
 /** The Markdown of the course's pages. Raw HTML is shown as text; pages use containers instead. */
 export async function makeMarkdown(
   highlight: Highlighter,
-  edition = thisEdition(),
+  edition: PageEdition = thisEdition(),
   generators = UNCACHED,
 ): Promise<Markdown> {
   // Use a dynamic import, because the package's type declarations describe an ES module.

@@ -1,9 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { pageFor } from '#cli/docs/edition-page';
+import { type PageEdition, pageFor } from '#cli/docs/edition-page';
 import { CHECKED_ONLY, type NavigationGroup } from '#cli/docs/navigation';
-import type { Edition } from '#grader/edition';
 import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
 
@@ -37,7 +36,7 @@ export interface ReadOptions {
   readonly root: string;
   readonly navigation: readonly NavigationGroup[];
   readonly highlight: Highlighter;
-  readonly edition: Edition;
+  readonly edition: PageEdition;
   readonly generators?: Generators;
 }
 
@@ -45,7 +44,7 @@ export async function readDocuments(options: ReadOptions): Promise<Library> {
   const { root, navigation, highlight, edition, generators = UNCACHED } = options;
   const markdown = await makeMarkdown(highlight, edition, generators);
   const found = findDocuments(root, navigation, edition);
-  const alsoChecked = CHECKED_ONLY.filter((file) => edition.isCheckout && existsSync(join(root, file)));
+  const alsoChecked = CHECKED_ONLY.filter((file) => edition.kind === 'checkout' && existsSync(join(root, file)));
   const read = (file: string): Document =>
     parseDocument(markdown, file, pageFor(edition, decodeText(readFileSync(join(root, file)))));
   const published = found.published.map(read);
@@ -53,7 +52,7 @@ export async function readDocuments(options: ReadOptions): Promise<Library> {
   const documents = new Map(all.map((document) => [document.file, document]));
   const links = all.map((document) => resolveLinks(document, { root, documents, published: new Set(found.published) }));
   const moves = readMoves(root);
-  const isComplete = edition.isCheckout && edition.reference.size > 0;
+  const isComplete = edition.kind === 'checkout' && edition.reference?.size !== 0;
   return {
     markdown,
     generators,
@@ -81,11 +80,11 @@ interface FoundDocuments {
  * Finds the files that the navigation lists. It reports a missing file as a problem, and in a checkout also a page that
  * the navigation omits.
  */
-function findDocuments(root: string, navigation: readonly NavigationGroup[], { isCheckout }: Edition): FoundDocuments {
+function findDocuments(root: string, navigation: readonly NavigationGroup[], { kind }: PageEdition): FoundDocuments {
   const named = navigation.flatMap(({ files }) => files);
   const missing = named.filter((file) => !existsSync(join(root, file)));
   const forgotten = treeFiles(root, 'docs').filter(
-    (file) => isCheckout && file.endsWith('.md') && !named.includes(file),
+    (file) => kind === 'checkout' && file.endsWith('.md') && !named.includes(file),
   );
   const problem = (file: string, message: string): Problem => ({ file, line: 1, message });
   return {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 
+import type { PageEdition } from '#cli/docs/edition-page';
 import { outputPath, sourcePath } from '#cli/docs/output-path';
 import { OWN_FILE } from '#cli/docs/project-site';
-import type { Edition } from '#grader/edition';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
@@ -21,7 +21,7 @@ export function pageRenderers(
   library: Library,
   sidebar: readonly SidebarGroup[],
   root: string,
-  edition: Edition,
+  edition: PageEdition,
 ): Map<string, () => string> {
   const { markdown, published, sources, moves } = library;
   const links = published.map(linkTo);
@@ -36,7 +36,7 @@ export function pageRenderers(
   const renderSource = (file: string): string => {
     // In a student's project, the files of labs/ are the student's own. Leave a placeholder, which `npx typekv docs`
     // fills in when it runs in that project.
-    const code = !edition.isCheckout && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
+    const code = edition.kind === 'students' && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
     const body = `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`;
     return pageTemplate({ page: sourcePath(file), title: file, body, headings: [], sidebar, wide: true });
   };

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { withLicences } from '#grader/output/licence-notices';
 import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/look/frame';
 import { decodeText } from '#kit/decode-text';
 
@@ -12,18 +13,16 @@ export function siteAssets(): Map<string, string> {
   const own = OWN_ASSETS.map(
     (name) => [`assets/${name}`, decodeText(readFileSync(join(__dirname, 'assets', name)))] as const,
   );
-  return new Map([...own, ['assets/look.css', FRAME_STYLE], ['assets/look.js', HEAD_SCRIPT], ...miniSearch()]);
+  return new Map([
+    ...own,
+    ['assets/look.css', FRAME_STYLE],
+    ['assets/look.js', HEAD_SCRIPT],
+    ['assets/minisearch.js', miniSearch()],
+  ]);
 }
 
-/** The search library as a plain script, with its licence. */
-function miniSearch(): (readonly [string, string])[] {
-  const home = join(dirname(require.resolve('minisearch')), '..', '..');
-  const script = decodeText(readFileSync(join(home, 'dist', 'umd', 'index.js'))).replace(
-    /\n\/\/# sourceMappingURL=.*\s*$/,
-    '\n',
-  );
-  return [
-    ['assets/minisearch.js', script],
-    ['assets/minisearch.LICENSE.txt', decodeText(readFileSync(join(home, 'LICENSE.txt')))],
-  ];
+/** The search library as a plain script. */
+function miniSearch(): string {
+  const file = join(dirname(require.resolve('minisearch')), '..', 'umd', 'index.js');
+  return withLicences(decodeText(readFileSync(file)).replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n'), [file]);
 }

@@ -12,7 +12,7 @@ import type { SampleLoad } from './sample-load';
 import type { StoreFaults } from './store-faults';
 import { StoreWatch } from './store-watch';
 
-const SCRIPT = {
+export const STATUS_PAGE_SCRIPT = {
   name: 'status-page',
   entryPoint: 'browser/status-page/main.ts',
 };
@@ -37,7 +37,7 @@ const PAGE_FILES: PublicFiles = {
   '/': () => ({ type: 'text/html; charset=utf-8', content: PAGE }),
   '/style.css': () => ({ type: 'text/css; charset=utf-8', content: STYLE }),
   '/look.js': () => ({ type: 'text/javascript; charset=utf-8', content: HEAD_SCRIPT }),
-  '/script.js': () => ({ type: 'text/javascript; charset=utf-8', content: htmlBundle(SCRIPT) }),
+  '/script.js': () => ({ type: 'text/javascript; charset=utf-8', content: htmlBundle(STATUS_PAGE_SCRIPT) }),
   '/icon.svg': () => ({ type: 'image/svg+xml', content: LOGO_FILE }),
 };
 

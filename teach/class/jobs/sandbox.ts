@@ -3,10 +3,13 @@ import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, normalize } from 'node:path';
 
 import { type System, THIS_SYSTEM } from '#server/system/system';
-import { PROJECT_ROOT } from '#grader/root';
+import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { FIRST_RELEASE_TYPES } from '#releases/first-release';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { isBelow } from '#server/system/paths';
+
+import { packageFolders } from './package-folders';
 
 /** Starts a program so that it can access only its own folder. */
 export interface Sandbox {
@@ -83,9 +86,10 @@ function bubblewrap(): Sandbox {
     ...Object.entries({ ...programEnvironment(), HOME: '/tmp' }).flatMap((variable) => ['--setenv', ...variable]),
     ...['--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp'],
     ...SYSTEM.flatMap(readOnly),
-    // Hide a checkout that is inside a folder of the system.
+    // Hide a TypeKV that is inside a folder of the system.
     ...(isOfSystem(PROJECT_ROOT) ? ['--tmpfs', PROJECT_ROOT] : []),
     ...[...node, ...OWN.map((path) => join(PROJECT_ROOT, path))].flatMap(readOnly),
+    ...(IS_INSTALLED ? hoistedPackages() : []),
   ];
   return {
     wrap: (folder, words, assumed = []) => [
@@ -95,6 +99,19 @@ function bubblewrap(): Sandbox {
       ...words,
     ],
   };
+}
+
+/**
+ * The arguments that show the packages which an installed TypeKV has outside of its own folder. Their common folder
+ * `node_modules` must stay hidden, because it also has TypeKV with the reference.
+ */
+function hoistedPackages(): readonly string[] {
+  const folders = [...packageFolders(PROJECT_ROOT)].filter(([found]) => !isBelow(PROJECT_ROOT, found));
+  const links = folders.filter(([found, real]) => found !== real);
+  return [
+    ...[...new Set(folders.map(([, real]) => real))].flatMap(readOnly),
+    ...links.flatMap(([found, real]) => ['--symlink', real, found]),
+  ];
 }
 
 /**

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { bundleAll } from '#browser/build/bundle';
 import { DEBUGGER_ENTRY_POINTS } from '#browser/build/debugger-programs';
 import { PLAYGROUND_FOLDER as FOLDER } from '#cli/docs/playground-data';
+import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
@@ -28,7 +29,7 @@ export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
       'browser/playground/report/main.ts',
       'browser/playground/types/worker.ts',
       'browser/playground/page/free-play.ts',
-    ]).then((bundles) => bundles.map(({ code }) => code)),
+    ]).then((bundles) => bundles.map(({ code, inputs }) => withLicences(code, inputs))),
     // The playground needs the debugger, too. It has mostly the same files, so this build puts it into the cache.
     bundleAll(['browser/playground/program/program.ts', ...DEBUGGER_ENTRY_POINTS]),
   ]);

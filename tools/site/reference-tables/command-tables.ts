@@ -4,7 +4,7 @@
  */
 import type { Argument, Command, Option } from 'commander';
 
-import { commandsIn, loadCommand } from '#cli/commands';
+import { commandsIn, kindWith, loadCommand } from '#cli/commands';
 import { describeForPages } from '#cli/options';
 import { makeProgram } from '#cli/program';
 import { escapeMarkup } from '#harness/story/html/escape';
@@ -19,15 +19,18 @@ function allCommands(): readonly Command[] {
   return program.commands;
 }
 
-function isInProject(name: string): boolean {
-  return Object.hasOwn(commandsIn('project'), name);
+/** The condition for the editions that have one of these commands. `undefined` if all editions do. */
+function conditionFor(names: readonly string[]): string | undefined {
+  const kinds = names.map(kindWith);
+  if (kinds.includes('students')) return undefined;
+  return kinds.includes('instructors') ? 'instructors' : 'checkout';
 }
 
 /** All commands. Each links to the heading with its name. */
 export function commandsTable(): string {
   const rows = Object.entries(commandsIn('checkout')).map(([name, description]) => [
     cell(`<a href="#${name}"><code>${name}</code></a>`),
-    meaningCell(description, isInProject(name) ? undefined : 'checkout'),
+    meaningCell(description, conditionFor([name])),
   ]);
   return htmlTable({ label: 'Commands', columns: ['Command', 'What it does'], rows });
 }
@@ -54,7 +57,7 @@ export function optionsTable([name = '']: readonly string[]): string {
 export function sharedOptionsTable(): string {
   const shared = allCommands().flatMap(({ options }) => options.filter(isShared));
   const rows = [...new Map(shared.map((option) => [definitionOf(option), option])).values()].map((option) =>
-    optionRow(option, commandsWith(option).some(isInProject) ? undefined : 'checkout'),
+    optionRow(option, conditionFor(commandsWith(option))),
   );
   return htmlTable({ label: 'Shared options', columns: ['Option', 'Meaning'], rows });
 }

@@ -27,7 +27,7 @@ test('an edition shows only its own options and defaults', () => {
   const tables = optionsTable(['soak']) + optionsTable(['sql']) + sharedOptionsTable();
   const notInEdition = /--queue|--assume|--assignment|default: reference/g;
   expect(new Set(tables.match(notInEdition)).size).toBe(3);
-  expect(pageFor({ isCheckout: false, reference: new Set() }, tables).match(notInEdition)).toBeNull();
+  expect(pageFor({ kind: 'students', reference: new Set() }, tables).match(notInEdition)).toBeNull();
 });
 
 test('a format has the fields of nested, inherited and imported types', () => {

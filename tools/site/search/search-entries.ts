@@ -1,3 +1,4 @@
+import { withReference } from '#cli/docs/edition-page';
 import { outputPath } from '#cli/docs/output-path';
 import { PARTS } from '#kit/parts';
 
@@ -49,7 +50,8 @@ function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
       address: level === 1 ? outputPath(file) : `${outputPath(file)}#${anchor}`,
       page: title,
       section: text,
-      text: texts.join(' ').replace(/\s+/g, ' '),
+      // All editions for students share one index, so it has only the passages that need no reference.
+      text: withReference(new Set(), texts.join(' ')).replace(/\s+/g, ' '),
       subjects: level === 1 ? parts.map((part) => part.title) : [],
       bold: parts.length > 0 ? body.flatMap(boldTerms) : [],
       weight: weightOf(file, above),

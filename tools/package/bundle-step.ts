@@ -2,6 +2,8 @@ import { join } from 'node:path';
 
 import { type Plugin, build } from 'esbuild';
 
+import type { AutograderStep } from '#cli/checkout';
+import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 
 /** In the autograder, the folder of TypeKV is the installed package beside the program. */
@@ -14,9 +16,9 @@ const INSTALLED_ROOT: Plugin = {
   },
 };
 
-/** Bundles a step of the autograder into one file, because the package has neither `teach/` nor its libraries. */
-export async function bundleStep(step: 'read-submission' | 'apply-course'): Promise<Uint8Array> {
-  const { outputFiles } = await build({
+/** Bundles a step of the autograder into one file, because its edition has neither `teach/` nor its libraries. */
+export async function bundleStep(step: AutograderStep): Promise<Uint8Array> {
+  const { outputFiles, metafile } = await build({
     entryPoints: [join(PROJECT_ROOT, 'teach', 'gradescope', `${step}.ts`)],
     absWorkingDir: PROJECT_ROOT,
     bundle: true,
@@ -24,7 +26,8 @@ export async function bundleStep(step: 'read-submission' | 'apply-course'): Prom
     target: 'node20',
     minifyWhitespace: true,
     write: false,
+    metafile: true,
     plugins: [INSTALLED_ROOT],
   });
-  return outputFiles[0]!.contents;
+  return Buffer.from(withLicences(outputFiles[0]!.text, Object.keys(metafile.inputs)));
 }

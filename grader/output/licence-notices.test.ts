@@ -1,0 +1,20 @@
+import { withLicences } from './licence-notices';
+
+test('a script gets the licence of each of its packages once, as a comment', () => {
+  const inputs = ['kit/bytes.ts', 'node_modules/d3-zoom/src/zoom.js', 'node_modules/d3-zoom/src/event.js'];
+  const script = withLicences('run();', [...inputs, 'node_modules/@codemirror/view/dist/index.js']);
+  expect(script.match(/^Licence of .*/gm)).toEqual(['Licence of @codemirror/view:', 'Licence of d3-zoom:']);
+  expect(script).toMatch(/Copyright .*Mike Bostock/);
+  expect(script.replace(/\/\*[^]*?\*\//, '').trim()).toBe('run();');
+});
+
+test.each([
+  ['esrecurse/esrecurse.js', /Copyright .*Yusuke Suzuki[^]*SUCH DAMAGE/],
+  ['@bufbuild/protobuf/dist/cjs/wire/varint.js', /Copyright .*Google[^]*SUCH DAMAGE/],
+])('%s has no licence file, so its own comment is used', (file, notice) => {
+  expect(withLicences('', [`node_modules/${file}`])).toMatch(notice);
+});
+
+test('a package whose licence is not found cannot be bundled', () => {
+  expect(() => withLicences('', ['node_modules/esrecurse/package.json'])).toThrow('no licence of');
+});

@@ -1,0 +1,53 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { assert } from '#kit/assert';
+import { decodeText } from '#kit/decode-text';
+import { listNames } from '#server/system/list-files';
+import { withSlashes } from '#server/system/paths';
+
+/** Matches the folder of the package to which a file belongs. */
+const PACKAGE = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
+
+const NOTICE_FILE = /^(?:licen[cs]e|notice)(?:\.md|\.txt)?$/i;
+
+/** Matches a block comment or a run of line comments that begins with a copyright. */
+const COPYRIGHT_COMMENT = /(?<=\/\*\s*)Copyright [^]*?(?=\s*\*\/)|^\/\/ Copyright .*(?:\n\/\/.*)*/m;
+
+/**
+ * Appends a comment with the licences of the packages whose code a script contains, because these licences require
+ * that. The comment stays with the code if the script becomes a part of a report or of a page.
+ *
+ * @param inputs the files that the script was made of, as esbuild's metafile lists them
+ */
+export function withLicences(script: string, inputs: readonly string[]): string {
+  const paths = inputs.map((path) => withSlashes(path)).sort();
+  const namesByNotice = new Map<string, readonly string[]>();
+  for (const folder of new Set(paths.flatMap((path) => PACKAGE.exec(path) ?? []))) {
+    const notice = noticeOf(
+      folder,
+      paths.filter((path) => path.startsWith(`${folder}/`)),
+    );
+    const name = folder.replace(/^.*node_modules\//, '');
+    namesByNotice.set(notice, [...(namesByNotice.get(notice) ?? []), name]);
+  }
+  if (namesByNotice.size === 0) return script;
+  const sections = [...namesByNotice].map(([notice, names]) => `Licence of ${names.join(', ')}:\n\n${notice}`);
+  return `${script}\n/*!\n${sections.join('\n\n').replaceAll('*/', '* /')}\n*/\n`;
+}
+
+/** A package without a licence file has its licence in a comment of each source file. */
+function noticeOf(folder: string, sources: readonly string[]): string {
+  const files = listNames(resolve(PROJECT_ROOT, folder)).filter((name) => NOTICE_FILE.test(name));
+  const notices =
+    files.length > 0
+      ? files.map((name) => read(`${folder}/${name}`).trim())
+      : sources.flatMap((path) => COPYRIGHT_COMMENT.exec(read(path)) ?? []);
+  assert(notices.length > 0, `no licence of ${folder} was found, so its code cannot be bundled`);
+  return [...new Set(notices)].join('\n\n');
+}
+
+function read(path: string): string {
+  return decodeText(readFileSync(resolve(PROJECT_ROOT, path)));
+}
