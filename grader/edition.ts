@@ -5,8 +5,8 @@ import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { PART_FOLDERS, partsNamed } from '#kit/parts';
 
 /**
- * Each kind has the commands and pages of the one before it, and adds its own: the file that `pack` writes for students,
- * the npm package for instructors, and a git checkout for contributors.
+ * Each kind has the commands and pages of the one before it, and adds its own: the file that `pack` writes for
+ * students, the npm package for instructors, and a git checkout for contributors.
  */
 export type EditionKind = 'students' | 'instructors' | 'checkout';
 

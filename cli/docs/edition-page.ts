@@ -50,6 +50,23 @@ export function withReference(reference: ReadonlySet<string>, text: string): str
   return withPassages(OPEN_PASSAGE, { kind: 'students', reference }, text);
 }
 
+/** Renders each alternative of a text separately, for a renderer whose tags would overlap with an open passage. */
+export function renderAlternatives(text: string, render: (text: string) => string): string {
+  const [match] = text.matchAll(OPEN_PASSAGE);
+  if (match === undefined) return render(text);
+  const [passage, condition, ifTrue, ifFalse] = match;
+  const renderWith = (chosen: string): string =>
+    renderAlternatives(
+      text.replace(passage, () => chosen),
+      render,
+    );
+  return openPassage(condition!, renderWith(ifTrue!), renderWith(ifFalse!));
+}
+
+function openPassage(condition: string, ifTrue: string, ifFalse: string): string {
+  return `⟦if ${condition}⟧${ifTrue}⟦else⟧${ifFalse}⟦end⟧`;
+}
+
 function withPassages(pattern: RegExp, edition: PageEdition, page: string): string {
   const text = page.replace(
     pattern,
@@ -65,7 +82,7 @@ function choose(edition: PageEdition, condition: string, ifTrue: string, ifFalse
   const [name, parts] = condition.split(' ');
   if (name === 'checkout' || name === 'instructors') return includesKind(kind, name) ? ifTrue : ifFalse;
   if (name !== 'reference') return undefined;
-  if (reference === undefined) return `⟦if ${condition}⟧${ifTrue}⟦else⟧${ifFalse}⟦end⟧`;
+  if (reference === undefined) return openPassage(condition, ifTrue, ifFalse);
   const holds = parts === undefined ? reference.size > 0 : hasReferenceOf(parts.split(','), { kind, reference });
   return holds ? ifTrue : ifFalse;
 }

@@ -115,6 +115,7 @@ export const NOT_FOR_STUDENTS = [
   'bullmq',
   'csv-parse',
   'csv-stringify',
+  'fflate',
   'grpc-tools',
   'ioredis',
   'luxon',

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { commandsIn } from '#cli/commands';
-import { pageFor } from '#cli/docs/edition-page';
+import { type PageEdition, pageFor, withReference } from '#cli/docs/edition-page';
 import { DOCUMENTS, navigationOf } from '#cli/docs/navigation';
 import { makeProgram } from '#cli/program';
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
@@ -11,6 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
 import { PART_FOLDERS } from '#kit/parts';
 import { buildSite } from '#tools/site/build-site';
+import { readDocuments } from '#tools/site/read-documents';
 import { sampleCourse } from '#teach/own-tests/testing/sample-course';
 
 const { scripts } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
@@ -81,6 +82,16 @@ test('npm scripts are mentioned without options, except to explain that npm take
   expect(ours.map(({ text }) => text).filter((text) => text.includes(' --'))).toEqual(['npm run grade lab1 --seed 7']);
 });
 
+/** The HTML of the pages for students, without highlighting. */
+async function renderedPages(edition: PageEdition): Promise<string[]> {
+  const options = { root: PROJECT_ROOT, navigation: navigationOf(edition.kind), highlight: () => undefined, edition };
+  const { markdown, published } = await readDocuments(options);
+  return published.map(({ tokens }) => markdown.renderer.render(tokens, markdown.options, {}));
+}
+
+let open: Promise<string[]> | undefined;
+const openPages = (): Promise<string[]> => (open ??= renderedPages({ kind: 'students', reference: undefined }));
+
 describe.each([
   ['no reference', []],
   ['the reference of lab1 and lab2a', ['lab1', 'lab2a']],
@@ -112,6 +123,11 @@ describe.each([
       ) ||
       (line.includes('--solution reference') && !hasReferenceOf(CLUSTER_LABS, edition));
     expect(lines.filter(isRefused)).toEqual([]);
+  });
+
+  test('are the same whether the passages about the reference are chosen before or after rendering', async () => {
+    const late = (await openPages()).map((page) => withReference(edition.reference, page));
+    expect(late).toEqual(await renderedPages(edition));
   });
 
   test('have no broken link, and no comment that is left over', async () => {

@@ -213,6 +213,20 @@ test('every name of the kit in the stubs has its source and its types in the pac
   expect(opened.filter((file) => !existsSync(join(home, file)))).toEqual([]);
 });
 
+test.each([
+  ['kv.js', 'commander'],
+  ['report-page.js', 'd3-zoom'],
+  ['debugger-worker.js', 'sucrase'],
+  ['site/assets/playground/page.js', '@codemirror/view'],
+  ['teach/read-submission.js', 'yauzl'],
+])('the bundle %s has the licence of %s', (file, name) => {
+  expect(
+    readFileSync(join(home, 'dist', file), 'utf8')
+      .match(/^Licence of .*/gm)
+      ?.join(),
+  ).toContain(name);
+});
+
 test('pack refuses a test that imports a file which only a checkout has', async () => {
   program.write('course/course.yml', sampleCourse()['course.yml']!.replace(/.*hidden: true.*/, ''));
   const source = `import '#harness/scenario/testing/stepped-stores';\n${testSource('own')}`;

@@ -24,7 +24,7 @@ export interface Walk {
   readonly needs?: string;
   /** The folders of `labs/` that the reader has written, such as `lab2a`. The others have stubs. Default: all. */
   readonly written?: readonly string[];
-  /** The page installs TypeKV into the folder `teaching`. So the reader begins outside of the checkout, with no files. */
+  /** The page installs TypeKV into the folder `teaching`. So the reader begins outside of the checkout. */
   readonly installs?: boolean;
   /** The commands that are not run, by their beginning, each with the reason. */
   readonly skipped?: Readonly<Record<string, string>>;

@@ -34,10 +34,7 @@ ruleTester.run('layout', rules.layout, {
     allowed('kit/engines/mem-tree.test.ts', `import { version } from '../../package.json';`),
     allowed('tools/stubs/main.ts', `import '#harness/simulation/simulation';`),
     allowed('cli/main.ts', `import '#grader/runner'; import '#server/connect';`),
-    allowed(
-      'teach/class.ts',
-      `import '#cli/options'; import '#tools/stubs/main'; import '#harness/simulation/simulation';`,
-    ),
+    allowed('teach/class.ts', `import '#cli/options'; import '#harness/simulation/simulation';`),
     allowed('typekv', `require('./grader/main'); require('#tools/stubs/main');`),
     allowed('jest.config.js', `require('./tools/lint');`),
     allowed('kit/a.ts', `const name = './x'; void import(name);`),
@@ -59,7 +56,7 @@ ruleTester.run('layout', rules.layout, {
     refused('harness/simulation.ts', `await import('#tools/stubs/main');`, /^harness must not import tools/),
     refused('harness/simulation.test.ts', `import '#grader/catalogue';`, /^harness must not import grader/),
     refused('grader/runner.ts', `import page = require('#browser/page');`, /^grader must not import browser/),
-    refused('tools/stubs/main.ts', `const grade = require('#teach/class');`, /^tools must not import teach/),
+    refused('teach/class.ts', `const stubs = require('#tools/stubs/main');`, /^teach must not import tools/),
     refused('tools/lint/layout.js', `jest.mock('#tests/cli');`, /^tools must not import tests/),
     refused('labs/lab1/a.ts', `import '#harness/simulation/simulation';`, /^labs\/lab1 must not import harness/),
     refused(

@@ -1,3 +1,4 @@
+import { renderAlternatives } from '#cli/docs/edition-page';
 import { commandLine, copyButton } from '#harness/look/copy-button';
 import { escapeMarkup } from '#harness/story/html/escape';
 import type { Markdown } from '#tools/site/markdown-types';
@@ -23,7 +24,7 @@ export function addCopyButtons({ renderer }: Markdown): void {
 function terminal(session: string): string {
   // `split` puts the matches of the pattern's group at the odd indexes.
   const rows = session.split(COMMAND).map((text, i) => {
-    if (i % 2 === 1) return commandLine(escapeMarkup(text));
+    if (i % 2 === 1) return renderAlternatives(text, (command) => commandLine(escapeMarkup(command)));
     return text.trim() === '' ? '' : `<pre tabindex="0"><samp>${escapeMarkup(text.trimEnd())}</samp></pre>`;
   });
   return `<div class="terminal dark-theme">${rows.join('')}</div>\n`;
