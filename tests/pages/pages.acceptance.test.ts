@@ -6,15 +6,22 @@ import { needing } from '#harness/testing/missing-programs';
 import { WALKS } from './followed-pages';
 import { PageReader } from './page-reader';
 
+/** The timeout for a page that installs TypeKV. Its test also builds the package, and packs three editions. */
+const INSTALLATION_MS = 900_000;
+
 let reader: PageReader | undefined;
 
 afterEach(() => reader?.leave());
 
 for (const walk of WALKS) {
-  const { page, sections, needs = 'bash' } = walk;
+  const { page, sections, installs, needs = 'bash' } = walk;
   const name = sections === undefined ? page : `${page}#${sections.join(', #')}`;
-  needing(needs, spawnSync(needs, ['--version']).error === undefined).test(`a reader can follow ${name}`, async () => {
-    reader = await PageReader.arrive(walk);
-    await reader.follow(walk);
-  });
+  needing(needs, spawnSync(needs, ['--version']).error === undefined).test(
+    `a reader can follow ${name}`,
+    async () => {
+      reader = await PageReader.arrive(walk);
+      await reader.follow(walk);
+    },
+    installs === true ? INSTALLATION_MS : undefined,
+  );
 }

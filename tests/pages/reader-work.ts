@@ -8,6 +8,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { sampleCourse } from '#teach/own-tests/testing/sample-course';
 
+import { UserFolder } from '../cli/testing/user-folder';
 import type { PageReader } from './page-reader';
 
 /** Writes lab1, except that its storage does not sync. */
@@ -18,11 +19,13 @@ export function writeUnsyncedLab1(project: string): void {
 }
 
 /** Makes the package with `npm pack`. It works in a copy of the checkout, because it writes `dist/`. */
-export async function receivePackage(reader: PageReader): Promise<void> {
-  await reader.type(`
+export async function receivePackage({ home }: PageReader): Promise<void> {
+  await new UserFolder(join(home, '..')).output(`
+    set -e
     mkdir checkout && ln -s "${PROJECT_ROOT}/node_modules" checkout/
     (cd "${PROJECT_ROOT}" && git ls-files -z --cached --others --exclude-standard | tar --null -cT -) | tar -xC checkout
-    (cd checkout && npm pack --silent --pack-destination ..) && rm -r checkout`);
+    (cd checkout && npm pack --pack-destination ..)
+    rm -r checkout`);
 }
 
 /** Downloads Ada's lab1 and the roster from Canvas, and puts them beside the reader's folder. */
