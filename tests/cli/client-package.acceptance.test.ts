@@ -2,7 +2,7 @@
  * Goal: the package `typekv-client` is all that a program needs. Method: install it alone in an empty project, and run
  * the documented examples against a real cluster.
  */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 

@@ -133,3 +133,12 @@ test('class counts public and hidden tests, and gives students no source or comm
     stdout_visibility: 'after_published',
   });
 });
+
+test('pack refuses a test that imports a file which only a checkout has', async () => {
+  const source = `import '#server/grpc/testing/without-waiting';\n${testSource('own')}`;
+  const file = writeCourse(join(folder, 'helpers'), { ...sampleCourse(), 'tests/large-value.ts': source });
+  expect(await runTypekv('pack', '--course', file, '--out', join(folder, 'own.tgz'))).toMatchObject({
+    status: EXIT.usage,
+    stderr: expect.stringContaining('it is not available wherever tests run') as string,
+  });
+});

@@ -22,7 +22,6 @@ import { unzipSync } from 'fflate';
 import { EXIT } from '#cli/exit-codes';
 import { gradescopePolicy } from '#teach/course/gradescope-policy';
 import { DUE, LATE, assignmentWith } from '#teach/course/testing/sample-assignment';
-import { sampleCourse, testSource } from '#teach/own-tests/testing/sample-course';
 import { PROJECT_ROOT } from '#grader/root';
 import { freePorts } from '#server/supervisor/free-ports';
 
@@ -225,16 +224,6 @@ test.each([
       .match(/^Licence of .*/gm)
       ?.join(),
   ).toContain(name);
-});
-
-test('pack refuses a test that imports a file which only a checkout has', async () => {
-  program.write('course/course.yml', sampleCourse()['course.yml']!.replace(/.*hidden: true.*/, ''));
-  const source = `import '#harness/scenario/testing/stepped-stores';\n${testSource('own')}`;
-  program.write('course/tests/large-value.ts', source);
-  expect(await program.run(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out own.tgz`)).toMatchObject({
-    status: EXIT.usage,
-    stderr: expect.stringContaining('it is not available wherever tests run') as string,
-  });
 });
 
 test('the package has no tests, no mutants, and no commands for work on TypeKV itself', async () => {
