@@ -33,7 +33,7 @@ const program = temporary.folder('program');
 const home = join(program.path, 'node_modules', 'typekv');
 
 /** The timeout of the installation, in which npm installs all tools of the checkout and builds the package. */
-const INSTALLATION_MS = 900_000;
+jest.setTimeout(900_000);
 
 beforeAll(async () => {
   const git = `git --git-dir=typekv.git --work-tree="${PROJECT_ROOT}" -c user.name=Test -c user.email=test@example.com`;
@@ -45,7 +45,7 @@ beforeAll(async () => {
     `npm install --prefer-offline --no-audit --allow-git=root "git+file://${temporary.path}/typekv.git"`,
   );
   await program.output(`npx typekv cluster --detach --solution reference --base-port ${await freePorts(3)}`);
-}, INSTALLATION_MS);
+});
 
 afterAll(async () => {
   await program.run('npx typekv cluster stop');

@@ -6,6 +6,8 @@ import { needing } from '#harness/testing/missing-programs';
 import { WALKS } from './followed-pages';
 import { PageReader } from './page-reader';
 
+const PAGE_MS = 300_000;
+
 /** The timeout for a page that installs TypeKV. Its test also builds the package, and packs three editions. */
 const INSTALLATION_MS = 900_000;
 
@@ -16,12 +18,9 @@ afterEach(() => reader?.leave());
 for (const walk of WALKS) {
   const { page, sections, installs, needs = 'bash' } = walk;
   const name = sections === undefined ? page : `${page}#${sections.join(', #')}`;
-  needing(needs, spawnSync(needs, ['--version']).error === undefined).test(
-    `a reader can follow ${name}`,
-    async () => {
-      reader = await PageReader.arrive(walk);
-      await reader.follow(walk);
-    },
-    installs === true ? INSTALLATION_MS : undefined,
-  );
+  needing(needs, spawnSync(needs, ['--version']).error === undefined).test(`a reader can follow ${name}`, async () => {
+    jest.setTimeout(installs === true ? INSTALLATION_MS : PAGE_MS);
+    reader = await PageReader.arrive(walk);
+    await reader.follow(walk);
+  });
 }

@@ -1,4 +1,5 @@
 'use strict';
+/* global afterAll, afterEach, beforeEach, expect, jest */
 
 const path = require('node:path');
 
@@ -25,7 +26,6 @@ module.exports = function loadTestFile(file) {
   const end = () => {
     process.env = env;
     jest.restoreAllMocks();
-    expect.setState({ currentTestName: undefined });
     watchStep(name, 0);
   };
 
@@ -37,6 +37,11 @@ module.exports = function loadTestFile(file) {
     end();
     throw error;
   }
+  afterEach(() => {
+    // A hook that hangs from here on does not belong to this test.
+    expect.setState({ currentTestName: undefined });
+    watch();
+  });
   afterAll(end);
 };
 

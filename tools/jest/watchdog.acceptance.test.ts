@@ -56,6 +56,11 @@ test('an endless chain of microtasks fails its file, and the other files still r
 
 test.each([
   ['a hook', `afterEach(() => { for (;;); }); ${PASSING}`, '0.test.ts › passes'],
+  [
+    'a hook between tests',
+    `${PASSING} describe('a', () => { beforeAll(() => { for (;;); }); ${PASSING} });`,
+    '0.test.ts',
+  ],
   ['the top level of a file', 'for (;;);', '0.test.ts'],
 ])('a loop in %s is reported', async (_, file, name) => {
   expect(await outputOfFailure(file)).toContain(`A test hangs: ${name}\n`);
