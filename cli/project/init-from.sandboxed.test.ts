@@ -12,6 +12,8 @@ import { UsageError } from '#grader/usage-error';
 jest.mock('#cli/project/own-package', () => ({ addOwnPackage: () => Promise.resolve('file:typekv.tgz') }));
 jest.mock('#cli/package-manager');
 jest.mock('#cli/print');
+// The sandbox cannot load the formatter, which is an ES module. The layout of the stubs does not matter here.
+jest.mock('oxfmt', () => ({ format: (_: string, code: string) => Promise.resolve({ code, errors: [] }) }));
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-init-'));
 afterAll(() => rmSync(home, { recursive: true }));

@@ -1,5 +1,4 @@
 'use strict';
-/* global afterAll, afterEach, beforeEach, expect, jest */
 
 const path = require('node:path');
 
@@ -9,7 +8,7 @@ const { watchStep } = require('./watchdog.js');
 const UNIT_TIMEOUT_MS = 45_000;
 const SLOW_TIMEOUT_MS = 300_000;
 
-/** Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a cleanup after the file. */
+/** Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a final cleanup. */
 module.exports = function loadTestFile(file) {
   const name = path.relative(process.cwd(), file);
   const isSlow = /\.(?:acceptance|nightly)\.test\.ts$/.test(file);

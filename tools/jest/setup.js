@@ -5,8 +5,8 @@
 const { register, registerHooks } = require('node:module');
 const { pathToFileURL } = require('node:url');
 
-require('../../harness/typescript/register.js');
-const { useCondition } = require('../../harness/typescript/find-own-file.js');
+require('#harness/typescript/register');
+const { useCondition } = require('#harness/typescript/find-own-file');
 const { load } = require('./import-hook.js');
 
 // A socket or a timer that a test has left open must not keep a worker alive after the run.

@@ -1,5 +1,4 @@
 import { type AssemblyConfig, Optimizations, type StoreCode } from '#cluster/assemble-policies';
-import { requireModule } from '#harness/testing/require-module';
 import { concatBytes } from '#kit/bytes';
 import type { Runtime } from '#kit/runtime';
 import { Unavailable } from '#kit/unavailable';
@@ -18,7 +17,8 @@ interface Running {
   timers: (() => void)[];
 }
 
-const CODE: StoreCode = { load: requireModule };
+// eslint-disable-next-line @typescript-eslint/no-require-imports
+const CODE: StoreCode = { load: <Exports>(name: string) => require(name) as Exports };
 
 /** How often `settle` delivers all messages in flight before it gives up. Correct stores need far fewer rounds. */
 const SETTLE_ROUNDS_MAX = 1_000;

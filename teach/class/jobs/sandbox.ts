@@ -42,9 +42,7 @@ const OWN = [
   'teach/class/jobs',
   // The suites of lab6 load the SQL front end, which imports the stubs.
   'labs',
-  ...['first-release', 'first-release-buffer', 'first-release-store', 'renamed', 'test-imports'].map(
-    (name) => `releases/${name}.ts`,
-  ),
+  ...['first-release', 'first-release-store', 'renamed', 'test-imports'].map((name) => `releases/${name}.ts`),
   FIRST_RELEASE_TYPES,
   ...['compiled', 'bytecode'].map((name) => `.cache/${name}`),
   ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
