@@ -22,8 +22,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: Product, command: bash .ci/run }
-          - { name: Edition, command: bash .ci/run edition }
+          - { name: Main, command: bash .ci/run }
+          - { name: Product, command: bash .ci/run product }
           - { name: Grader, command: bash .ci/run grader }
     env:
       # Ubuntu has Chromium only as a snap.
