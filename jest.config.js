@@ -101,8 +101,10 @@ if (noProject !== undefined)
 
 // Acceptance tests get more workers than there are cores, because many of them mostly wait for other processes.
 // Nightly test files run one after another, because one of them loads the machine and others need an idle one.
+// Otherwise there are at least two workers, because only a worker forgets its modules between the runs of --watch.
 const selects = (project) => words.some((word) => word.endsWith(`=${project}`));
-const maxWorkers = selects('nightly') ? 1 : Math.ceil(availableParallelism() * (selects('acceptance') ? 1.5 : 1));
+const cores = Math.max(2, availableParallelism());
+const maxWorkers = selects('nightly') ? 1 : Math.ceil(cores * (selects('acceptance') ? 1.5 : 1));
 
 module.exports = {
   // Far longer than any test takes, so that a busy machine does not fail it.

@@ -2,10 +2,7 @@
 
 const EXIT_WITHIN_MS = 10_000;
 
-/**
- * Ends jest after the last test. A test that exceeded its timeout may have left a socket or a timer open. jest kills
- * its workers, but if the test ran in jest's main process, that process would never exit.
- */
+/** Ends jest after the last test. If a test in jest's main process has left a socket open, it would never exit. */
 module.exports = function exitAfterRun({ watch, watchAll }) {
   if (watch || watchAll) return;
   setTimeout(() => {

@@ -1,7 +1,5 @@
 'use strict';
-/**
- * Prepares a process of jest-light-runner, which runs the tests in Node itself, without a sandbox.
- */
+/** Prepares a process of jest-light-runner, which runs the tests in Node itself, without a sandbox. */
 const { register, registerHooks } = require('node:module');
 const { pathToFileURL } = require('node:url');
 
