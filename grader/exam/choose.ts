@@ -26,6 +26,12 @@ interface Rated {
  */
 const CHANCE = 1.5;
 
+/**
+ * If some question must have a serious flaw, the ratings are far apart, and the least flawed ones would always win. So
+ * the seed counts this many times as much, and students with equal code still get different questions.
+ */
+const CHANCE_FACTOR_AMONG_FLAWED = 3;
+
 /** A question with a lower rating has a serious flaw, or several small ones. */
 const GOOD_MIN = -0.5;
 
@@ -51,7 +57,8 @@ export function chooseQuestions(
   draw: Draw,
   bugs = cases,
 ): ExamWithQuestions['questions'] | undefined {
-  const three = bestThree(cases, bugs, draw);
+  const factor = hasThreeGoodQuestions(cases) ? 1 : CHANCE_FACTOR_AMONG_FLAWED;
+  const three = bestThree(cases, bugs, (name) => factor * draw(name));
   if (three === undefined) return undefined;
   const [next, bug, why] = three;
   const hidden = three.map(({ mutation }) => mutation.function);
