@@ -1,3 +1,5 @@
+import type { Comparison } from './comparison';
+
 /**
  * A story explains a run in a few steps. It is plain JSON, so the terminal and the pages draw the same data.
  *
@@ -10,6 +12,8 @@ export interface Story {
   readonly actors: readonly Actor[];
   /** At least one, and at most `STEPS_MAX`. */
   readonly steps: readonly Step[];
+  /** The expected and the found value, if the failed check has them. */
+  readonly comparison?: Comparison;
 }
 
 export const STEPS_MAX = 7;
