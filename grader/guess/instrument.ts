@@ -2,7 +2,7 @@ import { type AnyNode, type BinaryExpression, parse } from 'acorn';
 
 import type { SourceLine } from '#harness/simulation/code-source';
 import type { SourceLines } from '#harness/workers/loader/source-lines';
-import { childrenOf } from '#harness/workers/loader/syntax-tree';
+import { type Insertion, childrenOf, withInsertions } from '#harness/workers/loader/syntax-tree';
 
 /** The name under which instrumented code finds its `ProbeCalls`. */
 export const PROBES = '__probes';
@@ -43,11 +43,11 @@ export function instrument(code: string, lines: SourceLines, probes: Probe[]): s
     const isOfCompiler = 'id' in declared && declared.id?.type === 'Identifier' && OF_COMPILER.test(declared.id.name);
     if (node.type.endsWith('Declaration') && !isOfCompiler) instrumenter.visit(node, program, false);
   }
-  return instrumenter.result();
+  return withInsertions(code, instrumenter.insertions);
 }
 
 class Instrumenter {
-  private readonly insertions: { readonly at: number; readonly text: string }[] = [];
+  readonly insertions: Insertion[] = [];
 
   constructor(
     private readonly code: string,
@@ -62,15 +62,6 @@ class Instrumenter {
     const test = 'test' in node && node.type !== 'SwitchCase' ? node.test : undefined;
     for (const child of childrenOf(node)) this.visit(child, node, child === test || (isCondition && isAndOr(node)));
     for (const [, text] of wrappers.reverse()) this.insertions.push({ at: node.end, text });
-  }
-
-  result(): string {
-    let [text, from] = ['', 0];
-    for (const insertion of this.insertions.sort((left, right) => left.at - right.at)) {
-      text += this.code.slice(from, insertion.at) + insertion.text;
-      from = insertion.at;
-    }
-    return text + this.code.slice(from);
   }
 
   /** The texts to insert before and after a node, the outermost pair first. */

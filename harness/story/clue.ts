@@ -1,5 +1,21 @@
-/** A line of the solution that a failure points to. */
-export interface Clue {
+import type { Comparison } from './comparison';
+
+/** A place in the solution that a failure points to. */
+export type Clue = LineClue | BrokenClause;
+
+/** A function did not do what its doc comment promises. See `grader/contracts/`. */
+export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim'> {
+  readonly kind: 'clause';
+  /** The function's name in backticks, and what it did. It has no values, so it also identifies the clause. */
+  readonly claim: string;
+  /** The sentences that say what the function got. May be empty. */
+  readonly given: string;
+  readonly comparison: Comparison;
+  /** A question about the clause. */
+  readonly hint: string;
+}
+
+export interface LineClue {
   /** A `fact` was recorded in the run: this line did what `claim` says. A `guess` can be wrong. */
   readonly kind: 'fact' | 'guess';
   /** One sentence: `This line made the write that was lost.` */

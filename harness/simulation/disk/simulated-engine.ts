@@ -1,10 +1,12 @@
 import type { Engine, EngineIterator, EngineSnapshot, WriteBatch, WriteOptions } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
+import type { MemTree } from '#kit/engines/mem-tree';
 import type { SimulatedDisk } from './disk';
 import type { DiskTiming } from './disk-timing';
 import { describeThrown } from '#harness/simulation/failure-from';
 import type { Incarnation } from '#harness/simulation/incarnation';
 import { ownBytes, ownRange, ownText } from '#harness/simulation/own-data';
+import { answerPeek } from './peek';
 import { SimulatedBackend } from './simulated-backend';
 
 /** Snapshots and iterators that were opened and not closed. */
@@ -54,11 +56,12 @@ export class SimulatedEngine implements Engine {
   }
 
   snapshot(): EngineSnapshot {
+    answerPeek(this.disk);
     const opened = this.incarnation.callNow(() => this.engine.snapshot());
     const reader = ++this.readers;
     this.note(reader, true);
     if (this.incarnation.simulation.trace.keepsEvents) this.sites.set(reader, new Error());
-    const snapshot = snapshotOf(this.incarnation, opened, () => {
+    const snapshot = snapshotOf(this.incarnation, opened, this.disk.tree, () => {
       this.note(reader, false);
       this.sites.delete(reader);
     });
@@ -90,10 +93,16 @@ export class SimulatedEngine implements Engine {
   }
 }
 
-function snapshotOf(incarnation: Incarnation, snapshot: EngineSnapshot, closed: () => void): EngineSnapshot {
+function snapshotOf(
+  incarnation: Incarnation,
+  snapshot: EngineSnapshot,
+  tree: MemTree,
+  closed: () => void,
+): EngineSnapshot {
   return Object.freeze<EngineSnapshot>({
     get: (cf, key) => incarnation.call(() => snapshot.get(ownText(cf), ownBytes(key))),
     iterator: (cf, range) => {
+      answerPeek(tree);
       const iterator = iteratorOf(
         incarnation,
         incarnation.callNow(() => snapshot.iterator(ownText(cf), ownRange(range))),

@@ -8,3 +8,19 @@ export function childrenOf(node: Node): readonly AnyNode[] {
 function isNode(value: unknown): value is AnyNode {
   return typeof (value as Partial<AnyNode> | null | undefined)?.type === 'string';
 }
+
+export interface Insertion {
+  /** An offset in the code. */
+  readonly at: number;
+  readonly text: string;
+}
+
+/** Texts with the same offset keep their order. */
+export function withInsertions(code: string, insertions: readonly Insertion[]): string {
+  let [text, from] = ['', 0];
+  for (const insertion of insertions.toSorted((left, right) => left.at - right.at)) {
+    text += code.slice(from, insertion.at) + insertion.text;
+    from = insertion.at;
+  }
+  return text + code.slice(from);
+}

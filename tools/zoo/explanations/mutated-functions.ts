@@ -38,3 +38,29 @@ function functionName(node: ts.Node): string | undefined {
   if (!ts.isFunctionLike(node) || !('body' in node)) return undefined;
   return ts.isConstructorDeclaration(node) ? 'constructor' : ts.getNameOfDeclaration(node)?.getText();
 }
+
+/**
+ * Whether `name` is the function `entry` of a file, or one of its private helpers. A private helper is not exported, so
+ * it has no contract of its own, and `entry` reaches it without calling an exported function.
+ */
+export function isReachedFrom(text: string, entry: string, name: string): boolean {
+  const source = ts.createSourceFile('file.ts', text, ts.ScriptTarget.Latest, true);
+  const declarations = new Map<string, ts.Node[]>();
+  const exported = new Set<string>();
+  const collect = (node: ts.Node): void => {
+    const own = functionName(node) ?? (ts.isClassDeclaration(node) ? node.name?.text : undefined);
+    if (own !== undefined) declarations.set(own, [...(declarations.get(own) ?? []), node]);
+    if (own !== undefined && ts.getCombinedModifierFlags(node as ts.Declaration) & ts.ModifierFlags.Export)
+      exported.add(own);
+    ts.forEachChild(node, collect);
+  };
+  collect(source);
+  const reached = new Set([entry]);
+  const visit = (node: ts.Node): void => {
+    if (ts.isMemberName(node) && declarations.has(node.text) && !exported.has(node.text)) reached.add(node.text);
+    if (ts.isConstructorDeclaration(node)) reached.add('constructor');
+    ts.forEachChild(node, visit);
+  };
+  for (const each of reached) declarations.get(each)?.forEach(visit);
+  return reached.has(name);
+}

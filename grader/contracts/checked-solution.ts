@@ -1,0 +1,113 @@
+import { basename, dirname } from 'node:path';
+
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import type { PartFolders } from '#grader/worker/task';
+import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
+import type { CodeSource } from '#harness/simulation/code-source';
+import type { Clue, Place } from '#harness/story/clue';
+import type { CodePlace } from '#harness/workers/loader/code-place';
+import { type CompileOptions, type CompiledModule, compileModule } from '#harness/workers/loader/compile';
+import { evaluate, toJavaScript } from '#harness/workers/loader/javascript';
+import { namedFunctions } from '#harness/workers/loader/named-functions';
+import { showPath } from '#harness/workers/loader/show-path';
+
+import { CONTRACTS } from './catalogue';
+import { HOOKS, type Hooks, instrument } from './instrument';
+import { type AnyContract, Monitor } from './monitor';
+
+export interface CheckedRun {
+  /** See `Monitor.clues`. */
+  readonly clues: readonly Clue[];
+  /** See `Monitor.errors`. */
+  readonly errors: readonly unknown[];
+  /** If no clause is broken, it equals the hash of the run without contracts. */
+  readonly traceHash: string;
+}
+
+type Members = Record<string, unknown>;
+
+/** Runs tests on a solution whose calls are checked against the contracts. */
+export class CheckedSolution {
+  private monitor = new Monitor();
+  private readonly code: CodeSource;
+
+  /** @param newLoader creates the loader of the solution, with the given compiler */
+  constructor(
+    private readonly folders: PartFolders,
+    newLoader: (compile: typeof compileModule) => CodeSource,
+  ) {
+    this.code = newLoader((options) => this.compile(options));
+  }
+
+  /** The run ends at the first broken clause. */
+  async run(
+    test: SimulatedTest,
+    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats'>,
+  ): Promise<CheckedRun> {
+    const monitor = (this.monitor = new Monitor());
+    const afterEvent = (): boolean => monitor.isDone;
+    const { traceHash } = await runScenario(test, { ...options, code: this.code, keepEvents: false, afterEvent });
+    return { clues: monitor.clues, errors: monitor.errors, traceHash };
+  }
+
+  private compile(options: CompileOptions): CompiledModule {
+    // This also refuses the globals that a solution may not use.
+    const plain = compileModule(options);
+    if (!options.restricted) return plain;
+    const { file, source } = options;
+    const contracts = this.contractsFor(file);
+    const code = toJavaScript(file, source);
+    const placeAt = (place: CodePlace | undefined): Place => {
+      const { line = 1, by = '' } = (place && plain.lines.at(place)) ?? {};
+      return { file: showPath(file).replaceAll('\\', '/'), line, function: by };
+    };
+    const wrappers = new WeakSet<object>();
+    const wrap = (name: string, contract: unknown, original: unknown): unknown => {
+      if (typeof original !== 'function' || typeof contract !== 'function' || wrappers.has(original)) return original;
+      const own = name.split('.').at(-1)!;
+      const place = (): Place => ({
+        ...placeAt(namedFunctions(code).find((each) => each.name === own)?.start),
+        function: own,
+      });
+      const wrapper = this.monitor.checked({ name, contract: contract as AnyContract, place }, original as never);
+      wrappers.add(wrapper);
+      return wrapper;
+    };
+    const hooks: Hooks = Object.freeze({
+      checked: (name, original) => wrap(name, contracts[name], original),
+      member: (target, line, column) => this.monitor.member(target, () => placeAt({ line, column })),
+    } satisfies Hooks);
+    const body = instrument(code, Object.keys(contracts));
+    const text = `(${HOOKS} => function (${plain.parameters.join(', ')}) {'use strict';${body}\n})`;
+    const run = (evaluate(file, text) as (hooks: Hooks) => CompiledModule['run'])(hooks);
+    return {
+      ...plain,
+      run(exports, require, module, ...capabilities) {
+        run(exports, require, module, ...capabilities);
+        wrapExports(module as { exports: Members }, contracts, wrap);
+      },
+    };
+  }
+
+  private contractsFor(file: string): Members {
+    const [folder] = Object.entries(this.folders).find(([, path]) => path === dirname(file)) ?? [];
+    return (CONTRACTS[`${folder}/${basename(file).toLowerCase()}`] ?? {}) as Members;
+  }
+}
+
+/** Wraps what `instrument` cannot replace: the methods of classes, and functions that are exported from other files. */
+function wrapExports(
+  module: { exports: Members },
+  contracts: Members,
+  wrap: (name: string, contract: unknown, original: unknown) => unknown,
+): void {
+  for (const [name, contract] of Object.entries(contracts)) {
+    const exported = module.exports[name];
+    if (typeof exported !== 'function') continue;
+    const prototype = exported.prototype as Members;
+    for (const [method, ofMethod] of typeof contract === 'object' ? Object.entries(contract!) : [])
+      if (method in prototype) Reflect.set(prototype, method, wrap(`${name}.${method}`, ofMethod, prototype[method]));
+    const wrapped = wrap(name, contract, exported);
+    if (wrapped !== exported) module.exports = { __esModule: true, ...module.exports, [name]: wrapped };
+  }
+}

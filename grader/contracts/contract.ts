@@ -1,0 +1,70 @@
+/** What the author of a contract uses. `README.md` has the rules, and an example. */
+import type { Place } from '#harness/story/clue';
+
+/** One promise of a doc comment. */
+export interface Clause {
+  /** What the function did instead. It continues the function's name: `did not store an entry`. */
+  readonly broken: string;
+  /** A question about this clause that does not give the solution away. */
+  readonly hint: string;
+}
+
+/** Values by their labels, each as `[expected, yours]` or as `[expected, yours, before]`. See `showValue`. */
+export type Values = Readonly<Record<string, readonly [expected: unknown, yours: unknown, before?: unknown]>>;
+
+/** Runs before a function, with its arguments. It must not change them, and must not call the solution. */
+export type Contract<Called> = Called extends (...args: infer Arguments) => infer Result
+  ? (call: Call<Awaited<Result>>, ...args: Arguments) => void
+  : never;
+
+/** The contracts of a module's functions, or of the methods of a class. */
+export type Contracts<Module> = {
+  readonly [Name in keyof Module]?: Module[Name] extends abstract new (...args: never) => infer Instance
+    ? Contracts<Instance>
+    : Contract<Module[Name]>;
+};
+
+/** How a call ends. If it returns a promise, that is when the promise settles. */
+export interface Ending<Result> {
+  onReturn(check: (result: Result) => void): void;
+  onThrow(check: (error: unknown) => void): void;
+}
+
+/** One call of a function of the solution. */
+export interface Call<Result = unknown> extends Ending<Result> {
+  /** The value of `this`. */
+  readonly self: unknown;
+  /**
+   * Sets the sentences that say what the function got: `It got entries [4@3].`
+   * @param describe is called only if a clause is broken, so it must use copies of values that the function changes
+   */
+  given(describe: () => string): void;
+  /** The clause is broken unless each value equals the expected one. The table shows all values. */
+  expect(clause: Clause, values: Values, effect?: Effect): void;
+  /** The clause is broken unless `holds`. For clauses that allow several results: `{ next: ['at most 5', 7] }`. */
+  check(holds: boolean, clause: Clause, values: () => Values, effect?: Effect): void;
+  /**
+   * States a precondition. If it does not hold, the function has promised nothing, and this call is not checked. If a
+   * function with a contract has made the call, that function has broken the clause.
+   */
+  requires(holds: boolean, clause?: Clause, values?: () => Values): void;
+  /**
+   * Until the call ends, `listen` runs before each call of `target[method]` in the solution's code. It does not see the
+   * calls that given code makes.
+   */
+  watch<Target extends object, Name extends keyof Target & string>(
+    target: Target,
+    method: Name,
+    listen: Listener<Target[Name]>,
+  ): void;
+}
+
+export type Listener<Method> = Method extends (...args: infer Arguments) => infer Result
+  ? (effect: Effect<Awaited<Result>>, ...args: Arguments) => void
+  : never;
+
+/** A watched call of a method. If a clause is checked with it, the failure also shows the line that made this call. */
+export interface Effect<Result = unknown> extends Ending<Result> {
+  readonly method: string;
+  readonly place: Place;
+}

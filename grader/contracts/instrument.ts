@@ -1,0 +1,67 @@
+/** Rewrites a compiled file of the solution, so that its calls can be checked. Every line keeps its number. */
+import { type AnyNode, type Program, parse } from 'acorn';
+
+import type { CodePlace } from '#harness/workers/loader/code-place';
+import { type Insertion, childrenOf, withInsertions } from '#harness/workers/loader/syntax-tree';
+
+/** The name under which instrumented code finds its `Hooks`. */
+export const HOOKS = '__contracts';
+
+export interface Hooks {
+  /** Returns the function that replaces the top-level function `name`. */
+  checked(name: string, original: unknown): unknown;
+  /** Returns the object from which a member is read instead of `target`. The result is used for nothing else. */
+  member(target: unknown, line: number, column: number): unknown;
+}
+
+/**
+ * Objects of the given code are frozen, and it compares some of them by identity. So they cannot be patched or replaced
+ * to see the calls of their methods. Instead, each member expression of the solution passes through `Hooks.member`.
+ *
+ * @param code the result of `toJavaScript`
+ * @param names the functions that have a contract
+ */
+export function instrument(code: string, names: readonly string[]): string {
+  const program = parse(code, { ecmaVersion: 'latest', locations: true });
+  const insertions: Insertion[] = [];
+  const constants = new Map(names.flatMap((name) => initializerOf(program, name) ?? []));
+  const visit = (node: AnyNode, parent: AnyNode): void => {
+    const around = constants.has(node) ? [`${HOOKS}.checked('${constants.get(node)}',`, ')'] : memberHook(node, parent);
+    if (around !== undefined) insertions.push({ at: node.start, text: around[0]! });
+    for (const child of childrenOf(node)) visit(child, node);
+    if (around !== undefined) insertions.push({ at: node.end, text: around[1]! });
+  };
+  for (const node of program.body) visit(node, program);
+  // Function declarations are hoisted, so they can be replaced before the first statement.
+  const declared = names.filter((name) =>
+    program.body.some((node) => node.type === 'FunctionDeclaration' && node.id.name === name),
+  );
+  return (
+    declared.map((name) => `${name}=${HOOKS}.checked('${name}',${name});`).join('') + withInsertions(code, insertions)
+  );
+}
+
+/** Finds the value in `const name = value`. */
+function initializerOf({ body }: Program, name: string): [[AnyNode, string]] | undefined {
+  const declarators = body.flatMap((node) => (node.type === 'VariableDeclaration' ? node.declarations : []));
+  const init = declarators.find(({ id }) => id.type === 'Identifier' && id.name === name)?.init;
+  return init ? [[init, name]] : undefined;
+}
+
+/** The texts to put around `node`, if `parent` reads members of it. */
+function memberHook(node: AnyNode, parent: AnyNode): [string, string] | undefined {
+  const isMember = parent.type === 'MemberExpression' && parent.object === node;
+  const isDestructured =
+    parent.type === 'VariableDeclarator' && parent.init === node && parent.id.type === 'ObjectPattern';
+  if (isMember && (node.type === 'Super' || parent.property.type === 'PrivateIdentifier')) return undefined;
+  if (!isMember && !isDestructured) return undefined;
+  const { line, column }: CodePlace = (isMember ? parent.property : parent).loc!.start;
+  // The parentheses end an optional chain, so the chain is continued after them: `hook(a?.b)?.c`.
+  const continued = isMember && !parent.optional && isOptional(node) ? (parent.computed ? '?.' : '?') : '';
+  return [` (${HOOKS}.member((`, `),${line},${column}))${continued}`];
+}
+
+function isOptional(node: AnyNode): boolean {
+  if (node.type === 'MemberExpression') return node.optional || isOptional(node.object);
+  return node.type === 'CallExpression' && (node.optional || isOptional(node.callee));
+}

@@ -1,0 +1,200 @@
+/** Checks the calls of one run against their contracts, and keeps the first broken clause. */
+import type { Clue, Place } from '#harness/story/clue';
+import { shorten } from '#harness/verdict/verdict';
+
+import type { Call, Clause, Effect, Ending, Values } from './contract';
+import { comparisonOf, equalValues } from './values';
+
+/** The maximum number of characters of `BrokenClause.given`. */
+const GIVEN_MAX = 400;
+
+type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
+
+export type AnyContract = (call: Call, ...args: unknown[]) => void;
+
+/** A function of the solution that has a contract. */
+export interface CheckedFunction {
+  /** `persistReady`, or `StandaloneStorage.write`. */
+  readonly name: string;
+  readonly contract: AnyContract;
+  place(): Place;
+}
+
+interface Watch {
+  readonly method: string;
+  readonly listen: AnyFunction;
+}
+
+export class Monitor {
+  /** The first broken clause, and then the line of its effect, if it has one. Empty while all clauses hold. */
+  clues: readonly Clue[] = [];
+  /** What contracts have thrown. They read values of the solution, so that is no mistake unless the solution is correct. */
+  readonly errors: unknown[] = [];
+  readonly watches = new Map<unknown, Set<Watch>>();
+  /** The innermost checked call on the current stack. */
+  running: CheckedCall | undefined;
+
+  get isDone(): boolean {
+    return this.clues.length > 0;
+  }
+
+  /** Wraps a function. The result behaves like the original. */
+  checked(checked: CheckedFunction, original: AnyFunction): AnyFunction {
+    const invoke = (self: unknown, args: unknown[]): unknown => {
+      if (this.isDone) return original.apply(self, args);
+      const call = new CheckedCall(this, checked, self, this.running);
+      this.attempt(() => checked.contract(call, ...args));
+      this.running = call;
+      try {
+        return call.run(() => original.apply(self, args));
+      } finally {
+        this.running = call.caller;
+      }
+    };
+    return function (...args) {
+      return invoke(this, args);
+    };
+  }
+
+  /** See `Hooks.member`. */
+  member(target: unknown, place: () => Place): unknown {
+    const watches = this.watches.get(target);
+    if (watches === undefined) return target;
+    const get = (_: unknown, method: string): unknown => {
+      const value: unknown = Reflect.get(target as object, method);
+      if (typeof value !== 'function') return value;
+      return (...args: unknown[]) => {
+        const effect = new WatchedEffect(this, method, place);
+        for (const watch of [...watches])
+          if (watch.method === method) this.attempt(() => watch.listen(effect, ...args));
+        return effect.run(() => value.apply(target, args));
+      };
+    };
+    // The target of the proxy is empty, because a proxy of a frozen object cannot replace its methods.
+    return new Proxy(
+      {},
+      {
+        get,
+        set: (_, name, value) => Reflect.set(target as object, name, value),
+        deleteProperty: (_, name) => Reflect.deleteProperty(target as object, name),
+      },
+    );
+  }
+
+  /** Runs code of a contract, which must never disturb the solution. */
+  attempt(check: () => void): void {
+    try {
+      if (!this.isDone) check();
+    } catch (error) {
+      this.errors.push(error);
+    }
+  }
+}
+
+class WatchedEnding implements Ending<unknown> {
+  private readonly returned: ((result: unknown) => void)[] = [];
+  private readonly thrown: ((error: unknown) => void)[] = [];
+
+  constructor(protected readonly monitor: Monitor) {}
+
+  onReturn(check: (result: unknown) => void): void {
+    this.returned.push(check);
+  }
+
+  onThrow(check: (error: unknown) => void): void {
+    this.thrown.push(check);
+  }
+
+  /** The checks of a promise run before the code that awaits it, because they are its first reaction. */
+  run(original: () => unknown): unknown {
+    let result: unknown;
+    try {
+      result = original();
+    } catch (error) {
+      this.end(this.thrown, error);
+      throw error;
+    }
+    if (result instanceof Promise)
+      result.then(
+        (value) => this.end(this.returned, value),
+        (error) => this.end(this.thrown, error),
+      );
+    else this.end(this.returned, result);
+    return result;
+  }
+
+  protected end(checks: readonly ((value: unknown) => void)[], value: unknown): void {
+    for (const check of checks) this.monitor.attempt(() => check(value));
+  }
+}
+
+class WatchedEffect extends WatchedEnding implements Effect {
+  constructor(
+    monitor: Monitor,
+    readonly method: string,
+    private readonly locate: () => Place,
+  ) {
+    super(monitor);
+  }
+
+  get place(): Place {
+    return this.locate();
+  }
+}
+
+class CheckedCall extends WatchedEnding implements Call {
+  private describe = (): string => '';
+  private hasPrecondition = true;
+  private readonly watches: [target: object, watch: Watch][] = [];
+
+  constructor(
+    monitor: Monitor,
+    private readonly checked: CheckedFunction,
+    readonly self: unknown,
+    readonly caller: CheckedCall | undefined,
+  ) {
+    super(monitor);
+  }
+
+  given(describe: () => string): void {
+    this.describe = describe;
+  }
+
+  expect(clause: Clause, values: Values, effect?: Effect): void {
+    const holds = Object.values(values).every(([expected, yours]) => equalValues(expected, yours));
+    this.check(holds, clause, () => values, effect);
+  }
+
+  check(holds: boolean, { broken, hint }: Clause, values: () => Values, effect?: Effect): void {
+    if (holds || !this.hasPrecondition || this.monitor.isDone) return;
+    const claim = `\`${this.checked.name}\` ${broken}`;
+    const clause = { given: shorten(this.describe(), GIVEN_MAX), comparison: comparisonOf(values()), hint };
+    this.monitor.clues = [
+      { kind: 'clause', claim, place: this.checked.place(), ...clause },
+      ...(effect === undefined
+        ? []
+        : [{ kind: 'fact' as const, claim: `This is the call of \`${effect.method}\`.`, place: effect.place }]),
+    ];
+  }
+
+  requires(holds: boolean, clause?: Clause, values = (): Values => ({})): void {
+    if (clause !== undefined && this.hasPrecondition) this.caller?.check(holds, clause, values);
+    this.hasPrecondition &&= holds;
+  }
+
+  watch(target: object, method: string, listen: unknown): void {
+    const { watches } = this.monitor;
+    const watch = { method, listen: listen as AnyFunction };
+    watches.set(target, (watches.get(target) ?? new Set()).add(watch));
+    this.watches.push([target, watch]);
+  }
+
+  protected override end(checks: readonly ((value: unknown) => void)[], value: unknown): void {
+    const { watches } = this.monitor;
+    for (const [target, watch] of this.watches) {
+      watches.get(target)?.delete(watch);
+      if (watches.get(target)?.size === 0) watches.delete(target);
+    }
+    super.end(checks, value);
+  }
+}

@@ -1,0 +1,89 @@
+/** Compares and prints the values of a clause. */
+import type { Comparison } from '#harness/story/comparison';
+import { equalBytes, printBytes } from '#kit/bytes';
+
+import type { Values } from './contract';
+
+/** Deep equality of plain data. A field that is `undefined` equals a missing one. Pass sets and maps as lists. */
+export function equalValues(left: unknown, right: unknown): boolean {
+  if (left === right) return true;
+  if (!isObject(left) || !isObject(right)) return false;
+  if (left instanceof Uint8Array || right instanceof Uint8Array)
+    return left instanceof Uint8Array && right instanceof Uint8Array && equalBytes(left, right);
+  if (Array.isArray(left) || Array.isArray(right))
+    return (
+      Array.isArray(left) &&
+      Array.isArray(right) &&
+      left.length === right.length &&
+      left.every((item, i) => equalValues(item, right[i]))
+    );
+  return Object.keys({ ...left, ...right }).every((name) => equalValues(left[name], right[name]));
+}
+
+/**
+ * Prints plain data. A string stands for itself, so a contract can describe a value in words. `undefined` is "nothing",
+ * and an empty list is "none".
+ */
+export function showValue(value: unknown): string {
+  if (value === undefined) return 'nothing';
+  if (value instanceof Uint8Array) return printBytes(value);
+  if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(showNested).join(', ');
+  if (!isObject(value)) return String(value);
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  return fields.length === 0 ? '{}' : fields.map(([name, field]) => `${name} ${showNested(field)}`).join(', ');
+}
+
+const LISTED_MAX = 6;
+
+/** Prints a list of any length in a few words, for `Call.given`: `1@1, 2@1, 3@1, … 900@4 (900 in all)`. */
+export function showList(items: readonly unknown[]): string {
+  if (items.length <= LISTED_MAX) return showValue(items);
+  return `${showValue(items.slice(0, LISTED_MAX / 2))}, … ${showNested(items.at(-1))} (${items.length} in all)`;
+}
+
+function showNested(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(showNested).join(', ')}]`;
+  return isObject(value) && !(value instanceof Uint8Array) ? `{${showValue(value)}}` : showValue(value);
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null;
+}
+
+/** The maximum number of values in a table, and of characters in a value. */
+const [VALUES_MAX, TEXT_MAX] = [8, 400];
+
+/** Prints the values around the first one that differs. */
+export function comparisonOf(values: Values): Comparison {
+  const all = Object.entries(values);
+  const first = all.findIndex(([, [expected, yours]]) => !equalValues(expected, yours));
+  const from = Math.max(0, Math.min(first - VALUES_MAX / 2, all.length - VALUES_MAX));
+  return all.slice(from, from + VALUES_MAX).map(([label, value]) => ({
+    label,
+    ...(value.length > 2 && { before: excerpt(showValue(value[2]), 0) }),
+    ...showPair(value[0], value[1]),
+  }));
+}
+
+/** Equal values get equal texts, and different values get different texts. */
+function showPair(expected: unknown, yours: unknown): { expected: string; yours: string } {
+  const [wanted, found] = [showValue(expected), showValue(yours)];
+  if (equalValues(expected, yours)) return { expected: excerpt(wanted, 0), yours: excerpt(wanted, 0) };
+  if (wanted === found)
+    return { expected: excerpt(wanted, 0), yours: `${excerpt(found, 0)}, ${hidden(expected, yours)}` };
+  const at = [...wanted].findIndex((character, i) => character !== found[i]);
+  const from = Math.max(wanted.length, found.length) <= TEXT_MAX ? 0 : (at < 0 ? wanted.length : at) - TEXT_MAX / 2;
+  return { expected: excerpt(wanted, from), yours: excerpt(found, from) };
+}
+
+/** Describes a difference that the printed values do not show. */
+function hidden(expected: unknown, yours: unknown): string {
+  if (expected instanceof Uint8Array && yours instanceof Uint8Array)
+    return `with another byte at position ${expected.findIndex((byte, i) => byte !== yours[i])}`;
+  return typeof expected === typeof yours ? 'with a difference inside' : `of type ${typeof yours}`;
+}
+
+function excerpt(text: string, from: number): string {
+  const start = Math.max(0, from);
+  return `${start > 0 ? '…' : ''}${text.slice(start, start + TEXT_MAX)}${text.length > start + TEXT_MAX ? '…' : ''}`;
+}

@@ -1,0 +1,42 @@
+/**
+ * Reads a simulated disk without an event, so that an observer does not change the run.
+ *
+ * The code under test has engines and readers that wrap those of the simulation in several layers. A peek makes an
+ * ordinary call through these layers, and the simulation's layer ends the call by throwing its data. So no layer
+ * records an open reader.
+ */
+import type { Engine } from '#kit/engine';
+import { MemTree } from '#kit/engines/mem-tree';
+
+import { SimulatedDisk } from './disk';
+
+let isPeeking = false;
+
+/** The simulation calls this before a call has any effect. */
+export function answerPeek(data: SimulatedDisk | MemTree): void {
+  if (isPeeking) throw data;
+}
+
+/** The disk behind an engine; `undefined` if the engine is not simulated. */
+export function peekDisk(engine: Pick<Engine, 'snapshot'>): SimulatedDisk | undefined {
+  const found = peek(() => engine.snapshot());
+  return found instanceof SimulatedDisk ? found : undefined;
+}
+
+/** All data in the snapshot behind a reader; `undefined` if the snapshot is not simulated. */
+export function peekSnapshot(reader: { iterator(cf: 'default'): { close(): void } }): MemTree | undefined {
+  const found = peek(() => reader.iterator('default'));
+  return found instanceof MemTree ? found : undefined;
+}
+
+function peek(open: () => { close(): void }): unknown {
+  isPeeking = true;
+  try {
+    open().close();
+    return undefined;
+  } catch (thrown) {
+    return thrown;
+  } finally {
+    isPeeking = false;
+  }
+}
