@@ -8,7 +8,7 @@ import { watchSolution } from '#cli/watch-solution';
 import { SUITES } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
 import { isFileError, reasonOf } from '#grader/file-error';
-import { knownPasses } from '#grader/guess/earlier-parts';
+import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
@@ -138,7 +138,13 @@ class Grading {
       // stop at every breakpoint again.
       confirm: this.flags.inProcess !== true,
       explaining: (left) => this.progress.shrinking(left),
-      guess: guesser(this.pool, knownPasses(this.folders, this.solution)),
+      guess: guesser(this.pool),
+      earlierParts: new EarlierParts(
+        this.pool,
+        this.folders,
+        { solution: this.solution, assumed: this.selection.assumed },
+        this.known.usable,
+      ),
       keepsOutput: this.printsRuns,
       budget: this.budget,
     });

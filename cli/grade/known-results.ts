@@ -21,6 +21,8 @@ export class KnownResults {
   readonly plans: readonly PlannedTest[];
   /** The graded parts had no type errors before, and their files are the same. */
   readonly hasNoTypeErrors: boolean;
+  /** The cache, for the results of earlier parts. `undefined` if all tests must run. */
+  readonly usable: RememberedResults | undefined;
   private readonly graded: readonly Part[];
   /** The cache of results. `undefined` if the user has chosen the seeds. */
   private readonly remembered: RememberedResults | undefined;
@@ -33,8 +35,10 @@ export class KnownResults {
     { tests, parts, assumed }: Selection,
     flags: KnownResultsFlags,
   ) {
-    if (hasUsualSeeds(flags)) this.remembered = new RememberedResults(solution, folders);
-    const usable = runsAll(flags) ? undefined : this.remembered;
+    const remembered = new RememberedResults(solution, folders);
+    if (hasUsualSeeds(flags)) this.remembered = remembered;
+    if (!runsAll(flags)) this.usable = remembered;
+    const usable = this.remembered && this.usable;
     this.results = tests.flatMap((plan) => usable?.passed(plan) ?? []);
     this.ids = new Set(this.results.map(({ id }) => id));
     this.failedSeeds = new FailedSeeds(solution);

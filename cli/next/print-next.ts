@@ -6,7 +6,7 @@ import type { PageSection } from '#grader/next/page-section';
 import { pagePaths } from '#grader/output/page-path';
 import { IS_INSTALLED } from '#grader/root';
 import { type GradedCode, commandFor } from '#grader/run/explain/replay-command';
-import type { TestResult } from '#grader/run/results';
+import type { TestFailure, TestResult } from '#grader/run/results';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 import type { Part } from '#kit/parts';
@@ -34,6 +34,7 @@ export function printNext(next: NextTest): string {
       : [`Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`, '']),
     ...paragraph(stub === undefined ? 'Next test' : 'Test', title.join('  '), columns),
     ...(stub === undefined ? message(failure!.rule, failure!.message, columns) : []),
+    ...cause(failure!, columns),
     ...about(page, docs, section, columns),
     `Run it: ${command}`,
     ...(hints.length === 0 ? [] : [`Next hint: ${hintCommand(id, command)}`]),
@@ -51,6 +52,10 @@ function message(rule: string, text: string, columns: number): string[] {
     ...more,
     '',
   ];
+}
+
+function cause({ clause }: TestFailure, columns: number): string[] {
+  return clause === undefined ? [] : paragraph('Cause', `${clause.text} (${clause.file}:${clause.line}).`, columns);
 }
 
 function about(page: string, docs: string, section: PageSection | undefined, columns: number): string[] {

@@ -1,23 +1,22 @@
-import { basename, dirname } from 'node:path';
+import { basename, sep } from 'node:path';
 
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import type { PartFolders } from '#grader/worker/task';
+import type { CheckedCalls, PartFolders } from '#grader/worker/task';
 import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource } from '#harness/simulation/code-source';
-import type { Clue, Place } from '#harness/story/clue';
+import type { Place } from '#harness/story/clue';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { type CompileOptions, type CompiledModule, compileModule } from '#harness/workers/loader/compile';
 import { evaluate, toJavaScript } from '#harness/workers/loader/javascript';
 import { namedFunctions } from '#harness/workers/loader/named-functions';
 import { showPath } from '#harness/workers/loader/show-path';
+import { COURSE_PARTS } from '#kit/parts';
 
 import { CONTRACTS } from './catalogue';
 import { HOOKS, type Hooks, instrument } from './instrument';
 import { type AnyContract, Monitor } from './monitor';
 
-export interface CheckedRun {
-  /** See `Monitor.clues`. */
-  readonly clues: readonly Clue[];
+export interface CheckedRun extends CheckedCalls {
   /** See `Monitor.errors`. */
   readonly errors: readonly unknown[];
   /** If no clause is broken, it equals the hash of the run without contracts. */
@@ -30,6 +29,10 @@ type Members = Record<string, unknown>;
 export class CheckedSolution {
   private monitor = new Monitor();
   private readonly code: CodeSource;
+  private hasContracts = true;
+  private used = new Set<string>();
+  /** The number of modules that are being loaded. Loading a module does not count as using it. */
+  private loading = 0;
 
   /** @param newLoader creates the loader of the solution, with the given compiler */
   constructor(
@@ -45,9 +48,12 @@ export class CheckedSolution {
     options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats'>,
   ): Promise<CheckedRun> {
     const monitor = (this.monitor = new Monitor());
+    // The optional labs change the rules of earlier parts.
+    this.hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
+    const used = (this.used = new Set());
     const afterEvent = (): boolean => monitor.isDone;
     const { traceHash } = await runScenario(test, { ...options, code: this.code, keepEvents: false, afterEvent });
-    return { clues: monitor.clues, errors: monitor.errors, traceHash };
+    return { clues: monitor.clues, used: [...used], errors: monitor.errors, traceHash };
   }
 
   private compile(options: CompileOptions): CompiledModule {
@@ -55,7 +61,8 @@ export class CheckedSolution {
     const plain = compileModule(options);
     if (!options.restricted) return plain;
     const { file, source } = options;
-    const contracts = this.contractsFor(file);
+    const [folder] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
+    const contracts = (CONTRACTS[`${folder}/${basename(file).toLowerCase()}`] ?? {}) as Members;
     const code = toJavaScript(file, source);
     const placeAt = (place: CodePlace | undefined): Place => {
       const { line = 1, by = '' } = (place && plain.lines.at(place)) ?? {};
@@ -63,7 +70,13 @@ export class CheckedSolution {
     };
     const wrappers = new WeakSet<object>();
     const wrap = (name: string, contract: unknown, original: unknown): unknown => {
-      if (typeof original !== 'function' || typeof contract !== 'function' || wrappers.has(original)) return original;
+      if (
+        !this.hasContracts ||
+        typeof original !== 'function' ||
+        typeof contract !== 'function' ||
+        wrappers.has(original)
+      )
+        return original;
       const own = name.split('.').at(-1)!;
       const place = (): Place => ({
         ...placeAt(namedFunctions(code).find((each) => each.name === own)?.start),
@@ -75,23 +88,26 @@ export class CheckedSolution {
     };
     const hooks: Hooks = Object.freeze({
       checked: (name, original) => wrap(name, contracts[name], original),
-      member: (target, line, column) => this.monitor.member(target, () => placeAt({ line, column })),
+      member: (target, line, column) => {
+        if (folder !== undefined && this.loading === 0 && !this.monitor.isDone) this.used.add(folder);
+        return this.monitor.member(target, () => placeAt({ line, column }));
+      },
     } satisfies Hooks);
     const body = instrument(code, Object.keys(contracts));
     const text = `(${HOOKS} => function (${plain.parameters.join(', ')}) {'use strict';${body}\n})`;
     const run = (evaluate(file, text) as (hooks: Hooks) => CompiledModule['run'])(hooks);
     return {
       ...plain,
-      run(exports, require, module, ...capabilities) {
-        run(exports, require, module, ...capabilities);
+      run: (exports, require, module, ...capabilities) => {
+        this.loading++;
+        try {
+          run(exports, require, module, ...capabilities);
+        } finally {
+          this.loading--;
+        }
         wrapExports(module as { exports: Members }, contracts, wrap);
       },
     };
-  }
-
-  private contractsFor(file: string): Members {
-    const [folder] = Object.entries(this.folders).find(([, path]) => path === dirname(file)) ?? [];
-    return (CONTRACTS[`${folder}/${basename(file).toLowerCase()}`] ?? {}) as Members;
   }
 }
 

@@ -59,7 +59,7 @@ export function comparisonOf(values: Values): Comparison {
   const first = all.findIndex(([, [expected, yours]]) => !equalValues(expected, yours));
   const from = Math.max(0, Math.min(first - VALUES_MAX / 2, all.length - VALUES_MAX));
   return all.slice(from, from + VALUES_MAX).map(([label, value]) => ({
-    label,
+    label: excerpt(label, 0),
     ...(value.length > 2 && { before: excerpt(showValue(value[2]), 0) }),
     ...showPair(value[0], value[1]),
   }));

@@ -23,7 +23,7 @@ const [OTHER_FAILURES_MAX, OTHER_PASSES_MAX] = [2, 4];
 export type SwitchEffect = 'helps' | 'cures' | 'curesAll';
 
 /** The scripted tests of a part, with their first seed. */
-export function cheapRuns(part: Part): readonly RunInput[] {
+function cheapRuns(part: Part): readonly RunInput[] {
   const tests = testsOf(part).filter(
     (test): test is SimulatedTest => test.kind === 'simulated' && test.method === 'scripted' && !isExtraTest(test.id),
   );

@@ -8,9 +8,9 @@ import { testById } from '#grader/catalogue/suites';
 import type { GuessResult, GuessTask } from '#grader/worker/task';
 import type { Clue } from '#harness/story/clue';
 import { assert } from '#kit/assert';
-import { PARTS, type Part } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 
-import { type SwitchEffect, cheapRuns, runOthers, trySwitches } from './evidence';
+import { type SwitchEffect, runOthers, trySwitches } from './evidence';
 import type { Probe, ProbeKind } from './instrument';
 import { ProbedSolution } from './probed-solution';
 import { type Evidence, mainSuspect, rankProbes } from './rank';
@@ -18,24 +18,15 @@ import { type Evidence, mainSuspect, rankProbes } from './rank';
 /** A wrong guess is worse than none, so a function is named only with at least this probability. */
 const PROBABILITY_MIN = 0.8;
 
-/** A less likely function is not named, but decides which of the recorded facts is shown. */
-const LEAD_PROBABILITY_MIN = 0.3;
-
 /** A longer failing run gets no guess, because it cannot be repeated often enough. See `costSince` for the unit. */
 const FAILING_COST_MAX = 400_000;
 
-/** The limits for testing the earlier parts that are not known to pass. Beyond them, there is no guess. */
-const [UNVERIFIED_PARTS_MAX, UNVERIFIED_COST_MAX] = [2, 2_000_000];
-
 export async function guess(task: GuessTask, beats: Record<number, number>): Promise<GuessResult> {
   if (task.extraTests !== undefined) useExtraTests(task.extraTests);
-  return { kind: 'guess', ...(await findSuspect(task, beats)) };
+  return { kind: 'guess', guess: await findSuspect(task, beats) };
 }
 
-async function findSuspect(
-  task: GuessTask,
-  beats: Record<number, number>,
-): Promise<Omit<GuessResult, 'kind'> | undefined> {
+async function findSuspect(task: GuessTask, beats: Record<number, number>): Promise<Clue | undefined> {
   const { seed, variation, message } = task;
   const test = testById(task.testId);
   assert(test.kind === 'simulated', 'a test on real sockets has no guess');
@@ -43,24 +34,12 @@ async function findSuspect(
   const solution = new ProbedSolution(task.folders, part.folder, beats);
   const failing = await solution.run({ test, seed, variation }, FAILING_COST_MAX);
   if (failing.result?.traceHash !== task.traceHash) return undefined;
-  // A part that the failing run has not loaded cannot have caused the failure.
-  const unverified = PARTS.filter(({ name, folder }) => task.unverified.includes(name) && solution.loaded.has(folder));
-  if (unverified.length > UNVERIFIED_PARTS_MAX) return undefined;
   const others = await runOthers(solution, part, failing.input);
   const coverage: Evidence = { part, probes: solution.probes, failing, message, others, effects: new Map() };
   const effects = await trySwitches(solution, failing, others, rankProbes(coverage));
   const suspect = mainSuspect({ ...coverage, effects });
-  if (suspect === undefined || suspect.probability < LEAD_PROBABILITY_MIN) return undefined;
-  if (!(await passCheapTests(solution, unverified))) return undefined;
-  const found = clue(solution.probes[suspect.probe]!, effects.get(suspect.probe));
-  return suspect.probability < PROBABILITY_MIN ? { lead: found.place } : { guess: found };
-}
-
-async function passCheapTests(solution: ProbedSolution, parts: readonly Part[]): Promise<boolean> {
-  const end = solution.cost + UNVERIFIED_COST_MAX;
-  for (const input of parts.flatMap(cheapRuns))
-    if ((await solution.run(input, end - solution.cost)).outcome !== 'passed') return false;
-  return true;
+  if (suspect === undefined || suspect.probability < PROBABILITY_MIN) return undefined;
+  return clue(solution.probes[suspect.probe]!, effects.get(suspect.probe));
 }
 
 /** What the switch of each kind of probe does, as the end of a sentence. */

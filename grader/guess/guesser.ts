@@ -7,7 +7,6 @@ import type { RunTestsOptions } from '#grader/run/run-tests';
 import type { GuessTask } from '#grader/worker/task';
 import { COURSE_PARTS } from '#kit/parts';
 
-import type { PartPasses } from './earlier-parts';
 import { areGuessesOn } from './setting';
 
 /** These failures name their cause exactly, or are not about one run. */
@@ -17,18 +16,17 @@ const WITHOUT_GUESS: ReadonlySet<string> = new Set(['not implemented', 'forbidde
  * Creates the option `guess` of `runTests`. It sets `TestRun.guess` of the failure that a grade prints first, if there
  * is a good guess. The search runs in a shared worker, while other processes confirm and shrink the failures.
  */
-export function guesser(pool: GradePool, passes: PartPasses): RunTestsOptions['guess'] {
-  return areGuessesOn() ? (runs, explained) => guessFirstFailure(pool, runs, explained, passes) : undefined;
+export function guesser(pool: GradePool): RunTestsOptions['guess'] {
+  return areGuessesOn() ? (runs, explained) => guessFirstFailure(pool, runs, explained) : undefined;
 }
 
 async function guessFirstFailure(
   pool: GradePool,
   runs: readonly PlannedRun[],
   explained: Promise<void>,
-  passes: PartPasses,
 ): Promise<void> {
   const first = firstFailure(runs);
-  const task = first && guessTask(first, runs, passes);
+  const task = first && guessTask(first);
   if (first === undefined || task === undefined) return;
   const options = urgently();
   const end = await pool.submit(task, options).end;
@@ -37,9 +35,9 @@ async function guessFirstFailure(
   await explained;
   // The confirmation may have replaced the failure.
   if (firstFailure(runs) !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
-  if (end?.kind !== 'done' || end.result.kind !== 'guess') return;
-  run.guess = end.result.guess;
-  run.lead = end.result.lead;
+  // The guess searches only the test's own part.
+  if (run.earlierTest === undefined && end?.kind === 'done' && end.result.kind === 'guess')
+    run.guess = end.result.guess;
 }
 
 function firstFailure(runs: readonly PlannedRun[]): PlannedRun | undefined {
@@ -48,21 +46,13 @@ function firstFailure(runs: readonly PlannedRun[]): PlannedRun | undefined {
 }
 
 /** `undefined` if the failure gets no guess. */
-function guessTask(
-  { plan, folders, run }: PlannedRun,
-  runs: readonly PlannedRun[],
-  passes: PartPasses,
-): GuessTask | undefined {
+function guessTask({ plan, folders, run }: PlannedRun): GuessTask | undefined {
   const { test, variation } = plan;
   const { seed, failure } = run.smallestFailure!;
   // The weights of the guess are measured only for the required parts.
-  const position = COURSE_PARTS.findIndex(({ name }) => name === test.part);
-  if (position < 0 || test.kind === 'real' || test.method === 'exploration') return undefined;
+  const isRequired = COURSE_PARTS.some(({ name }) => name === test.part);
+  if (!isRequired || test.kind === 'real' || test.method === 'exploration') return undefined;
   if (!isExplainable(run) || failure.verdict === 'unknown' || WITHOUT_GUESS.has(failure.property)) return undefined;
-  const earlier = COURSE_PARTS.slice(0, position);
-  const finished = runs.map((each) => each.run);
-  const known = earlier.map((part) => passes(part, finished));
-  if (known.includes(false)) return undefined;
   return {
     kind: 'guess',
     testId: test.id,
@@ -72,6 +62,5 @@ function guessTask(
     variation,
     traceHash: run.runOf(seed)!.traceHash,
     message: failure.message,
-    unverified: earlier.filter((_, i) => known[i] === undefined).map(({ name }) => name),
   };
 }

@@ -39,8 +39,6 @@ export interface ProbedRun {
 /** Runs tests on a solution that has probes in the folder of one part, and in its helpers. */
 export class ProbedSolution {
   readonly probes: Probe[] = [];
-  /** The folders of the parts whose code the runs have loaded so far, such as `lab2a`. */
-  readonly loaded = new Set<string>();
   /** The cost of all runs so far. */
   cost = 0;
   private recording = new Recording(0);
@@ -94,7 +92,6 @@ export class ProbedSolution {
     const { file, source, restricted } = options;
     if (!restricted) return plain;
     const [folder = this.probed] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
-    this.loaded.add(folder);
     if (folder !== this.probed) return plain;
     const code = instrument(toJavaScript(file, source), plain.lines, this.probes);
     const wrapped = `(${PROBES} => function (${plain.parameters.join(', ')}) {'use strict';${code}\n})`;

@@ -35,7 +35,11 @@ export function commentHints(
     named.some((each) => each.file === name || each.name.startsWith(`${name}.`)),
   );
   const fitting = named.length === 0 ? all : [...new Set([...named, ...enclosing])];
-  return fitting.map(({ name, text }) => `One way to write ${name}:\n${text}`);
+  return fitting.map(printCommentHint);
+}
+
+export function printCommentHint({ name, text }: CommentHint): string {
+  return `One way to write ${name}:\n${text}`;
 }
 
 /** Whether a text has the name as inline code, with or without its class and its arguments. */

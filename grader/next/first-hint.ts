@@ -22,9 +22,9 @@ export function hasHints(testId: string): boolean {
 }
 
 /**
- * The first hint of the page for a failure: a question that does not give the solution away.
+ * The first hint for a failure, from its broken clause or its property: a question that does not give the solution away.
  *
- * @returns `undefined` if the page has no hint, if the code is not written yet, or if students do not have the test
+ * @returns `undefined` if neither has a hint, if the code is not written yet, or if students do not have the test
  */
 export function firstHint(result: FailedResult): FirstHint | undefined {
   const { id, verdict, failure } = result;
@@ -32,7 +32,8 @@ export function firstHint(result: FailedResult): FirstHint | undefined {
   if (failure === undefined || verdict === 'unknown' || failure.rule === 'not implemented') return undefined;
   if (part === undefined || !hasHints(id)) return undefined;
   // A browser may not have the pages.
-  if (!existsSync(join(PROJECT_ROOT, failure.docs.split('#')[0]!))) return undefined;
+  if (!existsSync(join(PROJECT_ROOT, failure.docs.split('#')[0]!)))
+    return failure.clause && { text: failure.clause.hint, count: 1 };
   const { section, hints } = nextStep(result, [], hintsOfPart(part));
   return section?.hint === undefined ? undefined : { text: section.hint, count: hints.length };
 }

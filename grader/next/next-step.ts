@@ -3,10 +3,10 @@ import { join } from 'node:path';
 
 import { missingExport } from '#grader/output/about-failure';
 import { PROJECT_ROOT } from '#grader/root';
-import type { TestFailure, TestResult } from '#grader/run/results';
+import type { FailedClause, TestFailure, TestResult } from '#grader/run/results';
 import { decodeText } from '#kit/decode-text';
 
-import { commentHints } from './comment-hints';
+import { commentHints, printCommentHint } from './comment-hints';
 import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
 import { functionHints } from './function-hints';
@@ -17,7 +17,7 @@ import { findTask } from './task-section';
 
 /** The fields of a test's result by which its hints are selected. */
 export interface FailedResult extends Pick<TestResult, 'id' | 'verdict'> {
-  readonly failure?: Pick<TestFailure, 'docs' | 'message' | 'rule'> | undefined;
+  readonly failure?: Pick<TestFailure, 'docs' | 'message' | 'rule' | 'clause' | 'earlierTest'> | undefined;
 }
 
 /** The help that `typekv next` shows for a failing test. */
@@ -53,6 +53,9 @@ export function nextStep(
   const missing = stub?.name ?? missingExport(message);
   if (missing === undefined) {
     const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash' });
+    const { clause, earlierTest } = failure!;
+    if (clause !== undefined) return { docs, page, stub, ...aboutClause(clause, section, ofComments) };
+    if (earlierTest !== undefined) return { docs, page, section: withoutHints(section), stub, hints: [] };
     const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, message })];
     return { docs: `${page}#${anchor}`, page, section, stub, hints };
   }
@@ -62,6 +65,22 @@ export function nextStep(
     `Write a first version of ${missing}, and run the test. If it fails, you get hints about that failure.`,
   ];
   return { docs: `${page}#${section === undefined ? anchor : slug(section.heading)}`, page, section, stub, hints };
+}
+
+/** The question of a broken clause takes the place of the page's. The hints about its function follow. */
+function aboutClause(
+  clause: FailedClause,
+  section: PageSection | undefined,
+  ofComments: readonly CommentHint[],
+): Pick<NextStep, 'section' | 'hints'> {
+  const ofFile = ofComments.filter(({ file }) => clause.file.endsWith(`/${file}`));
+  const own = ofFile.filter(({ name }) => name.split('.').at(-1) === clause.function);
+  // The function may belong to an earlier part, about which this page says nothing.
+  const ofPage = ofFile.length === 0 ? [] : (section?.hints ?? []).filter((hint) => hint !== section!.hint);
+  return {
+    section: section && { ...section, hint: clause.hint },
+    hints: [clause.hint, ...ofPage, ...own.map(printCommentHint)],
+  };
 }
 
 /** Removes the hints from a section: they are for a student whose own attempt has failed. */

@@ -9,10 +9,10 @@ export interface PageSection {
   readonly line: number;
   /** The first paragraph below the heading. If it introduces a list, the list follows, one item per line. */
   readonly beginning: string;
-  /** The first hint of the group of hints that fits the failure; see `findSection`. */
+  /** The guiding question, if a group of hints names one of the failure's topics. A failure shows it unasked. */
   readonly hint: string | undefined;
   /**
-   * All hints of the group, in three levels: a guiding question, the state that is needed, and the algorithm in words.
+   * The hints, in up to three levels: that question, the state that is needed, and the algorithm in words.
    */
   readonly hints: readonly string[];
 }
@@ -31,7 +31,8 @@ export interface AboutFailure {
 /**
  * Finds a section in the text of a page, together with a hint. A group of hints may list topics after its links, as in
  * `About: [Requests](#requests): ReaderClosed.` The hint comes from the group that lists the failure's most specific
- * topic, or else from a group without topics that links to the heading.
+ * topic. If there is none, a group that links to the heading gives its later hints, but not its question, which may be
+ * about another bug.
  * @param anchor the heading's anchor, for example `durability`
  * @returns `undefined` if the page has no such heading
  */
@@ -43,8 +44,17 @@ export function findSection(
   const lines = hintsAsBlocks(page).split('\n');
   const at = lines.findIndex((line) => line.startsWith('#') && slug(headingOf(line)) === anchor);
   if (at < 0) return undefined;
-  const hints = hintsFor(lines, isCrash ? undefined : anchor, topics);
-  return { heading: headingOf(lines[at]!), line: at + 1, beginning: paragraphAfter(lines, at), hint: hints[0], hints };
+  const groups = groupsOfHints(lines);
+  const [ofTopic] = topics.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
+  const ofSection = isCrash ? undefined : groups.find(({ about }) => about.includes(`](#${anchor})`));
+  const hints = ofTopic?.hints ?? ofSection?.hints.slice(1) ?? [];
+  return {
+    heading: headingOf(lines[at]!),
+    line: at + 1,
+    beginning: paragraphAfter(lines, at),
+    hint: ofTopic?.hints[0],
+    hints,
+  };
 }
 
 /** The part of a page whose sections say what the functions must do. */
@@ -96,20 +106,23 @@ function blockAfter(lines: readonly string[], at: number, skipped = 0): readonly
   return lines.slice(begin, end < 0 ? undefined : end);
 }
 
+interface HintGroup {
+  readonly about: string;
+  readonly topics: readonly string[];
+  readonly hints: readonly string[];
+}
+
 /** A group of hints is a heading, a line of links to the sections that it is about, and the hints. */
-function hintsFor(lines: readonly string[], anchor: string | undefined, topics: readonly string[]): readonly string[] {
-  const groups = lines.flatMap((line, at) =>
-    line.startsWith('About: ') ? { at, links: line, topics: topicsOf(line) } : [],
-  );
-  const byTopic = topics.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
-  const about = groups.filter(({ links }) => links.includes(`](#${anchor})`));
-  const group = byTopic[0] ?? about.find(({ topics: named }) => named.length === 0);
-  if (group === undefined) return [];
-  const length = lines.slice(group.at).findIndex((line) => /^#{2,} /.test(line));
-  const ofGroup = lines.slice(group.at, length < 0 ? undefined : group.at + length);
-  return ofGroup.flatMap((line, begin) =>
-    line.startsWith('::: hint ') ? [plainBlocks(ofGroup.slice(begin + 1, ofGroup.indexOf(':::', begin)))] : [],
-  );
+function groupsOfHints(lines: readonly string[]): readonly HintGroup[] {
+  return lines.flatMap((about, at) => {
+    if (!about.startsWith('About: ')) return [];
+    const length = lines.slice(at).findIndex((line) => /^#{2,} /.test(line));
+    const ofGroup = lines.slice(at, length < 0 ? undefined : at + length);
+    const hints = ofGroup.flatMap((line, begin) =>
+      line.startsWith('::: hint ') ? [plainBlocks(ofGroup.slice(begin + 1, ofGroup.indexOf(':::', begin)))] : [],
+    );
+    return { about, topics: topicsOf(about), hints };
+  });
 }
 
 function topicsOf(about: string): readonly string[] {

@@ -8,7 +8,10 @@ import { breakCommand } from '#grader/shell-command';
 import { entryNotation } from '#harness/report/entry-notation';
 import { hintCommand } from '#harness/report/hint-command';
 import { type FailureReport, NO_REPLAY } from '#harness/report/report-data';
-import { NUMBER_WIDTH, clueLines, numbered, storyTable } from '#harness/report/text/story-table';
+import { earlierTestNotice } from '#harness/report/earlier-test';
+import { comparisonLines } from '#harness/report/text/comparison-table';
+import { startsWithClause } from '#harness/story/clue';
+import { NUMBER_WIDTH, type StoryTable, clueLines, numbered, storyTable } from '#harness/report/text/story-table';
 import { wrap, wrapText } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 
@@ -22,45 +25,60 @@ export interface FailureStyle {
 }
 
 /** What the terminal shows of a report. */
-export type Explanation = Pick<FailureReport, 'story' | 'clues' | 'hint'> & { readonly events: number };
+export type Explanation = Pick<FailureReport, 'story' | 'clues' | 'earlier' | 'hint'> & { readonly events: number };
 
-/** A failure fits on the screen of a standard terminal. */
+/** A failure fits on the screen of a standard terminal, unless its steps or the values that differ need more. */
 export const FAILURE_LINES_MAX = 24;
 
 /** The width of the labels `FAILED`, `Repeat` and so on. */
 const LABEL_WIDTH = 8;
 
-/** The message keeps this many lines, even if steps must be left out for them. */
-const MESSAGE_LINES_MIN = 5;
+/** The message keeps this many lines. After a table of values, it matters less. */
+const MESSAGE_LINES_MIN = { alone: 5, afterTable: 2 };
 
 /** What is left out, in this order, to make room for the steps and the message. */
 const EXTRAS = ['notation', 'code before', 'reading', 'first hint', 'empty lines'] as const;
 
 type Extras = ReadonlySet<(typeof EXTRAS)[number]>;
 
-/** Prints a failure: the violated property, the story, the lines of the solution, and the commands that help. */
+/**
+ * Prints a failure: an earlier part that fails, the broken clause, the violated property with its story, the marked
+ * lines, and the commands that help.
+ */
 export function printFailure(test: TestResult, explanation: Explanation | undefined, style: FailureStyle): string[] {
-  const title = printTitle(test, style);
-  const around = (extras: Extras): string[] => {
-    const gap = extras.has('empty lines') ? [''] : [];
-    const clues = printClues(explanation, extras, style);
-    const notation = extras.has('notation')
-      ? entryNotation(test.failure!.message).flatMap((note) =>
-          numbered(undefined, wrap(note, style.columns - NUMBER_WIDTH)),
-        )
-      : [];
-    return [
-      ...notation.map(style.colors.dim),
-      ...(clues.length === 0 ? [] : [...gap, ...clues]),
+  const choices = EXTRAS.map((_, i) => layOut(test, explanation, new Set(EXTRAS.slice(i)), style));
+  const story = (room: number): string[] => printStory(test, explanation, room, style);
+  // After a broken clause, the story gives way to the hint.
+  const wanted = story(startsWithClause(explanation?.clues) ? 0 : Infinity).length;
+  const room = ({ above, below }: Layout): number => FAILURE_LINES_MAX - above.length - below.length;
+  const chosen = choices.find((layout) => wanted <= room(layout)) ?? choices.at(-1)!;
+  return [...chosen.above, ...story(room(chosen)), ...chosen.below];
+}
+
+/** The lines around the story. */
+interface Layout {
+  readonly above: readonly string[];
+  readonly below: readonly string[];
+}
+
+function layOut(test: TestResult, explanation: Explanation | undefined, extras: Extras, style: FailureStyle): Layout {
+  const { colors, columns } = style;
+  const gap = extras.has('empty lines') ? [''] : [];
+  const clues = printClues(explanation, extras, style);
+  const earlier = earlierTestNotice(explanation ?? {}).flatMap((text) => wrap(text, columns).map(colors.yellow));
+  const notation = extras.has('notation')
+    ? entryNotation(test.failure!.message).flatMap((note) => numbered(undefined, wrap(note, columns - NUMBER_WIDTH)))
+    : [];
+  const [first, later] = startsWithClause(explanation?.clues) ? [[...earlier, ...clues], []] : [earlier, clues];
+  return {
+    above: [...printTitle(test, style), ...(first.length === 0 ? [] : [...gap, ...first, ...gap])],
+    below: [
+      ...notation.map(colors.dim),
+      ...(later.length === 0 ? [] : [...gap, ...later]),
       ...gap,
       ...printCommands(test, explanation, extras, style),
-    ];
+    ],
   };
-  const story = (room: number): string[] => printStory(test, explanation, room, style);
-  const wanted = title.length + story(Infinity).length;
-  const choices = EXTRAS.map((_, i) => around(new Set(EXTRAS.slice(i))));
-  const rest = choices.find((lines) => wanted + lines.length <= FAILURE_LINES_MAX) ?? choices.at(-1)!;
-  return [...title, ...story(FAILURE_LINES_MAX - title.length - rest.length), ...rest];
 }
 
 /** Prints a failure in at most `room` lines, without the commands, because its report does not exist yet. */
@@ -68,7 +86,10 @@ export function printPreview(test: TestResult, explanation: Explanation, room: n
   const title = printTitle(test, style);
   const clues = printClues(explanation, new Set(), style);
   const story = printStory(test, explanation, room - title.length - clues.length, style, 'in the results');
-  return [...title, ...story, ...clues].slice(0, room);
+  return [...title, ...(startsWithClause(explanation.clues) ? [...clues, ...story] : [...story, ...clues])].slice(
+    0,
+    room,
+  );
 }
 
 function printTitle(test: TestResult, { colors, columns }: FailureStyle): string[] {
@@ -86,7 +107,10 @@ function printTitle(test: TestResult, { colors, columns }: FailureStyle): string
   return labelled(colors.red(colors.bold('FAILED'.padEnd(LABEL_WIDTH))), lines);
 }
 
-/** Prints the steps in at most `room` lines. The last step is the whole message, which has the exact values. */
+/**
+ * Prints the story from its first step. The last step is the message, which is shortened to fit into `room` lines. After
+ * a broken clause, the steps are left to the report unless all of them fit.
+ */
 function printStory(
   { verdict, failure }: TestResult,
   explanation: Explanation | undefined,
@@ -97,25 +121,32 @@ function printStory(
   // A story without actors only repeats the sentences of the message, and a stub needs no story.
   const story =
     explanation?.story.actors.length === 0 || failure!.rule === 'not implemented' ? undefined : explanation?.story;
-  const { header, steps } = story === undefined ? { header: '', steps: [] } : storyTable(story, columns);
-  const rule = `${verdict}: ${failure!.rule}`;
-  const hasRoom = header.slice(0, rule.length + 1).trim() === '';
-  const top = `${colors.red(rule)}${hasRoom ? colors.dim(header.slice(rule.length)) : ''}`;
   const message = wrapText(failure!.message, columns - NUMBER_WIDTH).split('\n');
-  const told = lastSteps(steps.slice(0, -1), room - 1 - Math.min(message.length, MESSAGE_LINES_MIN));
-  const kept = Math.max(2, room - 1 - told.length);
+  const hasClause = startsWithClause(explanation?.clues);
+  const whole = story === undefined ? NO_STEPS : storyTable(story, columns);
+  const fits = 1 + whole.steps.slice(0, -1).flat().length + message.length <= room;
+  const { header, steps } = hasClause && !fits ? NO_STEPS : whole;
+  const told = steps.slice(0, -1).flat();
+  // If the message is cut, the table still has the values that differ.
+  const comparison = hasClause || fits ? undefined : explanation?.story.comparison;
+  const table = comparison === undefined ? [] : comparisonLines(comparison, columns);
+  const min = MESSAGE_LINES_MIN[hasClause || comparison !== undefined ? 'afterTable' : 'alone'];
+  const kept = Math.max(min + 1, room - 1 - told.length - table.length);
   const shown =
     message.length <= kept
       ? message
       : [...message.slice(0, kept - 1), `… ${message.length - kept + 1} more lines ${where}`];
-  return [top, ...told, ...numbered(steps.length || undefined, shown).map(colors.red)];
+  const rule = `${verdict}: ${failure!.rule}`;
+  const hasRoom = header.slice(0, rule.length + 1).trim() === '';
+  return [
+    `${colors.red(rule)}${hasRoom ? colors.dim(header.slice(rule.length)) : ''}`,
+    ...told,
+    ...numbered(steps.length || undefined, shown).map(colors.red),
+    ...(shown === message ? [] : table.map(colors.yellow)),
+  ];
 }
 
-/** The last steps that fit into `room` lines. Their numbers show that the report has more. */
-function lastSteps(steps: readonly (readonly string[])[], room: number): string[] {
-  const first = steps.findIndex((_, i) => steps.slice(i).flat().length <= room);
-  return first < 0 ? [] : steps.slice(first).flat();
-}
+const NO_STEPS: StoryTable = { header: '', steps: [] };
 
 function printClues(explanation: Explanation | undefined, extras: Extras, { colors, columns }: FailureStyle): string[] {
   return (explanation?.clues ?? []).flatMap((clue) => {
@@ -137,8 +168,12 @@ function printCommands(
     labelled(colors.bold(label.padEnd(LABEL_WIDTH)), lines);
   const events = explanation === undefined ? '' : `All ${quantity(explanation.events, 'event')}: `;
   return [
+    ...under('First', explanation?.earlier?.command ? breakCommand(explanation.earlier.command, room) : []),
     ...under('Repeat', replay === '' ? wrap(NO_REPLAY, room) : breakCommand(replay, room)),
-    ...under('Hint', hasHints(test.id) ? printHint(test, explanation, extras, room) : []),
+    ...under(
+      'Hint',
+      hasHints(test.id) && explanation?.earlier?.isCause !== false ? printHint(test, explanation, extras, room) : [],
+    ),
     // Without a report, the terminal is the only place that says what to read.
     ...under(
       'Read',

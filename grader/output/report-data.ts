@@ -2,6 +2,11 @@ import { isExtraTest } from '#grader/catalogue/extra-tests';
 import { firstHint, hasHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
+import { failedClause } from '#grader/run/collect';
+import { type GradedCode, replayCommand } from '#grader/run/explain/replay-command';
+import { partOf } from '#grader/run/gates';
+import type { Clue } from '#harness/story/clue';
+import { PARTS } from '#kit/parts';
 import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainedFailure } from '#grader/worker/task';
@@ -13,14 +18,9 @@ import { explainRun } from '#harness/report/story/explain-run';
 /**
  * Builds the data that the report of a failure shows.
  * @param replay the command that repeats the run
- * @param folder the folder of the solution
  */
-export function reportData(
-  { test, smallestFailure, guess, lead }: TestRun,
-  explained: ExplainedFailure,
-  replay: string,
-  folder: string,
-): FailureReport {
+export function reportData(run: TestRun, explained: ExplainedFailure, replay: string, code: GradedCode): FailureReport {
+  const { test, smallestFailure } = run;
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
   const recorded = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
@@ -52,16 +52,46 @@ export function reportData(
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies Omit<FailureReport, 'story' | 'events' | 'actors'>;
-  const { story, clues, events } = explainRun({ ...report, events: recorded }, lead);
-  const isNews =
-    guess !== undefined &&
-    !clues.some(({ place }) => place.file === guess.place.file && place.line === guess.place.line);
+  const { story, clues, events } = explainRun({ ...report, events: recorded });
+  const failure = {
+    docs: docsOf(test, property),
+    message,
+    rule: property,
+    clause: failedClause(run),
+    earlierTest: run.earlierTest,
+  };
   return {
     ...report,
     actors: actorsOf(events),
     events,
     story,
-    hint: firstHint({ id: test.id, verdict, failure: { docs: docsOf(test, property), message, rule: property } }),
-    clues: [...clues, ...(isNews ? [guess] : [])].map((clue) => withExcerpt(clue, folder)),
+    earlier: earlierTest(run, code),
+    hint: firstHint({ id: test.id, verdict, failure }),
+    clues: chooseClues(run, clues).map((clue) => withExcerpt(clue, code.solution.folder)),
   };
+}
+
+/**
+ * A broken clause comes before everything that follows from it. If an earlier part fails, the lines that ran later are
+ * probably correct.
+ *
+ * @param facts the lines that the failure itself names
+ */
+function chooseClues({ explanation, guess, earlierTest: earlier }: TestRun, facts: readonly Clue[]): readonly Clue[] {
+  const { clues } = explanation!.checked;
+  const [clause] = clues;
+  const known = clause !== undefined || earlier !== undefined ? clues : facts;
+  if (guess === undefined) return known;
+  const isInFile = ({ place }: Clue): boolean => place.file === guess.place.file;
+  const isRepeated = known.some((clue) => isInFile(clue) && clue.place.line === guess.place.line);
+  const isElsewhere = clause !== undefined && !(isInFile(clause) && clause.place.function === guess.place.function);
+  return isRepeated || isElsewhere ? known : [...known, guess];
+}
+
+function earlierTest(run: TestRun, code: GradedCode): FailureReport['earlier'] {
+  const { earlierTest: testId } = run;
+  if (testId === undefined) return undefined;
+  const { folder } = PARTS.find(({ name }) => name === partOf(testId))!;
+  const isCause = failedClause(run)?.file.split('/').at(-2) === folder;
+  return { testId, command: replayCommand({ kind: 'test', testId }, code), isCause };
 }

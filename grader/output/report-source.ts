@@ -25,6 +25,6 @@ export function reportSource(folder: string, run: TestRun, code: GradedCode): Re
   return {
     base,
     replay: { schema: 1, test: run.test.id, seed, variation: { steps: {}, ...variation } },
-    report: reportData(run, run.explanation, command, code.solution.folder),
+    report: reportData(run, run.explanation, command, code),
   };
 }

@@ -58,7 +58,7 @@ async function explain(id: string): Promise<{ report: FailureReport; lines: stri
     summary: () => ({}),
     budget: { usedSeconds: 0 },
   } as unknown as TestRun;
-  const report = reportData(run, failure, '', solution.folder);
+  const report = reportData(run, failure, '', { solution, assumed: new Set() });
   const result = testResult(run, { code: { solution, assumed: new Set() }, reportOf: () => 'reports/a.html' });
   const style = { colors: pc.createColors(false), columns: 80 };
   return { report, lines: printFailure(result, { ...report, events: report.events.length }, style) };

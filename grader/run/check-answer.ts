@@ -7,8 +7,7 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
  */
 export function isTaskResult(value: unknown, task: GradeTask): value is TaskResult {
   if (!isRecord(value) || value.kind !== task.kind) return false;
-  if (task.kind === 'guess')
-    return (value.guess === undefined || isGuess(value.guess)) && (value.lead === undefined || isPlace(value.lead));
+  if (task.kind === 'guess') return value.guess === undefined || isLineClue(value.guess, 'guess');
   if (task.kind === 'trial') return isTrial(value);
   if (task.kind === 'explain')
     return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
@@ -84,6 +83,7 @@ function isExplained(explained: unknown): boolean {
     [faults, part.events].every(Array.isArray) &&
     part.names instanceof Map &&
     isText(description) &&
+    areCheckedCalls(explained.checked) &&
     isAnomaly(anomaly)
   );
 }
@@ -93,10 +93,30 @@ function isTrial({ outcome, cost, lines }: Record<string, unknown>): boolean {
   return isOutcome && typeof cost === 'number' && cost > 0 && Array.isArray(lines) && lines.every(isShortText);
 }
 
-function isGuess(guess: unknown): boolean {
-  if (!isRecord(guess) || guess.kind !== 'guess' || Object.keys(guess).length > 3) return false;
-  return isShortText(guess.claim) && isPlace(guess.place);
+function isLineClue(clue: unknown, kind: string): boolean {
+  if (!isRecord(clue) || clue.kind !== kind || Object.keys(clue).length > 3) return false;
+  return isShortText(clue.claim) && isPlace(clue.place);
 }
+
+function areCheckedCalls(checked: unknown): boolean {
+  if (!isRecord(checked) || !Array.isArray(checked.clues) || !Array.isArray(checked.used)) return false;
+  const areClues = checked.clues.every((clue, i) => (i === 0 ? isClause(clue) : isLineClue(clue, 'fact')));
+  return checked.clues.length <= 2 && areClues && checked.used.every(isShortText);
+}
+
+function isClause(clue: unknown): boolean {
+  if (!isRecord(clue) || clue.kind !== 'clause' || Object.keys(clue).length > 6) return false;
+  const { claim, given, hint, place, comparison } = clue;
+  return [claim, given, hint].every(isShortText) && isPlace(place) && isComparison(comparison);
+}
+
+function isComparison(comparison: unknown): boolean {
+  const isValue = (value: unknown): boolean =>
+    isRecord(value) && [value.label, value.before ?? '', value.expected, value.yours].every(isShortText);
+  return Array.isArray(comparison) && comparison.length <= MAX_COMPARED && comparison.every(isValue);
+}
+
+const MAX_COMPARED = 100;
 
 function isPlace(place: unknown): boolean {
   return isRecord(place) && [place.file, place.function].every(isShortText) && Number.isSafeInteger(place.line);

@@ -6,7 +6,7 @@ import { docsOf } from './explain/docs-of';
 import { applyGates } from './gates';
 import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
-import type { Coverage, GradeResults, PartResult, TestFailure, TestResult } from './results';
+import type { Coverage, FailedClause, GradeResults, PartResult, TestFailure, TestResult } from './results';
 import type { Selection } from './plan/plan';
 
 export interface CollectOptions {
@@ -94,7 +94,8 @@ function coverageOf(run: TestRun): Coverage {
 function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFailure | undefined {
   const smallest = run.smallestFailure;
   if (smallest === undefined) return undefined;
-  const { test } = run;
+  const { test, earlierTest } = run;
+  const clause = failedClause(run);
   const seed = test.kind === 'real' ? null : smallest.seed;
   const { property, message } = smallest.failure;
   return {
@@ -106,7 +107,16 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     references: test.references,
     report: reportOf(run),
     eventsShrunk: run.explanation?.eventsShrunk ?? null,
+    ...(clause !== undefined && { clause }),
+    ...(earlierTest !== undefined && { earlierTest }),
   };
+}
+
+export function failedClause({ explanation }: TestRun): FailedClause | undefined {
+  const [first] = explanation?.checked.clues ?? [];
+  return first?.kind === 'clause'
+    ? { text: first.claim.replaceAll('`', ''), ...first.place, hint: first.hint }
+    : undefined;
 }
 
 function replayedRun(testId: string, seed: number | null, file: string | undefined): ReplayedRun {

@@ -107,4 +107,21 @@ export interface TestFailure {
    * shrunk.
    */
   readonly eventsShrunk: number | null;
+  /** The first promise of a doc comment that a function broke in this run. Present only if one is known. */
+  readonly clause?: FailedClause;
+  /** The id of a failing test of an earlier part whose code this run uses. Present only if there is one. */
+  readonly earlierTest?: string;
+}
+
+export interface FailedClause {
+  /** The function and what it did, without values. It is equal for the same mistake, and may be reworded. */
+  readonly text: string;
+  /** The function's name, without its class. */
+  readonly function: string;
+  /** The path of its file. */
+  readonly file: string;
+  /** Its first line. */
+  readonly line: number;
+  /** A question about the promise that does not give the solution away. */
+  readonly hint: string;
 }

@@ -1,7 +1,7 @@
 import { combineHashes } from '#harness/trace/hash';
 import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { Failure, Verdict } from '#harness/verdict/verdict';
-import type { Clue, Place } from '#harness/story/clue';
+import type { Clue } from '#harness/story/clue';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { type ExplainedFailure, NO_OUTPUT, type SeedResult, type SeedsResult } from '#grader/worker/task';
@@ -28,8 +28,8 @@ export class TestRun {
   explainSeconds = 0;
   /** The line that probably causes the failure. Only the failure that a grade prints first can have one. */
   guess: Clue | undefined;
-  /** See `GuessResult.lead`. */
-  lead: Place | undefined;
+  /** The id of a test of an earlier part that fails too. See `EarlierParts`. */
+  earlierTest: string | undefined;
   /** CPU time of the search for `guess`. It is not charged to `budget`. */
   guessSeconds = 0;
 

@@ -21,8 +21,10 @@ export interface FailureReport {
   readonly message: string;
   /** The steps that lead to the failure. */
   readonly story: Story;
-  /** The lines of the solution that the failure points to: at most one fact, and then at most one guess. */
+  /** The places in the solution that the failure points to: a broken clause, a fact, a guess; at most one of each. */
   readonly clues?: readonly Clue[];
+  /** A failing test of an earlier part that this run uses, and the command that runs it. */
+  readonly earlier?: { readonly testId: string; readonly command: string; readonly isCause: boolean } | undefined;
   /** The first hint for the failure, and the number of all its hints. */
   readonly hint?: { readonly text: string; readonly count: number } | undefined;
   /** Literature about the property: a paper and its section. */

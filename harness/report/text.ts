@@ -6,6 +6,9 @@ import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import { type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
+import { earlierTestNotice } from '#harness/report/earlier-test';
+import { comparisonLines } from '#harness/report/text/comparison-table';
+import { startsWithClause } from '#harness/story/clue';
 import { clueLines, storyTable } from '#harness/report/text/story-table';
 import { describeField, describeStoreStatus } from '#harness/report/model/describe-event';
 import type { TimelineSpan } from '#harness/report/model/actor-timelines';
@@ -37,14 +40,19 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
   const { title, testId, seed, verdict, property } = report;
   const table = printTable(run, width);
   const message = report.message.split('\n').flatMap((line) => wrap(line, width - 2));
+  const clues = (report.clues ?? []).map((clue) =>
+    Object.values(clueLines(clue, width, LINES_BEFORE))
+      .flat()
+      .join('\n'),
+  );
+  const clauses = startsWithClause(report.clues) ? clues.length : 0;
   const sections = [
+    ...earlierTestNotice(report),
+    ...clues.slice(0, clauses),
     indent(message.join('\n')),
+    ...(report.story.comparison === undefined ? [] : [comparisonLines(report.story.comparison, width).join('\n')]),
     storyTable(report.story, width).steps.flat().join('\n'),
-    ...(report.clues ?? []).map((clue) =>
-      Object.values(clueLines(clue, width, LINES_BEFORE))
-        .flat()
-        .join('\n'),
-    ),
+    ...clues.slice(clauses),
     ...printPowerFailures(powerFailuresOf(report.events)),
     `Faults:\n${inOrder(report.faults).map(printFault).join('\n') || '  none'}`,
     ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),
@@ -52,7 +60,7 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     `Events:${leftOut(report)}\n${table}`,
     ...printFinalStates(run),
   ];
-  sections.splice(1, 0, ...entryNotation(sections.join('\n')));
+  sections.splice(sections.indexOf(indent(message.join('\n'))) + 1, 0, ...entryNotation(sections.join('\n')));
   const text = [`${title}\n${testId}, seed ${seed}: ${verdict}, ${property}`, ...sections].join('\n\n');
   return `${wrapText(visibleText(text), width)}\n\n${visibleText(nextSteps(report, width))}\n`;
 }
@@ -65,6 +73,7 @@ function nextSteps(report: FailureReport, width: number): string {
     lines.map((line, i) => `${(i === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH)}${line}`);
   return [
     ...shrunkRun(report).flatMap((note) => wrap(note, width)),
+    ...labelled('First', report.earlier?.command ? [report.earlier.command] : []),
     ...labelled('Repeat', [replay || NO_REPLAY]),
     ...(debug === undefined ? [] : labelled('Debug', [debug])),
     ...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)),

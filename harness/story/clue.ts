@@ -44,6 +44,11 @@ export interface Excerpt {
   readonly lines: readonly string[];
 }
 
+/** The clues of a broken clause come before the story, and all others after it. */
+export function startsWithClause(clues: readonly Clue[] = []): boolean {
+  return clues[0]?.kind === 'clause';
+}
+
 export function isDocComment(line: string): boolean {
   return /^\s*(?:\/\*\*|\*(?:[ /]|$))/.test(line);
 }

@@ -232,6 +232,8 @@ export interface SubmissionFailure {
   readonly rule: string;
   /** How it was violated. */
   readonly message: string;
+  /** The function that broke a promise of its doc comment, and what it did. Present only if one is known. */
+  readonly clause?: string;
   /** A command that reproduces the failure in the student's project. */
   readonly replay: string;
   /** The documentation page and heading that explain the failure. */

@@ -73,8 +73,9 @@ function testOf(
 }
 
 function failureOf(
-  { seed, rule, message, replay, docs, report }: TestFailure,
+  { seed, rule, message, replay, docs, report, clause }: TestFailure,
   linkTo: (report: string) => string | null,
 ): SubmissionFailure {
-  return { seed, rule, message, replay, docs, report: report === null ? null : linkTo(report) };
+  const failure = { seed, rule, message, replay, docs, report: report === null ? null : linkTo(report) };
+  return clause === undefined ? failure : { ...failure, clause: String(clause.text) };
 }

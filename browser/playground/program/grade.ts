@@ -110,8 +110,7 @@ function describeFailures(
     group.map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;
       const same = group.filter((test) => test !== failed).map(({ id }) => id);
-      const report =
-        run.explanation && visibleTexts(reportData(run, run.explanation, seedCommand(run, code), code.solution.folder));
+      const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedCommand(run, code), code));
       return [failed.id, { same, help: helpFor(failed, code), report, run: failedRun(run) }];
     }),
   );

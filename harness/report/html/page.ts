@@ -1,5 +1,6 @@
 import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
+import { earlierTestNotice } from '#harness/report/earlier-test';
 import { hintCommand } from '#harness/report/hint-command';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
@@ -60,6 +61,9 @@ function header(report: FailureReport): string {
   <p class="verdict"><strong class="badge">Failed</strong> ${text(about)}</p>
   <h1${title.length > SHORT_HEADLINE_MAX ? ' class="long"' : ''}>${text(title)}</h1>
   ${story.summary === undefined ? failureMessage(message) : `<p class="subtitle">${sentence(story.summary)}</p>`}
+  ${earlierTestNotice(report)
+    .map((notice) => `<p class="subtitle"><strong>${text(notice)}</strong></p>`)
+    .join('')}
   ${notes(entryNotation(`${message}\n${JSON.stringify(story)}`))}
 </header>`;
 }
@@ -91,6 +95,7 @@ function nextActions(report: FailureReport, site: string | undefined): string {
   const { replay, debug, references, docs } = report;
   const repeat = replay === '' ? text(NO_REPLAY) : commandLine(text(replay));
   const actions = [
+    report.earlier?.command ? action('First', commandLine(text(report.earlier.command))) : '',
     action('Repeat', notes(shrunkRun(report)) + repeat),
     debug === undefined ? '' : action('Debug', commandLine(text(debug))),
     report.hasHints === false ? '' : hintAction(report),

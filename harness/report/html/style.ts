@@ -15,7 +15,7 @@ main { display: flex; flex-wrap: wrap; gap: 20px; padding: 10px var(--gutter) 32
 main > .story { display: contents; }
 main > * { flex: 1 1 100%; min-width: 0; }
 main > .actions { flex-basis: 680px; }
-main > .story > .story-clues { flex-basis: 480px; }
+main > .story > .story-clues:not(.story-first) { flex-basis: 480px; }
 /* The arrows already show what a client has got. */
 main > .story .story-beliefs .story-cell.story-changed:not(.story-bad) { background: none; }
 header { display: grid; grid-template-columns: minmax(0, 1fr); gap: 8px; overflow-wrap: anywhere; }

@@ -1,5 +1,6 @@
 import { wrapCell } from '#harness/report/text/wrap';
-import type { Clue } from '#harness/story/clue';
+import { comparisonLines } from '#harness/report/text/comparison-table';
+import type { BrokenClause, Clue } from '#harness/story/clue';
 import { type ActorState, type Story, statesAfterSteps } from '#harness/story/story';
 
 /** The width of a step's number with its margins: `  3  `. */
@@ -70,19 +71,18 @@ function labels(state: ActorState | undefined): string[] {
 }
 
 export interface ClueLines {
-  /** The file, the line and the function. */
+  /** The file, the line and the function, with what it did if it broke a clause. */
   readonly place: readonly string[];
+  /** The marked line, or what the function of a broken clause got. */
   readonly code: readonly string[];
-  /** The mark below the line, with the claim. */
+  /** The mark below the line, with the claim, or the table of a broken clause. */
   readonly claim: readonly string[];
 }
 
 /** Prints a clue as a compiler prints an error. @param before the number of lines to show before the marked one */
-export function clueLines(
-  { kind, claim, step, place, caller, excerpt }: Clue,
-  width: number,
-  before: number,
-): ClueLines {
+export function clueLines(clue: Clue, width: number, before: number): ClueLines {
+  if (clue.kind === 'clause') return clauseLines(clue, width);
+  const { kind, claim, step, place, caller, excerpt } = clue;
   const inFunction = place.function === '' ? '' : `, in ${place.function}`;
   const where = `${kind === 'guess' ? 'A guess, which can be wrong: ' : ''}${place.file}:${place.line}${inFunction}`;
   const called = `${where}${caller?.function ? `, called by ${caller.function}` : ''}`;
@@ -104,5 +104,15 @@ export function clueLines(
     place: called.length <= width ? [called] : wrapCell(where, width, 2),
     code: shown.map((line, i) => `${gutter(place.line - shown.length + 1 + i)}${line}`.trimEnd()),
     claim: wrapCell(mark, room - start, 2).map((line) => `${gutter('')}${' '.repeat(start)}${line}`),
+  };
+}
+
+function clauseLines({ claim, place, given, comparison }: BrokenClause, width: number): ClueLines {
+  const [what, where] = [claim.replaceAll('`', ''), `${place.file}:${place.line}`];
+  const gap = width - what.length - where.length;
+  return {
+    place: gap >= 2 ? [`${what}${' '.repeat(gap)}${where}`] : [what, where].flatMap((text) => wrapCell(text, width, 2)),
+    code: given === '' ? [] : wrapCell(given.replaceAll('`', ''), width, Infinity),
+    claim: comparison.length === 0 ? [] : comparisonLines(comparison, width),
   };
 }

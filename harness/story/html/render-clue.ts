@@ -1,7 +1,8 @@
 import { escapeMarkup } from '#harness/story/html/escape';
-import { type Clue, type Excerpt, type Place, isDocComment } from '#harness/story/clue';
+import { type BrokenClause, type Clue, type Excerpt, type Place, isDocComment } from '#harness/story/clue';
 
 import { classes, inline, spoken } from './markup';
+import { renderComparison } from './render-comparison';
 
 const KEYWORDS =
   'async|await|break|case|catch|class|const|continue|else|export|false|finally|for|function|if|let|new|null|of|' +
@@ -12,12 +13,19 @@ const TOKEN = new RegExp(String.raw`(//.*|^\s*/?\*.*|'[^']*'|"[^"]*"|\x60[^\x60]
 
 /** The lines of the solution around a clue, with its claim below the marked line. */
 export function renderClue(clue: Clue): string {
+  if (clue.kind === 'clause') return renderClause(clue);
   const { kind, place, caller, excerpt } = clue;
   const title = kind === 'fact' ? '<b>Your code</b>' : '<b>A guess</b> <span class="story-doubt">can be wrong</span>';
   const code = excerpt === undefined ? renderClaim(clue) : renderExcerpt(excerpt, place.line, renderClaim(clue));
   return `<figure ${classes('clue', kind)}><figcaption>${title} ${renderPlace(place)}</figcaption>\
 <div class="story-lines">${code}</div>\
 ${caller === undefined ? '' : `<p class="story-caller">Called by ${renderPlace(caller)}</p>`}</figure>`;
+}
+
+function renderClause({ claim, place, given, comparison }: BrokenClause): string {
+  return `<figure ${classes('clue', 'clause')}><figcaption><b>${inline(claim)}</b> \
+${renderPlace({ ...place, function: '' })}</figcaption><div class="story-values">\
+${given === '' ? '' : `<p>${inline(given)}</p>`}${comparison.length === 0 ? '' : renderComparison(comparison)}</div></figure>`;
 }
 
 function renderPlace({ file, line, function: name }: Place): string {

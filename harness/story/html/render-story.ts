@@ -1,10 +1,11 @@
 import { type SceneSize, boxesAt } from '#harness/story/boxes';
-import type { Clue } from '#harness/story/clue';
+import { type Clue, startsWithClause } from '#harness/story/clue';
 import { STEPS_MAX, type Story, statesAfterSteps } from '#harness/story/story';
 
 import { classes, sentence, spoken } from './markup';
 import { renderActors } from './render-actors';
 import { renderClue } from './render-clue';
+import { renderComparison } from './render-comparison';
 import { renderMessages } from './render-messages';
 import { LINE_WIDTH } from './style';
 
@@ -23,9 +24,19 @@ export function renderStory(story: Story, clues: readonly Clue[] = []): string {
   const shape = story.actors.length === 0 ? 'list' : `columns-${columns(story)}`;
   const steps = story.steps.map((_, index) => renderStep(story, index));
   const label = story.steps.some(({ isBroken }) => isBroken) ? 'The steps that lead to the failure' : 'The steps';
-  const code = clues.length === 0 ? '' : `<div class="story-clues">${clues.map(renderClue).join('')}</div>`;
-  return `<div class="story"><ol ${classes('steps', `count-${steps.length}`, shape)} \
-aria-label="${label}">${steps.join('\n')}</ol>${code}</div>`;
+  const list = `<ol ${classes('steps', `count-${steps.length}`, shape)} aria-label="${label}">${steps.join('\n')}</ol>`;
+  const isFirst = startsWithClause(clues);
+  const cards = [...(isFirst ? [] : renderDifference(story)), ...clues.map(renderClue)];
+  const code = cards.length === 0 ? '' : `<div ${classes('clues', isFirst && 'first')}>${cards.join('')}</div>`;
+  return `<div class="story">${isFirst ? code + list : list + code}</div>`;
+}
+
+function renderDifference({ comparison }: Story): string[] {
+  if (comparison === undefined) return [];
+  return [
+    `<figure ${classes('clue')}><figcaption><b>What the test found</b></figcaption>\
+<div class="story-values">${renderComparison(comparison)}</div></figure>`,
+  ];
 }
 
 /**

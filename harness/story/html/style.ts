@@ -148,6 +148,16 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-marked { background: var(--yellow-soft); box-shadow: inset 4px 0 var(--yellow); }
 .story-claim { display: flex; align-items: center; gap: 8px; padding: 5px 8px 7px 44px; font-size: 14px;
   font-weight: 700; }
+.story-clues.story-first { flex-basis: 100%; }
+.story-clause figcaption b { font-size: 17px; }
+.story-values { display: grid; gap: 10px; justify-items: start; padding: 12px 16px; }
+.story .story-comparison { display: table; width: auto; margin: 0; border-collapse: collapse; font: 13px/20px var(--mono); }
+.story .story-comparison :is(th, td) { padding: 3px 10px; border: 0; border-bottom: 1px solid var(--line);
+  font: inherit; text-align: left; vertical-align: top; }
+.story .story-comparison th { color: var(--soft); }
+.story .story-comparison thead th { white-space: nowrap; }
+.story .story-comparison td.story-differs { background: var(--red-soft); box-shadow: inset 3px 0 var(--red);
+  font-weight: 700; }
 .story-guess { border: 1.5px dashed var(--edge); }
 .story-guess .story-marked { background: var(--stage); box-shadow: inset 4px 0 var(--edge); }
 .story-doubt { margin-right: 6px; padding: 1px 8px; border: 1px solid var(--edge); border-radius: 10px;

@@ -9,12 +9,12 @@ import { resolve } from 'node:path';
 import { EXTRA_TESTS_FILE, readExtraTests, useExtraTests } from '#grader/catalogue/extra-tests';
 import type { Exam, ExamOptions } from '#grader/exam/exam';
 import type * as PrepareExamFile from '#grader/exam/prepare-exam';
-import { knownPasses } from '#grader/guess/earlier-parts';
 import { guesser } from '#grader/guess/guesser';
 import type { ClassOptions } from '#teach/class/results';
 import { reportSource } from '#grader/output/report-source';
 import { gradeBudget } from '#grader/run/budgets';
 import { collect } from '#grader/run/collect';
+import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { makePool } from '#grader/run/make-pool';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -42,8 +42,9 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
   );
   const budget = gradeBudget(selection.tests);
   // A job of a soak runs only one test, and does not know which failure comes first.
-  const guess = options.guesses === false || only !== undefined ? undefined : guesser(pool, knownPasses(folders));
-  const runs = await runTests(pool, folders, selection.tests, { budget, loadsLaterParts, guess });
+  const guess = options.guesses === false || only !== undefined ? undefined : guesser(pool);
+  const earlierParts = only === undefined ? new EarlierParts(pool, folders, code) : undefined;
+  const runs = await runTests(pool, folders, selection.tests, { budget, loadsLaterParts, guess, earlierParts });
   pool.close();
   const reports = new Map(runs.map((run) => [run, reportSource('reports', run, code)]));
   const results = collect({

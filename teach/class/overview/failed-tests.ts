@@ -15,7 +15,7 @@ interface FailedTest {
   readonly failed: readonly Failed[];
 }
 
-/** The number of tests that are shown. The rest are collapsed. */
+/** The number of tests, and of mistakes, that are shown. The rest are collapsed. */
 const TESTS_SHOWN = 10;
 
 const REASONS_SHOWN = 3;
@@ -41,6 +41,25 @@ export function failedTests({ tests, submissions }: ClassResults): string {
     `<details class="more"><summary>${quantity(more.length, 'more test')}</summary>\n` +
     `${more.join('\n')}\n</details>`;
   return `${unfinished}${items.slice(0, TESTS_SHOWN).join('\n')}${more.length === 0 ? '' : `\n${folded}`}`;
+}
+
+/**
+ * The section about broken clauses, with the one that most students break first. A student counts once for a clause,
+ * however many tests it fails. `undefined` if no failure has one.
+ */
+export function commonMistakes({ submissions }: ClassResults): string | undefined {
+  const failed = submissions
+    .filter(({ state }) => state === 'graded')
+    .flatMap((submission) => {
+      const failures = submission.tests.flatMap(({ failure }) => (failure?.clause === undefined ? [] : failure));
+      const firsts = failures.filter((each, i) => failures.findIndex(({ clause }) => clause === each.clause) === i);
+      return firsts.map((failure) => ({ submission, failure }));
+    });
+  const items = groupsOf(failed).map(reasonItem);
+  if (items.length === 0) return undefined;
+  const more = items.slice(TESTS_SHOWN);
+  const folded = `<details class="more"><summary>${quantity(more.length, 'more mistake')}</summary><ul>${more.join('')}</ul></details>`;
+  return `<article><ul>${items.slice(0, TESTS_SHOWN).join('')}</ul>${more.length === 0 ? '' : folded}</article>`;
 }
 
 /** A stub fails many tests, and says nothing about any of them. */
@@ -89,7 +108,7 @@ ${failed.length} of ${quantity(count, 'student')} fail${failed.length === 1 ? 's
 function groupsOf(failed: readonly Failed[]): Failed[][] {
   const groups = new Map<string, Failed[]>();
   for (const each of failed) {
-    const reason = reasonOf({ property: each.failure.rule, message: each.failure.message });
+    const reason = each.failure.clause ?? reasonOf({ property: each.failure.rule, message: each.failure.message });
     if (!groups.has(reason)) groups.set(reason, []);
     groups.get(reason)!.push(each);
   }
@@ -98,8 +117,12 @@ function groupsOf(failed: readonly Failed[]): Failed[][] {
 
 function reasonItem(group: readonly Failed[]): string {
   const [first] = group as [Failed];
-  const { rule, message } = first.failure;
-  return `<li><p class="reason"><strong>${text(rule)}</strong> ${text(firstLine(message))}</p>
+  const { rule, message, clause } = first.failure;
+  const reason =
+    clause === undefined
+      ? `<strong>${text(rule)}</strong> ${text(firstLine(message))}`
+      : `<strong>${text(clause)}</strong>`;
+  return `<li><p class="reason">${reason}</p>
 ${studentList(group)}</li>`;
 }
 

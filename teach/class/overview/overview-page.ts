@@ -7,7 +7,7 @@ import type { SimilarPair } from '#teach/class/similarity/find-similar';
 
 import { accountTable } from './account-table';
 import { changesSection } from './changes-section';
-import { failedTests } from './failed-tests';
+import { commonMistakes, failedTests } from './failed-tests';
 import { figuresSection } from './figures-section';
 import { frame, linkTo, nameMarkup } from './frame';
 import { similarSection } from './similar-section';
@@ -29,6 +29,7 @@ export function overviewPage({ results, changes, similar }: ClassOverview, scrip
   const sections = [
     ['attention', 'Needs your attention', attentionSection(results)],
     ['students', 'Students', studentTable(results)],
+    ['mistakes', 'What to teach again', commonMistakes(results)],
     ['tests', 'Tests that students fail', failedTests(results)],
     ['designs', 'Designs side by side', figuresSection(results)],
     ['changes', 'Changes since the earlier run', changes && changesSection(changes)],

@@ -15,7 +15,7 @@ import { COURSE_PARTS } from '#kit/parts';
 import { PatchRefused, applyPatch } from '../git-patch';
 import { type Half, type PatchMutant, halfWith, patchedPart } from './choose-mutants';
 import { findFirstFailure } from './first-failure';
-import { mutatedFunctions } from './mutated-functions';
+import { isReachedFrom, mutatedFunctions } from './mutated-functions';
 
 /** What a student sees of the first failure of one mutant, in the format of `--json`. */
 export interface Explanation {
@@ -33,6 +33,10 @@ export interface Explanation {
   readonly property: string | null;
   /** The number of steps of the story; `null` without a story. */
   readonly steps: number | null;
+  /** The first place on the screen: a broken clause, or else the fact, or else the guess. `null` if there is none. */
+  readonly first: JudgedClue | null;
+  /** The hint that the failure shows; `null` if there is none. */
+  readonly hint: string | null;
   /** The marked line of the story; `null` if there is none. */
   readonly fact: JudgedClue | null;
   /** The guessed line; `null` if there is none. */
@@ -54,6 +58,9 @@ export interface JudgedClue {
   readonly line: number;
   /** Whether the mutant has changed this function. */
   readonly isMutated: boolean;
+  /** Also true for a broken clause if the mutant has changed a private helper of the function, in the same file. */
+  readonly isRight: boolean;
+  readonly kind: Clue['kind'];
 }
 
 export interface ExplainOptions {
@@ -89,9 +96,11 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
   const first = await findFirstFailure(pool, folders, tests, known[mutant.id]?.test);
   if (first === undefined) return { ...nothing, mutatedFunctions: functions };
   // The earlier parts pass, because they are unchanged or have no failure that comes first.
-  const [run] = await runTests(pool, folders, [first.plan], { guess: guesser(pool, () => true) });
+  const [run] = await runTests(pool, folders, [first.plan], { guess: guesser(pool) });
   const { seed, failure } = run!.smallestFailure ?? {};
-  const report = run!.explanation && reportData(run!, run!.explanation, '', home);
+  const report =
+    run!.explanation &&
+    reportData(run!, run!.explanation, '', { solution: { name: 'labs', folder: home }, assumed: new Set() });
   return {
     ...nothing,
     mutatedFunctions: functions,
@@ -99,11 +108,14 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
     seed: seed ?? null,
     property: failure?.property ?? null,
     steps: report?.story.steps.length ?? null,
+    first: judge(report?.clues?.[0], functions, mutated),
+    hint: report?.hint?.text ?? null,
     fact: judge(
       report?.clues?.find(({ kind }) => kind === 'fact'),
       functions,
+      mutated,
     ),
-    guess: judge(run!.guess, functions),
+    guess: judge(run!.guess, functions, mutated),
     explainSeconds: run!.explainSeconds,
     guessSeconds: run!.guessSeconds,
     ...(failure?.verdict === 'unknown' && { broken: failure.message }),
@@ -119,6 +131,8 @@ function unexplained(mutant: Mutant | PatchMutant): Explanation {
     seed: null,
     property: null,
     steps: null,
+    first: null,
+    hint: null,
     fact: null,
     guess: null,
     explainSeconds: 0,
@@ -140,10 +154,16 @@ function mutate(mutant: Mutant | PatchMutant, files: Files): Files | string {
   }
 }
 
-function judge(clue: Clue | undefined, functions: readonly string[]): JudgedClue | null {
+function judge(clue: Clue | undefined, functions: readonly string[], files: Files): JudgedClue | null {
   if (clue === undefined) return null;
   const { file, line, function: name } = clue.place;
   const mutated = functions.find((each) => `/${file} ${name}`.endsWith(`/${each}`));
   const shown = mutated ?? `${file.split('/').slice(-2).join('/')} ${name}`;
-  return { claim: clue.claim, function: shown, line, isMutated: mutated !== undefined };
+  const isInHelper = functions.some((each) => {
+    const [path, helper] = each.split(' ') as [string, string];
+    return `/${file}`.endsWith(`/${path}`) && isReachedFrom(files.get(path)!, name, helper);
+  });
+  const { kind, claim } = clue;
+  const isMutated = mutated !== undefined;
+  return { kind, claim, function: shown, line, isMutated, isRight: isMutated || (kind === 'clause' && isInHelper) };
 }

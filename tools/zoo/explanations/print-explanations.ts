@@ -1,19 +1,16 @@
 import { STEPS_MAX } from '#harness/story/story';
 import { visibleTexts } from '#kit/visible-text';
 
-import type { Explanation, JudgedClue } from './explain-mutant';
+import type { Explanation } from './explain-mutant';
 
 /** The result of one mutant, printed as soon as it is measured. */
 export function printExplanation(result: Explanation): string {
-  const { id, test, property, steps, fact, guess, broken } = result;
+  const { id, test, property, steps, first, broken } = result;
   if (broken !== undefined) return lines('BROKEN', id, [broken]);
   if (test === null) return lines('SURVIVED', id, []);
-  const clue = (kind: string, found: JudgedClue | null): string[] =>
-    found === null ? [] : [`${kind}: ${found.function} (${found.isMutated ? 'mutated' : 'not mutated'})`];
   return lines(isMisled(result) ? 'WRONG' : isNamed(result) ? 'named' : 'unnamed', id, [
     `${test}: ${property}; ${steps === null ? 'no story' : `steps: ${steps}`}`,
-    ...clue('fact', fact),
-    ...clue('guess', guess),
+    ...(first === null ? [] : [`${first.kind} in ${first.function}: ${first.claim}`]),
   ]);
 }
 
@@ -23,12 +20,13 @@ function lines(state: string, id: string, details: readonly string[]): string {
   );
 }
 
-function isNamed({ fact, guess }: Explanation): boolean {
-  return fact?.isMutated === true || guess?.isMutated === true;
+function isNamed({ first }: Explanation): boolean {
+  return first?.isRight === true;
 }
 
-function isMisled({ guess }: Explanation): boolean {
-  return guess?.isMutated === false;
+/** A mark in correct code misleads, even if what it says is true. */
+function isMisled({ first }: Explanation): boolean {
+  return first?.isRight === false;
 }
 
 /** The final summary. Its shares refer to the mutants that fail a test. */
@@ -48,10 +46,12 @@ export function printExplanations(results: readonly Explanation[]): string {
   return [
     `${title} The failure that is printed first has:`,
     share(`a story of at most ${STEPS_MAX} steps`, ({ steps }) => steps !== null && steps <= STEPS_MAX),
-    share('a fact that names a mutated function', ({ fact }) => fact?.isMutated === true),
-    share('a guess that names a mutated function', ({ guess }) => guess?.isMutated === true),
-    share('one of the two', isNamed),
-    share('a wrong guess', isMisled),
+    share('a right first place', isNamed),
+    share('  the mutated function itself', ({ first }) => first?.isMutated === true),
+    ...(['clause', 'fact', 'guess'] as const).map((kind) =>
+      share(`  from a ${kind}`, (result) => isNamed(result) && result.first!.kind === kind),
+    ),
+    share('a wrong first place', isMisled),
     'CPU time, in two processes side by side:',
     time('confirming and shrinking', ({ explainSeconds }) => explainSeconds),
     time('guessing', ({ guessSeconds }) => guessSeconds),

@@ -1,0 +1,92 @@
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import type { RememberedResults } from '#grader/remembered/remembered-results';
+import { testResult } from '#grader/run/collect';
+import type { GradePool } from '#grader/run/make-pool';
+import { type PlannedTest, select } from '#grader/run/plan/plan';
+import { runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
+import type { PartFolders } from '#grader/worker/task';
+import { PARTS, type Part } from '#kit/parts';
+
+import type { FailureKind } from './basic-first';
+import { inOrderOfWork } from './order-of-work';
+import type { GradedCode } from './replay-command';
+
+/**
+ * Finds out whether a failure can come from an earlier part: one whose code has run in the failing run, and that fails a
+ * test of its own. If no result of such a part is known, its scripted tests run.
+ */
+export class EarlierParts {
+  private readonly failures = new Map<Part, Promise<string | undefined>>();
+
+  /** @param remembered the results of earlier grades. The tests that pass here are added to them */
+  constructor(
+    private readonly pool: GradePool,
+    private readonly folders: PartFolders,
+    private readonly code: GradedCode,
+    private readonly remembered?: RememberedResults,
+  ) {}
+
+  /** Sets `TestRun.earlierTest` of the explained failures among the `runs` of a grade. */
+  async blame(runs: readonly TestRun[]): Promise<void> {
+    for (const run of runs) {
+      for (const part of this.suspects(run)) {
+        if (!this.failures.has(part)) this.failures.set(part, this.firstFailure(part, runs));
+        run.earlierTest ??= await this.failures.get(part);
+        if (run.earlierTest !== undefined) break;
+      }
+    }
+  }
+
+  /** In the order of the course, except that the part with a broken clause comes first. */
+  private suspects({ test, explanation }: TestRun): readonly Part[] {
+    if (explanation === undefined || explanation.property === 'not implemented') return [];
+    const { used, clues } = explanation.checked;
+    const position = PARTS.findIndex(({ name }) => name === test.part);
+    const earlier = PARTS.slice(0, Math.max(0, position)).filter(
+      ({ name, folder }) => used.includes(folder) && !this.code.assumed.has(name),
+    );
+    const isBlamed = ({ folder }: Part): boolean => clues[0]?.place.file.split('/').at(-2) === folder;
+    return [...earlier.filter(isBlamed), ...earlier.filter((part) => !isBlamed(part))];
+  }
+
+  /** The id of the test to work on first. A stub does not count: a run that calls one fails for that reason. */
+  private async firstFailure(part: Part, graded: readonly TestRun[]): Promise<string | undefined> {
+    const { tests } = select({ parts: [part.name] });
+    const isGraded = ({ test }: PlannedTest): boolean => graded.some((run) => run.test === test);
+    const known = tests.flatMap((plan) => (isGraded(plan) ? [] : (this.remembered?.of(plan) ?? [])));
+    const failed: FailureKind[] = [
+      ...failuresIn(graded.filter(({ test }) => test.part === part.name)),
+      ...known.flatMap(({ id, verdict, failure }) => (failure ? { testId: id, verdict, property: failure.rule } : [])),
+    ].filter(isMistake);
+    const unknown = tests.filter(
+      (plan) => isQuick(plan.test) && !isGraded(plan) && known.every(({ id }) => id !== plan.test.id),
+    );
+    if (failed.length === 0 && unknown.length > 0)
+      failed.push(...failuresIn(await this.run(unknown)).filter(isMistake));
+    return inOrderOfWork(failed, (failure) => failure)[0]?.testId;
+  }
+
+  private async run(plans: readonly PlannedTest[]): Promise<readonly TestRun[]> {
+    const runs = await runTests(this.pool, this.folders, plans, { confirm: false });
+    // A failure is not saved, because it has no explanation that `typekv next` could show.
+    const passed = runs.filter((run) => run.verdict() === 'pass');
+    const results = passed.map((run) => testResult(run, { code: this.code, reportOf: () => null }));
+    this.remembered?.save(plans, results);
+    return runs;
+  }
+}
+
+function isQuick(test: GradedTest): boolean {
+  return test.kind === 'simulated' && test.method === 'scripted';
+}
+
+function failuresIn(runs: readonly TestRun[]): FailureKind[] {
+  return runs.flatMap(({ test, smallestFailure }) =>
+    smallestFailure === undefined ? [] : { testId: test.id, ...smallestFailure.failure },
+  );
+}
+
+function isMistake({ verdict, property }: FailureKind): boolean {
+  return verdict !== 'unknown' && property !== 'not implemented';
+}

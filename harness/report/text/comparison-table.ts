@@ -1,0 +1,71 @@
+import { wrapCell } from '#harness/report/text/wrap';
+import { type ComparedValue, type Comparison, differs } from '#harness/story/comparison';
+
+const ROWS = ['before', 'expected', 'yours'] as const;
+
+/** The width of the titles of the rows, with their margins. */
+const TITLE_WIDTH = 12;
+const GAP = '  ';
+
+/** The maximum number of values that are printed below each other. */
+const STACKED_MAX = 2;
+
+/**
+ * Prints the values side by side, and marks those that differ. If there is no room, it leaves out equal values, and then
+ * prints the others below each other. A value that differs is never cut.
+ */
+export function comparisonLines(comparison: Comparison, width: number): string[] {
+  const room = width - TITLE_WIDTH;
+  const shown = [...comparison];
+  const fits = (): boolean => shown.map(blank).join(GAP).length <= room;
+  while (!fits() && shown.some(differs) && !shown.every(differs)) shown.splice(farthestEqual(shown), 1);
+  if (fits()) return sideBySide(shown);
+  return shown.slice(0, STACKED_MAX).flatMap((value) => stacked(value, room));
+}
+
+function farthestEqual(values: Comparison): number {
+  const distance = (i: number): number => (differs(values[i]!) ? -1 : Math.abs(i - values.findIndex(differs)));
+  return [...values.keys()].reduce((farthest, i) => (distance(i) >= distance(farthest) ? i : farthest));
+}
+
+/** As many spaces as the column of a value is wide. */
+function blank({ label, before = '', expected, yours }: ComparedValue): string {
+  return ' '.repeat(Math.max(label.length, before.length, expected.length, yours.length));
+}
+
+function sideBySide(values: Comparison): string[] {
+  const row = (title: string, text: (value: ComparedValue) => string): string[] => {
+    const cells = values.map((value) => text(value).padEnd(blank(value).length)).join(GAP);
+    return cells.trim() === '' && title !== 'expected' && title !== 'yours' ? [] : [titled(title, cells)];
+  };
+  return [
+    ...row('', ({ label }) => label),
+    ...ROWS.flatMap((title) => row(title, (value) => value[title] ?? '')),
+    ...row('', (value) => (differs(value) ? carets(value) : '')),
+  ];
+}
+
+/** Marks the words of `yours` from the first to the last that differ. */
+function carets({ expected, yours }: ComparedValue): string {
+  const [wanted, found] = [expected.split(' '), yours.split(' ')];
+  const first = found.findIndex((word, i) => word !== wanted[i]);
+  if (first < 0) return `${' '.repeat(yours.length - 1)}^`;
+  const last = found.findLastIndex((word, i) => i === first || word !== wanted[i + wanted.length - found.length]);
+  const start = found.slice(0, first).reduce((length, word) => length + word.length + 1, 0);
+  return ' '.repeat(start) + '^'.repeat(Math.max(1, found.slice(first, Math.max(first, last) + 1).join(' ').length));
+}
+
+function stacked(value: ComparedValue, room: number): string[] {
+  const rows = (title: string, text: string): string[] =>
+    wrapCell(text, room, Infinity).map((line, i) => titled(i === 0 ? title : '', line));
+  return [
+    ...(value.label === '' ? [] : rows('', value.label)),
+    ...rows('expected', value.expected),
+    ...rows('yours', value.yours),
+    ...(differs(value) && value.yours.length <= room ? [titled('', carets(value))] : []),
+  ];
+}
+
+function titled(title: string, text: string): string {
+  return `${`  ${title}`.padEnd(TITLE_WIDTH)}${text}`.trimEnd();
+}
