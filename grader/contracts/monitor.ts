@@ -63,12 +63,13 @@ export class Monitor {
     const get = (_: unknown, method: string): unknown => {
       const value: unknown = Reflect.get(target as object, method);
       if (typeof value !== 'function') return value;
-      return (...args: unknown[]) => {
+      const apply = (_: unknown, __: unknown, args: unknown[]): unknown => {
         const effect = new WatchedEffect(this, method, place);
         for (const watch of [...watches])
           if (watch.method === method) this.attempt(() => watch.listen(effect, ...args));
         return effect.run(() => value.apply(target, args));
       };
+      return new Proxy(value, { apply });
     };
     // The target of the proxy is empty, because a proxy of a frozen object cannot replace its methods.
     return new Proxy(

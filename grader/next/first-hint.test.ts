@@ -5,8 +5,8 @@ function hintFor(rule: string, message: string, id = 'lab2b/log-on-disk'): First
 }
 
 test('the first hint is the question of the page, and the count includes the hints of doc comments', () => {
-  const hint = hintFor('log on disk', 'Found: no entries.');
-  expect(hint?.text).toMatch(/^The disk has entries 1 to 9\./);
+  const hint = hintFor('not leader', 'Found: an entry.');
+  expect(hint?.text).toMatch(/^When your function refuses or throws/);
   expect(hint?.count).toBeGreaterThan(3);
 });
 
@@ -19,4 +19,12 @@ test('the hint is about a missing await, whichever property it violates', () => 
 test('there is no hint for an unwritten function, or for a test without points', () => {
   expect(hintFor('not implemented', 'not implemented yet: lab2b: handleReadies')).toBeUndefined();
   expect(hintFor('log on disk', 'Found: no entries.', 'production/everything')).toBeUndefined();
+});
+
+test('a broken clause has its own question, and the question of a section is not shown for another bug', () => {
+  const clause = { text: 'x', function: 'persistReady', file: 'labs/lab2b/peer-storage.ts', line: 1, hint: 'Which?' };
+  const failure = { docs: 'docs/lab2b.md#disk-layout', rule: 'log on disk', message: '' };
+  const result = { id: 'lab2b/log-on-disk', verdict: 'violation' } as const;
+  expect(firstHint({ ...result, failure: { ...failure, clause } })).toEqual({ text: 'Which?', count: 4 });
+  expect(firstHint({ ...result, failure })).toBeUndefined();
 });

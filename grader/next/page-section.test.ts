@@ -20,7 +20,7 @@ More.
 
 ### Nothing works
 
-About: [Requests](#requests), [Group commit](#group-commit).
+About: [Requests](#requests), [Group commit](#group-commit): group commit.
 
 ::: hint 1. A question
 Which *one*?
@@ -32,7 +32,7 @@ Nothing.
 `;
 
 test('a section has its heading, its line, its first paragraph, and the first hint about it, without marks', () => {
-  expect(findSection(PAGE, 'group-commit')).toEqual({
+  expect(findSection(PAGE, 'group-commit', { topics: ['group commit'] })).toEqual({
     heading: 'Group commit',
     line: 3,
     beginning: 'A round must handle all peers with work.',
@@ -42,7 +42,7 @@ test('a section has its heading, its line, its first paragraph, and the first hi
 });
 
 test('a section may have no hint, and a page may have no such heading', () => {
-  expect(findSection(PAGE.replace('(#group-commit)', '(#other)'), 'group-commit')).toMatchObject({ hint: undefined });
+  expect(findSection(PAGE.replace('(#group-commit)', '(#other)'), 'group-commit')).toMatchObject({ hints: [] });
   expect(findSection(PAGE, 'nowhere')).toBeUndefined();
 });
 
@@ -79,7 +79,7 @@ test('the section of every graded test is found, and most have a hint', () => {
     return findSection(readFileSync(join(PROJECT_ROOT, page!), 'utf8'), anchor!);
   });
   expect(sections.filter((section) => section === undefined || /^$|:$/.test(section.beginning))).toEqual([]);
-  expect(sections.filter((section) => section!.hint !== undefined).length).toBeGreaterThan(sections.length / 2);
+  expect(sections.filter((section) => section!.hints.length > 0).length).toBeGreaterThan(sections.length / 2);
 });
 
 test('a hint belongs to the error or the property that its group names, and other failures do not get it', () => {
@@ -91,8 +91,10 @@ test('a hint belongs to the error or the property that its group names, and othe
   expect([hintOf('ReaderClosed', 'last put'), hintOf('last put'), hintOf('delete')]).toEqual([
     'Closed?',
     'Put?',
-    'Which one?',
+    undefined,
   ]);
+  // On request, the section still has the hints after its question.
+  expect(findSection(PAGE, 'group-commit', { topics: ['delete'] })?.hints).toEqual(['Nothing.']);
   expect(findSection(page.replace('## Group commit', '## More'), 'more', { topics: ['delete'] })?.hint).toBeUndefined();
   expect(findSection(page, 'group-commit', { topics: ['exception'], isCrash: true })?.hint).toBeUndefined();
 });
@@ -110,7 +112,7 @@ test('a hint keeps its steps, the rows of its table and the lines of its code', 
     '| --- | --- |',
   ];
   const text = [...hint, '| none | **roll `back`** |', '', '```ts', 'if (a)', '  b();', '```'].join('\n');
-  expect(findSection(PAGE.replace('Nothing.', text), 'group-commit')?.hints[1]).toBe(
+  expect(findSection(PAGE.replace('Nothing.', text), 'group-commit')?.hints[0]).toBe(
     'Do a * b * c now:\n1. One more.\n2. Two.\n- Lock: none; Result: roll back\nif (a)\n  b();',
   );
 });

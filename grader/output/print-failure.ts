@@ -85,7 +85,7 @@ function layOut(test: TestResult, explanation: Explanation | undefined, extras: 
 export function printPreview(test: TestResult, explanation: Explanation, room: number, style: FailureStyle): string[] {
   const title = printTitle(test, style);
   const clues = printClues(explanation, new Set(), style);
-  const story = printStory(test, explanation, room - title.length - clues.length, style, 'in the results');
+  const story = printStory(test, explanation, room - title.length - clues.length, style, true);
   return [...title, ...(startsWithClause(explanation.clues) ? [...clues, ...story] : [...story, ...clues])].slice(
     0,
     room,
@@ -116,7 +116,7 @@ function printStory(
   explanation: Explanation | undefined,
   room: number,
   { colors, columns }: FailureStyle,
-  where = failure!.report === null ? 'with --json' : 'in the report',
+  isPreview = false,
 ): string[] {
   // A story without actors only repeats the sentences of the message, and a stub needs no story.
   const story =
@@ -131,7 +131,8 @@ function printStory(
   const comparison = hasClause || fits ? undefined : explanation?.story.comparison;
   const table = comparison === undefined ? [] : comparisonLines(comparison, columns);
   const min = MESSAGE_LINES_MIN[hasClause || comparison !== undefined ? 'afterTable' : 'alone'];
-  const kept = Math.max(min + 1, room - 1 - told.length - table.length);
+  const kept = Math.max(isPreview ? 2 : min + 1, room - 1 - told.length - table.length);
+  const where = isPreview ? 'in the results' : failure!.report === null ? 'with --json' : 'in the report';
   const shown =
     message.length <= kept
       ? message

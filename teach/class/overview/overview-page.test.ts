@@ -126,3 +126,17 @@ test('the page of a student names no other student, and leads to its own reports
     /4 type errors \(they cost no points, .*raw-api\.ts\(3,1\): error TS2322: .* … and 1 more/,
   );
 });
+
+test('students are grouped by the broken clause, whichever tests it fails, and each counts once', () => {
+  const clause = 'persistReady did not store <an> entry';
+  const submissions = sampleClass.submissions.map((submission) => ({
+    ...submission,
+    tests: submission.tests.map((test) => (test.failure ? { ...test, failure: { ...test.failure, clause } } : test)),
+  }));
+  const failing = submissions.filter(({ state, tests }) => state === 'graded' && tests.some(({ failure }) => failure));
+  expect(failing.length).toBeGreaterThan(1);
+  expect(visible(overviewPage({ results: { ...sampleClass, submissions } }, ''))).toContain(
+    `What to teach again persistReady did not store &lt;an&gt; entry ${failing.length} students:`,
+  );
+  expect(page).not.toContain('What to teach again');
+});

@@ -1,0 +1,91 @@
+/** Goal: a contract sees calls and effects in any style of code, and changes nothing. Method: instrument small modules. */
+import { type Hooks, HOOKS, instrument } from './instrument';
+import { Monitor } from './monitor';
+
+const CLAUSE = { broken: 'did wrong', hint: 'Why?' };
+
+/** Runs `code`, which defines `f`, and returns the checked `f`. */
+function load(code: string, contracts) {
+  const monitor = new Monitor();
+  const at = (name: string, line: number) => () => ({ file: 'a.ts', line, function: name });
+  const hooks: Hooks = {
+    checked: (name, original) =>
+      monitor.checked({ name, contract: contracts[name], place: at(name, 1) }, original as never),
+    member: (target, line) => monitor.member(target, at('f', line)),
+  };
+  // eslint-disable-next-line no-new-func
+  const f = new Function(HOOKS, `'use strict';${instrument(code, Object.keys(contracts))}\nreturn f;`)(hooks);
+  return { f, monitor };
+}
+
+class Callback {
+  #answers: unknown[] = [];
+  answer(value: unknown): number {
+    return this.#answers.push(value);
+  }
+}
+
+test.each([
+  'function f(p) {\n return p.callback.answer(7); }',
+  'const f = (p) =>\n p?.callback.answer(7);',
+  'const f = function (p) {\n return p?.["callback"]["answer"](7); };',
+  'function f({ callback }) {\n return [7].map(callback.answer.bind(callback))[0]; }',
+  'function f(p) {\n const { answer } = p.callback; return answer.call(p.callback, 7); }',
+])('a call of a frozen object is seen with its line: %j', (code) => {
+  const { f, monitor } = load(code, {
+    f: (call, { callback }) =>
+      call.watch(callback, 'answer', (effect, value) => call.expect(CLAUSE, { value: [8, value] }, effect)),
+  });
+  expect(f({ callback: Object.freeze(new Callback()) })).toBe(1);
+  expect(monitor.clues).toMatchObject([
+    { claim: '`f` did wrong', comparison: [{ label: 'value', expected: '8', yours: '7' }] },
+    { kind: 'fact', place: { line: 2 } },
+  ]);
+});
+
+test('watched objects keep their identity, and optional chains, classes and assignments work as before', () => {
+  const code = `class A { #x = 1; x() { return this.#x; } }
+    class B extends A { x() { return super.x() + 1; } }
+    function f(p, none) {
+      p.n++; p.kept = p; delete p.gone;
+      return [none?.a.b.c, none?.a().b[0], new p.Made().size, new B().x(), p.kept === p, (1).toFixed(1)];
+    }`;
+  const { f } = load(code, { f: (call, p) => call.watch(p, 'other', () => undefined) });
+  const p = { n: 1, gone: 1, Made: Map };
+  expect(f(p)).toEqual([undefined, undefined, 0, 2, true, '1.0']);
+  expect(p).toEqual({ n: 2, kept: p, Made: Map });
+});
+
+test('the innermost function is blamed first, also inside one file, and its caller for a precondition', () => {
+  const code = 'function g(n) { return n + 1; } function f(n) { return g(n); }';
+  const contracts = {
+    f: (call, n) => call.onReturn((result) => call.expect(CLAUSE, { result: [n, result] })),
+    g(call, n) {
+      call.requires(n >= 0, { broken: 'passed a negative number', hint: '' });
+      call.onReturn((result) => call.expect(CLAUSE, { result: [n, result] }));
+    },
+  };
+  const claims = [1, -1].map((n) => {
+    const { f, monitor } = load(code, contracts);
+    f(n);
+    return monitor.clues[0]!.claim;
+  });
+  expect(claims).toEqual(['`g` did wrong', '`f` passed a negative number']);
+});
+
+test('a promise is checked before its caller continues, and a watch ends with the call', async () => {
+  const seen: string[] = [];
+  const { f, monitor } = load('async function f(p) { await null; p.send(); return () => p.send(); }', {
+    f(call, p) {
+      call.watch(p, 'send', () => seen.push('send'));
+      call.onReturn(() => seen.push('return'));
+    },
+  });
+  (await f({ send() {} }))();
+  expect([seen, monitor.watches.size]).toEqual([['send', 'return'], 0]);
+});
+
+test('a contract that throws does not disturb the solution', () => {
+  const { f, monitor } = load('function f() { return 1; }', { f: (call) => call.onReturn((result) => result.a.b) });
+  expect([f(), monitor.clues, monitor.errors.length]).toEqual([1, [], 1]);
+});
