@@ -57,6 +57,11 @@ export interface Call<Result = unknown> extends Ending<Result> {
     method: Name,
     listen: Listener<Target[Name]>,
   ): void;
+  /**
+   * Gives a contract to a function that the call has returned in `result[name]`, such as `afterWrite`. It runs at each
+   * later call of that function, and its clauses blame this function.
+   */
+  follow<Returned extends object>(result: Returned, name: keyof Returned, contract: (later: Call) => void): void;
 }
 
 export type Listener<Method> = Method extends (...args: infer Arguments) => infer Result

@@ -58,14 +58,14 @@ export class Monitor {
 
   /** See `Hooks.member`. */
   member(target: unknown, place: () => Place): unknown {
-    const watches = this.watches.get(target);
-    if (watches === undefined) return target;
+    if (!this.watches.has(target)) return target;
     const get = (_: unknown, method: string): unknown => {
       const value: unknown = Reflect.get(target as object, method);
       if (typeof value !== 'function') return value;
       const apply = (_: unknown, __: unknown, args: unknown[]): unknown => {
         const effect = new WatchedEffect(this, method, place);
-        for (const watch of [...watches])
+        // A method that was bound in one call can run in a later one.
+        for (const watch of [...(this.watches.get(target) ?? [])])
           if (watch.method === method) this.attempt(() => watch.listen(effect, ...args));
         return effect.run(() => value.apply(target, args));
       };
@@ -188,6 +188,16 @@ class CheckedCall extends WatchedEnding implements Call {
     const watch = { method, listen: listen as AnyFunction };
     watches.set(target, (watches.get(target) ?? new Set()).add(watch));
     this.watches.push([target, watch]);
+  }
+
+  follow(result: object, name: PropertyKey, contract: (later: Call) => void): void {
+    const original: unknown = Reflect.get(result, name);
+    if (typeof original !== 'function' || !this.hasPrecondition) return;
+    const withGiven = (later: Call): void => {
+      later.given(this.describe);
+      contract(later);
+    };
+    Reflect.set(result, name, this.monitor.checked({ ...this.checked, contract: withGiven }, original as AnyFunction));
   }
 
   protected override end(checks: readonly ((value: unknown) => void)[], value: unknown): void {
