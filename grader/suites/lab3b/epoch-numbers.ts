@@ -34,7 +34,7 @@ interface Kind {
 }
 
 /** The kinds of commands. All their keys are inside the region, so only the epoch can cause a rejection. */
-const KINDS: readonly Kind[] = [
+export const KINDS: readonly Kind[] = [
   { name: 'put', command: putFor(REGION, 'e', '1'), version: true, confVer: false },
   { name: 'delete', command: deleteFor(REGION, 'e'), version: true, confVer: false },
   { name: 'read', command: readFor(REGION), version: true, confVer: false },

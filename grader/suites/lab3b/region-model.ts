@@ -23,16 +23,19 @@ export function initialState(region: Region): ModelState {
   return { region: copyRegion(region), data: MemTree.empty(), rights: [] };
 }
 
-export function outcomeOf({ region }: ModelState, { header, requests, adminRequest }: RaftCmdRequest): Outcome {
-  const [sent, now] = [header!.regionEpoch!, region.regionEpoch!];
-  if (sent.version !== now.version || (adminRequest !== undefined && sent.confVer !== now.confVer))
+export function outcomeOf({ region }: ModelState, command: RaftCmdRequest): Outcome {
+  const [sent, now] = [command.header!.regionEpoch!, region.regionEpoch!];
+  if (sent.version !== now.version || (command.adminRequest !== undefined && sent.confVer !== now.confVer))
     return 'epochNotMatch';
-  const keys = requests.map((request) => (request.put ?? request.delete)!.key);
-  if (adminRequest?.split !== undefined) keys.push(adminRequest.split.splitKey);
-  return keys.every((key) => has(region, key)) ? 'done' : 'keyNotInRegion';
+  return keysIn(command).every((key) => has(region, key)) ? 'done' : 'keyNotInRegion';
 }
 
-function has({ startKey, endKey }: Region, key: Uint8Array): boolean {
+export function keysIn({ requests, adminRequest }: RaftCmdRequest): Uint8Array[] {
+  const keys = requests.map((request) => (request.put ?? request.delete)?.key);
+  return [...keys, adminRequest?.split?.splitKey].filter((key) => key !== undefined);
+}
+
+export function has({ startKey, endKey }: Region, key: Uint8Array): boolean {
   return compareBytes(startKey, key) <= 0 && (equalBytes(endKey, bytesOf('')) || compareBytes(key, endKey) < 0);
 }
 

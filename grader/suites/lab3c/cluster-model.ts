@@ -5,7 +5,7 @@ import { peerOnStore } from '#kit/store/region';
 
 /** A brute-force model of the scheduler's view of the cluster: a list of regions with linear search. */
 export class ClusterModel {
-  private infos: RegionInfo[] = [];
+  constructor(private infos: readonly RegionInfo[] = []) {}
 
   /** The known regions, sorted by start key. */
   get regions(): readonly RegionInfo[] {
@@ -16,8 +16,8 @@ export class ClusterModel {
   report(info: RegionInfo): boolean {
     const replaced = this.infos.filter((known) => known.region.id === info.region.id || overlap(known, info));
     if (replaced.some((known) => isStale(info, known))) return false;
-    this.infos = [...this.infos.filter((known) => !replaced.includes(known)), info];
-    this.infos.sort((left, right) => compareBytes(left.region.startKey, right.region.startKey));
+    const infos = [...this.infos.filter((known) => !replaced.includes(known)), info];
+    this.infos = infos.sort((left, right) => compareBytes(left.region.startKey, right.region.startKey));
     return true;
   }
 }

@@ -1,0 +1,175 @@
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { equalValues } from '#grader/contracts/values';
+import { regionRecord } from '#grader/suites/lab3b/expectations';
+import { initialState, stateAfter } from '#grader/suites/lab3b/region-model';
+import { describeConfChange } from '#kit/raft/message';
+import { regionStateKey } from '#kit/store/layout';
+import { hasPeer, peerOnStore, withRemoved } from '#kit/store/region';
+import type { RegionPeer } from '#kit/store/region-peer';
+import { areVoters } from '#kit/store/roles';
+import type { Peer, Region } from '#kit/wire/meta';
+import { ConfChangeType } from '#kit/wire/raft';
+import { AdminCmdType, type ChangePeerRequest } from '#kit/wire/raft-command';
+import type * as ChangePeer from '#labs/lab3b/change-peer';
+
+import { Applying, type HostCall, showRecordKind } from './applying';
+import { regionFields, showRegion, sideBySide } from './fields';
+import { Proposing, showNotLeader } from './proposing';
+
+const REFUSES_SECOND_PEER: Clause = {
+  broken: 'did not refuse a second peer on a store',
+  hint: 'Raft knows nodes, but no stores. Who has to notice this case, and which answer does the sender need?',
+};
+const REDIRECTS_TO_OTHER: Clause = {
+  broken: 'did not send the removal of the leader of two to the other peer',
+  hint: 'The leader of two peers cannot remove itself. How does the sender learn where to repeat its command?',
+};
+const TRANSFERS_TO_OTHER: Clause = {
+  broken: 'did not start one transfer to the other peer',
+  hint: 'The sender will repeat its command at the other peer. What must have happened for it to succeed there?',
+};
+const PROPOSES_CHANGE: Clause = {
+  broken: 'did not propose the command once, as a membership change',
+  hint: 'This command is none of the cases that you refuse yourself. Which path does your code take for it?',
+};
+const NAMES_CHANGE: Clause = {
+  broken: 'proposed another change than the command asks for',
+  hint: 'What should Raft do with its members, and by which id does it know the peer?',
+};
+
+const TELLS_RAFT: Clause = {
+  broken: 'did not tell Raft of the change',
+  hint: 'Raft has its own list of members, apart from `peer.region`. How do you tell it which node comes or goes?',
+};
+const TELLS_RAFT_ONCE: Clause = {
+  broken: 'told Raft of more than one change',
+  hint: 'One entry is one change of the members. How often does your code tell Raft of it?',
+};
+const CHANGES_REGION: Clause = {
+  broken: 'did not leave the new region in `peer.region`',
+  hint: 'All stores must have exactly the same region after this entry. What does the command change, and what stays?',
+};
+const CHOOSES_RECORD: Clause = {
+  broken: 'stored the wrong kind of record',
+  hint: 'Is this very peer still in the region after the change? What should a restart of its store find?',
+};
+const STORES_REGION: Clause = {
+  broken: 'did not store the new region',
+  hint: "A restart takes the region and Raft's members from this record. Which region did you build it from?",
+};
+const STORES_TOMBSTONE: Clause = {
+  broken: 'stored a wrong tombstone',
+  hint: 'Which peer is gone from this store, which keys must the store delete, and since which epoch?',
+};
+const RETURNS_REGION: Clause = {
+  broken: 'did not return the new region',
+  hint: 'The sender builds its next command from the response. Which region does it need?',
+};
+const DISCARDS: Clause = {
+  broken: 'did not discard the region of a removed peer',
+  hint: 'This peer is no longer in its region. Who stops it and deletes its keys, and when is that safe?',
+};
+const DISCARDS_NEW_REGION: Clause = {
+  broken: 'discarded another region than the new one',
+  hint: 'The store uses this region to stop the peer and delete its keys. Which region belongs to the tombstone?',
+};
+
+export const CHANGE_PEER: Contracts<typeof ChangePeer> = {
+  proposeChangePeer(call, peer, command, callback) {
+    const request = command.adminRequest?.changePeer;
+    // lab3b knows no learners, so it promises nothing for a region that has some.
+    if (request?.peer === undefined || !areVoters(peer.region.peers)) return;
+    const { region, self } = peer;
+    const { id, storeId } = request.peer;
+    const isAdded = request.changeType === ConfChangeType.AddNode;
+    const done = new Proposing(call, peer, command, callback);
+    call.watch(peer.raft, 'proposeConfChange', (effect, change) =>
+      call.expect(NAMES_CHANGE, { change: [showChange(request), describeConfChange(change)] }, effect),
+    );
+    call.onReturn(() => {
+      if (!isAdded && id === self.id && region.peers.length === 2)
+        return judgeLeaderOfTwo(
+          call,
+          done,
+          region.peers.find((other) => other.id !== id)!,
+        );
+      // A solution may foresee that Raft would refuse a change that is impossible in this region.
+      const isImpossible = isAdded === hasPeer(region, id) || (!isAdded && region.peers.length === 1);
+      if (isAdded && peerOnStore(region, storeId) && !done.refusal)
+        done.expectAnswer(REFUSES_SECOND_PEER, 'adminRefused');
+      else if (isImpossible && !done.refusal && done.answers[0] === 'adminRefused')
+        done.expectAnswer(PROPOSES_CHANGE, 'adminRefused');
+      else done.expectProposal(PROPOSES_CHANGE, 'proposeConfChange');
+      done.expectNoTransfer();
+    });
+  },
+
+  applyChangePeer(call, peer, _, request, batch) {
+    const { region: before, self } = peer;
+    const target = request.peer!;
+    const isAdded = request.changeType === ConfChangeType.AddNode;
+    call.requires(isAdded ? !peerOnStore(before, target.storeId) : hasPeer(before, target.id));
+    const what = `${isAdded ? 'add' : 'remove'} peer ${target.id} on store ${target.storeId}`;
+    call.given(() => `Peer ${self.id} of ${showRegion(before)} applies the command: ${what}.`);
+    const adminRequest = { cmdType: AdminCmdType.ChangePeer, changePeer: request };
+    const { region } = stateAfter(initialState(before), { requests: [], adminRequest });
+    const [fields, isRemoved] = [regionFields(region), !hasPeer(region, self.id)];
+    const done = new Applying(call, peer, batch);
+    expectRaftIsTold(call, peer, showChange(request));
+    call.onReturn((applied) => {
+      call.expect(CHANGES_REGION, sideBySide(fields, regionFields(peer.region), regionFields(before)));
+      done.expectRecords([regionStateKey(region.id)]);
+      judgeRecord(call, done, region, isRemoved ? self : undefined);
+      done.expectResponse(AdminCmdType.ChangePeer, applied);
+      call.expect(RETURNS_REGION, sideBySide(fields, regionFields(applied.response.changePeer?.region)));
+      done.expectAfterWrite(applied, isRemoved ? discarding(peer, before, region) : undefined);
+    });
+  },
+};
+
+function judgeLeaderOfTwo(call: Call, done: Proposing, other: Peer): void {
+  // Raft throws `NotLeader` if a transfer is running already. Then the answer need not name a peer.
+  const isFree = done.refusal === 'NotLeader' && !done.response?.header?.error?.notLeader?.leader;
+  done.expectAnswer(REDIRECTS_TO_OTHER, showNotLeader(isFree ? undefined : other));
+  if (!isFree) call.expect(TRANSFERS_TO_OTHER, { 'transfer to': [[other.id], done.transfers] });
+}
+
+function expectRaftIsTold(call: Call, { raft }: RegionPeer, expected: string): void {
+  const told: string[] = [];
+  const values = { applyConfChange: [[expected], told] } as const;
+  call.watch(raft, 'applyConfChange', (effect, change) => {
+    told.push(describeConfChange(change));
+    call.expect(told.length === 1 ? TELLS_RAFT : TELLS_RAFT_ONCE, values, effect);
+  });
+  call.onReturn(() => call.check(told.length > 0, TELLS_RAFT, () => ({ applyConfChange: [expected, 'no call'] })));
+}
+
+/** @param removed this peer, if it is not in `region` */
+function judgeRecord(call: Call, done: Applying, region: Region, removed: Peer | undefined): void {
+  const record = regionRecord(done.written, region.id);
+  const kind = showRecordKind({ isTombstone: removed !== undefined });
+  call.expect(CHOOSES_RECORD, { record: [kind, record && showRecordKind(record)] });
+  const expected = regionFields(removed ? withRemoved(region, removed) : region);
+  call.expect(removed ? STORES_TOMBSTONE : STORES_REGION, sideBySide(expected, regionFields(record?.region)));
+}
+
+/**
+ * If several changes follow the removal in one round, a single call with the last region has the same effect as a call
+ * for each. The tests accept that, and so does the contract.
+ */
+function discarding(peer: RegionPeer, before: Region, region: Region): HostCall {
+  return {
+    method: 'discard',
+    ...(hasPeer(before, peer.self.id) && { clause: DISCARDS }),
+    watch: (later) =>
+      later.watch(peer, 'discard', (effect, discarded) => {
+        const yours = regionFields(discarded);
+        if (!equalValues(regionFields(peer.region), yours))
+          later.expect(DISCARDS_NEW_REGION, sideBySide(regionFields(region), yours), effect);
+      }),
+  };
+}
+
+function showChange({ changeType, peer }: ChangePeerRequest): string {
+  return describeConfChange({ changeType, nodeId: peer!.id });
+}

@@ -1,0 +1,78 @@
+/** Judges a result of `checkEpoch` with the examples and the model of the graded tests. */
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { showList } from '#grader/contracts/values';
+import { KINDS } from '#grader/suites/lab3b/epoch-numbers';
+import { has, keysIn } from '#grader/suites/lab3b/region-model';
+import { encodeCommand } from '#kit/store/command';
+import { describeCommand } from '#kit/store/describe-command';
+import type { RegionError } from '#kit/wire/error';
+import type { Region } from '#kit/wire/meta';
+import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import type * as Epoch from '#labs/lab3b/epoch';
+
+import { errorName, regionFields, showRegion, sideBySide } from './fields';
+
+const REFUSES_OTHER_EPOCH: Clause = {
+  broken: 'did not return EpochNotMatch for a command of another epoch',
+  hint: 'Which numbers of the epoch does this kind of command depend on? Does your code always compare them first?',
+};
+const ACCEPTS_EPOCH: Clause = {
+  broken: 'returned EpochNotMatch for a command whose epoch is valid',
+  hint: 'Which numbers of the epoch does this kind of command depend on, and what are they in its header?',
+};
+const NAMES_CURRENT_REGION: Clause = {
+  broken: 'did not return the current region with EpochNotMatch',
+  hint: 'The sender corrects its copy of the region from this error. What does it need to find there?',
+};
+const REFUSES_KEY: Clause = {
+  broken: 'did not return KeyNotInRegion for a key outside the region',
+  hint: 'Which keys does this command have, and where exactly does the region start and end?',
+};
+const ACCEPTS_KEYS: Clause = {
+  broken: 'refused a valid command',
+  hint: 'Which key does your code take to be outside the region? Where exactly does the region start and end?',
+};
+const NAMES_KEY: Clause = {
+  broken: 'named the wrong key or region in KeyNotInRegion',
+  hint: 'Which key comes first among those outside the region, and which region was it compared with?',
+};
+
+export const EPOCH: Contracts<typeof Epoch> = {
+  checkEpoch(call, region, command) {
+    const kind = KINDS.find((each) => each.command.adminRequest?.cmdType === command.adminRequest?.cmdType);
+    if (kind === undefined || region.regionEpoch === undefined) return;
+    const sent = command.header?.regionEpoch;
+    const epoch = sent === undefined ? 'no epoch' : `version ${sent.version} and confVer ${sent.confVer}`;
+    call.given(() => `It got ${showRegion(region)}, and a command with ${epoch}: ${showCommand(command)}.`);
+    const isStale = (['version', 'confVer'] as const).some(
+      (number) => kind[number] && (sent?.[number] ?? 0) !== region.regionEpoch![number],
+    );
+    call.onReturn((error) => (isStale ? judgeStale(call, region, error) : judgeCurrent(call, region, command, error)));
+  },
+};
+
+function judgeStale(call: Call, region: Region, error: RegionError | undefined): void {
+  call.expect(REFUSES_OTHER_EPOCH, { result: ['EpochNotMatch', showResult(error)] });
+  const named = error?.epochNotMatch?.currentRegions ?? [];
+  call.expect(NAMES_CURRENT_REGION, { regions: [[region.id], named.map(({ id }) => id)] });
+  call.expect(NAMES_CURRENT_REGION, sideBySide(regionFields(region), regionFields(named[0])));
+}
+
+function judgeCurrent(call: Call, region: Region, command: RaftCmdRequest, error: RegionError | undefined): void {
+  const key = keysIn(command).find((each) => !has(region, each));
+  const result = [key === undefined ? 'undefined' : 'KeyNotInRegion', showResult(error)] as const;
+  call.check(error?.epochNotMatch === undefined, ACCEPTS_EPOCH, () => ({ result }));
+  if (key === undefined) return call.expect(ACCEPTS_KEYS, { result });
+  call.check(result[0] === result[1], REFUSES_KEY, () => ({ result, key: [key, undefined] }));
+  const { id: regionId, startKey, endKey } = region;
+  call.expect(NAMES_KEY, sideBySide({ key, regionId, startKey, endKey }, { ...error?.keyNotInRegion }));
+}
+
+function showResult(error: RegionError | undefined): string {
+  return error ? errorName(error) : String(error);
+}
+
+function showCommand(command: RaftCmdRequest): string {
+  const parts = command.adminRequest ? [command] : command.requests.map((request) => ({ requests: [request] }));
+  return showList(parts.map((part) => describeCommand(encodeCommand(part))));
+}

@@ -1,0 +1,47 @@
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import { hasPeer } from '#kit/store/region';
+import { AdminCmdType } from '#kit/wire/raft-command';
+import type * as TransferLeader from '#labs/lab3b/transfer-leader';
+
+import { Proposing } from './proposing';
+
+const REFUSES_STRANGER: Clause = {
+  broken: 'did not refuse a transfer to a peer that the region does not have',
+  hint: 'What identifies a peer of the region, and which answer does the sender need if the command names another one?',
+};
+const ANSWERS_SUCCESS: Clause = {
+  broken: 'did not answer a possible transfer with success',
+  hint: 'A transfer does not go through the log. Who answers the callback then, and what does success mean here?',
+};
+const STARTS_TRANSFER: Clause = {
+  broken: 'did not start one transfer to the named peer',
+  hint: 'How does Raft learn that it should hand over the leadership, and by which id does it know the other peer?',
+};
+const RESPONDS: Clause = {
+  broken: 'answered without a TransferLeader response',
+  hint: 'How does the sender see which admin command an answer is for?',
+};
+
+export const TRANSFER_LEADER: Contracts<typeof TransferLeader> = {
+  transferLeader(call, peer, command, callback) {
+    const target = command.adminRequest?.transferLeader?.peer;
+    if (target === undefined) return;
+    const isKnown = hasPeer(peer.region, target.id);
+    const done = new Proposing(call, peer, command, callback);
+    call.onReturn(() => {
+      if (!isKnown) {
+        done.expectAnswer(REFUSES_STRANGER, 'adminRefused');
+        return done.expectNoTransfer();
+      }
+      done.expectAnswer(ANSWERS_SUCCESS, 'success');
+      // A transfer to the leader itself has no effect, so it needs no call.
+      if (target.id !== peer.self.id || done.transfers.length > 0)
+        call.expect(STARTS_TRANSFER, { 'transfer to': [[target.id], done.transfers] });
+      const { cmdType, transferLeader } = done.response?.adminResponse ?? {};
+      call.expect(RESPONDS, {
+        cmdType: ['TransferLeader', AdminCmdType[cmdType!]],
+        transferLeader: [{}, transferLeader && {}],
+      });
+    });
+  },
+};

@@ -1,0 +1,88 @@
+/** Judges a move with the model of the graded tests, and finds the first choice in which it differs. */
+import type { Clause, Contracts, Values } from '#grader/contracts/contract';
+import { equalValues, showList } from '#grader/contracts/values';
+import { describeMove } from '#grader/scenarios/describe';
+import { bestMove, whyForbidden } from '#grader/suites/lab3c/balance-model';
+import type { Property } from '#harness/verdict/property';
+import { quantity } from '#kit/quantity';
+import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
+import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
+import type * as BalanceRegion from '#labs/lab3c/balance-region';
+
+const KEEPS_INPUT: Clause = {
+  broken: 'modified its input',
+  hint: 'The scheduler still uses these lists and stores. Which of your steps work in place?',
+};
+const USES_POSSIBLE_STORES: Clause = {
+  broken: 'chose a store that cannot take part in the move',
+  hint: 'Which stores can give up a peer of this region, and which stores can take one?',
+};
+/** The other clauses about impossible moves, by the property that the model names. */
+const FORBIDDEN: Readonly<Partial<Record<Property, Clause>>> = {
+  replicas: {
+    broken: 'moved a region that does not have `maxReplicas` peers',
+    hint: 'What is the scheduler still doing with a region that has more or fewer peers?',
+  },
+  tolerance: {
+    broken: 'made the target fuller than the source',
+    hint: 'How full are both stores after this move? What would the next move be?',
+  },
+};
+const FINDS_MOVE: Clause = {
+  broken: 'returned no move although one is possible',
+  hint: 'Follow the expected move through your code. At which step is it ruled out, or never tried?',
+};
+const CHOOSES_SOURCE: Clause = {
+  broken: 'did not take the fullest possible source',
+  hint: 'The expected source is fuller, or equally full with a lower id. Why does your code pass over its move?',
+};
+const CHOOSES_REGION: Clause = {
+  broken: 'did not take the first possible region of the source',
+  hint: 'Both regions can leave this store. What is the role of each peer there, and what decides between equal roles?',
+};
+const CHOOSES_TARGET: Clause = {
+  broken: 'did not take the emptiest possible target',
+  hint: 'The expected target is emptier, or equally empty with a lower id. Why does your code pass over it?',
+};
+
+export const BALANCE_REGION: Contracts<typeof BalanceRegion> = {
+  balanceRegion(call, input) {
+    const before = { ...input, stores: input.stores.map((store) => ({ ...store })), regions: [...input.regions] };
+    call.onReturn((move) => {
+      const best = bestMove(before);
+      const moves = [best, move].filter((each): each is RegionMove => Boolean(each));
+      call.given(() => describeInvolved(before, moves));
+      call.check(equalValues(before, input), KEEPS_INPUT, () => ({ input: ['unchanged', 'changed'] }));
+      const values = (): Values => ({
+        regionId: [best?.regionId, move?.regionId],
+        fromStore: [best?.fromStore, move?.fromStore],
+        toStore: [best?.toStore, move?.toStore],
+      });
+      if (!move) return call.check(!best, FINDS_MOVE, () => ({ move: [describeMove(best), 'no move'] }));
+      const forbidden = whyForbidden(before, move);
+      if (forbidden) return call.check(false, FORBIDDEN[forbidden.property] ?? USES_POSSIBLE_STORES, values);
+      call.check(move.fromStore === best?.fromStore, CHOOSES_SOURCE, values);
+      call.check(move.regionId === best?.regionId, CHOOSES_REGION, values);
+      call.check(move.toStore === best?.toStore, CHOOSES_TARGET, values);
+    });
+  },
+};
+
+/** Describes only the stores and regions of these moves, because an input can have thousands. */
+function describeInvolved({ stores, regions, maxReplicas }: BalanceInput, moves: readonly RegionMove[]): string {
+  const sizes = stores
+    .filter(({ id }) => moves.some(({ fromStore, toStore }) => id === fromStore || id === toStore))
+    .map(({ id, size, isUp }) => `store ${id} has ${quantity(size, 'byte')}${isUp ? '' : ' and is not up'}`);
+  const moved = regions.filter(({ region }) => moves.some(({ regionId }) => regionId === region.id));
+  return [`In the input, ${[`maxReplicas is ${maxReplicas}`, ...sizes].join(', ')}.`, ...moved.map(describePeers)].join(
+    ' ',
+  );
+}
+
+function describePeers(info: RegionInfo): string {
+  const { region, leader, approximateSize } = info;
+  const stores = region.peers.map(
+    ({ id, storeId }) => `${storeId}${id === leader.id ? ' (leader)' : ''}${isPending(info, id) ? ' (pending)' : ''}`,
+  );
+  return `Region ${region.id} has ${quantity(approximateSize, 'byte')}, on stores ${showList(stores)}.`;
+}

@@ -1,0 +1,114 @@
+/** Compares the scheduler's view after a heartbeat with the model of the graded tests. */
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { type Fields, regionFields, showRegion, sideBySide } from '#grader/contracts/lab3b/fields';
+import { showList } from '#grader/contracts/values';
+import { ClusterModel, recount } from '#grader/suites/lab3c/cluster-model';
+import { quantity } from '#kit/quantity';
+import { type ClusterInfo, NO_COUNTERS, countersOf } from '#kit/scheduler/cluster-info';
+import type { RegionInfo } from '#kit/scheduler/region-info';
+import type * as RegionHeartbeat from '#labs/lab3c/region-heartbeat';
+
+const REFUSES_STALE: Clause = {
+  broken: 'did not refuse a stale heartbeat',
+  hint: 'Which known regions can show that a heartbeat is old, and which numbers of their epochs do you compare?',
+};
+const REFUSES_DEPOSED: Clause = {
+  broken: 'did not refuse the heartbeat of a deposed leader',
+  hint: 'A leader that has been replaced can still send heartbeats. What gives it away, whatever the epochs are?',
+};
+const ACCEPTS: Clause = {
+  broken: 'did not accept a valid heartbeat',
+  hint: 'Only a newer region can rule out a heartbeat. Which regions and which numbers may you compare it with?',
+};
+const CHANGES_NOTHING: Clause = {
+  broken: 'changed the cluster for a heartbeat that it refused',
+  hint: 'What has your code already changed when it decides to refuse?',
+};
+const KEEPS_HEARTBEAT: Clause = {
+  broken: 'modified the heartbeat',
+  hint: 'The caller still uses this object. Which of your steps work in place?',
+};
+const REPLACES_REGIONS: Clause = {
+  broken: 'left the wrong regions in the tree',
+  hint: 'After this heartbeat, which known regions are outdated, and which region takes their place?',
+};
+const STORES_HEARTBEAT: Clause = {
+  broken: 'did not store what the heartbeat says',
+  hint: 'What can change in a region, with or without a new epoch? Where does the stored value come from?',
+};
+const COUNTS: Clause = {
+  broken: "left a store's counters different from the sums over its regions",
+  hint: 'What did each replaced region contribute to this store, and what does the new region contribute?',
+};
+
+export const REGION_HEARTBEAT: Contracts<typeof RegionHeartbeat> = {
+  handleRegionHeartbeat(call, cluster, info) {
+    const known = [...cluster.regions.all()];
+    const counters = new Map([...cluster.counters].map(([storeId, each]) => [storeId, { ...each }]));
+    const heartbeat = structuredClone(info);
+    const model = new ClusterModel(known);
+    const isValid = model.report(heartbeat);
+    const related = cluster.regions.replacedBy(info.region);
+    const newer = related.find((other) => !new ClusterModel([other]).report(heartbeat));
+    call.given(() => `It got a heartbeat of ${showInfo(heartbeat)}. ${describeKnown(newer ? [newer] : related)}`);
+    call.onReturn((result) => {
+      call.expect(newer ? refusingClause(heartbeat, newer) : ACCEPTS, { result: [isValid, result] });
+      expectInfo(call, KEEPS_HEARTBEAT, heartbeat, info);
+      const regions = cluster.regions.all();
+      call.expect(isValid ? REPLACES_REGIONS : CHANGES_NOTHING, {
+        regions: [model.regions.map(regionId), regions.map(regionId), known.map(regionId)],
+      });
+      for (const [i, expected] of model.regions.entries())
+        expectInfo(call, isValid ? STORES_HEARTBEAT : CHANGES_NOTHING, expected, regions[i]);
+      expectCounters(call, isValid ? COUNTS : CHANGES_NOTHING, cluster, counters);
+    });
+  },
+};
+
+/** If the heartbeat would be accepted from a leader of any higher term, only its term speaks against it. */
+function refusingClause(heartbeat: RegionInfo, newer: RegionInfo): Clause {
+  return new ClusterModel([newer]).report({ ...heartbeat, term: Infinity }) ? REFUSES_DEPOSED : REFUSES_STALE;
+}
+
+function expectInfo(call: Call, clause: Clause, expected: RegionInfo, yours: RegionInfo | undefined): void {
+  if (expected === yours) return;
+  call.expect(clause, sideBySide(regionFields(expected.region), regionFields(yours?.region)));
+  call.expect(clause, sideBySide(reportedFields(expected), reportedFields(yours)));
+}
+
+function reportedFields(info: RegionInfo | undefined): Fields {
+  return {
+    region: info?.region.id,
+    leader: info?.leader.id,
+    term: info?.term,
+    pendingPeers: info?.pendingPeers.map(({ id }) => id),
+    approximateSize: info?.approximateSize,
+  };
+}
+
+function expectCounters(call: Call, clause: Clause, cluster: ClusterInfo, before: ClusterInfo['counters']): void {
+  const sums = recount(cluster.regions.all());
+  for (const store of new Set([...sums.keys(), ...cluster.counters.keys()])) {
+    const fields = (counters = NO_COUNTERS): Fields => ({ store, ...counters });
+    call.expect(
+      clause,
+      sideBySide(fields(sums.get(store)), fields(countersOf(cluster, store)), fields(before.get(store))),
+    );
+  }
+}
+
+function regionId({ region }: RegionInfo): number {
+  return region.id;
+}
+
+function showInfo({ region, term, approximateSize }: RegionInfo): string {
+  const stores = showList(region.peers.map(({ storeId }) => storeId));
+  return `${showRegion(region)} in term ${term}, with ${quantity(approximateSize, 'byte')} on stores ${stores}`;
+}
+
+/** @param infos known regions that have the heartbeat's id, or overlap its region */
+function describeKnown(infos: readonly RegionInfo[]): string {
+  if (infos.length === 0) return 'No known region has its id or overlaps it.';
+  const more = infos.length > 2 ? `, and ${infos.length - 2} more that it overlaps` : '';
+  return `The scheduler knew ${infos.slice(0, 2).map(showInfo).join(', and ')}${more}.`;
+}
