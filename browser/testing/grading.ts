@@ -22,10 +22,17 @@ export type GradingResult = ReturnType<typeof resultOf>;
 
 export function resultOf(run: TestRun): object {
   const { explanation } = run;
-  const { verdict, property, message } = run.smallestFailure?.failure ?? { verdict: 'pass', property: '', message: '' };
-  const [loop = ''] = /[\w-]+\.ts:\d+ does not end/.exec(message) ?? [];
+  const { verdict = 'pass', property = '', message = '', cause } = run.smallestFailure?.failure ?? {};
+  const loop = cause?.kind === 'endless loop' ? (cause.name?.split('/').at(-1) ?? '') : '';
   const [place = ''] = /lab\d\w*\/[\w-]+\.ts:\d+/.exec(message) ?? [];
-  const shrunk = explanation && { ...explanation, message: '', part: explanation.part.events.map(withoutStacks) };
+  const shrunk = explanation && {
+    ...explanation,
+    message: '',
+    cause: cause?.kind,
+    stack: [],
+    clue: undefined,
+    part: explanation.part.events.map(withoutStacks),
+  };
   return { id: run.test.id, verdict, property, loop, place, ...run.summary(), shrunk };
 }
 

@@ -40,8 +40,7 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
   const part = graded.find(({ name }) => first.id.startsWith(`${name}/`))!;
   const earlier = PARTS.find(
     ({ folder }) =>
-      graded.every((each) => each.folder !== folder) &&
-      failed.some(({ failure }) => failure!.message.startsWith(`not implemented yet: ${folder}: `)),
+      graded.every((each) => each.folder !== folder) && failed.some(({ failure }) => failure!.cause?.folder === folder),
   );
   if (earlier === undefined && !hasOnlyStubFailures(results)) return '';
   const lines = earlier === undefined ? writeStub(part, first, options) : writeEarlierPart(part, earlier, options);
@@ -49,7 +48,7 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
 }
 
 function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions): string[] {
-  const stub = findStub(failure!.message, Object.values(options.folders));
+  const stub = findStub(failure!.cause, Object.values(options.folders));
   const task =
     stub === undefined
       ? failure!.message

@@ -1,16 +1,21 @@
-/** Goal: a contract sees calls and effects in any style of code, and changes nothing. Method: instrument small modules. */
+/**
+ * Goal: a contract sees calls and effects in any style of code, and changes nothing. Method: instrument small modules.
+ */
+import type { Call, Effect } from './contract';
 import { type Hooks, HOOKS, instrument } from './instrument';
 import { Monitor } from './monitor';
+
+type TestContracts = Record<string, (call: Call<any>, argument: any) => void>;
 
 const CLAUSE = { broken: 'did wrong', hint: 'Why?' };
 
 /** Runs `code`, which defines `f`, and returns the checked `f`. */
-function load(code: string, contracts) {
+function load(code: string, contracts: TestContracts) {
   const monitor = new Monitor();
   const at = (name: string, line: number) => () => ({ file: 'a.ts', line, function: name });
   const hooks: Hooks = {
     checked: (name, original) =>
-      monitor.checked({ name, contract: contracts[name], place: at(name, 1) }, original as never),
+      monitor.checked({ name, contract: contracts[name]!, place: at(name, 1) }, original as never),
     member: (target, line) => monitor.member(target, at('f', line)),
   };
   // eslint-disable-next-line no-new-func
@@ -34,7 +39,9 @@ test.each([
 ])('a call of a frozen object is seen with its line: %j', (code) => {
   const { f, monitor } = load(code, {
     f: (call, { callback }) =>
-      call.watch(callback, 'answer', (effect, value) => call.expect(CLAUSE, { value: [8, value] }, effect)),
+      call.watch(callback, 'answer', (effect: Effect, value: unknown) =>
+        call.expect(CLAUSE, { value: [8, value] }, effect),
+      ),
   });
   expect(f({ callback: Object.freeze(new Callback()) })).toBe(1);
   expect(monitor.clues).toMatchObject([
@@ -58,7 +65,7 @@ test('watched objects keep their identity, and optional chains, classes and assi
 
 test('the innermost function is blamed first, also inside one file, and its caller for a precondition', () => {
   const code = 'function g(n) { return n + 1; } function f(n) { return g(n); }';
-  const contracts = {
+  const contracts: TestContracts = {
     f: (call, n) => call.onReturn((result) => call.expect(CLAUSE, { result: [n, result] })),
     g(call, n) {
       call.requires(n >= 0, { broken: 'passed a negative number', hint: '' });

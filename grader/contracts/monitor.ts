@@ -28,7 +28,9 @@ interface Watch {
 export class Monitor {
   /** The first broken clause, and then the line of its effect, if it has one. Empty while all clauses hold. */
   clues: readonly Clue[] = [];
-  /** What contracts have thrown. They read values of the solution, so that is no mistake unless the solution is correct. */
+  /**
+   * What contracts have thrown. They read values of the solution, so that is no mistake unless the solution is correct.
+   */
   readonly errors: unknown[] = [];
   readonly watches = new Map<unknown, Set<Watch>>();
   /** The innermost checked call on the current stack. */

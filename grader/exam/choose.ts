@@ -10,6 +10,7 @@ import { harmOf } from './harms';
 import { changedExcerpt, markedExcerpt } from './listing';
 import { type MutationKind, isRemoval, nameOf, weakensGuard } from './mutations';
 import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, shownRun, whyLineQuestion } from './questions';
+import { MORE_EFFECTS } from './tell-failure';
 import { describeDeeds } from './turning-point';
 
 /** A number from 0 to 1 that depends only on the exam's seed and a name. */
@@ -147,7 +148,7 @@ function rateRun(found: ToldCase): number {
     point === undefined ? 2.5 : Math.min(failures === 1 && found.next !== undefined ? 1 : 6, point.distance / 2);
   const flaws =
     (harmOf(found, point) === undefined ? 6 : 0) +
-    (/…|among other things/.test(runText(found)) ? 4 : 0) +
+    (['…', MORE_EFFECTS].some((gap) => runText(found).includes(gap)) ? 4 : 0) +
     (CHORES.has(property) || /\.close\(\)|\binstanceof\b/.test(mutation.from) ? 4 : 0) +
     (ABOUT_SPEED.has(property) ? 1.5 : 0) +
     (ABOUT_SHARING.has(property) ? 3 : 0) +

@@ -30,6 +30,9 @@ export const CONTEXT_STEPS_MAX = 2;
 /** The maximum number of characters of the effects in a step. */
 const EFFECTS_MAX = 160;
 
+/** Ends a step whose effects do not all fit. */
+export const MORE_EFFECTS = ', among other things';
+
 export function tellFailure(found: Case, point: TurningPoint | undefined): ToldFailure {
   const recorded = point?.failed.run ?? failedRun(found);
   const all = point?.failed.episodes ?? episodesIn(recorded.events);
@@ -110,7 +113,7 @@ function tellWhole(episode: Episode): string {
   // A quotation that is cut would lack its closing backtick.
   const fitting = effects.filter((_, i) => effects.slice(0, i + 1).join(' and ').length <= EFFECTS_MAX);
   const told = fitting.length > 0 ? fitting : effects.slice(0, 1).map((each) => `${clipped(each, EFFECTS_MAX)}\``);
-  const rest = told.length < effects.length ? ', among other things' : '';
+  const rest = told.length < effects.length ? MORE_EFFECTS : '';
   const input = capitalized(describeInput(episode));
   return told.length === 0 ? `${input}.` : `${input}. The code ${told.join(' and ')}${rest}.`;
 }

@@ -3,6 +3,7 @@
  * and visibly do something else.
  */
 import { failingPart } from '#harness/report/failing-part';
+import type { ReportEventData } from '#harness/report/report-data';
 import { type Episode, episodesIn, eventsOfKind, inputText } from '#harness/report/story/episodes';
 import type { FailedRun } from '#harness/report/story/failed-run';
 import { fakeMessageIn, withoutEmptyItems } from '#harness/report/story/sentences';
@@ -109,31 +110,30 @@ export function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]
 /** The notes of a call, as predicates. A note that is no predicate is a call that the solution makes. */
 function answersIn(episode: Episode): string[] {
   const notes = eventsOfKind(episode, 'result')
-    .map(({ data }) => String(data['what']).replace(/^the function (adds .*)\. It returns$/s, '$1'))
-    .filter((note) => !READY_NOTE.test(note) && !/RunFailed|^raft\.advance/.test(note));
-  const answers = notes.filter((note) => !END_NOTE.test(note)).flatMap((note) => predicates(note, episode));
+    .map(({ data }) => ({ data, text: String(data['what']).replace(/^the function (adds .*)\. It returns$/s, '$1') }))
+    .filter(({ text }) => !READY_NOTE.test(text) && !/RunFailed|^raft\.advance/.test(text));
+  const answers = notes
+    .filter(({ text }) => !END_NOTE.test(text))
+    .flatMap(({ data, text }) => (data['answer'] === undefined ? predicates(text) : describeAnswer(data, episode)));
   // A proposal of a peer that throws leaves no note.
   const hasThrown = isFakePeer(episode) && inputText(episode).startsWith('propose') && notes.length === 0;
   return hasThrown ? ['throws an error'] : answers;
 }
 
-function predicates(note: string, episode: Episode): string[] {
-  const [, command, answer] = /^answers "(.*)": (.+)$/s.exec(note) ?? [];
-  // Only a round can answer several commands, so only a round needs the test's name for a command.
-  const receiver = isRound(episode) ? command?.replace(/^[A-Z]/, (letter) => letter.toLowerCase()) : 'the command';
-  if (answer !== undefined) return [`answers ${receiver} with ${describeAnswer(answer)}`];
+function predicates(note: string): string[] {
   const [, verb, object] = /^(returns|throws|sends|adds to the batch):? (.+)$/s.exec(note) ?? [];
   if (verb === undefined) return [`calls ${code(note.replace(/ (?:returns|throws|is called).*/, ''))}`];
   const items = verb === 'adds to the batch' ? object!.split('; ') : [withoutEmptyItems(object!)];
   return items.map((item) => `${verb} ${code(item)}`);
 }
 
-/** @param answer as `FakeCallback` records it */
-function describeAnswer(answer: string): string {
-  if (answer === 'done') return 'success';
-  if (answer === 'a call of outcomeUnknown') return code('outcomeUnknown');
-  const [, name, message] = /^(\w+ )?.*?\((.*)\)$/s.exec(answer.replace('an error without a name ', ''))!;
-  return `the error ${code(name?.trim() ?? message!)}`;
+function describeAnswer({ command, answer, error }: ReportEventData, episode: Episode): string {
+  // Only a round can answer several commands, so only a round needs the test's name for a command.
+  const receiver = isRound(episode)
+    ? String(command).replace(/^[A-Z]/, (letter) => letter.toLowerCase())
+    : 'the command';
+  if (answer === 'error') return `answers ${receiver} with the error ${code(String(error))}`;
+  return `answers ${receiver} with ${answer === 'done' ? 'success' : code('outcomeUnknown')}`;
 }
 
 /** What one version of the code does that the other does not: an action, a refusal, or nothing. */

@@ -27,7 +27,7 @@ export async function guess(task: GuessTask, beats: Record<number, number>): Pro
 }
 
 async function findSuspect(task: GuessTask, beats: Record<number, number>): Promise<Clue | undefined> {
-  const { seed, variation, message } = task;
+  const { seed, variation, stack } = task;
   const test = testById(task.testId);
   assert(test.kind === 'simulated', 'a test on real sockets has no guess');
   const part = PARTS.find(({ name }) => name === test.part)!;
@@ -35,7 +35,7 @@ async function findSuspect(task: GuessTask, beats: Record<number, number>): Prom
   const failing = await solution.run({ test, seed, variation }, FAILING_COST_MAX);
   if (failing.result?.traceHash !== task.traceHash) return undefined;
   const others = await runOthers(solution, part, failing.input);
-  const coverage: Evidence = { part, probes: solution.probes, failing, message, others, effects: new Map() };
+  const coverage: Evidence = { part, probes: solution.probes, failing, stack, others, effects: new Map() };
   const effects = await trySwitches(solution, failing, others, rankProbes(coverage));
   const suspect = mainSuspect({ ...coverage, effects });
   if (suspect === undefined || suspect.probability < PROBABILITY_MIN) return undefined;

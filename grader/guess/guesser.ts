@@ -61,6 +61,6 @@ function guessTask({ plan, folders, run }: PlannedRun): GuessTask | undefined {
     seed,
     variation,
     traceHash: run.runOf(seed)!.traceHash,
-    message: failure.message,
+    stack: failure.stack,
   };
 }

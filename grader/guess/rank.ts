@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path';
 
-import { stackFramesIn } from '#harness/trace/stack-frame';
+import type { Failure } from '#harness/verdict/verdict';
 import type { Part } from '#kit/parts';
 
 import type { SwitchEffect } from './evidence';
@@ -31,7 +31,7 @@ const WEIGHTS = {
   rare: 1.6,
   /** Its file belongs to the failing part, and not to another part in the same folder. */
   inPart: 2.6,
-  /** Its function is in the stack of the failure's message. */
+  /** Its function is in the stack of the failure. */
   inStack: 0.7,
   /** See `SwitchEffect`. Each effect includes the weaker ones. */
   helps: 1.6,
@@ -44,9 +44,9 @@ type Features = Record<keyof typeof WEIGHTS, number>;
 export interface Evidence {
   readonly part: Part;
   readonly probes: readonly Probe[];
-  /** The run of the failure that needs a guess, and its message. */
+  /** The run of the failure that needs a guess, and its stack. */
   readonly failing: ProbedRun;
-  readonly message: string;
+  readonly stack: Failure['stack'];
   readonly others: readonly ProbedRun[];
   readonly effects: ReadonlyMap<number, SwitchEffect>;
 }
@@ -80,13 +80,10 @@ export function mainSuspect(evidence: Evidence): Suspect | undefined {
   return best && { probe: best.probe, probability: best.odds / sum(functions, ({ odds }) => odds) };
 }
 
-function probeFeatures({ part, probes, failing, message, others, effects }: Evidence): Map<number, Features> {
+function probeFeatures({ part, probes, failing, stack = [], others, effects }: Evidence): Map<number, Features> {
   const runs = [failing, ...others];
   const failed = runs.filter(({ outcome }) => outcome === 'failed');
   const [checkAges, subjectAges] = [ages(failed, 'lastCheck'), ages(failed, 'lastSubject')];
-  const stack = stackFramesIn(message)
-    .map(({ method }) => method)
-    .filter((method) => method !== '');
   const ochiai = (failures: number, all: number): number => failures / Math.sqrt(failed.length * all);
   const features = new Map<number, Features>();
   for (const id of failing.hits.keys()) {
@@ -117,7 +114,7 @@ function probeFeatures({ part, probes, failing, message, others, effects }: Evid
         ) /
           6,
       inPart: Number(part.files?.includes(basename(file)) ?? true),
-      inStack: Number(stack.includes(by)),
+      inStack: Number(by !== '' && stack.some(({ method }) => method === by)),
       helps: Number(effect !== undefined),
       cures: Number(effect === 'cures' || effect === 'curesAll'),
       curesAll: Number(effect === 'curesAll'),

@@ -1,13 +1,13 @@
+import type { Diagnosis } from '#harness/verdict/cause';
+
 import type { CommentHint } from './hint-tag';
 import { slug } from './slug';
 import { taskOf } from './task-order';
 
-export interface FailedTest {
+export interface FailedTest extends Pick<Diagnosis, 'stack'> {
   readonly id: string;
   /** The heading of the violated property. */
   readonly anchor: string;
-  /** The failure's message, which may have a stack. */
-  readonly message: string;
 }
 
 /**
@@ -21,14 +21,14 @@ export interface FailedTest {
 export function commentHints(
   all: readonly CommentHint[],
   page: string,
-  { id, anchor, message }: FailedTest,
+  { id, anchor, stack = [] }: FailedTest,
 ): readonly string[] {
   const sections = page.split(/^(?=###? )/m);
   const property = sections.find((section) => slug(/^#+ (.*)/.exec(section)?.[1] ?? '') === anchor);
   const groups = sections.filter((section) => /^About: .*/m.exec(section)?.[0].includes(`](#${anchor})`));
   const task = sections.filter((section) => section.startsWith('### Task '))[taskOf(page, id)];
   const named = [
-    ...all.filter(({ name }) => message.includes(` ${name} (`)),
+    ...all.filter(({ name }) => stack.some((frame) => frame.name === name)),
     ...[property, ...groups, task].flatMap((text = '') => all.filter(({ name }) => isNamedIn(text, name))),
   ];
   const enclosing = all.filter(({ name }) =>

@@ -1,27 +1,33 @@
-import type { TestFailure } from '#grader/run/results';
+import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
+import { columnFamilyIndex } from '#kit/column-family-index';
+import { type TypeKVError, errorText } from '#kit/errors';
 
-/** Maps patterns in failure messages to the topics by which groups of hints are labelled. */
-const TOPICS: readonly (readonly [message: RegExp, topic: string])[] = [
-  [/found the error undefined/, 'answers'],
-  [/ before its write had completed\. /, 'early answers'],
-  // A request handler threw a TypeKVError instead of returning it in its response.
-  [
-    /found that the request throws (?:it|the error)|was thrown, and nothing caught it\.[^]*\n\s+at (?:async )?raw[A-Z]/,
-    'thrown errors',
-  ],
-  [/expected no open snapshots|expected that the reader is closed/, 'open readers'],
-];
-
-/** Matches the code of an unexpected error, whether it was thrown or returned in a response. */
-const UNEXPECTED = /(?:found the error "|RequestError: |INVALID_ARGUMENT: |^The error ")([A-Z]\w+): (.*)/;
+/** Maps the causes of failures to the topics by which groups of hints are labelled. */
+const TOPICS = new Map<CauseKind, string>([
+  ['malformed response', 'answers'],
+  ['early answer', 'early answers'],
+  ['missing await', 'early answers'],
+  ['error not returned', 'thrown errors'],
+  ['open reader', 'open readers'],
+]);
 
 /** Returns the topics of a failure for `findSection`, the most specific first. */
-export function topicsOf({ message, rule }: Pick<TestFailure, 'message' | 'rule'>): readonly string[] {
-  const known = TOPICS.filter(([pattern]) => pattern.test(message)).map(([, topic]) => topic);
-  const [, code = '', text = ''] = UNEXPECTED.exec(message) ?? [];
-  // The hint for `UnknownColumnFamily` is about an empty `cf` field, so it does not fit a message that names a
-  // non-empty column family.
-  const isExplained =
-    code !== '' && (code !== 'UnknownColumnFamily' || /^there is no column family \\?"\\?"/.test(text));
-  return [...(isExplained ? [code] : []), ...known, rule];
+export function topicsOf({ rule, cause, stack = [] }: Diagnosis & { readonly rule: string }): readonly string[] {
+  if (cause === undefined) return [rule];
+  const { kind, name, error } = cause;
+  const hasCode = kind === 'unexpected error' || kind === 'uncaught error';
+  // The hint for `UnknownColumnFamily` is about an empty `cf` field, so it does not fit any other column family.
+  const isExplained = hasCode && (name !== 'UnknownColumnFamily' || error === errorOfEmptyFamily());
+  // A request handler must return a TypeKVError in its response.
+  const leftHandler = kind === 'uncaught error' && stack.some(({ method }) => /^raw[A-Z]/.test(method));
+  const topic = TOPICS.get(leftHandler ? 'error not returned' : kind);
+  return [isExplained ? name : undefined, topic, rule].filter((each) => each !== undefined);
+}
+
+function errorOfEmptyFamily(): string | undefined {
+  try {
+    return void columnFamilyIndex('');
+  } catch (error) {
+    return errorText(error as TypeKVError);
+  }
 }

@@ -17,5 +17,5 @@ test('a stub is found in a file of Windows, beside a file of macOS and a part th
     'utf16le',
   );
   const stub = { name: 'rawGet', file: join(folder, 'raw-api.ts'), line: 2 };
-  expect(findStub('not implemented yet: lab1: rawGet', [join(home, 'lab0'), folder])).toEqual(stub);
+  expect(findStub({ kind: 'stub', folder: 'lab1', name: 'rawGet' }, [join(home, 'lab0'), folder])).toEqual(stub);
 });

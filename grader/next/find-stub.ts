@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
+import type { Cause } from '#harness/verdict/cause';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import { isForeign, listNames } from '#server/system/list-files';
 
@@ -13,16 +14,13 @@ export interface StubPlace {
   readonly line: number;
 }
 
-/**
- * Finds the stub that a failure names.
- * @param message `not implemented yet: lab1: StandaloneStorage.write`
- */
-export function findStub(message: string, folders: readonly string[]): StubPlace | undefined {
-  const [, what, name] = /^not implemented yet: (\w+: ([\w.]+))/.exec(message) ?? [];
-  if (what === undefined || name === undefined) return undefined;
+/** Finds the stub that caused a failure, if one did. */
+export function findStub(cause: Cause | undefined, folders: readonly string[]): StubPlace | undefined {
+  if (cause?.kind !== 'stub' || cause.name === undefined) return undefined;
+  const { name } = cause;
   for (const folder of folders.filter(existsSync)) {
     for (const file of filesIn(folder)) {
-      const at = linesOf(file).findIndex((line) => line.includes(`NotImplemented('${what}')`));
+      const at = linesOf(file).findIndex((line) => line.includes(`NotImplemented('${cause.folder}: ${name}')`));
       if (at >= 0) return { name, file, line: at + 1 };
     }
   }

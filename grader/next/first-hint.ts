@@ -22,7 +22,8 @@ export function hasHints(testId: string): boolean {
 }
 
 /**
- * The first hint for a failure, from its broken clause or its property: a question that does not give the solution away.
+ * The first hint for a failure, from its broken clause or its property: a question that does not give the solution
+ * away.
  *
  * @returns `undefined` if neither has a hint, if the code is not written yet, or if students do not have the test
  */

@@ -1,3 +1,5 @@
+import { stackFramesIn } from '#harness/trace/stack-frame';
+
 import { commentHints } from './comment-hints';
 import { hintsIn, withoutHints } from './hint-tag';
 
@@ -49,9 +51,9 @@ test.each([
   ['its task', 'lab1/reads', 'other', '', ['get', 'a.ts']],
   ['its stack', 'lab1/other', 'other', 'Error\n    at async get (a.ts:1:1)', ['get', 'a.ts']],
   ['the part, if nothing names one', 'lab1/other', 'other', '', ['a.ts', 'get', 'Store', 'Store.write']],
-])('a failure gets the hints of the functions of %s', (_, id, anchor, message, names) => {
+])('a failure gets the hints of the functions of %s', (_, id, anchor, stack, names) => {
   const page = '### Task 1\n\nWrite `get`. Test: `reads`.\n\n### Durability\n\n`write(batch)` is durable.\n';
   const group = '### Lost\n\nAbout: [Scans](#scans).\n\nLook at `get`.\n';
-  const hints = commentHints(hintsIn('a.ts', SOURCE), page + group, { id, anchor, message });
+  const hints = commentHints(hintsIn('a.ts', SOURCE), page + group, { id, anchor, stack: stackFramesIn(stack) });
   expect(hints.map((text) => /^One way to write (.*):/.exec(text)![1])).toEqual(names);
 });

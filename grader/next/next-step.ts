@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { missingExport } from '#grader/output/about-failure';
 import { PROJECT_ROOT } from '#grader/root';
 import type { FailedClause, TestFailure, TestResult } from '#grader/run/results';
+import type { Diagnosis } from '#harness/verdict/cause';
 import { decodeText } from '#kit/decode-text';
 
 import { commentHints, printCommentHint } from './comment-hints';
@@ -17,7 +17,7 @@ import { findTask } from './task-section';
 
 /** The fields of a test's result by which its hints are selected. */
 export interface FailedResult extends Pick<TestResult, 'id' | 'verdict'> {
-  readonly failure?: Pick<TestFailure, 'docs' | 'message' | 'rule' | 'clause' | 'earlierTest'> | undefined;
+  readonly failure?: (Pick<TestFailure, 'docs' | 'rule' | 'clause' | 'earlierTest'> & Diagnosis) | undefined;
 }
 
 /** The help that `typekv next` shows for a failing test. */
@@ -46,17 +46,17 @@ export function nextStep(
   folders: readonly string[],
   ofComments: readonly CommentHint[] = [],
 ): NextStep {
-  const { docs, message } = failure!;
+  const { docs, cause, stack } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];
   const text = decodeText(readFileSync(join(PROJECT_ROOT, page)));
-  const stub = findStub(message, folders);
-  const missing = stub?.name ?? missingExport(message);
+  const stub = findStub(cause, folders);
+  const missing = stub?.name ?? (cause?.kind === 'missing export' ? cause.name : undefined);
   if (missing === undefined) {
     const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash' });
     const { clause, earlierTest } = failure!;
     if (clause !== undefined) return { docs, page, stub, ...aboutClause(clause, section, ofComments) };
     if (earlierTest !== undefined) return { docs, page, section: withoutHints(section), stub, hints: [] };
-    const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, message })];
+    const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, stack })];
     return { docs: `${page}#${anchor}`, page, section, stub, hints };
   }
   const section = findTask(text, missing) ?? withoutHints(findSection(text, anchorAbout(text, anchor, missing)));

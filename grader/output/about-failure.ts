@@ -1,4 +1,5 @@
 import { whatToRead } from '#harness/report/what-to-read';
+import type { CauseKind } from '#harness/verdict/cause';
 import type { TestFailure, TestResult } from '#grader/run/results';
 
 /** The headline of a test's failure, and where to read about it. */
@@ -8,39 +9,25 @@ export interface AboutFailure {
   readonly read: string | undefined;
 }
 
-/** Titles for runs that did not terminate, selected by a pattern in the failure message. */
-const ENDLESS: readonly (readonly [RegExp, string])[] = [
-  [/^No end after \d+ events\. The loop /, 'The code runs in an endless loop'],
-  [/^No end after \d+ events\. Messages cause /, 'Messages cause new messages without end'],
-  [/^No end after \d+ events\./, 'The run does not end'],
-];
-
-const NOT_EXPORTED = /(\w+) is not a function: the file from which it is imported does not export it/;
+/** Titles for runs that did not terminate. */
+const ENDLESS = new Map<CauseKind, string>([
+  ['endless loop', 'The code runs in an endless loop'],
+  ['endless messages', 'Messages cause new messages without end'],
+  ['endless run', 'The run does not end'],
+]);
 
 /**
  * Chooses the headline of a failure. It is usually the test's property, unless the code is missing or does not
  * terminate.
  */
 export function aboutFailure({ name, failure }: TestResult): AboutFailure {
-  const { message, docs } = failure!;
-  const endless = endlessTitle(failure!);
+  const { cause, docs } = failure!;
+  const endless = cause && ENDLESS.get(cause.kind);
   if (endless !== undefined) return { title: endless, read: docs };
-  const missing = missingExport(message);
-  if (missing !== undefined) return { title: `The solution does not export ${missing}`, read: undefined };
+  if (cause?.kind === 'missing export') return { title: `The solution does not export ${cause.name}`, read: undefined };
   return { title: name, read: whatToRead(failure!) };
 }
 
-export function isEndless(failure: Pick<TestFailure, 'rule' | 'message'>): boolean {
-  return endlessTitle(failure) !== undefined;
-}
-
-function endlessTitle({ rule, message }: Pick<TestFailure, 'rule' | 'message'>): string | undefined {
-  return rule === 'spinning'
-    ? 'The code runs in an endless loop'
-    : ENDLESS.find(([pattern]) => pattern.test(message))?.[1];
-}
-
-/** Extracts from a failure message the name of a function that is imported but not exported. */
-export function missingExport(message: string): string | undefined {
-  return NOT_EXPORTED.exec(message)?.[1];
+export function isEndless({ cause }: Pick<TestFailure, 'cause'>): boolean {
+  return cause !== undefined && ENDLESS.has(cause.kind);
 }

@@ -1,7 +1,6 @@
 import type { FailureKind } from '#grader/run/explain/basic-first';
 import { groupByReason } from '#grader/run/explain/reasons';
 import type { GradeResults, TestResult } from '#grader/run/results';
-import { isGivenFile, stackFramesIn } from '#harness/trace/stack-frame';
 
 export function failedTests({ parts }: GradeResults): readonly TestResult[] {
   return parts.flatMap(({ tests }) => tests).filter(({ failure }) => failure !== undefined);
@@ -9,7 +8,7 @@ export function failedTests({ parts }: GradeResults): readonly TestResult[] {
 
 /** The failed tests, grouped by their reason. The first test of the first group is the one to work on now. */
 export function reasonsOf(failed: readonly TestResult[]): readonly (readonly TestResult[])[] {
-  return groupByReason(failed, (test) => ({ ...kindOf(test), message: test.failure!.message }));
+  return groupByReason(failed, (test) => ({ ...test.failure!, ...kindOf(test), clause: test.failure!.clause?.text }));
 }
 
 export function kindOf({ id, verdict, failure }: TestResult): FailureKind {
@@ -27,13 +26,8 @@ export function commonFunction(first: TestResult, others: readonly TestResult[])
     : undefined;
 }
 
-/**
- * Lists the functions in a message's stack, with their files: `rawGet labs/lab1/raw-api.ts`. Given code is omitted,
- * because it appears in every stack.
- */
+/** Lists the named functions in a failure's stack, with their files: `rawGet labs/lab1/raw-api.ts`. */
 function functionsOf({ failure }: TestResult): readonly string[] {
-  const frames = stackFramesIn(failure!.message).filter(
-    ({ name, file }) => /^[\w$.]+$/.test(name) && !isGivenFile(file),
-  );
+  const frames = (failure!.stack ?? []).filter(({ name }) => /^[\w$.]+$/.test(name));
   return frames.map(({ name, file }) => `${name} ${file}`);
 }

@@ -108,8 +108,8 @@ function printTitle(test: TestResult, { colors, columns }: FailureStyle): string
 }
 
 /**
- * Prints the story from its first step. The last step is the message, which is shortened to fit into `room` lines. After
- * a broken clause, the steps are left to the report unless all of them fit.
+ * Prints the story from its first step. The last step is the message, which is shortened to fit into `room` lines.
+ * After a broken clause, the steps are left to the report unless all of them fit.
  */
 function printStory(
   { verdict, failure }: TestResult,

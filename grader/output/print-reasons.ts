@@ -1,9 +1,9 @@
 import { NO_REPLAY } from '#harness/report/report-data';
-import { firstFrame } from '#grader/run/explain/reasons';
 import { partOf } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
 import { breakCommand } from '#grader/shell-command';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
+import { printFrame } from '#harness/trace/stack-frame';
 
 import { isEndless } from './about-failure';
 import { commonFunction, reasonsOf } from './failure-reasons';
@@ -37,11 +37,9 @@ export function printReasons(
 function printOtherPlaces(shown: TestResult, tests: readonly TestResult[]): string[] {
   // Skip endless loops: their stacks point to arbitrary lines of the same loop.
   if (isEndless(shown.failure!)) return [];
-  const places = [...new Set(tests.flatMap(({ failure }) => firstFrame(failure!.message) ?? []))];
-  const isGiven = (place: string): boolean => /\(cluster[\\/]/.test(place);
-  const others = places
-    .filter((place) => !shown.failure!.message.includes(place) && !isGiven(place))
-    .slice(0, OTHER_PLACES_MAX);
+  const known = (shown.failure!.stack ?? []).map(printFrame);
+  const places = new Set(tests.flatMap(({ failure }) => failure!.stack?.slice(0, 1) ?? []).map(printFrame));
+  const others = [...places].filter((place) => !known.includes(place)).slice(0, OTHER_PLACES_MAX);
   return others.map((place) => `  also at ${place}`);
 }
 

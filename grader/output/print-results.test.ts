@@ -1,6 +1,7 @@
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
 import type { Slip } from '#grader/slips/slip';
+import type { CauseKind } from '#harness/verdict/cause';
 import { PARTS } from '#kit/parts';
 
 import { printResults } from './print-results';
@@ -67,7 +68,7 @@ test('of the tests that failed for one reason, the one of the earliest task is s
 
 test('a failure is called a consequence of the first one only if it happened in the same function', () => {
   const thrown = (id: string, name: string, line: number): TestResult =>
-    failed(id, { rule: 'exception', message: `TypeError: ${id}\n    at ${name} (labs/lab1/raw-api.ts:${line}:1)` });
+    failed(id, { rule: 'exception', message: `TypeError: ${id}`, stack: [{ name, method: name, file: 'a.ts', line }] });
   const text = print(
     [
       thrown('lab1/put-then-get', 'rawGet', 3),
@@ -146,28 +147,19 @@ test('a reason is shown by a test whose title is about the violated property', (
 });
 
 test('a function that no file exports has a title of its own, and nothing to read', () => {
-  const message = 'TypeError: rawGet is not a function: the file from which it is imported does not export it';
-  const text = print([failed('lab1/delete', { rule: 'exception', message })]);
+  const text = print([failed('lab1/delete', { rule: 'exception', cause: { kind: 'missing export', name: 'rawGet' } })]);
   expect(text).toMatch(/^FAILED {2}The solution does not export rawGet\n +lab1\/delete, seed 1, 0 of 3 points$/m);
   expect(text).not.toMatch(/^Read /m);
 });
 
-test('an endless loop has a title of its own, and no paper to read', () => {
-  const loop = { rule: 'spinning', message: 'It used 10 s.', docs: 'docs/debugging.md#code-that-does-not-end' };
-  const text = print([failed('lab1/delete', loop)]);
-  expect(text).toMatch(/^FAILED {2}The code runs in an endless loop\n +lab1\/delete, seed 1, 0 of 3 points$/m);
+test.each<[CauseKind, string]>([
+  ['endless loop', 'The code runs in an endless loop'],
+  ['endless messages', 'Messages cause new messages without end'],
+  ['endless run', 'The run does not end'],
+])('the cause "%s" has a title of its own, and no paper to read', (kind, title) => {
+  const text = print([failed('lab1/delete', { cause: { kind }, docs: 'docs/debugging.md#code-that-does-not-end' })]);
+  expect(text.split('\n', 1)).toEqual([`FAILED  ${title}`]);
   expect(text).toContain('Read    docs/debugging.md#code-that-does-not-end\n');
-  const titleOf = (message: string): string => print([failed('lab1/delete', { message })]).split('\n')[0]!;
-  expect(titleOf('No end after 20000 events. The loop that begins at a.ts:7 does not end.')).toBe(
-    'FAILED  The code runs in an endless loop',
-  );
-  expect(titleOf('No end after 20000 events.')).toBe('FAILED  The run does not end');
-});
-
-test('a flood of messages is not called a loop', () => {
-  const message =
-    'No end after 200000 events. Messages cause new messages without end.\n  in the last 1 ms: 9 vote from store 1';
-  expect(print([failed('lab1/delete', { message })])).toMatch(/^FAILED {2}Messages cause new messages without end/);
 });
 
 test('a message that names a log entry is followed by the meaning of index@term', () => {

@@ -54,8 +54,8 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
   } satisfies Omit<FailureReport, 'story' | 'events' | 'actors'>;
   const { story, clues, events } = explainRun({ ...report, events: recorded });
   const failure = {
+    ...explained,
     docs: docsOf(test, property),
-    message,
     rule: property,
     clause: failedClause(run),
     earlierTest: run.earlierTest,
@@ -67,7 +67,9 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     story,
     earlier: earlierTest(run, code),
     hint: firstHint({ id: test.id, verdict, failure }),
-    clues: chooseClues(run, clues).map((clue) => withExcerpt(clue, code.solution.folder)),
+    clues: chooseClues(run, explained.clue === undefined ? clues : [explained.clue]).map((clue) =>
+      withExcerpt(clue, code.solution.folder),
+    ),
   };
 }
 

@@ -66,16 +66,43 @@ const VERDICTS: readonly unknown[] = ['violation', 'stuck', 'crash', 'unknown'];
 const MAX_TEXT = 1_000_000;
 const MAX_SHORT_TEXT = 1_000;
 
+const MAX_FRAMES = 100;
+
 function isFailure(failure: unknown): boolean {
+  if (!isRecord(failure)) return false;
+  const { verdict, property, message, cause, stack = [] } = failure;
   return (
-    isRecord(failure) && VERDICTS.includes(failure.verdict) && isShortText(failure.property) && isText(failure.message)
+    VERDICTS.includes(verdict) &&
+    isShortText(property) &&
+    isText(message) &&
+    (cause === undefined || isCause(cause)) &&
+    Array.isArray(stack) &&
+    stack.length <= MAX_FRAMES &&
+    Array.from(stack).every(isFrame)
   );
+}
+
+/** A cause and a frame are copied into the results, so they may have no other fields. */
+function isCause(cause: unknown): boolean {
+  if (!isRecord(cause)) return false;
+  const { kind, name = '', folder = '', error = '', ...others } = cause;
+  return isShortText(kind) && [name, folder, error].every(isText) && isEmpty(others);
+}
+
+function isFrame(frame: unknown): boolean {
+  if (!isRecord(frame)) return false;
+  const { name, method, file, line, column = 1, ...others } = frame;
+  return [name, method, file].every(isText) && [line, column].every(Number.isSafeInteger) && isEmpty(others);
+}
+
+function isEmpty(record: object): boolean {
+  return Object.keys(record).length === 0;
 }
 
 function isExplained(explained: unknown): boolean {
   if (explained === undefined) return true;
   if (!isFailure(explained) || !isRecord(explained)) return false;
-  const { seed, eventsShrunk, variation, faults, part, description, anomaly } = explained;
+  const { seed, eventsShrunk, variation, faults, part, description, anomaly, clue } = explained;
   return (
     [seed, eventsShrunk].every(Number.isSafeInteger) &&
     isRecord(variation) &&
@@ -84,7 +111,8 @@ function isExplained(explained: unknown): boolean {
     part.names instanceof Map &&
     isText(description) &&
     areCheckedCalls(explained.checked) &&
-    isAnomaly(anomaly)
+    isAnomaly(anomaly) &&
+    (clue === undefined || isLineClue(clue, 'fact'))
   );
 }
 
@@ -94,8 +122,9 @@ function isTrial({ outcome, cost, lines }: Record<string, unknown>): boolean {
 }
 
 function isLineClue(clue: unknown, kind: string): boolean {
-  if (!isRecord(clue) || clue.kind !== kind || Object.keys(clue).length > 3) return false;
-  return isShortText(clue.claim) && isPlace(clue.place);
+  if (!isRecord(clue)) return false;
+  const { kind: own, claim, place, caller = place, ...others } = clue;
+  return own === kind && isShortText(claim) && [place, caller].every(isPlace) && isEmpty(others);
 }
 
 function areCheckedCalls(checked: unknown): boolean {

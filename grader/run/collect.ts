@@ -97,11 +97,13 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
   const { test, earlierTest } = run;
   const clause = failedClause(run);
   const seed = test.kind === 'real' ? null : smallest.seed;
-  const { property, message } = smallest.failure;
+  const { property, message, cause, stack } = smallest.failure;
   return {
     seed,
     rule: property,
     message,
+    ...(cause && { cause }),
+    ...(stack && { stack }),
     replay: replayCommand(replayedRun(test.id, seed, replayed), code),
     docs: docsOf(test, property),
     references: test.references,

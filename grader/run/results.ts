@@ -1,4 +1,6 @@
 import type { FigureValues } from '#harness/scenario/run-scenario';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
+import type { Cause } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
 
 /**
@@ -94,6 +96,10 @@ export interface TestFailure {
   readonly rule: string;
   /** How it was violated. The text may have several lines. */
   readonly message: string;
+  /** Present only for some common kinds of mistakes. Read it instead of the message, which may be reworded. */
+  readonly cause?: Cause;
+  /** The calls of the solution in which the failure arose, innermost first. Present only if they are known. */
+  readonly stack?: readonly PrintedFrame[];
   /** A command that reproduces the failure. Empty if the test is hidden from the reader. */
   readonly replay: string;
   /** The page and heading that explain the failure. */

@@ -2,6 +2,8 @@
  * Goal: the failure message for a typical mistake names that mistake, and does not blame correct code.
  * Method: inject the mistake into the reference of lab1, and run one test that finds it.
  */
+import type { CauseKind } from '#harness/verdict/cause';
+
 import { type GradePool, makePool } from './make-pool';
 import { breakReference } from './testing/broken-solution';
 import { runTest } from './testing/run-test';
@@ -20,11 +22,13 @@ interface Mistake {
   readonly test: string;
   /** Must match the violated property followed by the message. */
   readonly says: RegExp;
+  readonly cause?: CauseKind;
 }
 
 const MISTAKES: readonly Mistake[] = [
   {
     name: 'a response without notFound',
+    cause: 'malformed response',
     file: API,
     code: "{ error: '', value, notFound: false }",
     wrong: "({ error: '', value } as RawGetResponse)",
@@ -33,6 +37,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     name: 'a get that does not await its read',
+    cause: 'malformed response',
     file: API,
     code: 'const value = await withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key));',
     wrong:
@@ -46,6 +51,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     name: 'a put that does not await its write',
+    cause: 'missing await',
     file: API,
     code: "await storage.write([{ type: 'put'",
     wrong: "void storage.write([{ type: 'put'",
@@ -57,6 +63,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     name: 'a loop that awaits the engine for ever',
+    cause: 'endless loop',
     file: API,
     code: 'if (entry === undefined) break;',
     wrong: 'if (entry === undefined) continue;',
@@ -68,6 +75,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     name: 'a stop that is not written',
+    cause: 'stub',
     file: STORAGE,
     code: 'await this.engine.close();',
     wrong: "throw new NotImplemented('lab1: StandaloneStorage.stop');",
@@ -76,6 +84,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     name: 'an error that is thrown instead of answered',
+    cause: 'error not returned',
     file: API,
     code: 'if (error instanceof TypeKVError) return errorText(error);',
     wrong: 'void [TypeKVError, errorText];',
@@ -98,6 +107,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     name: 'a reader that stays open',
+    cause: 'open reader',
     file: API,
     code: '    reader.close();',
     wrong: '',
@@ -119,12 +129,13 @@ const MISTAKES: readonly Mistake[] = [
 
 test.each(MISTAKES.map((mistake) => [mistake.name, mistake] as const))(
   '%s is named',
-  async (_, { file, code, wrong, test, says }) => {
+  async (_, { file, code, wrong, test, says, cause }) => {
     const imports = wrong.includes('NotImplemented') ? "import { NotImplemented } from '#kit/errors';\n" : '';
     const solution = breakReference({ [file]: (text) => imports + text.replace(code, wrong) });
     const run = await runTest(pool, solution.folder, `lab1/${test}`);
     solution.discard();
-    const { property, message } = run.smallestFailure!.failure;
-    expect(`${property}: ${message}`).toMatch(says);
+    const { failure } = run.smallestFailure!;
+    expect(`${failure.property}: ${failure.message}`).toMatch(says);
+    expect(failure.cause?.kind).toBe(cause);
   },
 );

@@ -42,7 +42,7 @@ test('after a failure, the slips of the failing part come first, and the solutio
 
 test.each<[string, Failure | undefined]>([
   ['a pass', undefined],
-  ['a call of a stub', { verdict: 'crash', property: 'exception', message: 'not implemented yet: lab2a: step' }],
+  ['a call of a stub', { verdict: 'crash', property: 'exception', message: 'any', cause: { kind: 'stub' } }],
   ['an internal error', { ...VIOLATION, verdict: 'unknown' }],
 ])('%s starts no search', async (_, failure) => {
   expect(await checkAfter(failure).slips()).toEqual([]);

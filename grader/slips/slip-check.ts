@@ -35,8 +35,7 @@ export class SlipCheck {
   testFinished({ test, smallestFailure }: Pick<TestRun, 'test' | 'smallestFailure'>): void {
     const failure = smallestFailure?.failure;
     // No slip explains a call of a stub, or a failure of the grader itself.
-    if (failure === undefined || failure.verdict === 'unknown' || failure.message.startsWith('not implemented yet'))
-      return;
+    if (failure === undefined || failure.verdict === 'unknown' || failure.cause?.kind === 'stub') return;
     this.failedParts.add(test.part);
     this.found ??= this.search().catch(() => []);
   }

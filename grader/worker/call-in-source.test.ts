@@ -2,7 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { type PrintedFrame, parseStackFrame } from '#harness/trace/stack-frame';
+import type { CauseKind } from '#harness/verdict/cause';
+import type { Failure } from '#harness/verdict/verdict';
+
 import { callInSource } from './call-in-source';
+import { failureClue } from './failure-clue';
 import { studentView } from './student-view';
 
 const SOURCE = `interface Storage { write(batch: string): Promise<void> }
@@ -17,6 +22,26 @@ export async function put(storage: Storage, keys: readonly string[]): Promise<vo
   }
   return later;
 }
+
+export const inOneLine = (storage: Storage) => storage.write('a');
+
+export function returned(storage: Storage): Promise<void> {
+  const batch = 'a';
+  return storage.write(batch);
+}
+
+export const withCallback = (storage: Storage) => ['a'].map((key) => storage.write(key));
+
+export function* generator(storage: Storage): Generator<unknown> {
+  const opened = storage.write('a');
+  try {
+    yield opened;
+  } finally {
+    void opened;
+  }
+}
+
+export const handler = wrap((storage: Storage) => storage.write('a'));
 `;
 
 const root = mkdtempSync(join(tmpdir(), 'typekv-source-'));
@@ -29,8 +54,14 @@ function frameOf(line: number): string {
   return `    at put (${file}:${line}:${SOURCE.split('\n')[line - 1]!.indexOf('write') + 1})`;
 }
 
+function parsed(line: number): PrintedFrame {
+  return parseStackFrame(frameOf(line))!;
+}
+
+const ANY: Failure = { verdict: 'stuck', property: 'any', message: 'Any.\nMore.' };
+
 test('a call whose result nothing uses is found, and the loop around a call', () => {
-  const calls = [4, 5, 6, 7, 9].map((line) => callInSource(frameOf(line)));
+  const calls = [4, 5, 6, 7, 9].map((line) => callInSource(parsed(line)));
   expect(calls.map((call) => [call?.isDropped, call?.loopLine])).toEqual([
     [true, undefined],
     [true, undefined],
@@ -38,25 +69,47 @@ test('a call whose result nothing uses is found, and the loop around a call', ()
     [false, undefined],
     [false, 8],
   ]);
-  expect([callInSource('    at put (native)'), callInSource(`    at put (${file}:2:1)`)]).toEqual([
-    undefined,
-    undefined,
-  ]);
+  expect(callInSource({ ...parsed(2), column: 1 })).toBeUndefined();
 });
 
 test('an early answer names the call that nothing awaits, and not the functions that it called', () => {
   const earlyAnswer = { request: 'put "a"', stack: [frameOf(6), frameOf(4)].join('\n') };
-  const text = studentView('found nothing', { root: '/typekv', solution: [root], earlyAnswer });
-  expect(text).toBe(
-    `found nothing\nput "a" was answered before its write had completed. Nothing awaits this call:\n${frameOf(4)}`,
+  const failure = studentView(ANY, { root: '/typekv', solution: [root], earlyAnswer });
+  expect(failure.message).toBe(
+    `${ANY.message}\nput "a" was answered before its write had completed. Nothing awaits this call:\n${frameOf(4)}`,
   );
+  expect(failureClue(failure)).toMatchObject({ claim: 'Nothing awaits this call.', place: { line: 4 } });
 });
 
 test('a run that does not end names the loop only if all of its last calls come from it', () => {
-  const message = 'No end after 9 events.\n  still waiting: client 1: put\n  store 1 last did: write';
-  const view = (...lines: number[]): string =>
-    studentView(message, { root: '/typekv', solution: [root], lastCalls: lines.map(frameOf) });
-  const loop = `No end after 9 events. The loop that begins at ${file}:8 does not end.`;
-  expect(view(9, 9)).toBe(`${loop}\n  still waiting: client 1: put\nIts last call:\n${frameOf(9)}`);
-  expect([view(9, 6), view()]).toEqual([message, message]);
+  const failure: Failure = { ...ANY, cause: { kind: 'endless run', name: 'client 1: put' } };
+  const view = (...lines: number[]): Failure =>
+    studentView(failure, { root: '/typekv', solution: [root], lastCalls: lines.map(frameOf) });
+  const loop = `Any. The loop that begins at ${file}:8 does not end.`;
+  expect(view(9, 9)).toMatchObject({
+    message: `${loop}\n  still waiting: client 1: put\nIts last call:\n${frameOf(9)}`,
+    cause: { kind: 'endless loop', name: `${file}:8` },
+  });
+  expect([view(9, 6), view()]).toEqual([failure, failure]);
+});
+
+test('a mark has the name of the function in the source, and names the helper that it looks through', () => {
+  expect(failureClue({ stack: [parsed(14), parsed(18)] })).toMatchObject({
+    claim: 'The error came from this line. It calls `inOneLine`.',
+    place: { function: 'returned' },
+  });
+});
+
+test.each<[string, CauseKind, PrintedFrame[], number | undefined]>([
+  ['an error is in the line that threw it', 'uncaught error', [parsed(18), parsed(6)], 18],
+  ['an error in a one-line helper is in its caller', 'uncaught error', [parsed(14), parsed(6)], 6],
+  ['an error in a one-line function without a caller stays there', 'uncaught error', [parsed(14)], 14],
+  ['an error in a callback stays there', 'uncaught error', [parsed(21), parsed(6)], 21],
+  ['an error in a function without a name stays there', 'uncaught error', [parsed(32), parsed(6)], 32],
+  ['a leak is in the line that received the reader', 'open reader', [parsed(18), parsed(7), parsed(6)], 7],
+  ['a leak in a generator that cleans up is in its caller', 'open iterator', [parsed(24), parsed(6)], 6],
+  ['a write that may be correct is missing', 'early answer', [parsed(6)], undefined],
+  ['the last call of an endless loop is missing', 'endless loop', [parsed(9)], undefined],
+])('the mark for %s', (_, kind, stack, line) => {
+  expect(failureClue({ cause: { kind }, stack })?.place.line).toBe(line);
 });

@@ -1,19 +1,21 @@
 import { existsSync, readFileSync } from 'node:fs';
 
-import type { MemberExpression, Node, CallExpression } from 'acorn';
+import type { AnyNode, Function as FunctionNode, MemberExpression, Node, CallExpression } from 'acorn';
 
 import { findLoop, nodesAround, parseCode } from '#grader/run/explain/find-loop';
-import { parseStackFrame } from '#harness/trace/stack-frame';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { originalPlaces, toJavaScript } from '#harness/workers/loader/javascript';
+import { SourceLines } from '#harness/workers/loader/source-lines';
 import { decodeText } from '#kit/decode-text';
 import { childrenOf } from '#harness/workers/loader/syntax-tree';
 
 /** Facts from the source code about the call that a stack frame points to. */
 export interface CallInSource {
-  readonly file: string;
   /** Whether the call's result is unused. If it is a promise, it is never awaited. */
   readonly isDropped: boolean;
+  /** Whether the function returns the call's result. */
+  readonly isReturned: boolean;
   /** The line, from 1, at which the loop around the call begins; `undefined` if there is none. */
   readonly loopLine: number | undefined;
 }
@@ -23,12 +25,12 @@ export interface CallInSource {
  *
  * @returns `undefined` if the frame names no call of the file
  */
-export function callInSource(frame: string): CallInSource | undefined {
-  const { file, line, column } = parseStackFrame(frame) ?? {};
-  if (file === undefined || column === undefined || !/\.ts$/i.test(file) || !existsSync(file)) return undefined;
-  const code = toJavaScript(file, decodeText(readFileSync(file)));
+export function callInSource({ file, line, column }: PrintedFrame): CallInSource | undefined {
+  const code = compiledCode(file);
+  if (code === undefined || column === undefined) return undefined;
   const original = originalPlaces(code);
-  const place = callsIn(parseCode(code))
+  const place = nodesIn(parseCode(code))
+    .filter((node) => node.type === 'CallExpression')
     .map(placeOf)
     .find((candidate) => {
       const found = original(candidate);
@@ -36,12 +38,49 @@ export function callInSource(frame: string): CallInSource | undefined {
     });
   if (place === undefined) return undefined;
   const loop = findLoop(code, place);
-  return { file, isDropped: isDropped(nodesAround(code, place)), loopLine: loop && original(loop)?.line };
+  const user = userOfResult(nodesAround(code, place))?.type;
+  const loopLine = loop && original(loop)?.line;
+  return { isDropped: user === 'ExpressionStatement', isReturned: user === 'ReturnStatement', loopLine };
 }
 
-function callsIn(node: Node): readonly CallExpression[] {
-  const inner = childrenOf(node).flatMap(callsIn);
-  return node.type === 'CallExpression' ? [node as CallExpression, ...inner] : inner;
+/** Facts from the source code about the function that a stack frame is in. */
+export interface FunctionInSource {
+  /** See `SourceLine.by`. The name in a stack can be that of the variable through which the function was called. */
+  readonly name: string;
+  /** Whether it has a name, is not inside another function, and the frame's line is its whole body. */
+  readonly isOneLineHelper: boolean;
+  /** Whether it is a generator with a `finally` block. That block runs only if the caller finishes the generator. */
+  readonly cleansUpLater: boolean;
+}
+
+/** @returns `undefined` if the frame names no place in the code of the file */
+export function functionInSource({ file, line, column }: PrintedFrame): FunctionInSource | undefined {
+  const code = compiledCode(file);
+  if (code === undefined || column === undefined) return undefined;
+  const original = originalPlaces(code);
+  const isInLine = ({ loc }: Node): boolean => original(loc!.start)?.line === line;
+  const place = nodesIn(parseCode(code)).findLast(
+    (node) => isInLine(node) && original(node.loc!.start)!.column <= column - 1,
+  )?.loc!.start;
+  if (place === undefined) return undefined;
+  const functions = nodesAround(code, place).filter(({ type }) => type.includes('Function')) as FunctionNode[];
+  const { body, generator } = functions.at(-1) ?? {};
+  const inside = body === undefined ? [] : nodesIn(body).slice(1);
+  const name = new SourceLines(file, code).at(place)?.by ?? '';
+  return {
+    name,
+    isOneLineHelper: name !== '' && functions.length === 1 && inside.every(isInLine),
+    cleansUpLater: generator === true && inside.some((node) => node.type === 'TryStatement' && node.finalizer),
+  };
+}
+
+function compiledCode(file: string): string | undefined {
+  return /\.ts$/i.test(file) && existsSync(file) ? toJavaScript(file, decodeText(readFileSync(file))) : undefined;
+}
+
+/** A node and all nodes below it, in the order of the code. */
+function nodesIn(node: Node): readonly AnyNode[] {
+  return [node as AnyNode, ...childrenOf(node).flatMap(nodesIn)];
 }
 
 /**
@@ -53,11 +92,10 @@ function placeOf({ callee }: CallExpression): CodePlace {
 }
 
 /**
- * Whether the result of a call is unused.
+ * The node that receives the result of a call.
  * @param around the syntax nodes that enclose the called function's name, the outermost first
  */
-function isDropped(around: readonly Node[]): boolean {
+function userOfResult(around: readonly Node[]): Node | undefined {
   const call = around.findLastIndex(({ type }) => type === 'CallExpression');
-  const user = around.slice(0, call).findLast(({ type }) => type !== 'UnaryExpression' && type !== 'ChainExpression');
-  return user?.type === 'ExpressionStatement';
+  return around.slice(0, call).findLast(({ type }) => type !== 'UnaryExpression' && type !== 'ChainExpression');
 }

@@ -1,6 +1,7 @@
 /** Tells a mistake in an instructor's test from one in the solution. */
 import { placeInExtraTest } from '#grader/catalogue/extra-tests';
-import { isGivenFile, stackFramesIn } from '#harness/trace/stack-frame';
+import { isGivenFile } from '#harness/trace/stack-frame';
+import type { CauseKind } from '#harness/verdict/cause';
 import type { Failure } from '#harness/verdict/verdict';
 import { isBelow } from '#server/system/paths';
 
@@ -8,7 +9,7 @@ import { isBelow } from '#server/system/paths';
 export const MISTAKE_IN_TEST = 'error in the test';
 
 /** The errors that JavaScript throws by itself. A test may throw any other error on purpose, as `node:assert` does. */
-const PROGRAMMING_ERROR = /^(?:Type|Reference|Range|Syntax)Error: .*/m;
+const PROGRAMMING_ERRORS: readonly CauseKind[] = ['programming error', 'missing function', 'missing export'];
 
 /**
  * Replaces a failure with "no verdict" if the test's own code, or a helper that it has called, has caused a programming
@@ -17,13 +18,14 @@ const PROGRAMMING_ERROR = /^(?:Type|Reference|Range|Syntax)Error: .*/m;
  * @param solution the folders and helper files of the solution
  */
 export function mistakeInTest(
-  { verdict, property, message }: Failure,
+  { verdict, property, cause, stack = [] }: Failure,
   solution: readonly string[],
 ): Failure | undefined {
   const isOfFrozenData = property === 'unmodified input';
-  const [error] = isOfFrozenData ? ['it has changed frozen data'] : (PROGRAMMING_ERROR.exec(message) ?? []);
-  if (error === undefined || (verdict !== 'crash' && !isOfFrozenData)) return undefined;
-  for (const frame of stackFramesIn(message)) {
+  const isProgrammingError = verdict === 'crash' && cause !== undefined && PROGRAMMING_ERRORS.includes(cause.kind);
+  if (!isOfFrozenData && !isProgrammingError) return undefined;
+  const error = cause?.error ?? 'it has changed frozen data';
+  for (const frame of stack) {
     const place = placeInExtraTest(frame);
     if (place !== undefined) return { verdict: 'unknown', property: MISTAKE_IN_TEST, message: advice(place, error) };
     if (isGivenFile(frame.file) || solution.some((path) => isBelow(path, frame.file))) break;

@@ -3,8 +3,9 @@ import { url as debuggerUrl } from 'node:inspector';
 import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 
 import type { CodeSource } from '#harness/simulation/code-source';
+import { unexpectedError } from '#harness/verdict/cause';
 import { type Failure, RunFailed, crash, machineProblem, stuck } from '#harness/verdict/verdict';
-import { failureFrom } from '#harness/simulation/failure-from';
+import { errorName, failureFrom } from '#harness/simulation/failure-from';
 import type { RealTest } from '#grader/catalogue/graded-test';
 
 const HEARTBEAT_MS = 1000;
@@ -46,11 +47,21 @@ export async function runReal(
     await Promise.race([test.run(scope), failed]);
     return undefined;
   } catch (error) {
-    return RunFailed.is(error) ? error.failure : failureFrom(error).failure;
+    return RunFailed.is(error) ? error.failure : failureOfRequest(error);
   } finally {
     clearTimeout(timer);
     clearInterval(heartbeat);
   }
+}
+
+/** A gRPC client throws the error of a response as a `RequestError`, and that of a status with `details`. */
+function failureOfRequest(error: unknown): Failure {
+  const { failure } = failureFrom(error);
+  const name = errorName(error);
+  if (name === undefined || failure.cause !== undefined) return failure;
+  const { message, details } = error as Error & { readonly details?: unknown };
+  const text = name === 'RequestError' ? message : details;
+  return typeof text === 'string' ? { ...failure, cause: unexpectedError(text) } : failure;
 }
 
 /** Tries a connection on loopback without any code of the solution. Returns the reason if it fails. */

@@ -12,14 +12,11 @@ const DECLARED =
  * Suggests a correction if given code calls a missing function whose name the solution may have misspelled. The type
  * check misses this, because it reads only the solution.
  *
- * @param message for example `TypeError: rawGet is not a function`
+ * @param called the name of the missing function
  * @param folders the folders of the solution
  * @returns `Did you mean rawGet instead of rawGett (…/raw-api.ts:27)?`, or `undefined`
  */
-export function similarName(message: string, folders: readonly string[]): string | undefined {
-  // Limit the length of the name, because matching a huge word would overflow the stack.
-  const [, called] = /\b(\w{1,200}) is not a function/.exec(message) ?? [];
-  if (called === undefined) return undefined;
+export function similarName(called: string, folders: readonly string[]): string | undefined {
   for (const file of [...new Set(folders)].flatMap(filesOf)) {
     const lines = decodeText(readFileSync(file)).split('\n');
     for (const [i, line] of lines.entries()) {

@@ -1,14 +1,35 @@
 import { join } from 'node:path';
 
+import { stackFramesIn } from '#harness/trace/stack-frame';
 import type { TraceEvent } from '#harness/trace/trace';
 
 import { lastCallOf } from './last-call';
-import { studentView } from './student-view';
+import { type StudentViewOptions, studentView } from './student-view';
 
 const root = join(process.cwd(), 'project');
 const solution = [join(root, 'labs', 'lab1')];
 const frame = (path: string): string => `    at work (${join(root, path)}:3:1)`;
 const own = `    at work (${join('project', 'labs/lab1/raw-api.ts')}:3:1)`;
+
+const ANY = { verdict: 'violation', property: 'any', message: 'any' } as const;
+const view = (message: string, options: StudentViewOptions): string =>
+  studentView({ ...ANY, message }, options).message;
+
+test('a failed call becomes the cause and the stack of a failure, unless the failure has another cause', () => {
+  const refused = [{ error: 'ReaderClosed: x', stack: frame('labs/lab1/raw-api.ts'), isHidden: true }];
+  expect(studentView(ANY, { root, solution, refused })).toMatchObject({
+    cause: { kind: 'unexpected error', name: 'ReaderClosed' },
+    stack: [{ name: 'work', file: 'project/labs/lab1/raw-api.ts', line: 3 }],
+  });
+  const cause = { kind: 'open reader' } as const;
+  expect(studentView({ ...ANY, cause }, { root, solution, refused })).toMatchObject({ cause, stack: undefined });
+});
+
+test('the stack of a failure has no frame of a test, which may be hidden', () => {
+  const stack = stackFramesIn([frame('tests/hidden.ts'), frame('labs/lab1/raw-api.ts')].join('\n'));
+  const files = studentView({ ...ANY, stack }, { root, solution }).stack!.map(({ file }) => file);
+  expect(files).toEqual(['project/labs/lab1/raw-api.ts']);
+});
 
 test('of a stack, only the frames of the solution are shown', () => {
   const message = [
@@ -17,16 +38,16 @@ test('of a stack, only the frames of the solution are shown', () => {
     frame('labs/lab1/raw-api.ts'),
     frame('cluster/raw-node.ts'),
   ].join('\n');
-  expect(studentView(message, { root, solution })).toBe(`TypeError: x\n${own}`);
+  expect(view(message, { root, solution })).toBe(`TypeError: x\n${own}`);
 });
 
 test('an engine error that arrives as text, or without the stack of its caller, names the call of the solution', () => {
   const stack = [frame('harness/simulation/disk/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
   const refused = [{ error: 'UnknownColumnFamily: there is no column family ""', stack, isHidden: false }];
   const answer = `put "a": found the error ${JSON.stringify(refused[0]!.error)}.`;
-  expect(studentView(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);
+  expect(view(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);
   const thrown = 'TypeKVError: there is no column family ""';
-  expect(studentView(`${thrown}\n${frame('kit/engine.ts')}`, { root, solution, refused })).toBe(
+  expect(view(`${thrown}\n${frame('kit/engine.ts')}`, { root, solution, refused })).toBe(
     `${thrown}\nThe call that failed:\n${own}`,
   );
 });
@@ -34,8 +55,8 @@ test('an engine error that arrives as text, or without the stack of its caller, 
 test('a wrong result directly after a failed call names this call, if the solution hid its error', () => {
   const refused = [{ error: 'ReaderClosed: open a new one', stack: frame('labs/lab1/raw-api.ts'), isHidden: true }];
   const expected = `found nothing\nThe last call to the engine failed: ReaderClosed: open a new one\n${own}`;
-  expect(studentView('found nothing', { root, solution, refused })).toBe(expected);
-  expect(studentView('found nothing', { root, solution, refused: [{ ...refused[0]!, isHidden: false }] })).toBe(
+  expect(view('found nothing', { root, solution, refused })).toBe(expected);
+  expect(view('found nothing', { root, solution, refused: [{ ...refused[0]!, isHidden: false }] })).toBe(
     'found nothing',
   );
 });
@@ -45,26 +66,26 @@ test('a wrong result after a request that was answered too early names the reque
     request: 'put "a"="1"',
     stack: [frame('kit/engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n'),
   };
-  const text = studentView('get "a": found nothing', { root, solution, earlyAnswer });
+  const text = view('get "a": found nothing', { root, solution, earlyAnswer });
   expect(text).toMatch(
     /^get "a": found nothing\nput "a"="1" was answered before its write had completed\. .*\n {4}at work \(/,
   );
   expect(text).toContain(own);
-  expect(studentView(`TypeError: x\n${frame('labs/lab1/raw-api.ts')}`, { root, solution, earlyAnswer })).toBe(
+  expect(view(`TypeError: x\n${frame('labs/lab1/raw-api.ts')}`, { root, solution, earlyAnswer })).toBe(
     `TypeError: x\n${own}`,
   );
 });
 
 test('an error in given code without a line of the solution names what the solution did last', () => {
   const thrown = `TypeError: data.slice is not a function\n${frame('grader/scenarios/group.ts')}`;
-  const after = studentView(thrown, { root, solution, lastCall: 'node 2: propose "x", returns 3@2' });
+  const after = view(thrown, { root, solution, lastCall: 'node 2: propose "x", returns 3@2' });
   expect(after).toMatch(
     /^TypeError: data\.slice is not a function\n.* The last call before it: node 2: propose "x", returns 3@2$/,
   );
   const lastCalls = [frame('cluster/store.ts'), [frame('harness/engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n')];
-  expect(studentView(thrown, { root, solution, lastCalls })).toMatch(/ Its last call before it:\n {4}at work \(/);
+  expect(view(thrown, { root, solution, lastCalls })).toMatch(/ Its last call before it:\n {4}at work \(/);
   // The message of a violation is complete, so no calls are added to it.
-  expect(studentView('found nothing', { root, solution, lastCalls, lastCall: 'x' })).toBe('found nothing');
+  expect(view('found nothing', { root, solution, lastCalls, lastCall: 'x' })).toBe('found nothing');
 });
 
 test('the last call of a test is named as the test names the node', () => {
@@ -89,7 +110,7 @@ test('the last call of a test is named as the test names the node', () => {
 
 test('a frame in a helper is a frame of the solution', () => {
   const message = ['TypeError: x', frame('labs/util.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
-  expect(studentView(message, { root, solution: [...solution, join(root, 'labs', 'util.ts')] })).toBe(
+  expect(view(message, { root, solution: [...solution, join(root, 'labs', 'util.ts')] })).toBe(
     `TypeError: x\n    at work (${join('project', 'labs/util.ts')}:3:1)\n${own}`,
   );
 });

@@ -1,7 +1,7 @@
 import type { CodeSource, Frame, SourceLine } from '#harness/simulation/code-source';
 import { describeThrown } from '#harness/simulation/failure-from';
 import { milestones } from '#harness/simulation/milestones';
-import { stackFramesIn } from '#harness/trace/stack-frame';
+import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
 import type { LineFields } from '#harness/trace/vocabulary';
 
 /** The maximum number of stack frames in the description of a caller. */
@@ -10,13 +10,17 @@ const NAMED_MAX = 2;
 /** The folders of TypeKV whose stack frames are skipped. */
 const OURS = ['harness', 'grader'];
 
+/** The frames of the current stack, with `/` in their paths. */
+export function currentStack(): PrintedFrame[] {
+  milestones.stacks++;
+  return stackFramesIn(describeThrown(new Error('to see the stack')).replaceAll('\\', '/'));
+}
+
 /**
  * Describes the code that called the currently running method of a simulated interface, such as the engine: `applyRead
  * (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the stack has no such frame.
  */
-export function callerOfInterface(): string {
-  milestones.stacks++;
-  const frames = stackFramesIn(describeThrown(new Error('to see the stack')).replaceAll('\\', '/'));
+export function callerOfInterface(frames: readonly PrintedFrame[] = currentStack()): string {
   // The first frame is in this file, so it shows where TypeKV is.
   const root = frames[0]?.file.replace(/harness\/simulation\/caller\.ts$/, '');
   const named = frames

@@ -1,4 +1,4 @@
-import { TypeKVError } from '#kit/errors';
+import { NotImplemented, TypeKVError } from '#kit/errors';
 
 import { failureFrom } from './failure-from';
 
@@ -11,6 +11,16 @@ test.each(['_rawapi', 'raw_api_1'])(
     );
   },
 );
+
+test.each([
+  [new NotImplemented('lab1: Storage.write'), { kind: 'stub', folder: 'lab1', name: 'Storage.write' }],
+  [new TypeError('(0 , _rawapi.rawScan) is not a function'), { kind: 'missing export', name: 'rawScan' }],
+  [new TypeError('this.storage.start is not a function'), { kind: 'missing function', name: 'start' }],
+  [new RangeError('x'.repeat(5_000_000)), { kind: 'programming error' }],
+  [new TypeKVError('Stopped', 'any'), { kind: 'uncaught error', name: 'Stopped', error: 'Stopped: any' }],
+])('the cause of a thrown error is data: %#', (error, cause) => {
+  expect(failureFrom(error).failure.cause).toMatchObject(cause);
+});
 
 test('an error with a code that nothing caught is shown as an error that was thrown, with its code', () => {
   const { failure } = failureFrom(new TypeKVError('UnknownColumnFamily', 'there is no column family "x"'));

@@ -1,5 +1,7 @@
-import { type RunFailed, crash, shorten, violation } from '#harness/verdict/verdict';
-import type { TypeKVError } from '#kit/errors';
+import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
+import type { Cause, Diagnosis } from '#harness/verdict/cause';
+import { RunFailed, crash, shorten } from '#harness/verdict/verdict';
+import type { NotImplemented, TypeKVError } from '#kit/errors';
 
 /** The names of errors with a specific meaning, and the property under which each is reported. */
 const KNOWN: Readonly<Record<string, string>> = {
@@ -11,34 +13,73 @@ const KNOWN: Readonly<Record<string, string>> = {
 /** How V8 refuses to change a frozen object or array. The group is the name of the field, unless it is an index. */
 const FROZEN = /^Cannot (?:(?:assign to read only|add|define|delete) property '?([a-z]\w*)?|\S+ \w+ array elements)/;
 
+/** How V8 refuses to call an import that does not exist. Compiled code calls it as `(0, _rawapi.rawScan)`. */
+const NOT_EXPORTED = /\(0 , (?:_\w+|\w+_\d+)\.(\w+)\) is not a function/g;
+
+/** The length of the name is limited, because matching a huge word would overflow the stack. */
+const NOT_A_FUNCTION = /\b(\w{1,200}) is not a function/;
+
+/** The errors that JavaScript throws by itself. */
+const PROGRAMMING_ERRORS = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
+
 /** Converts a value that the solution threw, or rejected with, into the failure of the run. It may be any value. */
 export function failureFrom(error: unknown): RunFailed {
   if (!isError(error)) return crash('exception', `A value that is not an Error was thrown: ${describeThrown(error)}`);
   const { name, message, stack } = fieldsOf(error);
+  const cause = causeOf(error);
+  const crashWith = (kind: string, text: string): RunFailed => crash(kind, text, { cause, stack: stackFramesIn(text) });
   const known = KNOWN[name];
-  if (known !== undefined) return crash(known, message);
-  if (name === 'TypeKVError') return crash('exception', uncaught(error, message, stack));
+  if (known !== undefined) return crashWith(known, message);
+  if (cause?.kind === 'uncaught error') {
+    // An error with a code is a normal part of an interface, so the mistake is that the solution did not catch it.
+    const uncaught = `The error "${cause.error}" was thrown, and nothing caught it.`;
+    return crashWith('exception', [uncaught, ...framesOf(stack)].join('\n'));
+  }
   const refused = name === 'TypeError' ? FROZEN.exec(message) : null;
   if (refused !== null) {
     const what = refused[1] === undefined ? 'an array' : `the field \`${refused[1]}\` of an object`;
     return changedInPlace(`Your code changed ${what}`, framesOf(stack));
   }
-  return crash(name === 'AssertionError' ? 'assertion' : 'exception', stack);
+  return crashWith(name === 'AssertionError' ? 'assertion' : 'exception', stack);
 }
 
-/**
- * Describes an uncaught error. An error with a code is a normal part of an interface, so the mistake is that the
- * solution did not catch it.
- */
-function uncaught(error: Error, message: string, stack: string): string {
-  const code = attempt(() => shorten(String((error as Partial<TypeKVError>).code))) ?? '';
-  return [`The error "${code}: ${message}" was thrown, and nothing caught it.`, ...framesOf(stack)].join('\n');
+/** What a thrown value shows about the mistake. Never throws. */
+export function diagnose(thrown: unknown): Diagnosis {
+  return { cause: causeOf(thrown), stack: stackOf(thrown) };
+}
+
+function causeOf(thrown: unknown): Cause | undefined {
+  if (!isError(thrown)) return undefined;
+  const [name, message] = [errorName(thrown)!, fieldOf(thrown, 'message') ?? ''];
+  if (name === 'NotImplemented') {
+    const what = attempt(() => shorten(String((thrown as NotImplemented).what))) ?? '';
+    const [, folder, stub] = /^(\w+): ([\w.]+)/.exec(what) ?? [];
+    return stub === undefined ? { kind: 'stub' } : { kind: 'stub', name: stub, folder: folder! };
+  }
+  if (name === 'TypeKVError') {
+    const code = attempt(() => shorten(String((thrown as Partial<TypeKVError>).code))) ?? '';
+    return { kind: 'uncaught error', name: code, error: `${code}: ${message}` };
+  }
+  if (!PROGRAMMING_ERRORS.includes(name)) return undefined;
+  const error = `${name}: ${message.split('\n', 1)[0]!}`;
+  const [, imported] = attempt(() => [...shorten(thrown.message).matchAll(NOT_EXPORTED)][0]) ?? [];
+  if (imported !== undefined) return { kind: 'missing export', name: imported, error };
+  const [, called] = NOT_A_FUNCTION.exec(message) ?? [];
+  return called === undefined
+    ? { kind: 'programming error', error }
+    : { kind: 'missing function', name: called, error };
 }
 
 /** The failure of a solution that has changed data which it shares with other code; see `own-data.ts`. */
 export function changedInPlace(what: string, frames: readonly string[] = []): RunFailed {
-  const message = `${what} in place, but other code still uses it. Make a copy, and change the copy.`;
-  return violation('unmodified input', [message, ...frames].join('\n'));
+  const advice = `${what} in place, but other code still uses it. Make a copy, and change the copy.`;
+  const message = [advice, ...frames].join('\n');
+  return new RunFailed({ verdict: 'violation', property: 'unmodified input', message, stack: stackFramesIn(message) });
+}
+
+/** The frames of an error's stack, innermost first. Never throws. */
+export function stackOf(thrown: unknown): PrintedFrame[] {
+  return stackFramesIn(describeThrown(thrown));
 }
 
 function framesOf(stack: string): string[] {
@@ -75,12 +116,9 @@ function fieldOf(error: Error, name: 'name' | 'message' | 'stack'): string | und
   return typeof value === 'string' ? shorten(withoutCompiledNames(value)) : undefined;
 }
 
-/** Removes compiler artifacts from a message: compiled code calls an imported function as `(0, _rawapi.rawScan)`. */
+/** Removes compiler artifacts from a message. */
 function withoutCompiledNames(text: string): string {
-  return text.replace(
-    /\(0 , (?:_\w+|\w+_\d+)\.(\w+)\) is not a function/g,
-    '$1 is not a function: the file from which it is imported does not export it',
-  );
+  return text.replace(NOT_EXPORTED, '$1 is not a function: the file from which it is imported does not export it');
 }
 
 function attempt<Value>(compute: () => Value): Value | undefined {

@@ -119,6 +119,7 @@ test.each([
   expect(second).toMatch(
     /^ {2}in the last [\d.]+ ms of virtual time: \d+ answer from store \d+, \d+ (answer|question) from store \d+/,
   );
+  expect(run.failure!.cause).toEqual({ kind: 'endless messages' });
   expect(run.events).toBeLessThanOrEqual(events);
 });
 
@@ -132,5 +133,6 @@ test('a store that sends messages in a loop without a pause is stopped', async (
   expect(failure).toMatchObject({
     verdict: 'stuck',
     message: expect.stringMatching(/^No end after \d+ events\. Messages cause /),
+    cause: { kind: 'endless messages' },
   });
 });

@@ -1,4 +1,6 @@
-/** A small table of what was expected and what the solution did. It is plain JSON, and its values are printed already. */
+/**
+ * A small table of what was expected and what the solution did. It is plain JSON, and its values are printed already.
+ */
 export type Comparison = readonly ComparedValue[];
 
 export interface ComparedValue {

@@ -8,7 +8,7 @@ test.each(['/my kv (1)/a.ts', 'C:\\José Müller\\kv (1)\\a.ts', '\\\\server\\a@
       { method: 'put', file, line: 3, column: 7 },
       { method: '', file, line: 3, column: 7 },
       { method: '', file, line: 3, column: 7 },
-      { method: 'put', file, line: 3, column: undefined },
+      { method: 'put', file, line: 3 },
     ]);
   },
 );

@@ -2,13 +2,16 @@
 import { PART_FOLDERS } from '#kit/parts';
 
 export interface PrintedFrame {
-  /** With its class, as in `Storage.write`. Empty for a function without a name. */
+  /** The function's name with its class, as in `Storage.write`. Empty if it has no name. */
   readonly name: string;
   /** The name without its class. */
   readonly method: string;
+  /** The path of the source file. */
   readonly file: string;
+  /** The line, from 1. */
   readonly line: number;
-  readonly column: number | undefined;
+  /** The column, from 1, if it is known. */
+  readonly column?: number;
 }
 
 /** Only a frame with a name ends with a parenthesis. So a parenthesis in the path is never taken for its beginning. */
@@ -20,12 +23,18 @@ export function parseStackFrame(text: string): PrintedFrame | undefined {
   const { name = '', file, line, column } = (NAMED.exec(text) ?? UNNAMED.exec(text))?.groups ?? {};
   if (file === undefined) return undefined;
   const method = name.replace(/ \[as .*\]$/, '').replace(/^.*\./, '');
-  return { name, method, file, line: Number(line), column: column === undefined ? undefined : Number(column) };
+  return { name, method, file, line: Number(line), ...(column !== undefined && { column: Number(column) }) };
 }
 
 /** The frames in a stack or a message, innermost first. */
 export function stackFramesIn(text: string): PrintedFrame[] {
   return text.split('\n').flatMap((line) => parseStackFrame(line) ?? []);
+}
+
+/** Prints a frame as a stack does: `rawPut (labs/lab1/raw-api.ts:61:13)`. */
+export function printFrame({ name, file, line, column }: PrintedFrame): string {
+  const place = `${file}:${line}${column === undefined ? '' : `:${column}`}`;
+  return name === '' ? place : `${name} (${place})`;
 }
 
 const GIVEN_FOLDERS = ['cluster', 'sql'];

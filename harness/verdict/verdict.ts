@@ -1,4 +1,5 @@
 import type { Anomaly } from '#harness/verdict/anomaly';
+import type { Cause, Diagnosis } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 
 /**
@@ -15,7 +16,7 @@ import type { Property } from '#harness/verdict/property';
 export type Verdict = 'pass' | 'violation' | 'stuck' | 'crash' | 'unknown';
 
 /** Why a run did not pass. */
-export interface Failure {
+export interface Failure extends Diagnosis {
   readonly verdict: Exclude<Verdict, 'pass'>;
   /** The property that was violated: `linearizability`, `durability`. For a crash its kind: `exception`. */
   readonly property: string;
@@ -100,8 +101,8 @@ export function violation(property: Property, message: string, operations: reado
   return new RunFailed({ verdict: 'violation', property, message, operations });
 }
 
-export function stuck(message: string): RunFailed {
-  return new RunFailed({ verdict: 'stuck', property: 'liveness', message });
+export function stuck(message: string, cause?: Cause): RunFailed {
+  return new RunFailed({ verdict: 'stuck', property: 'liveness', message, cause });
 }
 
 export function unknown(message: string): RunFailed {
@@ -125,6 +126,6 @@ export function machineProblem(message: string): RunFailed {
  * @param kind `exception`, `not implemented`, `unhandled rejection`, `forbidden call`, `output`, `exit`, `spinning`,
  *   `memory`
  */
-export function crash(kind: string, message: string): RunFailed {
-  return new RunFailed({ verdict: 'crash', property: kind, message });
+export function crash(kind: string, message: string, diagnosis?: Diagnosis): RunFailed {
+  return new RunFailed({ verdict: 'crash', property: kind, message, ...diagnosis });
 }

@@ -1,6 +1,7 @@
 /**
- * What solutions of the first release use and what has another name or type today. The type check of such a solution includes this file. An editor
- * accepts these names in `labs/` if a file of its own, `labs/released.ts`, has the line `import '#releases/09afe4b/types';`.
+ * What solutions of the first release use and what has another name or type today. The type check of such a solution
+ * includes this file. An editor accepts these names in `labs/` if a file of its own, `labs/released.ts`, has the line
+ * `import '#releases/09afe4b/types';`.
  */
 import type { WriteOperation } from '#kit/engine';
 import type { RaftConfig } from '#kit/raft/config';

@@ -1,5 +1,6 @@
 import type { TestTexts } from '#grader/run/plan/plan';
 import type { FigureValues } from '#harness/scenario/run-scenario';
+import type { Cause } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
 import type { CourseProblem, HandPoints } from '#teach/course/course';
 import type { FileAccount, RepositoryCommit } from '#teach/hand-in/hand-in';
@@ -234,6 +235,8 @@ export interface SubmissionFailure {
   readonly message: string;
   /** The function that broke a promise of its doc comment, and what it did. Present only if one is known. */
   readonly clause?: string;
+  /** Present only for some common kinds of mistakes. */
+  readonly cause?: Cause;
   /** A command that reproduces the failure in the student's project. */
   readonly replay: string;
   /** The documentation page and heading that explain the failure. */

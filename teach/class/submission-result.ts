@@ -73,9 +73,17 @@ function testOf(
 }
 
 function failureOf(
-  { seed, rule, message, replay, docs, report, clause }: TestFailure,
+  { seed, rule, message, cause, clause, replay, docs, report }: TestFailure,
   linkTo: (report: string) => string | null,
 ): SubmissionFailure {
-  const failure = { seed, rule, message, replay, docs, report: report === null ? null : linkTo(report) };
-  return clause === undefined ? failure : { ...failure, clause: String(clause.text) };
+  return {
+    seed,
+    rule,
+    message,
+    ...(cause && { cause }),
+    ...(clause && { clause: String(clause.text) }),
+    replay,
+    docs,
+    report: report === null ? null : linkTo(report),
+  };
 }

@@ -52,5 +52,5 @@ test.each([
 test.each(['José $& [a]/my kv (1)', 'grader/cluster'])('the folder %s does not change a diagnosis', (name) => {
   const { output } = run(['grade', '--workers', '1', '--no-type-check'], writeSolution(name));
   expect(output).toContain('Nothing awaits this call');
-  expect(output).toContain('This is the call that the message names.');
+  expect(output).toContain('^ Nothing awaits this call.');
 });

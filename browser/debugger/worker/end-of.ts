@@ -6,10 +6,6 @@ import type { RunResult } from '#harness/scenario/run-scenario';
 /** @param solution the folders of the solution; only stack frames in these folders are shown */
 export function endOf({ failure, ...run }: RunResult, solution: readonly string[] = []): End {
   if (failure === undefined) return { verdict: 'pass', property: '', message: '' };
-  const { verdict, property, message } = failure;
-  return {
-    verdict,
-    property,
-    message: studentView(message, { root: PROJECT_ROOT, solution, ...run }),
-  };
+  const { verdict, property, message } = studentView(failure, { root: PROJECT_ROOT, solution, ...run });
+  return { verdict, property, message };
 }

@@ -1,5 +1,8 @@
 import type { End, Explained } from '#cli/debug/messages';
 import { withExcerpt } from '#grader/output/excerpt';
+import { PROJECT_ROOT } from '#grader/root';
+import { failureClue } from '#grader/worker/failure-clue';
+import { studentView } from '#grader/worker/student-view';
 import { reportedPart } from '#harness/report/decisive-part';
 import type { ReportEvent } from '#harness/report/report-data';
 import { reportEvents } from '#harness/report/report-events';
@@ -34,6 +37,7 @@ export function explain(run: SteppedRun, end: End, solution: readonly string[] =
     const position = event === undefined || event === events.length - 1 ? undefined : placed[event]!.step;
     return position === undefined ? step : { ...step, event: position };
   });
-  const withCode = clues.map((clue) => solution.reduce(withExcerpt, clue));
+  const known = failureClue(studentView(failure!, { root: PROJECT_ROOT, solution, ...run.result }));
+  const withCode = (known === undefined ? clues : [known, ...clues]).map((clue) => solution.reduce(withExcerpt, clue));
   return { kind: 'explained', story: { ...story, steps }, clues: withCode };
 }

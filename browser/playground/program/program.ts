@@ -39,8 +39,9 @@ function below(folder: string, files: Files): Files {
  */
 function placeOfLoop(stack: readonly StackFrame[]): string | undefined {
   const isSolution = (file: string): boolean => file.startsWith(`${HOME}/labs/`);
-  const { message } = describeDeath({ kind: 'spinning', stack }, { isSolution, spinCpuSeconds: SPIN_CPU_SECONDS });
-  return /labs\/[\w./-]+\.ts:\d+/.exec(message)?.[0];
+  const spin = describeDeath({ kind: 'spinning', stack }, { isSolution, spinCpuSeconds: SPIN_CPU_SECONDS });
+  const [frame] = spin.stack ?? [];
+  return spin.cause?.name ?? (frame && `${frame.file}:${frame.line}`);
 }
 
 class Grader implements PlaygroundGrader {

@@ -5,6 +5,7 @@ import { decodeText } from '#kit/decode-text';
 import { showPath } from '#harness/workers/loader/show-path';
 import { originalLine, toJavaScript } from '#harness/workers/loader/javascript';
 import { type Death, SPIN_CPU_SECONDS, type Spin, type StackFrame } from '#harness/workers/pool/protocol';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { Failure } from '#harness/verdict/verdict';
 
 import { findLoop } from './find-loop';
@@ -55,6 +56,7 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
         verdict: 'crash',
         property: 'spinning',
         message: `The solution did not pause for ${death.seconds} s. ${SILENT}${known}`,
+        cause: { kind: 'endless loop' },
       };
     }
     case 'memory':
@@ -116,7 +118,8 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
   const frames = own.map(printFrame);
   const what = `The solution used ${spinCpuSeconds} s of CPU time without a pause.`;
   if (stack.length === 0) {
-    return { verdict: 'crash', property: 'spinning', message: `${what} It was inside of a built-in function.` };
+    const message = `${what} It was inside of a built-in function.`;
+    return { verdict: 'crash', property: 'spinning', message, cause: { kind: 'endless loop' } };
   }
   if (frames.length === 0) {
     const inside = stack.map((frame) => `${frame.name} (${frame.file}:${frame.line})`).join('\n    at ');
@@ -129,31 +132,44 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
     };
   }
   const known = `\nAnother test used ${SPIN_CPU_SECONDS} s in the same function, so this test was stopped early.`;
+  const loop = findOwnLoop(own);
   const message =
-    `${what}${describeLoop(own)} Stack:\n    at ` +
+    `${what}${loop === undefined ? '' : ` The loop that begins at ${loop} does not end.`} Stack:\n    at ` +
     `${frames.join('\n    at ')}${spinCpuSeconds < SPIN_CPU_SECONDS ? known : ''}`;
-  return { verdict: 'crash', property: 'spinning', message };
+  const cause = { kind: 'endless loop' as const, ...(loop !== undefined && { name: loop }) };
+  return {
+    verdict: 'crash',
+    property: 'spinning',
+    message,
+    cause,
+    stack: own.flatMap((frame) => inSource(frame) ?? []),
+  };
 }
 
 /**
- * Describes the loop in the innermost function that has a loop. The functions called from that loop are not at fault,
- * although they use the CPU time.
+ * The `file:line` of the loop in the innermost function that has a loop. The functions called from that loop are not
+ * at fault, although they use the CPU time.
  */
-function describeLoop(frames: readonly StackFrame[]): string {
+function findOwnLoop(frames: readonly StackFrame[]): string | undefined {
   for (const frame of frames) {
     const code = codeOf(frame);
     const loop = findLoop(code, { line: frame.line, column: frame.column - 1 });
     const line = loop && originalLine(code, loop.line, loop.column);
-    if (line !== undefined) return ` The loop that begins at ${showPath(frame.file)}:${line} does not end.`;
+    if (line !== undefined) return `${showPath(frame.file)}:${line}`;
   }
-  return '';
+  return undefined;
 }
 
-/** Formats a frame, mapping the inspector's position in the compiled code to the source file. */
 function printFrame(frame: StackFrame): string {
-  const original = originalLine(codeOf(frame), frame.line, frame.column - 1);
-  const line = original === undefined ? '' : `:${original}`;
-  return `${frame.name} (${showPath(frame.file)}${line})`;
+  const line = inSource(frame)?.line;
+  return `${frame.name} (${showPath(frame.file)}${line === undefined ? '' : `:${line}`})`;
+}
+
+/** Maps the inspector's position in the compiled code to the source file. */
+function inSource(frame: StackFrame): PrintedFrame | undefined {
+  const line = originalLine(codeOf(frame), frame.line, frame.column - 1);
+  const { name } = frame;
+  return line === undefined ? undefined : { name, method: name.split('.').at(-1)!, file: showPath(frame.file), line };
 }
 
 function codeOf({ file }: StackFrame): string {

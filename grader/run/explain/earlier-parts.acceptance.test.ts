@@ -1,4 +1,6 @@
-/** Goal: a failure names an earlier part only if that part can have caused it. Method: grade copies of the reference. */
+/**
+ * Goal: a failure names an earlier part only if that part can have caused it. Method: grade copies of the reference.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

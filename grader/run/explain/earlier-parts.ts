@@ -13,8 +13,8 @@ import { inOrderOfWork } from './order-of-work';
 import type { GradedCode } from './replay-command';
 
 /**
- * Finds out whether a failure can come from an earlier part: one whose code has run in the failing run, and that fails a
- * test of its own. If no result of such a part is known, its scripted tests run.
+ * Finds out whether a failure can come from an earlier part: one whose code has run in the failing run, and that fails
+ * a test of its own. If no result of such a part is known, its scripted tests run.
  */
 export class EarlierParts {
   private readonly failures = new Map<Part, Promise<string | undefined>>();

@@ -1,3 +1,5 @@
+import type { Cause } from '#harness/verdict/cause';
+
 import { type FailureOfTest, groupByReason } from './reasons';
 
 const failure = (
@@ -83,73 +85,52 @@ test('a violated property that names the wrong state comes before a later failed
   ]);
 });
 
+/** A failure with a message and a property of its own, so that only its data can put it into a group. */
+function caused(test: string, cause: Cause, name = 'get', line = 1): FailureOfTest {
+  return { ...failure(`lab1/${test}`, test, test), cause, stack: [{ name, method: name, file: 'a.ts', line }] };
+}
+
 test('a wrong response is one reason, whichever test asked for it', () => {
-  const found = 'expected a response with bytes in value and a boolean in notFound, found';
   const failures = [
-    failure(
-      'lab1/put-then-get',
-      'last put',
-      'put "a": expected a response whose error is the empty string, found the error "Stopped: x".',
-    ),
-    failure(
-      'lab1/delete',
-      'delete',
-      'scan from "", limit 3: expected a response whose error is the empty string, found the error "Stopped: x".',
-    ),
-    failure('lab1/real-grpc', 'exception', 'RequestError: Stopped: x\n    at call (cluster/client.ts:1:2)', 'crash'),
-    failure('lab1/binary-data', 'answers', `get 0x00… (256 bytes): ${found} { error: '', value: 1 }.`),
-    failure('lab1/batch-in-order', 'answers', `get "a": ${found} {\n  error: ''\n}.`),
+    caused('put-then-get', { kind: 'unexpected error', name: 'Stopped' }),
+    caused('delete', { kind: 'unexpected error', name: 'Stopped' }, 'scan'),
+    caused('real-grpc', { kind: 'unexpected error', name: 'NotStarted' }),
+    caused('binary-data', { kind: 'malformed response', name: 'value' }),
+    caused('batch-in-order', { kind: 'malformed response', name: 'value' }),
   ];
-  expect(idsOf(failures)).toEqual([
-    ['lab1/put-then-get', 'lab1/delete', 'lab1/real-grpc'],
-    ['lab1/binary-data', 'lab1/batch-in-order'],
-  ]);
+  expect(groupsIn(failures)).toEqual(['batch-in-order binary-data', 'delete put-then-get', 'real-grpc']);
 });
 
-test('two endless loops are two reasons, and so are two lines that throw the same error', () => {
-  const spin = (test: string, place: string, loop = '') =>
-    failure(`lab1/${test}`, 'spinning', `It used 10 s.${loop} Stack:\n    at ${place}`, 'crash');
-  const begins = (line: number): string => ` The loop that begins at storage.ts:${line} does not end.`;
-  const thrown = (test: string, line: number) =>
-    failure(`lab1/${test}`, 'exception', `TypeError: x\n    at get (a.ts:${line}:1)`, 'crash');
+function groupsIn(failures: readonly FailureOfTest[]): string[] {
+  return idsOf(failures)
+    .map((ids) => ids.sort().join(' ').replaceAll('lab1/', ''))
+    .sort();
+}
+
+test('two endless loops are two reasons, and a loop that is not known is identified by its function', () => {
+  const kind = 'endless loop';
   const failures = [
-    spin('put-then-get', 'write (storage.ts:8)'),
-    spin('delete', 'write (storage.ts:9)'),
-    spin('scan-bounds', 'rawScan (api.ts:9)'),
-    spin('binary-data', 'write (storage.ts:8)', begins(7)),
-    spin('scan-is-one-moment', 'flush (storage.ts:20)', begins(7)),
-    spin('batch-in-order', 'write (storage.ts:12)', begins(11)),
-    thrown('closed-reader', 3),
-    thrown('real-grpc', 4),
+    caused('put-then-get', { kind }, 'write', 8),
+    caused('delete', { kind }, 'write', 9),
+    caused('scan-bounds', { kind }, 'rawScan', 9),
+    caused('binary-data', { kind, name: 'a.ts:7' }, 'write', 8),
+    caused('real-grpc', { kind, name: 'a.ts:7' }, 'flush', 20),
+    caused('batch-in-order', { kind, name: 'a.ts:11' }, 'write', 12),
   ];
-  expect(idsOf(failures)).toEqual([
-    ['lab1/put-then-get', 'lab1/delete'],
-    ['lab1/binary-data', 'lab1/scan-is-one-moment'],
-    ['lab1/scan-bounds'],
-    ['lab1/closed-reader'],
-    ['lab1/batch-in-order'],
-    ['lab1/real-grpc'],
-  ]);
+  expect(groupsIn(failures)).toEqual(['batch-in-order', 'binary-data real-grpc', 'delete put-then-get', 'scan-bounds']);
 });
 
-test('a reader that stays open and an endless loop are one reason each, whichever tests notice them', () => {
-  const open = (test: string, what: string): FailureOfTest =>
-    failure(
-      `lab1/${test}`,
-      'closed reader',
-      `${what}. A reader was opened here and not closed:\n    at ${test} (a.ts:1:1)`,
-    );
-  const loop = 'The loop that begins at a.ts:7 does not end.';
+test('each line that throws an error or lacks an await is a reason, and a leaked reader is only one', () => {
+  const alike = { property: 'any', message: 'any' };
   const failures = [
-    open('closed-reader', 'found 2 snapshots'),
-    open('other-errors-pass-through', 'found it open'),
-    failure('lab1/scan-bounds', 'liveness', `No end after 9 events. ${loop}`, 'stuck'),
-    failure('lab1/real-grpc', 'spinning', `It used 10 s. ${loop} Stack:\n    at scan (a.ts:8)`, 'crash'),
+    { ...caused('put-then-get', { kind: 'programming error' }, 'get', 3), ...alike },
+    { ...caused('delete', { kind: 'programming error' }, 'get', 4), ...alike },
+    caused('binary-data', { kind: 'missing await' }),
+    caused('real-grpc', { kind: 'missing await' }),
+    { ...caused('closed-reader', { kind: 'open reader' }, 'reader'), property: 'any' },
+    { ...caused('scan-bounds', { kind: 'open reader' }, 'scan'), property: 'any' },
   ];
-  expect(idsOf(failures)).toEqual([
-    ['lab1/closed-reader', 'lab1/other-errors-pass-through'],
-    ['lab1/scan-bounds', 'lab1/real-grpc'],
-  ]);
+  expect(groupsIn(failures)).toEqual(['binary-data real-grpc', 'closed-reader scan-bounds', 'delete', 'put-then-get']);
 });
 
 test('a broken invariant comes before a measurement, and so does a run that does not end', () => {

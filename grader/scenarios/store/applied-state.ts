@@ -1,4 +1,5 @@
 import { check } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
 
 import type { FakePeer } from './fake-peer';
 import { readRegion } from './read-disk';
@@ -12,12 +13,13 @@ export const APPLIED_STATE = 'applied state';
  * leak.
  */
 export function expectNoReaders({ engine }: ScriptedStore, when: string): void {
-  check(
+  checkWithCause(
     engine.openReaders === 0,
     APPLIED_STATE,
     () =>
       `${when}, and all readers of answers were closed. ` +
       `Expected no open reader, found ${engine.describeOpenReaders()}.`,
+    () => engine.leak(),
   );
 }
 

@@ -1,4 +1,5 @@
 import { check } from '#harness/scenario/check';
+import type { NoteData } from '#harness/trace/vocabulary';
 import type { Property } from '#harness/verdict/property';
 import { frozen } from '#harness/simulation/own-data';
 import type { EngineSnapshot } from '#kit/engine';
@@ -11,12 +12,14 @@ export const ONE_ANSWER = 'one answer each';
 
 type Answer = RegionError | 'done' | 'unknown';
 
+type AnswerData = Pick<NoteData['result'], 'answer' | 'error'>;
+
 /** Records the answers to a command. */
 export class FakeCallback implements Callback {
   /** Is called at each answer. */
   onAnswer: (reader?: EngineSnapshot) => void = () => undefined;
-  /** Receives a description of each answer, for reports. */
-  onRecorded: (answer: string) => void = () => undefined;
+  /** Receives each answer as text and as data, for reports. */
+  onRecorded: (text: string, data: AnswerData) => void = () => undefined;
   private readonly answers: Answer[] = [];
   /** The response of the last answer, and whether it came with a reader. */
   last: { readonly response: RaftCmdResponse; readonly hasReader: boolean } | undefined;
@@ -52,7 +55,7 @@ export class FakeCallback implements Callback {
 
   private record(answer: Answer): void {
     this.answers.push(answer);
-    this.onRecorded(describeAnswer(answer));
+    this.onRecorded(describeAnswer(answer), answerData(answer));
   }
 
   expectNothingYet(why: string): void {
@@ -127,6 +130,12 @@ function describeAnswer(answer: Answer): string {
   if (answer === 'unknown') return 'a call of outcomeUnknown';
   const field = nameOf(answer);
   return `${field === undefined ? 'an error without a name' : errorName(field)} (${answer.message})`;
+}
+
+function answerData(answer: Answer): AnswerData {
+  if (answer === 'done' || answer === 'unknown') return { answer };
+  const field = nameOf(answer);
+  return { answer: 'error', error: field === undefined ? answer.message : errorName(field) };
 }
 
 /** The field of a `RegionError` that says which error it is. */

@@ -1,8 +1,10 @@
 import type { Engine, EngineIterator, EngineSnapshot, WriteBatch, WriteOptions } from '#kit/engine';
 import { RAFT_COLUMN_FAMILY, entryKey, raftStateKey } from '#kit/store/layout';
 import { toHex } from '#kit/bytes';
-import { callerOfInterface } from '#harness/simulation/caller';
+import { callerOfInterface, currentStack } from '#harness/simulation/caller';
 import { ownBatch } from '#harness/simulation/own-data';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
+import type { Diagnosis } from '#harness/verdict/cause';
 
 export interface RecordedWrite {
   readonly batch: WriteBatch;
@@ -16,8 +18,8 @@ export class RecordedEngine implements Engine {
   onWritten: () => void = () => undefined;
   /** Is called when a write fails with an injected error. */
   onFailed: (write: RecordedWrite, error: Error) => void = () => undefined;
-  /** The open readers, each with the call site that opened it: `replaceData (install-snapshot.ts:34)`. */
-  private readonly readers = new Map<EngineSnapshot, string>();
+  /** The open readers, each with the stack that opened it. */
+  private readonly readers = new Map<EngineSnapshot, readonly PrintedFrame[]>();
   private failing: { readonly error: Error; readonly which: (write: RecordedWrite) => boolean } | undefined;
   private restricted: Engine | undefined;
 
@@ -45,7 +47,7 @@ export class RecordedEngine implements Engine {
 
   snapshot(): EngineSnapshot {
     const reader = this.engine.snapshot();
-    this.readers.set(reader, callerOfInterface());
+    this.readers.set(reader, currentStack());
     const close = (): void => {
       this.readers.delete(reader);
       reader.close();
@@ -61,7 +63,14 @@ export class RecordedEngine implements Engine {
 
   /** Describes the open readers and the call sites that opened them. */
   describeOpenReaders(): string {
-    return `${this.readers.size}, opened by ${[...new Set(this.readers.values())].join(' and ')}`;
+    const callers = new Set([...this.readers.values()].map((stack) => callerOfInterface(stack)));
+    return `${this.readers.size}, opened by ${[...callers].join(' and ')}`;
+  }
+
+  /** The diagnosis of a failure about the open readers. */
+  leak(): Diagnosis {
+    const [stack] = this.readers.values();
+    return { cause: { kind: 'open reader' }, stack };
   }
 
   /** Returns the one object that is passed to the solution. It exposes only the methods of `Engine`. */

@@ -28,9 +28,10 @@ export class ScriptedStoreNotes {
   /** Records that `proposeCommand`, or another function that proposes a command, is about to be called. */
   proposes(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback, name = 'proposeCommand'): void {
     const lane = this.laneOf(peer);
-    callback.onRecorded = (answer) => {
+    callback.onRecorded = (answer, data) => {
       this.simulation.changes?.change(lane.actor, 'answer', () => `${callback.what}: ${answer}`);
-      lane.result(() => `answers "${callback.what}": ${answer}`);
+      const command = callback.what;
+      this.simulation.note(lane.actor, 'result', () => ({ what: `answers "${command}": ${answer}`, command, ...data }));
     };
     this.showAll();
     const { term = 0 } = command.header ?? {};

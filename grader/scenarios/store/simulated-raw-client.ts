@@ -1,5 +1,7 @@
 import type { RawMethods } from '#cluster/services/store-methods';
 import { check } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { type Diagnosis, unexpectedError } from '#harness/verdict/cause';
 import { printObject } from '#harness/scenario/print-object';
 import type { Property } from '#harness/verdict/property';
 import { type CallResult, mapResult } from '#cluster/client/store-connection';
@@ -89,16 +91,18 @@ export function checkDone(
   what: string,
   refused: Property = 'answers',
 ): void {
-  check(
+  checkWithCause(
     typeof response === 'object' && response !== null,
     'answers',
     () => `${what}: expected a response object, found ${String(response)}.`,
+    () => malformed('response'),
   );
   const { error } = response;
-  check(
+  checkWithCause(
     error === '',
     refused,
     () => `${what}: expected a response whose error is the empty string, found the error ${JSON.stringify(error)}.`,
+    () => ({ cause: unexpectedError(error) }),
   );
 }
 
@@ -107,17 +111,23 @@ export function valueIn(response: RawGetResponse, what: string): Uint8Array | un
   const { value, notFound } = response;
   const isComplete = value instanceof Uint8Array && typeof notFound === 'boolean';
   const form = 'bytes in value and a boolean in notFound';
-  check(isComplete, 'answers', () => `${what}: expected a response with ${form}, found ${printObject(response)}.`);
+  checkWithCause(
+    isComplete,
+    'answers',
+    () => `${what}: expected a response with ${form}, found ${printObject(response)}.`,
+    () => malformed('value'),
+  );
   return notFound ? undefined : value;
 }
 
 /** The entries in the answer to a scan. */
 export function entriesIn(response: RawScanResponse, what: string): readonly KeyValue[] {
   const { kvs } = response;
-  check(
+  checkWithCause(
     Array.isArray(kvs),
     'answers',
     () => `${what}: expected a response with the list kvs, found ${printObject(response)}.`,
+    () => malformed('kvs'),
   );
   // Use `findIndex`, because it also visits the holes of a sparse array.
   const wrong = kvs.findIndex((entry) => !isEntry(entry));
@@ -125,6 +135,10 @@ export function entriesIn(response: RawScanResponse, what: string): readonly Key
   const form = `a key and a value, both bytes, in each of the ${kvs.length} entries of kvs`;
   check(wrong === -1, 'scan', () => `${what}: expected ${form}; found ${found()}.`);
   return kvs;
+}
+
+function malformed(name: string): Diagnosis {
+  return { cause: { kind: 'malformed response', name } };
 }
 
 function isEntry(entry: unknown): boolean {

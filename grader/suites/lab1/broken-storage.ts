@@ -1,5 +1,5 @@
-import { check } from '#harness/scenario/check';
-import { openedAt } from '#harness/simulation/disk/simulated-engine';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
 
@@ -58,10 +58,11 @@ export class BrokenStorage {
 
   expectNoneOpen(where: string): void {
     const [site] = this.open.values();
-    check(
+    checkWithCause(
       site === undefined,
       'closed reader',
-      () => `${where}: expected that the reader is closed, found it open.${openedAt(site!)}`,
+      () => `${where}: expected that the reader is closed, found it open.${openedAt(site)}`,
+      () => leak('open reader', site),
     );
   }
 }

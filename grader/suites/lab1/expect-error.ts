@@ -1,5 +1,7 @@
 /** Helpers that check the error codes of writes, readers and responses to raw requests. */
 import { check, checkRefused } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { diagnose } from '#harness/simulation/failure-from';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { TypeKVError, errorText } from '#kit/errors';
@@ -38,7 +40,13 @@ export async function expectErrorResponse(
   const message = ({ error }: Thrown): string =>
     `${what}: expected a response whose error begins with "${code}: ` +
     `", found that the request throws the error "${printError(error)}".`;
-  if (found instanceof Thrown) return check(false, PROPERTY, () => message(found));
+  if (found instanceof Thrown)
+    return checkWithCause(
+      false,
+      PROPERTY,
+      () => message(found),
+      () => (found.error instanceof TypeKVError ? { cause: { kind: 'error not returned' } } : diagnose(found.error)),
+    );
   expectError(found, code, what);
 }
 

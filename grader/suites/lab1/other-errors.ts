@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { loadPerSubject } from '#harness/scenario/node-code';
 import { check } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { printObject } from '#harness/scenario/print-object';
 import type { Modules } from '#harness/simulation/modules';
 import { bytesOf } from '#kit/bytes';
@@ -114,10 +115,11 @@ async function expectAnswered({ what, place, fields, send }: Failure, error: Typ
   const expected = errorText(error);
   const where = `${what} with the injected error "${expected}"`;
   const thrown = (found: unknown): never => {
-    check(
+    checkWithCause(
       found !== error,
       PROPERTY,
       () => `${where}: expected an answer with this error, found that the request throws it.`,
+      () => ({ cause: { kind: 'error not returned' } }),
     );
     throw found;
   };

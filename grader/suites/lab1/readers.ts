@@ -1,6 +1,8 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check, checkBytes, checkRefused } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf, printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import type { EngineIterator, EngineSnapshot, KeyValue } from '#kit/engine';
@@ -234,9 +236,9 @@ async function expectNext(iterator: EngineIterator, key: string | undefined, val
 
 /** Closing a reader releases its snapshot and its iterators. */
 function expectNoneOpen(store: RawStore, when: string): void {
-  const { snapshots, iterators, openedAt } = store.openHandles();
+  const { snapshots, iterators, snapshotSite } = store.openHandles();
   const found = `${quantity(snapshots, 'snapshot')} and ${quantity(iterators, 'iterator')}`;
   const message = (): string =>
-    `${when}: expected no open snapshots or iterators of the engine, found ${found}.${openedAt}`;
-  check(snapshots === 0 && iterators === 0, 'closed reader', message);
+    `${when}: expected no open snapshots or iterators of the engine, found ${found}.${openedAt(snapshotSite)}`;
+  checkWithCause(snapshots === 0 && iterators === 0, 'closed reader', message, () => leak('open reader', snapshotSite));
 }

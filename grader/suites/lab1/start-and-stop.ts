@@ -2,6 +2,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check, checkRefused } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import { quantity } from '#kit/quantity';
@@ -95,12 +97,13 @@ async function expectWrittenAfter(
 
 async function expectReleased(store: RawStore, engine: Engine): Promise<void> {
   await checkRefused('Stopped', PROPERTY, 'a snapshot of the engine after stop', () => engine.snapshot());
-  const { snapshots, iterators, openedAt } = store.openHandles();
+  const { snapshots, iterators, snapshotSite } = store.openHandles();
   const found = `${quantity(snapshots, 'snapshot')} and ${quantity(iterators, 'iterator')}`;
-  check(
+  checkWithCause(
     snapshots + iterators === 0,
     'closed reader',
-    () => `after stop: expected no open snapshots of the engine, found ${found}.${openedAt}`,
+    () => `after stop: expected no open snapshots of the engine, found ${found}.${openedAt(snapshotSite)}`,
+    () => leak('open reader', snapshotSite),
   );
 }
 

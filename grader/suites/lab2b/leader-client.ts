@@ -2,6 +2,8 @@ import type { RawMethods } from '#cluster/services/store-methods';
 import { checkScan } from '#grader/scenarios/store/check-scan';
 import { LastWrites } from '#grader/scenarios/store/last-writes';
 import { check, checkBytes } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { unexpectedError } from '#harness/verdict/cause';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
@@ -95,10 +97,11 @@ export class LeaderClient {
         () => `${what}: expected an answer, because no store is down; found that the outcome is unknown.`,
       );
       const { regionError, error } = response as { regionError?: RegionError; error: string };
-      check(
+      checkWithCause(
         error === '',
         PROPERTY,
         () => `${what}: expected a response without an error, found the error ${JSON.stringify(error)}.`,
+        () => ({ cause: unexpectedError(error) }),
       );
       if (regionError === undefined) return response;
       await this.context.simulation.sleep(RETRY_MS);

@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import type { Peer } from '#cluster/store/peer';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { check, checkEqual } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { describePeer } from '#harness/scenario/store/describe-peer';
 import { describeBatch } from '#kit/store/describe-record';
@@ -199,7 +200,7 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
     later.close();
     const message = (): string =>
       `A snapshot was installed. Expected no open readers of the engine, found ${engine.describeOpenReaders()}.`;
-    check(engine.openReaders === 0, 'snapshot', message);
+    checkWithCause(engine.openReaders === 0, 'snapshot', message, () => engine.leak());
   },
 });
 

@@ -1,5 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { leak } from '#harness/simulation/disk/simulated-engine';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { EngineIterator, KeyRange } from '#kit/engine';
@@ -31,12 +33,13 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
       for (const name of ['getLock', 'getValue', 'currentWrite', 'mostRecentWrite'] as const) {
         for (const key of ['put', 'delete', 'rollback', 'missing']) {
           await functions[name](transaction, bytesOf(key));
-          const { snapshots, iterators } = region.store.openHandles();
+          const { snapshots, iterators, iteratorSite } = region.store.openHandles();
           const call = `${name} "${key}" in transaction ${printTimestamp(transaction.startTimestamp)}`;
-          check(
+          checkWithCause(
             iterators === 0,
             'open iterators',
             () => `${call}: expected that all iterators are closed, found ${iterators} open.`,
+            () => leak('open iterator', iteratorSite),
           );
           check(
             snapshots === 2,
@@ -80,11 +83,12 @@ async function readFails({ simulation }: ScenarioContext, region: MvccRegion): P
       'open iterators',
       () => `${what}: expected that it throws the error of the disk; ${outcome}.`,
     );
-    const { iterators } = region.store.openHandles();
-    check(
+    const { iterators, iteratorSite } = region.store.openHandles();
+    checkWithCause(
       iterators === 0,
       'open iterators',
       () => `${what}: expected that all iterators are closed, found ${iterators} open.`,
+      () => leak('open iterator', iteratorSite),
     );
   }
   reader.close();

@@ -11,7 +11,8 @@ import {
   describeRequest,
   loadHandler,
 } from '#grader/scenarios/mvcc/transaction-requests';
-import { check } from '#harness/scenario/check';
+import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { leak } from '#harness/simulation/disk/simulated-engine';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
@@ -54,10 +55,11 @@ async function checkCall(region: MvccRegion, name: RequestName, request: Call[1]
   const handle = loadHandler(region, name);
   const what = `${name}: ${describeRequest(name, request as never)}`;
   const store = countingStore(region.mvccStore(), (open) =>
-    check(
+    checkWithCause(
       open === 0,
       'open iterators',
       () => `${what}.\nExpected that all iterators are closed at its end, found ${quantity(open, 'open one')}.`,
+      () => leak('open iterator', region.store.openHandles().iteratorSite),
     ),
   );
   await handle(store, request as never);

@@ -11,8 +11,8 @@ const GAP = '  ';
 const STACKED_MAX = 2;
 
 /**
- * Prints the values side by side, and marks those that differ. If there is no room, it leaves out equal values, and then
- * prints the others below each other. A value that differs is never cut.
+ * Prints the values side by side, and marks those that differ. If there is no room, it leaves out equal values, and
+ * then prints the others below each other. A value that differs is never cut.
  */
 export function comparisonLines(comparison: Comparison, width: number): string[] {
   const room = width - TITLE_WIDTH;

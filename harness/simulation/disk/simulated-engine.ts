@@ -3,26 +3,40 @@ import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import type { SimulatedDisk } from './disk';
 import type { DiskTiming } from './disk-timing';
-import { describeThrown } from '#harness/simulation/failure-from';
+import { describeThrown, stackOf } from '#harness/simulation/failure-from';
 import type { Incarnation } from '#harness/simulation/incarnation';
 import { ownBytes, ownRange, ownText } from '#harness/simulation/own-data';
 import { answerPeek } from './peek';
+import type { Diagnosis } from '#harness/verdict/cause';
 import { SimulatedBackend } from './simulated-backend';
 
 /** Snapshots and iterators that were opened and not closed. */
 export interface OpenHandles {
   readonly snapshots: number;
   readonly iterators: number;
-  /** The stack that opened the first of these readers, as a suffix for a failure message. Empty if it is unknown. */
-  readonly openedAt: string;
+  /** The stack that opened the first of the snapshots; `undefined` if the run does not keep events. */
+  readonly snapshotSite?: Error | undefined;
+  /** The same for the iterators. */
+  readonly iteratorSite?: Error | undefined;
 }
 
 /**
- * A suffix for a failure message that shows where a leaked reader was opened.
+ * A suffix for a failure message that shows where a leaked reader was opened. Empty if that is unknown.
  * @param site an error that was created when the reader was opened, for its stack
  */
-export function openedAt(site: Error): string {
+export function openedAt(site: Error | undefined): string {
+  if (site === undefined) return '';
   return ` A reader was opened here and not closed:\n${describeThrown(site).split('\n').slice(1).join('\n')}`;
+}
+
+export function leak(kind: 'open reader' | 'open iterator', site: Error | undefined): Diagnosis {
+  return { cause: { kind }, stack: site && stackOf(site) };
+}
+
+/** The stacks that opened a snapshot and its open iterators. */
+interface Sites {
+  readonly snapshot: Error;
+  readonly iterators: Set<Error>;
 }
 
 /**
@@ -32,8 +46,8 @@ export function openedAt(site: Error): string {
 export class SimulatedEngine implements Engine {
   private readonly engine: CheckedEngine;
   private readers = 0;
-  /** For each open reader, the stack that opened it. Empty if the run does not keep events. */
-  private readonly sites = new Map<number, Error>();
+  /** The sites of each open reader. Empty if the run does not keep events. */
+  private readonly sites = new Map<number, Sites>();
 
   constructor(
     readonly incarnation: Incarnation,
@@ -60,8 +74,9 @@ export class SimulatedEngine implements Engine {
     const opened = this.incarnation.callNow(() => this.engine.snapshot());
     const reader = ++this.readers;
     this.note(reader, true);
-    if (this.incarnation.simulation.trace.keepsEvents) this.sites.set(reader, new Error());
-    const snapshot = snapshotOf(this.incarnation, opened, this.disk.tree, () => {
+    if (this.incarnation.simulation.trace.keepsEvents)
+      this.sites.set(reader, { snapshot: new Error(), iterators: new Set() });
+    const snapshot = snapshotOf(this.incarnation, opened, this.disk.tree, this.sites.get(reader)?.iterators, () => {
       this.note(reader, false);
       this.sites.delete(reader);
     });
@@ -76,8 +91,9 @@ export class SimulatedEngine implements Engine {
 
   /** The snapshots and iterators that are still open. An idle store must have none. */
   openHandles(): OpenHandles {
-    const [site] = this.sites.values();
-    return { ...this.engine.openHandles(), openedAt: site === undefined ? '' : openedAt(site) };
+    const sites = [...this.sites.values()];
+    const [iteratorSite] = sites.flatMap(({ iterators }) => [...iterators]);
+    return { ...this.engine.openHandles(), snapshotSite: sites[0]?.snapshot, iteratorSite };
   }
 
   /**
@@ -93,10 +109,12 @@ export class SimulatedEngine implements Engine {
   }
 }
 
+/** @param sites receives the stacks that opened the iterators, while they are open */
 function snapshotOf(
   incarnation: Incarnation,
   snapshot: EngineSnapshot,
   tree: MemTree,
+  sites: Set<Error> | undefined,
   closed: () => void,
 ): EngineSnapshot {
   return Object.freeze<EngineSnapshot>({
@@ -106,6 +124,7 @@ function snapshotOf(
       const iterator = iteratorOf(
         incarnation,
         incarnation.callNow(() => snapshot.iterator(ownText(cf), ownRange(range))),
+        sites,
       );
       incarnation.countCall();
       return iterator;
@@ -117,9 +136,14 @@ function snapshotOf(
   });
 }
 
-function iteratorOf(incarnation: Incarnation, iterator: EngineIterator): EngineIterator {
+function iteratorOf(incarnation: Incarnation, iterator: EngineIterator, sites: Set<Error> | undefined): EngineIterator {
+  const site = sites && new Error();
+  sites?.add(site!);
   return Object.freeze<EngineIterator>({
     next: () => incarnation.call(() => iterator.next()),
-    close: () => iterator.close(),
+    close: () => {
+      iterator.close();
+      sites?.delete(site!);
+    },
   });
 }

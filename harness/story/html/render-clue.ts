@@ -25,7 +25,8 @@ ${caller === undefined ? '' : `<p class="story-caller">Called by ${renderPlace(c
 function renderClause({ claim, place, given, comparison }: BrokenClause): string {
   return `<figure ${classes('clue', 'clause')}><figcaption><b>${inline(claim)}</b> \
 ${renderPlace({ ...place, function: '' })}</figcaption><div class="story-values">\
-${given === '' ? '' : `<p>${inline(given)}</p>`}${comparison.length === 0 ? '' : renderComparison(comparison)}</div></figure>`;
+${given === '' ? '' : `<p>${inline(given)}</p>`}\
+${comparison.length === 0 ? '' : renderComparison(comparison)}</div></figure>`;
 }
 
 function renderPlace({ file, line, function: name }: Place): string {

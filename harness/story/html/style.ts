@@ -151,7 +151,8 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-clues.story-first { flex-basis: 100%; }
 .story-clause figcaption b { font-size: 17px; }
 .story-values { display: grid; gap: 10px; justify-items: start; padding: 12px 16px; }
-.story .story-comparison { display: table; width: auto; margin: 0; border-collapse: collapse; font: 13px/20px var(--mono); }
+.story .story-comparison { display: table; width: auto; margin: 0; border-collapse: collapse;
+  font: 13px/20px var(--mono); }
 .story .story-comparison :is(th, td) { padding: 3px 10px; border: 0; border-bottom: 1px solid var(--line);
   font: inherit; text-align: left; vertical-align: top; }
 .story .story-comparison th { color: var(--soft); }

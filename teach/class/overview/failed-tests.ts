@@ -58,7 +58,8 @@ export function commonMistakes({ submissions }: ClassResults): string | undefine
   const items = groupsOf(failed).map(reasonItem);
   if (items.length === 0) return undefined;
   const more = items.slice(TESTS_SHOWN);
-  const folded = `<details class="more"><summary>${quantity(more.length, 'more mistake')}</summary><ul>${more.join('')}</ul></details>`;
+  const folded = `<details class="more"><summary>${quantity(more.length, 'more mistake')}</summary>
+<ul>${more.join('')}</ul></details>`;
   return `<article><ul>${items.slice(0, TESTS_SHOWN).join('')}</ul>${more.length === 0 ? '' : folded}</article>`;
 }
 
@@ -108,7 +109,7 @@ ${failed.length} of ${quantity(count, 'student')} fail${failed.length === 1 ? 's
 function groupsOf(failed: readonly Failed[]): Failed[][] {
   const groups = new Map<string, Failed[]>();
   for (const each of failed) {
-    const reason = each.failure.clause ?? reasonOf({ property: each.failure.rule, message: each.failure.message });
+    const reason = reasonOf({ ...each.failure, property: each.failure.rule });
     if (!groups.has(reason)) groups.set(reason, []);
     groups.get(reason)!.push(each);
   }

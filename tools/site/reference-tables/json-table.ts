@@ -49,7 +49,9 @@ function plainType(type: string, source: ts.SourceFile): string {
     const declaration = findDeclaration(source.fileName, name);
     if (declaration === undefined) return name;
     if (ts.isInterfaceDeclaration(declaration)) return 'object';
-    return plainType(declaration.type.getText(), declaration.getSourceFile());
+    // A row of a table has one line, also if the definition has several.
+    const definition = declaration.type.getText().replace(/\s+/g, ' ').replace(/^\| /, '');
+    return plainType(definition, declaration.getSourceFile());
   });
 }
 

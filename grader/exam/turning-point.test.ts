@@ -1,0 +1,16 @@
+import type { ReportEventData } from '#harness/report/report-data';
+import { episodesIn } from '#harness/report/story/episodes';
+
+import { deedsIn } from './turning-point';
+
+test.each<[ReportEventData, string]>([
+  [{ answer: 'done' }, 'success'],
+  [{ answer: 'unknown' }, '`outcomeUnknown`'],
+  [{ answer: 'error', error: 'StaleCommand' }, 'the error `StaleCommand`'],
+])('the answer to a command is told from the data of its note, whatever its text is: %j', (data, told) => {
+  const [episode] = episodesIn([
+    { at: 0, actor: 'region 7', kind: 'call', data: { what: 'handleReadies' } },
+    { at: 0, actor: 'region 7', kind: 'result', data: { what: 'any', command: 'The put', ...data } },
+  ]);
+  expect(deedsIn(episode!).get('answer')).toEqual([`answers the put with ${told}`]);
+});

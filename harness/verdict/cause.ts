@@ -1,0 +1,62 @@
+/** The facts about a failure that programs read. No program reads them from the message, so it can be reworded. */
+import type { PrintedFrame } from '#harness/trace/stack-frame';
+
+/**
+ * Some of the kinds need an explanation:
+ *
+ * - `missing function`: a call of something that is not a function, unless the export is known to be missing or the
+ *   solution has a similar name;
+ * - `programming error`: any other error that JavaScript throws by itself, such as a `TypeError`;
+ * - `uncaught error`: a `TypeKVError` was thrown, and nothing caught it;
+ * - `error not returned`: a request threw the error that the test expected in its response;
+ * - `unexpected error`: a request or a call of the engine failed;
+ * - `early answer`: a request was answered before its write had completed. It is a `missing await` if nothing uses the
+ *   promise of the write;
+ * - `endless run`: the run does not end, and neither a loop nor messages are known to be the reason.
+ */
+export type CauseKind =
+  | 'stub'
+  | 'missing export'
+  | 'misspelled name'
+  | 'missing function'
+  | 'programming error'
+  | 'uncaught error'
+  | 'error not returned'
+  | 'unexpected error'
+  | 'malformed response'
+  | 'early answer'
+  | 'missing await'
+  | 'open reader'
+  | 'open iterator'
+  | 'endless loop'
+  | 'endless messages'
+  | 'endless run';
+
+/** A common kind of mistake, which has its own title, hint or group of failures. */
+export interface Cause {
+  /** The kind of mistake. Later versions may add kinds. */
+  readonly kind: CauseKind;
+  /**
+   * What the mistake is about: the name of a function, the code of an error, the wrong part of a response, the
+   * `file:line` of a loop, or what an endless run waits for.
+   */
+  readonly name?: string;
+  /** The folder of a stub's part, for example `lab1`. */
+  readonly folder?: string;
+  /** The error as text, if the mistake is an error: `Stopped: the engine is closed`. */
+  readonly error?: string;
+}
+
+/** What the code that creates a failure knows about its origin. It is never part of a trace hash. */
+export interface Diagnosis {
+  readonly cause?: Cause | undefined;
+  /** Where the error was thrown, or where the reader was opened, innermost first. */
+  readonly stack?: readonly PrintedFrame[] | undefined;
+}
+
+/** @param error the `error` field of a response, which begins with its code: `Stopped: …` */
+export function unexpectedError(error: unknown): Cause | undefined {
+  if (typeof error !== 'string') return { kind: 'malformed response', name: 'error' };
+  const [text, name] = /^([A-Z]\w{0,100}): .{0,1000}/.exec(error) ?? [];
+  return text === undefined ? undefined : { kind: 'unexpected error', name: name!, error: text };
+}
