@@ -7,7 +7,7 @@ import type { FailedRun } from '#harness/report/story/failed-run';
 import type { Case } from './find-cases';
 
 export function failedRun({ failure }: Case, { events, isScripted, names }: FailingPart = failure.part): FailedRun {
-  const { verdict, property, message, faults, operations = [], anomaly } = failure;
+  const { verdict, property, message, faults, operations = [], anomaly, subject } = failure;
   return {
     verdict,
     property,
@@ -16,6 +16,7 @@ export function failedRun({ failure }: Case, { events, isScripted, names }: Fail
     faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),
     illegalOperations: operations,
     anomaly,
+    subject,
   };
 }
 

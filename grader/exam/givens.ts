@@ -62,7 +62,7 @@ function notesOf({ episode }: RunStep): string[] {
 
 export function stateBefore({ run, episode }: RunStep): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
-  const earlier = run.events.filter(({ kind }) => kind !== 'change').slice(0, episode.events[0]!.index);
+  const earlier = run.events.slice(0, episode.events[0]!.index);
   for (const { actor, kind, data } of earlier)
     if (actor === episode.actor && STATE_KINDS.has(kind))
       for (const [name, value] of Object.entries(data)) fields.set(name, String(value));

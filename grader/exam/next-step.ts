@@ -22,7 +22,7 @@ export interface NextStep {
 export function nextStep(point: TurningPoint, mutation: Mutation): NextStep | undefined {
   const { episode, episodes } = point.passed;
   const start = episode.events[0]!.index;
-  const events = point.passed.run.events.filter(({ kind }) => kind !== 'change').slice(0, start + 1);
+  const events = point.passed.run.events.slice(0, start + 1);
   const run = { ...point.passed.run, events, verdict: 'violation' as const, illegalOperations: [], anomaly: undefined };
   const subject = subjectIn(run);
   const ended = episodes.filter((each) => endIndex(each) < start);
@@ -63,7 +63,7 @@ function mayDecide(earlier: Episode, point: TurningPoint): boolean {
 function hasHiddenInput(point: TurningPoint): boolean {
   const { passed, failed, aspect, real, changed } = point;
   const input = inputText(passed.episode);
-  // The trace of a whole cluster has only the name of a request. And a request that is still in flight can write in
+  // The trace may have only the name of a request. And a request that is still in flight can write in
   // the step of a later call.
   if (/^\w+$/.test(input) && (passed.episode.cause === 'request' || aspect === 'write')) return true;
   // Which timers a tick ends depends on the settings.

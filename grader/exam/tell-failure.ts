@@ -34,15 +34,14 @@ const EFFECTS_MAX = 160;
 export const MORE_EFFECTS = ', among other things';
 
 export function tellFailure(found: Case, point: TurningPoint | undefined): ToldFailure {
-  const recorded = point?.failed.run ?? failedRun(found);
-  const all = point?.failed.episodes ?? episodesIn(recorded.events);
-  const run = { ...recorded, events: recorded.events.filter(({ kind }) => kind !== 'change') };
+  const run = point?.failed.run ?? failedRun(found);
+  const all = point?.failed.episodes ?? episodesIn(run.events);
   const subject = subjectIn(run);
   const witness = isSelfContained(run.message) ? lastCall(all) : findWitness(run, subject, all);
   const shown = withRequired(contextIn(witness, point), [...requiredIn(all, point), ...witness.episodes.slice(-1)]);
   // An anomaly of transactions has a story of its own, which consists of no episodes.
   if (shown === undefined || run.anomaly !== undefined || run.property === 'snapshot isolation')
-    return { story: explainRun(recorded).story, turningStep: undefined, givens: [], isComplete: false };
+    return { story: explainRun(run).story, turningStep: undefined, givens: [], isComplete: false };
 
   const { story, episodes } = tellEpisodes(run, subject, { ...witness, episodes: shown }, all);
   const givens = point === undefined ? [] : describeGivens(point.failed, point.passed);

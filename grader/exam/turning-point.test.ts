@@ -10,7 +10,7 @@ test.each<[ReportEventData, string]>([
 ])('the answer to a command is told from the data of its note, whatever its text is: %j', (data, told) => {
   const [episode] = episodesIn([
     { at: 0, actor: 'region 7', kind: 'call', data: { what: 'handleReadies' } },
-    { at: 0, actor: 'region 7', kind: 'result', data: { what: 'any', command: 'The put', ...data } },
+    { at: 0, actor: 'region 7', kind: 'result', data: { what: 'any', name: 'The put', ...data } },
   ]);
   expect(deedsIn(episode!).get('answer')).toEqual([`answers the put with ${told}`]);
 });

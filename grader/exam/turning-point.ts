@@ -127,7 +127,7 @@ function predicates(note: string): string[] {
   return items.map((item) => `${verb} ${code(item)}`);
 }
 
-function describeAnswer({ command, answer, error }: ReportEventData, episode: Episode): string {
+function describeAnswer({ name: command, answer, error }: ReportEventData, episode: Episode): string {
   // Only a round can answer several commands, so only a round needs the test's name for a command.
   const receiver = isRound(episode)
     ? String(command).replace(/^[A-Z]/, (letter) => letter.toLowerCase())

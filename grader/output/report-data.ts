@@ -23,7 +23,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
   const { test, smallestFailure } = run;
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
-  const recorded = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
+  const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
   const report = {
     title: test.title,
     testId: test.id,
@@ -52,7 +52,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies Omit<FailureReport, 'story' | 'events' | 'actors'>;
-  const { story, clues, events } = explainRun({ ...report, events: recorded });
+  const { story, clues } = explainRun({ ...report, subject: explained.subject, events });
   const failure = {
     ...explained,
     docs: docsOf(test, property),

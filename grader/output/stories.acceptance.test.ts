@@ -19,10 +19,11 @@ import type { ExplainResult } from '#grader/worker/task';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { readKnownKills } from '#grader/zoo/known-kills';
 import { findMutants } from '#grader/zoo/mutants';
-import type { FailureReport } from '#harness/report/report-data';
+import type { FailureReport, ReportEvent, ReportEventData } from '#harness/report/report-data';
 import { explainRun } from '#harness/report/story/explain-run';
 import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
 import { MESSAGES_MAX, STEPS_MAX, statesAfterSteps } from '#harness/story/story';
+import type { CheckSubject } from '#harness/verdict/subject';
 
 import { withExcerpt } from './excerpt';
 import { FAILURE_LINES_MAX, printFailure } from './print-failure';
@@ -32,14 +33,21 @@ const home = mkdtempSync(join(tmpdir(), 'typekv-stories-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 const mutants = findMutants();
-const reports = new Map<string, Promise<{ report: FailureReport; lines: string[] }>>();
 
-function explained(id: string): Promise<{ report: FailureReport; lines: string[] }> {
+interface Explained {
+  readonly report: FailureReport;
+  readonly subject: CheckSubject | undefined;
+  readonly lines: string[];
+}
+
+const reports = new Map<string, Promise<Explained>>();
+
+function explained(id: string): Promise<Explained> {
   if (!reports.has(id)) reports.set(id, explain(id));
   return reports.get(id)!;
 }
 
-async function explain(id: string): Promise<{ report: FailureReport; lines: string[] }> {
+async function explain(id: string): Promise<Explained> {
   const mutant = mutants.find((each) => each.id === id)!;
   const { parts } = select({ parts: [mutant.part] }, SUITES);
   const solution = { name: 'labs', folder: join(home, id, 'reference') };
@@ -61,7 +69,11 @@ async function explain(id: string): Promise<{ report: FailureReport; lines: stri
   const report = reportData(run, failure, '', { solution, assumed: new Set() });
   const result = testResult(run, { code: { solution, assumed: new Set() }, reportOf: () => 'reports/a.html' });
   const style = { colors: pc.createColors(false), columns: 80 };
-  return { report, lines: printFailure(result, { ...report, events: report.events.length }, style) };
+  return {
+    report,
+    subject: failure.subject,
+    lines: printFailure(result, { ...report, events: report.events.length }, style),
+  };
 }
 
 const LOST_WRITE = 'lab1/unsynced-write';
@@ -90,7 +102,7 @@ test('a write without sync is shown in memory, then lost in the crash, then miss
   expect([excerpt!.lines[0], excerpt!.lines.at(-1)]).toEqual([expect.stringContaining('async write('), '  }']);
 });
 
-test.each([LOST_WRITE, 'lab2a/answer-says-last-index'])(
+test.each([LOST_WRITE, 'lab2a/up-to-date-strictly'])(
   '%s: the command for hints skips the first hint only if the failure shows it',
   async (id) => {
     const { report, lines } = await explained(id);
@@ -105,12 +117,48 @@ test('a story about two column families names them', async () => {
   expect(story.steps.at(-1)!.say).toBe('`get lock/"key"` returns `"in lock"` instead of nothing.');
 });
 
-test('a wrong answer of a follower follows the appends that led to it', async () => {
-  const { story } = (await explained('lab2a/answer-says-last-index')).report;
-  expect(story.steps.map(({ say }) => say)).toEqual([
-    expect.stringContaining('sets log to `1@1 2@1 3@1`'),
-    'Node 3 receives `append: entries 1@1 after 0@0, commit 0` from node 1, and answers `matches to 3`.',
-    expect.stringContaining('expected a match up to 1'),
+test('a wrong log follows the ready that the call got, and is compared from the last right entry on', async () => {
+  const { story } = (await explained('lab2b/conflicting-entries-not-deleted')).report;
+  expect(story.steps.at(-2)!.say).toMatch(/^`handleReadies` gets `to persist: 4@3; /);
+  expect(story.comparison).toEqual([
+    { label: '4', expected: '4@3', yours: '4@3' },
+    { label: '5', expected: 'none', yours: '5@1' },
+    { label: '6', expected: 'none', yours: '6@1' },
+  ]);
+});
+
+test('a wrong answer to a command follows the call that has proposed it', async () => {
+  const { story } = (await explained('lab2b/answered-before-written')).report;
+  expect(story.steps[0]!.say).toBe('The test calls `proposeCommand put "1"="v"`.');
+  expect(story.comparison).toEqual([{ label: 'answer', expected: 'no answer', yours: 'done' }]);
+});
+
+test('a story has the entry that was replaced, and the healing of the partition', () => {
+  const event = (at: number, kind: string, data: ReportEventData): ReportEvent => ({
+    at,
+    actor: 'store 1',
+    kind,
+    data,
+  });
+  const { story } = explainRun({
+    verdict: 'violation',
+    property: 'log',
+    message: 'Wrong.',
+    subject: { actors: ['store 1'], index: 2 },
+    faults: [{ label: 'store 1 is cut off', kind: 'partition', actors: ['store 1'], fromMicros: 15, toMicros: 45 }],
+    illegalOperations: [],
+    events: ['1@1', '1@1 2@1', '1@1 2@1 3@1', '1@1 2@1 3@1 4@1', '1@1 2@2'].flatMap((log, i) => [
+      event(10 * (i + 1), 'call', { what: `call ${i + 1}` }),
+      event(10 * (i + 1), 'state', { log }),
+    ]),
+  });
+  expect(story.steps.map(({ say }) => /call \d|cut off|heals|Wrong/.exec(say)?.[0])).toEqual([
+    'cut off',
+    'call 2',
+    'call 4',
+    'heals',
+    'call 5',
+    'Wrong',
   ]);
 });
 
@@ -138,11 +186,11 @@ test('a run that is stuck says who waits for what, and which store is down', () 
   ]);
 });
 
-test('a lock that a commit leaves behind stays in the picture beside the new version', async () => {
-  const { story } = (await explained('lab4b/lock-kept')).report;
+test('the picture of a transaction has the versions of its key', async () => {
+  const { story } = (await explained('lab4b/committed-at-start')).report;
   expect(statesAfterSteps(story).at(-1)!.get('store 1')!.rows).toMatchObject({
-    lock: [{ text: 'transaction 7' }],
-    versions: [{ text: 'put at 9' }],
+    lock: [],
+    versions: [{ text: 'put at 7' }],
   });
 });
 
@@ -158,31 +206,52 @@ test('a lost update is told in the order of the timestamps: both read, then both
   ]);
 });
 
-test('of two lines that took part, the fact shows the one in the suspicious function', async () => {
-  const { report } = await explained(LOST_WRITE);
-  const read = report.events.findLast(({ kind }) => kind === 'get')!.data;
-  const lead = { file: String(read['line']).replace(/:\d+$/, ''), line: 1, function: String(read['by']) };
-  // Without the loss of a write, no fact is more specific.
-  const events = report.events.filter(({ kind }) => kind !== 'crash');
-  const functions = [undefined, lead].map((each) => explainRun({ ...report, events }, each).clues[0]!.place.function);
-  expect(functions).toEqual(['write', 'rawGet']);
-});
-
 const FACTS = [
   [LOST_WRITE, 'write', 'This line made the write without sync.'],
-  ['lab1/stop-twice-throws', 'stop', 'The error came from this line.'],
-  ['lab2a/commit-beyond-append', 'handleAppend', 'This line had `commitTo` set commit to `6`.'],
-  ['lab2a/reset-keeps-stable', 'resetTo', 'This function ran. The cause may be in what it calls, or earlier.'],
   ['lab2b/unsynced-batch', 'handleReadies', 'This line made the write without sync.'],
-  ['lab3b/newer-version-accepted', 'checkEpoch', 'This function ran. The cause may be in what it calls, or earlier.'],
-  ['lab4b/committed-at-start', 'commitKey', 'This line had `putWrite` store `write of "a" at 7`.'],
+  ['lab2b/write-not-awaited', 'handleReadies', 'This line sent the vote before the write was complete.'],
 ];
 
 test.each(FACTS)('the fact of %s is in %s', async (id, name, claim) => {
   expect((await explained(id)).report.clues).toMatchObject([{ kind: 'fact', claim, place: { function: name } }]);
 });
 
-test.each(FACTS)('the failure of %s has a short story, and fits on one screen', async (id) => {
+/** In each of these runs, correct code makes the last write or sends the last message. */
+const UNMARKED = [
+  'lab1/delete-ignores-family',
+  'lab2a/up-to-date-strictly',
+  'lab2b/conflicting-entries-not-deleted',
+  'lab2b/hard-state-reset-by-entries',
+  'lab2c/conf-state-not-restored',
+  'lab3b/region-of-first-check',
+  'lab4b/some-keys-locked',
+];
+
+test.each(UNMARKED)('%s has no mark, because the run does not show which line is wrong', async (id) => {
+  expect((await explained(id)).report.clues).toEqual([]);
+});
+
+const ALL = [...FACTS.map(([id]) => id!), ...UNMARKED, 'lab1/cache-filled-by-slow-get'];
+
+test.each(ALL)('rewording the message of %s changes only the sentence that displays it', async (id) => {
+  const { report, subject } = await explained(id);
+  const explain = (message: string): unknown => {
+    const events = report.events.map((event) =>
+      event.actor === 'world' ? { ...event, data: { ...event.data, message } } : event,
+    );
+    const { story, clues } = explainRun({ ...report, subject, events, message });
+    return {
+      ...story,
+      clues,
+      steps: story.steps.map(({ say, ...step }) => (step.isBroken === true ? step : { say, ...step })),
+    };
+  };
+  const misleading =
+    'get "1" by client 2 returned "x". Expected nothing: the commit index of node 3, store 3, term, ready.';
+  expect([explain(''), explain(misleading)]).toEqual([explain(report.message), explain(report.message)]);
+});
+
+test.each(ALL)('the failure of %s has a short story, and fits on one screen', async (id) => {
   const { report, lines } = await explained(id);
   const { steps } = report.story;
   expect(steps.length).toBeLessThanOrEqual(STEPS_MAX);

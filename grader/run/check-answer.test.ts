@@ -10,17 +10,20 @@ function isAccepted(fields: object): boolean {
   return isTaskResult({ kind: 'seeds', runs: [], failure, covered: [], output: { lines: [], omitted: 0 } }, TASK);
 }
 
-test('a failure may have a cause and a stack', () => {
-  expect([{}, { cause: { kind: 'stub', name: 'get' }, stack: [FRAME] }].map(isAccepted)).toEqual([true, true]);
+test('a failure may have a subject, a cause and a stack', () => {
+  expect(
+    [{}, { subject: { actors: ['store 1'] }, cause: { kind: 'stub', name: 'get' }, stack: [FRAME] }].map(isAccepted),
+  ).toEqual([true, true]);
 });
 
 test.each([
+  { subject: { actors: 1 } },
   { cause: 'stub' },
   { cause: { kind: 'stub', name: 1 } },
   { cause: { kind: 'stub', more: 'text' } },
   { stack: 'text' },
   { stack: [{ ...FRAME, line: '3' }] },
   { stack: Array.from({ length: 101 }, () => FRAME) },
-])('a failure with a malformed cause or stack is refused: %#', (fields) => {
+])('a failure with a malformed subject, cause or stack is refused: %#', (fields) => {
   expect(isAccepted(fields)).toBe(false);
 });

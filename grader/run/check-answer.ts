@@ -1,3 +1,4 @@
+import { isSubject } from '#harness/verdict/subject';
 import { isRecord } from '#harness/workers/pool/protocol';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
 
@@ -70,11 +71,12 @@ const MAX_FRAMES = 100;
 
 function isFailure(failure: unknown): boolean {
   if (!isRecord(failure)) return false;
-  const { verdict, property, message, cause, stack = [] } = failure;
+  const { verdict, property, message, subject, cause, stack = [] } = failure;
   return (
     VERDICTS.includes(verdict) &&
     isShortText(property) &&
     isText(message) &&
+    (subject === undefined || isSubject(subject)) &&
     (cause === undefined || isCause(cause)) &&
     Array.isArray(stack) &&
     stack.length <= MAX_FRAMES &&

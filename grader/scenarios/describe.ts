@@ -15,7 +15,7 @@ export function describeInfo(info: RegionInfo): string {
 /** Like `describeInfo`, but without the region's id. */
 export function describeContent({ region, leader, term, pendingPeers, approximateSize }: RegionInfo): string {
   const { startKey, endKey, regionEpoch, peers } = region;
-  const stores = (list: RegionInfo['pendingPeers']): string => list.map(({ storeId }) => storeId).join(', ');
+  const stores = (list: RegionInfo['pendingPeers']): string => list.map(({ storeId }) => storeId).join(', ') || 'none';
   const pending = pendingPeers.length === 0 ? '' : `, pending on ${stores(pendingPeers)}`;
   return (
     `from ${printDistinctly(startKey)} to ${endKey.length === 0 ? 'the end' : printDistinctly(endKey)}, ` +

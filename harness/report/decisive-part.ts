@@ -30,27 +30,25 @@ interface Range {
   readonly to: number;
 }
 
-/** The part of a trace that a report and its story are made from, with the `change` notes. */
+/** The part of a trace that a report and its story are made from. */
 export function reportedPart(
   trace: readonly TraceEvent[],
   illegal: readonly ClientOperation[] | undefined,
 ): FailingPart {
   const part = failingPart(trace);
-  return { ...part, events: withChanges(decisivePart(part.events, illegal), part.events) };
+  return { ...part, events: decisivePart(part.events, illegal) };
 }
 
 /**
  * Selects the events that explain a run's failure. A short run is kept whole. Of a long run, it keeps the last events,
  * and those around the first illegal operation or around the start of a final flood.
  *
- * Each gap is replaced by an `omitted` event, preceded by the events of the gap that later events refer to. The
- * `change` notes are left out.
+ * Each gap is replaced by an `omitted` event, preceded by the events of the gap that later events refer to.
  */
 export function decisivePart(
-  all: readonly TraceEvent[],
+  events: readonly TraceEvent[],
   illegal: readonly ClientOperation[] = [],
 ): readonly TraceEvent[] {
-  const events = all.filter(({ kind }) => kind !== 'change');
   const sizes = events.map(sizeOf);
   const whole = { events: EVENTS_MAX, characters: CHARACTERS_MAX };
   if (startOf(sizes, whole) === 0) return events;
@@ -60,24 +58,6 @@ export function decisivePart(
   if (focus === undefined || focus >= last.from) return withoutGaps(events, [last]);
   const from = Math.max(0, focus - EVENTS_BEFORE);
   return withoutGaps(events, [{ from, to: Math.min(last.from, endOf(sizes, from, half)) }, last]);
-}
-
-/** The maximum number of `change` notes that a story can use. */
-const CHANGES_MAX = 5_000;
-
-/** Adds the last `change` notes of the run `all` to the events that `decisivePart` has selected from it. */
-function withChanges(shown: readonly TraceEvent[], all: readonly TraceEvent[]): TraceEvent[] {
-  const following = new Map(shown.map((event) => [event, [] as TraceEvent[]]));
-  let pending: TraceEvent[] = [];
-  for (let i = all.length - 1, left = CHANGES_MAX; i >= 0 && left > 0; i--) {
-    const event = all[i]!;
-    if (event.kind === 'change') pending.push(event);
-    else {
-      if (following.has(event)) left -= following.set(event, pending.slice(0, left).reverse()).get(event)!.length;
-      pending = [];
-    }
-  }
-  return shown.flatMap((event) => [event, ...following.get(event)!]);
 }
 
 /** The number of events that `decisivePart` has left out. */

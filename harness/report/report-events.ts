@@ -37,10 +37,10 @@ export function actorsOf(events: readonly ReportEvent[]): string[] {
  */
 export function withoutIdle(events: readonly ReportEvent[]): ReportEvent[] {
   const busy = new Set(events.filter(({ kind }) => !PASSIVE.has(kind)).map(({ actor }) => actor));
-  return events.filter(({ actor, kind }) => busy.has(actor) || kind === 'change');
+  return events.filter(({ actor }) => busy.has(actor));
 }
 
-const PASSIVE: ReadonlySet<string> = new Set(['start', 'status', 'state', 'change']);
+const PASSIVE: ReadonlySet<string> = new Set(['start', 'status', 'state']);
 
 function laneRank(actor: string): number {
   if (actor === SIMULATION_ACTOR) return -1;

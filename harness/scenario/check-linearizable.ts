@@ -20,9 +20,11 @@ export function checkLinearizable<State, Input, Output>(
   for (const maxSteps of [STEPS, 10 * STEPS]) {
     const result = checkLinearizability(model, history.operations, { maxSteps });
     if (result.verdict === 'illegal') {
-      const { stuck } = result.explanation;
+      const { stuck, named } = result.explanation;
       const illegal = stuck.slice(0, 1).flatMap((operation) => history.nameOf(operation) ?? []);
-      throw violation('linearizability', describe(result.explanation), illegal);
+      throw violation('linearizability', describe(result.explanation), illegal, () => ({
+        requests: named.flatMap((operation) => history.nameOf(operation) ?? []),
+      }));
     }
     if (result.verdict === 'linearizable') return;
   }

@@ -1,7 +1,7 @@
 import { StateNotes } from '#harness/scenario/state-notes';
 import { type MethodTexts, tracedCalls } from '#harness/scenario/traced-calls';
 import type { Simulation } from '#harness/simulation/simulation';
-import type { StoreStatus } from '#harness/trace/vocabulary';
+import type { NoteData, StoreStatus } from '#harness/trace/vocabulary';
 
 /**
  * Records for reports how a scripted test uses one of its objects: the calls, their effects, and the state after them.
@@ -16,12 +16,11 @@ export class SubjectNotes {
     name: string,
   ) {
     simulation.note(actor, 'subject', () => ({ name }));
-    if (simulation.changes !== undefined) simulation.changes.subject = actor;
     this.states = new StateNotes(simulation, actor);
   }
 
-  call(what: () => string): void {
-    this.simulation.note(this.actor, 'call', () => ({ what: what() }));
+  call(what: () => string, more?: () => Omit<NoteData['call'], 'what'>): void {
+    this.simulation.note(this.actor, 'call', () => ({ what: what(), ...more?.() }));
   }
 
   result(what: () => string): void {

@@ -9,8 +9,8 @@ const EVENTS_MAX = 30_000;
 const LAST_EVENTS = 3_000;
 
 /**
- * Repeats a run whose events were kept, and returns its trace with the lines of the solution and with the `change` and
- * `broken` notes. In a long run, only the first and the last events have lines.
+ * Repeats a run whose events were kept, and returns its trace with the lines of the solution. In a long run,
+ * only the first and the last events have lines.
  *
  * Verdicts never depend on this run. If the solution has noticed that it is watched, and behaves differently, the
  * result is the original trace.

@@ -29,22 +29,27 @@ export function callerOfInterface(frames: readonly PrintedFrame[] = currentStack
   return named.slice(0, NAMED_MAX).join(', called by ');
 }
 
-/** The innermost line of the solution on the current stack, and its caller. Empty if the stack has no such line. */
+/**
+ * The innermost line of the solution on the current stack, and its caller. Empty if the stack has no such line. Helpers
+ * are skipped, unless the stack has no other line; then it is the line of the outermost helper.
+ */
 export function runningLine(code: Pick<CodeSource, 'locate'>): LineFields {
   if (code.locate === undefined) return {};
   let inner: SourceLine | undefined;
+  let helper: SourceLine | undefined;
   for (const frame of currentFrames()) {
     const file = frame.getScriptNameOrSourceURL();
     const found = file ? code.locate(file, frame) : undefined;
     if (found === undefined) continue;
-    inner ??= found;
-    if (found.by !== inner.by || found.file !== inner.file)
+    if (inner === undefined && found.isInHelper === true) helper = found;
+    else inner ??= found;
+    if (inner !== undefined && (found.by !== inner.by || found.file !== inner.file))
       return { ...lineFields(inner), callerLine: `${found.file}:${found.line}`, callerBy: found.by };
   }
-  return lineFields(inner);
+  return lineFields(inner ?? helper);
 }
 
-export function lineFields(found: SourceLine | undefined): LineFields {
+function lineFields(found: SourceLine | undefined): LineFields {
   return found === undefined ? {} : { line: `${found.file}:${found.line}`, by: found.by };
 }
 

@@ -8,8 +8,6 @@ export interface CodeSource {
   hasPart?(folder: string): boolean;
   /** The source line of a stack frame in `file`; `undefined` if the file is not the solution's. Default: none is. */
   locate?(file: string, frame: Frame): SourceLine | undefined;
-  /** The first line of a function; `undefined` if it is not the solution's. Default: none is. */
-  locateFunction?(defined: (...args: never[]) => unknown): SourceLine | undefined;
 }
 
 /** A stack frame, as V8's stack trace API gives it. Lines and columns count from 1, in the compiled code. */
@@ -25,6 +23,8 @@ export interface SourceLine {
   readonly line: number;
   /** The innermost named function or method around the line, without its class. Empty if there is none. */
   readonly by: string;
+  /** Whether that function decides nothing itself; see `NamedFunction.isHelper`. */
+  readonly isInHelper?: boolean;
 }
 
 export interface ModuleScope {

@@ -1,3 +1,4 @@
+import { quantity } from '#kit/quantity';
 import type { Ready } from '#kit/raft/ready';
 import { describeMessage } from '#kit/raft/message';
 import type { Entry, HardState, Message } from '#kit/wire/raft';
@@ -33,4 +34,24 @@ export function describeReady({ hardState, entries, committedEntries, messages, 
     `snapshot: ${metadata === undefined ? 'none' : `${metadata.index}@${metadata.term}`}`,
   ];
   return fields.join('; ');
+}
+
+/** Describes only the parts that a ready has: `to persist: 4@3; term 3, vote 0, commit 2; 2 messages`. */
+export function summarizeReady({ hardState, entries, committedEntries, messages, snapshot }: Ready): string {
+  const { metadata } = snapshot ?? {};
+  const parts = [
+    metadata !== undefined && `snapshot ${metadata.index}@${metadata.term}`,
+    entries.length > 0 && `to persist: ${describeRange(entries)}`,
+    committedEntries.length > 0 && `to apply: ${describeRange(committedEntries)}`,
+    hardState !== undefined && describeHardState(hardState),
+    messages.length > 0 && quantity(messages.length, 'message'),
+  ];
+  return parts.filter((part) => part !== false).join('; ');
+}
+
+/** `1@1 2@1`, or `1@1 to 9@2`. */
+function describeRange(entries: readonly Entry[]): string {
+  return entries.length <= 2
+    ? describeIndexes(entries)
+    : describeIndexes([entries[0]!, entries.at(-1)!]).replace(' ', ' to ');
 }

@@ -62,7 +62,7 @@ export function describeState(
 /** Describes the pre-vote round in progress, if there is one: `round "17", yes from 1, 3`. */
 function describePreVotes({ role, leader, preVoteRound, preVotes }: Readonly<RaftState>): string {
   if (role !== 'follower' || leader !== 0 || preVotes.size === 0) return '';
-  return `round "${preVoteRound}", yes from ${[...preVotes].join(', ')}`;
+  return `round "${preVoteRound}", yes from ${[...preVotes].join(', ') || 'none'}`;
 }
 
 /**
@@ -75,7 +75,7 @@ export function describeReads({ waiting, confirming, round, index, answered, con
   const parts = [
     ...(waiting.length > 0 ? [`wait: ${names(waiting)}`] : []),
     ...(confirming.length > 0
-      ? [`round "${round}" for ${names(confirming)}, index ${index}, answered by ${[...answered].join(', ')}`]
+      ? [`round "${round}" for ${names(confirming)}, index ${index}, answered by ${[...answered].join(', ') || 'none'}`]
       : []),
     ...confirmed.map((read) => `at index ${read.index}: ${names([read])}`),
   ];

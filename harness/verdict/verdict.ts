@@ -1,6 +1,7 @@
 import type { Anomaly } from '#harness/verdict/anomaly';
 import type { Cause, Diagnosis } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
+import { type DescribeSubject, type CheckSubject, currentSubject } from '#harness/verdict/subject';
 
 /**
  * How a run ended.
@@ -22,6 +23,8 @@ export interface Failure extends Diagnosis {
   readonly property: string;
   /** Describes the failure for the student, with values, keys and times. May have several lines. */
   readonly message: string;
+  /** What the failed check is about. Missing if it does not say. */
+  readonly subject?: CheckSubject;
   /** The client calls that violate the property, if they are known. */
   readonly operations?: readonly ClientOperation[];
   /** The transactions that violate snapshot isolation. */
@@ -97,8 +100,13 @@ export class RunFailed extends Error {
   }
 }
 
-export function violation(property: Property, message: string, operations: readonly ClientOperation[] = []): RunFailed {
-  return new RunFailed({ verdict: 'violation', property, message, operations });
+export function violation(
+  property: Property,
+  message: string,
+  operations: readonly ClientOperation[] = [],
+  about?: DescribeSubject,
+): RunFailed {
+  return new RunFailed({ verdict: 'violation', property, message, operations, ...currentSubject(about) });
 }
 
 export function stuck(message: string, cause?: Cause): RunFailed {

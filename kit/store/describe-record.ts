@@ -98,7 +98,7 @@ function describeValue({ kind }: RecordKey, value: Uint8Array): string {
     }
     case 'region': {
       const { id, peers } = decodeRegion(value);
-      const places = peers.map(({ id: peer, storeId }) => `${peer} on store ${storeId}`).join(', ');
+      const places = peers.map(({ id: peer, storeId }) => `${peer} on store ${storeId}`).join(', ') || 'none';
       return `region ${id} with peers ${places}`;
     }
     case 'store identity':

@@ -72,8 +72,8 @@ test('nobody is asked to predict a step that depends on the size of the group, w
   expect((await sheetsFor('lab2aa/majority-of-votes', /^term !== state.term$/)).next).toBeUndefined();
 });
 
-test('nobody is asked to predict the answer to a request whose content the trace lacks', async () => {
-  expect((await sheetsFor('lab2b/impossible-commands', /^if \(key.length > MAX/)).next).toBeUndefined();
+test('a question about the answer to a request shows the content of that request', async () => {
+  expect((await sheetsFor('lab2b/impossible-commands', /^if \(key.length > MAX/)).next).toContain('(4097 bytes)');
 });
 
 test('a key names the harm of its own change, and not that of the opposite change', async () => {

@@ -38,18 +38,14 @@ function changedElection(from: string, to: string, helper = ''): CodeSource {
 }
 
 /** The trace with lines. Expects that the run has the same verdict and hash without kept events. */
-async function watchedTrace(
-  id: string,
-  code: CodeSource = REFERENCE,
-  linesFrom = Infinity,
-): Promise<readonly TraceEvent[]> {
+async function watchedTrace(id: string, code: CodeSource = REFERENCE): Promise<readonly TraceEvent[]> {
   const graded = testById(id) as SimulatedTest;
   const bare = await runScenario(graded, { seed: 1, code, keepEvents: false });
   const { traceHash, failure, trace } = await runScenario(graded, {
     seed: 1,
     code,
     keepEvents: true,
-    linesFrom,
+    linesFrom: Infinity,
   });
   expect([traceHash, failure?.property]).toEqual([bare.traceHash, bare.failure?.property]);
   return trace;
@@ -66,8 +62,8 @@ test.each([
   ...['lab3b/transfer-command', 'lab3c/same-epoch', 'lab4c/scan-locks', 'lab5a/ask-first', 'lab5b/read-after-round'],
   ...['lab5c/majorities', 'lab6a/numbers-in-keys', 'lab6b/order-of-states', 'lab6c/few-reads'],
   ...['lab7a/simple-crashes', 'lab7c/commits'],
-])('the reference solution runs %s the same when it is watched, and breaks no invariant', async (id) => {
-  expect(first(await watchedTrace(id), 'broken')).toBeUndefined();
+])('the reference solution runs %s the same when it is watched', async (id) => {
+  expect(await watchedTrace(id)).not.toEqual([]);
 });
 
 test('a write names its line, and a read in an anonymous function names the function around it', async () => {
@@ -79,44 +75,34 @@ test('a write names its line, and a read in an anonymous function names the func
   expect(first(trace, 'get')).toMatchObject({ by: 'rawGet' });
 });
 
-test('in a store, messages, changes, operations and answers name the functions that made them', async () => {
+test('in a store, a message names the function that has queued it, and the one that has sent it', async () => {
   const trace = await watchedTrace('lab2b/follower-refuses');
   expect(first(trace, 'send', { type: 'vote' })).toMatchObject({ by: 'campaign', sentBy: 'handleReadies' });
   expect(first(trace, 'send', { type: 'append' })).toMatchObject({ by: 'sendAppend' });
-  expect(first(trace, 'change', { field: 'commit' })).toMatchObject({ by: 'commitTo', callerBy: 'maybeCommit' });
-  expect(first(trace, 'change', { field: 'apply state' })).toMatchObject({ value: 'applied 1', by: 'applyEntries' });
-  expect(first(trace, 'change', { field: 'answer', by: 'answer' })?.['value']).toMatch(/^\d+@\d+: done$/);
 });
 
-test('the batch of a request names the line of each operation, and its write the line that asked for it', async () => {
-  const trace = await watchedTrace('lab4b/prewrite-locks');
-  expect(first(trace, 'change', { by: 'putLock', callerBy: 'lockKey' })?.['field']).toMatch(/^lock of "/);
-  expect(first(trace, 'write', { by: 'kvPrewrite' })).toBeDefined();
+test('the write of a transaction names the line that has asked for it', async () => {
+  expect(first(await watchedTrace('lab4b/prewrite-locks'), 'write', { by: 'kvPrewrite' })).toBeDefined();
 });
 
-test('a direct call names the function that the test has called', async () => {
-  expect(
-    first(await watchedTrace('lab4a/locks', REFERENCE, 0), 'change', { field: 'call', by: 'getLock' })?.['line'],
-  ).toMatch(/lab4a\/mvcc\.ts:\d+$/);
-});
-
-test('a new leader whose match indexes are not 0 breaks an invariant, and the change names becomeLeader', async () => {
-  const trace = await watchedTrace('lab2aa/election-timer', changedElection('member === id ? last : 0', 'last'));
-  const broken = trace.findIndex(({ kind }) => kind === 'broken');
-  const { what, field } = trace[broken]!.data;
-  expect(what).toMatch(/^The new leader has `match` [1-9]/);
-  expect(first(trace.slice(0, broken).reverse(), 'change', { field })).toMatchObject({ by: 'becomeLeader' });
-});
+/** A solution whose `campaign` queues a message through a function of another file, with this body. */
+function sendingThrough(body: string): CodeSource {
+  return changedElection(
+    'export function campaign(state: RaftState): void {\n',
+    "import { send } from '../helper';\n$&  send(state.messages, makeMessage(MessageType.MsgAppendResponse, 2, {}));\n",
+    `export const send = (messages: object[], message: object) => {\n  ${body}\n};`,
+  );
+}
 
 test('a helper file is named, and a part of the reference that the solution only assumes is not', async () => {
-  const code = changedElection(
-    '  state.term = term;\n',
-    "  setTerm(state, term);\n}\nimport { setTerm } from '../helper';\nfunction unused(state: RaftState) {\n",
-    'export const setTerm = (state: { term: number }, term: number) => {\n  state.term = term;\n};',
-  );
-  const trace = await watchedTrace('lab2b/one-store', code);
-  expect(first(trace, 'change', { field: 'term', by: 'setTerm' })?.['line']).toMatch(/\/helper\.ts:2$/);
+  const trace = await watchedTrace('lab2b/follower-refuses', sendingThrough('if (message) messages.push(message);'));
+  expect(first(trace, 'send', { by: 'send' })?.['line']).toMatch(/\/helper\.ts:2$/);
   expect(trace.filter(({ data }) => String(data['line']).startsWith('reference/'))).toEqual([]);
+});
+
+test('the caller of a helper that decides nothing is named instead of the helper', async () => {
+  const trace = await watchedTrace('lab2b/follower-refuses', sendingThrough('messages.push(message);'));
+  expect(first(trace, 'send', { type: 'append response' })).toMatchObject({ by: 'campaign' });
 });
 
 test('a solution that prints, clones and spreads its state sees the same when it is watched', async () => {
@@ -128,7 +114,7 @@ test('a solution that prints, clones and spreads its state sees the same when it
 });
 
 test('a solution that notices the watchers keeps the trace of its unwatched run', async () => {
-  const noticing = "console.log('value' in Object.getOwnPropertyDescriptor(state, 'term')!);";
+  const noticing = "console.log('value' in Object.getOwnPropertyDescriptor(state, 'messages')!);";
   const code = changedElection('  state.votes.clear();', `${noticing}$&`);
   const graded = testById('lab2aa/starts-as-follower') as SimulatedTest;
   const run = await runScenario(graded, { seed: 1, code, keepEvents: true });

@@ -24,11 +24,13 @@ export function explain(run: SteppedRun, end: End, solution: readonly string[] =
   for (let step = 0; step <= run.step; step++) for (const event of run.traceOf(step)) trace.push({ ...event, step });
   // The selections keep all fields of an event, so each event still has its position in the run.
   const part = reportedPart(trace, failure!.operations);
-  const { story, clues, events } = explainRun({
+  const events = reportEvents(part.events);
+  const { story, clues } = explainRun({
     ...end,
-    events: reportEvents(part.events),
+    events,
     faults: [...scriptedFaults, ...faults].map((fault) => reportFault(fault, part.names)),
     illegalOperations: failure!.operations ?? [],
+    subject: failure!.subject,
     anomaly: failure!.anomaly,
   });
   const placed: readonly Placed<ReportEvent>[] = events;

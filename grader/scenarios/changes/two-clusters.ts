@@ -73,7 +73,9 @@ export class TwoClusters {
       check(
         wanted.join(', ') === found.sort().join(', '),
         'copies',
-        () => `${what} Expected the data ${wanted.join(', ')} in the ${name} cluster, found ${found.join(', ')}.`,
+        () =>
+          `${what} Expected the data ${wanted.join(', ') || 'none'} in the ${name} cluster, ` +
+          `found ${found.join(', ') || 'none'}.`,
       );
       check(
         history.length === transactions,

@@ -6,6 +6,7 @@ import {
   returnsEntry,
 } from '#grader/scenarios/raft/scripted-group';
 import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
+import { aboutStatus } from '#harness/scenario/raft/describe-status';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
@@ -141,12 +142,18 @@ export class MemberGroup extends ScriptedGroup {
       found.join() === members.join(),
       property,
       () => `${when}. Expected the members ${members.join(', ')} on node ${id}, found ${found.join(', ') || 'none'}.`,
+      () => aboutStatus({ members }, this.status(id)),
     );
   }
 
   expectCommit(id: number, commit: number, property: Property, when: string): void {
     const found = this.status(id).commit;
-    check(found === commit, property, () => `${when}. Expected commit index ${commit} of node ${id}, found ${found}.`);
+    check(
+      found === commit,
+      property,
+      () => `${when}. Expected commit index ${commit} of node ${id}, found ${found}.`,
+      () => aboutStatus({ commit }, this.status(id)),
+    );
   }
 
   /** Checks that node `id` is the leader in `term`. */
@@ -159,6 +166,7 @@ export class MemberGroup extends ScriptedGroup {
       isRight,
       property,
       () => `${when}. Expected node ${id} to lead term ${term}${since}. Found:\n${this.describe()}`,
+      () => aboutStatus({ role: 'leader', term }, status),
     );
   }
 }

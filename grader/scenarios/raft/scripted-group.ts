@@ -4,7 +4,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { describeInput } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
-import { compareStatus, describeStatus } from '#harness/scenario/raft/describe-status';
+import { aboutStatus, compareStatus, describeStatus } from '#harness/scenario/raft/describe-status';
 import { ManualRaftGroup } from '#harness/scenario/raft/manual-raft-group';
 import { wrongData } from '#harness/scenario/raft/wrong-data';
 import type { Property } from '#harness/verdict/property';
@@ -231,6 +231,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
       false,
       this.failedElection(id, sent),
       () => `Expected node ${id} to become leader. ${this.describeAttempts(id, sent)}\n${this.describe()}`,
+      () => ({ actors: [`node ${id}`] }),
     );
   }
 
@@ -294,6 +295,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
       differs === undefined,
       property,
       () => `${when}. Expected of node ${id}: ${differs!.expected}; found: ${differs!.found}.`,
+      () => aboutStatus(expected, this.status(id)),
     );
   }
 

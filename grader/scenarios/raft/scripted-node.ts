@@ -1,3 +1,4 @@
+import type { DescribeSubject } from '#harness/verdict/subject';
 import type { Property } from '#harness/verdict/property';
 import type { RaftNode } from '#cluster/raft-node';
 import { check } from '#harness/scenario/check';
@@ -5,7 +6,7 @@ import type { NodeCode } from '#harness/scenario/node-code';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeHardState, describeInput, describeReady } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
-import { compareStatus } from '#harness/scenario/raft/describe-status';
+import { aboutStatus, compareStatus } from '#harness/scenario/raft/describe-status';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
@@ -118,6 +119,7 @@ export class ScriptedNode extends RaftDriver {
     this.check(
       differs === undefined,
       () => `${what}. Expected of node 1: ${differs!.expected}; found: ${differs!.found}.`,
+      () => aboutStatus(expected, this.status),
     );
   }
 
@@ -125,6 +127,7 @@ export class ScriptedNode extends RaftDriver {
     this.check(
       this.node.hasReady(),
       () => 'Expected hasReady to return true, since there is something to do. Found false.',
+      () => ({ fields: ['stable'] }),
     );
     return this.node.ready();
   }
@@ -133,6 +136,7 @@ export class ScriptedNode extends RaftDriver {
     this.check(
       !this.node.hasReady(),
       () => `${when}: expected hasReady to return false, found a ready with ${describeReady(this.node.ready())}.`,
+      () => ({ fields: ['stable'] }),
     );
   }
 
@@ -143,8 +147,8 @@ export class ScriptedNode extends RaftDriver {
     return ready;
   }
 
-  protected check(isRight: boolean, message: () => string): asserts isRight {
-    check(isRight, this.checked, message);
+  protected check(isRight: boolean, message: () => string, about?: DescribeSubject): asserts isRight {
+    check(isRight, this.checked, message, () => ({ actors: ['node 1'], ...about?.() }));
   }
 }
 

@@ -1,5 +1,5 @@
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 
 import type { FakePeer } from './fake-peer';
 import { readRegion } from './read-disk';
@@ -13,7 +13,7 @@ export const APPLIED_STATE = 'applied state';
  * leak.
  */
 export function expectNoReaders({ engine }: ScriptedStore, when: string): void {
-  checkWithCause(
+  check(
     engine.openReaders === 0,
     APPLIED_STATE,
     () =>
@@ -35,6 +35,7 @@ export function expectIndex(
     appliedIndex === index,
     APPLIED_STATE,
     () => `${when}. Expected the applied index ${index} on disk, found ${appliedIndex}.`,
+    () => ({ region: regionId, comparison: compareValues(index, appliedIndex, 'applied index on disk') }),
   );
   check(
     applyState.appliedIndex === index,
@@ -42,5 +43,6 @@ export function expectIndex(
     () =>
       `${when}. Expected the applied index ${index} in \`applyState\` of the peer, as on disk, found ` +
       `${applyState.appliedIndex}.`,
+    () => ({ region: regionId, comparison: compareValues(index, applyState.appliedIndex, 'applyState.appliedIndex') }),
   );
 }

@@ -1,3 +1,4 @@
+import { compareLists } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { equalBytes, printBytes } from '#kit/bytes';
@@ -15,15 +16,24 @@ export function checkScan(
   what: string,
 ): void {
   const first = firstDifference(actual, expected);
-  check(first === undefined, property, () => {
-    const isShort = actual.length <= SHOWN_MAX && expected.length <= SHOWN_MAX;
-    if (isShort) return `${what}: expected ${printEntries(expected)}, found ${printEntries(actual)}.`;
-    const [wanted, found] = [expected, actual].map((entries) => printEntries(entries.slice(first, first! + 1)));
-    return (
-      `${what}: expected ${quantity(expected.length, 'entry', 'entries')}, found ${actual.length}. ` +
-      `They differ from entry ${first! + 1} on: expected ${wanted}, found ${found}.`
-    );
-  });
+  check(
+    first === undefined,
+    property,
+    () => {
+      const isShort = actual.length <= SHOWN_MAX && expected.length <= SHOWN_MAX;
+      if (isShort) return `${what}: expected ${printEntries(expected)}, found ${printEntries(actual)}.`;
+      const [wanted, found] = [expected, actual].map((entries) => printEntries(entries.slice(first, first! + 1)));
+      return (
+        `${what}: expected ${quantity(expected.length, 'entry', 'entries')}, found ${actual.length}. ` +
+        `They differ from entry ${first! + 1} on: expected ${wanted}, found ${found}.`
+      );
+    },
+    () => ({
+      key: printBytes((expected[first!] ?? actual[first!]!).key),
+      rejects: 'answer',
+      comparison: compareLists(expected.map(printEntry), actual.map(printEntry)),
+    }),
+  );
 }
 
 /** @returns the first position at which two results differ; `undefined` if they are equal */
@@ -40,7 +50,9 @@ function isSame(left: KeyValue | undefined, right: KeyValue | undefined): boolea
 }
 
 function printEntries(entries: readonly KeyValue[]): string {
-  return entries.length === 0
-    ? 'no entry'
-    : entries.map(({ key, value }) => `${printBytes(key)}=${printBytes(value)}`).join(', ');
+  return entries.length === 0 ? 'no entry' : entries.map(printEntry).join(', ');
+}
+
+function printEntry({ key, value }: KeyValue): string {
+  return `${printBytes(key)}=${printBytes(value)}`;
 }

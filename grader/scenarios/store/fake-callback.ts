@@ -1,3 +1,5 @@
+import type { CheckSubject } from '#harness/verdict/subject';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { NoteData } from '#harness/trace/vocabulary';
 import type { Property } from '#harness/verdict/property';
@@ -63,6 +65,7 @@ export class FakeCallback implements Callback {
       this.answers.length === 0,
       this.property,
       () => `${this.what}: expected no answer yet, because ${why}; found ${this.describe()}.`,
+      () => this.about('no answer'),
     );
   }
 
@@ -85,6 +88,7 @@ export class FakeCallback implements Callback {
       isRight,
       ONE_ANSWER,
       () => `${this.what}: expected at most one answer, not done, because ${why}; found ${this.describe()}.`,
+      () => this.about('an error, or no answer'),
     );
   }
 
@@ -112,7 +116,12 @@ export class FakeCallback implements Callback {
       isRight && this.answers.length === 1,
       this.property,
       () => `${this.what}: expected exactly one answer, ${expected}, because ${why}; found ${this.describe()}.`,
+      () => this.about(expected),
     );
+  }
+
+  private about(expected: string): CheckSubject {
+    return { call: this.what, comparison: compareValues(expected, this.describe(), 'answer') };
   }
 
   /** Describes the answers so far. */

@@ -140,7 +140,7 @@ export class FakeRaft implements PeerRaft {
   }
 
   /** The content of the next ready. */
-  private pending(): Ready {
+  pending(): Ready {
     const hardState = this.isHardStateChanged() ? this.hardState : undefined;
     const entries = this.log.slice(this.handedOut);
     const committedEntries = this.log.slice(this.applied, this.committed);

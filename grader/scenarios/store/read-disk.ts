@@ -121,6 +121,6 @@ export function printRegion({ id, startKey, endKey, regionEpoch, peers }: Region
   const where = peers.map((peer) => `${peer.id} on store ${peer.storeId}`).join(', ');
   return (
     `${id} from ${printBytes(startKey)} to ${printBytes(endKey)}, confVer ${regionEpoch?.confVer}, version ` +
-    `${regionEpoch?.version}, peers ${where}`
+    `${regionEpoch?.version}, peers ${where || 'none'}`
   );
 }

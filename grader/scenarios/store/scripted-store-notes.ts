@@ -1,4 +1,4 @@
-import { describeIndexes } from '#harness/trace/describe-ready';
+import { describeIndexes, summarizeReady } from '#harness/trace/describe-ready';
 import { describeProposals } from '#harness/scenario/store/describe-peer';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { Simulation } from '#harness/simulation/simulation';
@@ -28,14 +28,18 @@ export class ScriptedStoreNotes {
   /** Records that `proposeCommand`, or another function that proposes a command, is about to be called. */
   proposes(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback, name = 'proposeCommand'): void {
     const lane = this.laneOf(peer);
-    callback.onRecorded = (answer, data) => {
-      this.simulation.changes?.change(lane.actor, 'answer', () => `${callback.what}: ${answer}`);
-      const command = callback.what;
-      this.simulation.note(lane.actor, 'result', () => ({ what: `answers "${command}": ${answer}`, command, ...data }));
-    };
+    callback.onRecorded = (answer, data) =>
+      this.simulation.note(lane.actor, 'result', () => ({
+        what: `answers "${callback.what}": ${answer}`,
+        name: callback.what,
+        ...data,
+      }));
     this.showAll();
     const { term = 0 } = command.header ?? {};
-    lane.call(() => `${name} ${describeCommand(encodeCommand(command))}${term === 0 ? '' : `, for term ${term}`}`);
+    lane.call(
+      () => `${name} ${describeCommand(encodeCommand(command))}${term === 0 ? '' : `, for term ${term}`}`,
+      () => ({ name: callback.what }),
+    );
   }
 
   /** Records that another function is about to be called for a peer. */
@@ -49,7 +53,11 @@ export class ScriptedStoreNotes {
   handles(peers: readonly FakePeer[]): void {
     for (const peer of peers) this.laneOf(peer);
     this.showAll();
-    for (const peer of peers) this.laneOf(peer).call(() => 'handleReadies');
+    for (const peer of peers)
+      this.laneOf(peer).call(
+        () => 'handleReadies',
+        () => ({ input: summarizeReady(peer.raft.pending()) }),
+      );
   }
 
   /** Records that a call has returned. */

@@ -1,6 +1,5 @@
 import type { RawMethods } from '#cluster/services/store-methods';
 import { check } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { type Diagnosis, unexpectedError } from '#harness/verdict/cause';
 import { printObject } from '#harness/scenario/print-object';
 import type { Property } from '#harness/verdict/property';
@@ -91,14 +90,14 @@ export function checkDone(
   what: string,
   refused: Property = 'answers',
 ): void {
-  checkWithCause(
+  check(
     typeof response === 'object' && response !== null,
     'answers',
     () => `${what}: expected a response object, found ${String(response)}.`,
     () => malformed('response'),
   );
   const { error } = response;
-  checkWithCause(
+  check(
     error === '',
     refused,
     () => `${what}: expected a response whose error is the empty string, found the error ${JSON.stringify(error)}.`,
@@ -111,7 +110,7 @@ export function valueIn(response: RawGetResponse, what: string): Uint8Array | un
   const { value, notFound } = response;
   const isComplete = value instanceof Uint8Array && typeof notFound === 'boolean';
   const form = 'bytes in value and a boolean in notFound';
-  checkWithCause(
+  check(
     isComplete,
     'answers',
     () => `${what}: expected a response with ${form}, found ${printObject(response)}.`,
@@ -123,7 +122,7 @@ export function valueIn(response: RawGetResponse, what: string): Uint8Array | un
 /** The entries in the answer to a scan. */
 export function entriesIn(response: RawScanResponse, what: string): readonly KeyValue[] {
   const { kvs } = response;
-  checkWithCause(
+  check(
     Array.isArray(kvs),
     'answers',
     () => `${what}: expected a response with the list kvs, found ${printObject(response)}.`,

@@ -16,6 +16,7 @@ import type { CommitRequest, KeyError, PrewriteRequest } from '#kit/wire/kvrpc';
 import { type AnyRequest, describeRequest, keysOf, lockedResponse, send, valueResponse } from './any-request';
 import { COMMITTED, REFUSED, describeErrors } from './describe-responses';
 import { needlessWrites } from './needless-writes';
+import { aboutRecords, aboutResponses } from './request-subjects';
 import { getAt } from './requests';
 import { compareResponses, indentedSome, shortened } from './shorten';
 
@@ -129,7 +130,12 @@ export class CheckedRegion {
       return `${why === undefined ? '' : `${why}\n`}Before, the region had${whose}:\n${indentedSome(had)}`;
     };
     const found = await call();
-    check(found === response, property, () => `${what}.\n${compareResponses(response, found)}\n${reason()}`);
+    check(
+      found === response,
+      property,
+      () => `${what}.\n${compareResponses(response, found)}\n${reason()}`,
+      () => aboutResponses(response, found),
+    );
     if (this.disk === disk) return;
     const differences = compareRecords(describeRecords(disk), describeRecords(this.disk));
     check(
@@ -138,9 +144,15 @@ export class CheckedRegion {
       () =>
         `${what}.\nThe response is right: ${shortened(response)}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
+      () => aboutRecords(disk, this.disk),
     );
     const needless = needlessWrites(before, this.disk);
-    check(needless.length === 0, property, () => `${what}.\n${describeNeedless(needless)}\n${reason()}`);
+    check(
+      needless.length === 0,
+      property,
+      () => `${what}.\n${describeNeedless(needless)}\n${reason()}`,
+      () => ({ rejects: 'answer' }),
+    );
   }
 }
 

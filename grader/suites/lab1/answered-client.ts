@@ -50,7 +50,10 @@ export class AnsweredClient {
   async expectGet(key: Data, expected: Data | undefined, cf = '', property = this.property): Promise<void> {
     const value = await this.get(key, cf);
     const expectedBytes = expected === undefined ? undefined : dataBytes(expected);
-    checkBytes(value ?? undefined, expectedBytes, property, this.writes.describeGet(dataBytes(key), cf));
+    checkBytes(value ?? undefined, expectedBytes, property, this.writes.describeGet(dataBytes(key), cf), () => ({
+      key: printBytes(dataBytes(key)),
+      rejects: 'answer',
+    }));
   }
 
   /**

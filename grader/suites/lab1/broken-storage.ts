@@ -1,4 +1,4 @@
-import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { check } from '#harness/scenario/check';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
@@ -58,7 +58,7 @@ export class BrokenStorage {
 
   expectNoneOpen(where: string): void {
     const [site] = this.open.values();
-    checkWithCause(
+    check(
       site === undefined,
       'closed reader',
       () => `${where}: expected that the reader is closed, found it open.${openedAt(site)}`,

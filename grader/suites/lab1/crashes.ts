@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { compareValues } from '#harness/checkers/compare';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { check, printValue } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -117,7 +118,12 @@ class SingleWriter {
     const found = this.possible.find(({ value }) => sameValue(value, outcome.response));
     const message = (): string =>
       `get ${this.name} returned ${printValue(outcome.response ?? undefined)}. ${this.explain()}`;
-    check(found !== undefined, this.property, message);
+    check(found !== undefined, this.property, message, () => ({
+      actors: [`client ${this.client.id}`],
+      key: `"${this.key}"`,
+      rejects: 'answer',
+      comparison: compareValues(this.printPossible(), printValue(outcome.response ?? undefined)),
+    }));
     this.possible = [found];
   }
 
@@ -130,10 +136,13 @@ class SingleWriter {
     return this.possible.some(({ value }) => value !== undefined) ? 'last put' : 'delete';
   }
 
+  private printPossible(): string {
+    return this.possible.map(({ value }) => (value === undefined ? 'nothing' : `"${value}"`)).join(' or ');
+  }
+
   private explain(): string {
-    const values = this.possible.map(({ value }) => (value === undefined ? 'nothing' : `"${value}"`));
     const since = this.property === 'durability' ? '' : ', and the store has not crashed since';
-    return `Expected ${values.join(' or ')}: ${this.possible.map(({ because }) => because).join(', then ')}${since}.`;
+    return `Expected ${this.printPossible()}: ${this.possible.map(({ because }) => because).join(', then ')}${since}.`;
   }
 }
 

@@ -1,6 +1,6 @@
 /** Helpers that check the error codes of writes, readers and responses to raw requests. */
+import { compareValues } from '#harness/checkers/compare';
 import { check, checkRefused } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { diagnose } from '#harness/simulation/failure-from';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -27,7 +27,9 @@ export function expectError(response: { error: string } | undefined, code: strin
   const error = response?.error;
   const message = (): string =>
     `${what}: expected a response whose error begins with "${code}: ", found ${JSON.stringify(error)}.`;
-  check(typeof error === 'string' && error.startsWith(`${code}: `), PROPERTY, message);
+  check(typeof error === 'string' && error.startsWith(`${code}: `), PROPERTY, message, () => ({
+    comparison: compareValues(`${code}: …`, error, 'error'),
+  }));
 }
 
 /** Sends a request and expects a response with an error. A thrown exception fails the test. */
@@ -41,7 +43,7 @@ export async function expectErrorResponse(
     `${what}: expected a response whose error begins with "${code}: ` +
     `", found that the request throws the error "${printError(error)}".`;
   if (found instanceof Thrown)
-    return checkWithCause(
+    return check(
       false,
       PROPERTY,
       () => message(found),

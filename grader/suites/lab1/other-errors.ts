@@ -2,7 +2,6 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { loadPerSubject } from '#harness/scenario/node-code';
 import { check } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { printObject } from '#harness/scenario/print-object';
 import type { Modules } from '#harness/simulation/modules';
 import { bytesOf } from '#kit/bytes';
@@ -115,7 +114,7 @@ async function expectAnswered({ what, place, fields, send }: Failure, error: Typ
   const expected = errorText(error);
   const where = `${what} with the injected error "${expected}"`;
   const thrown = (found: unknown): never => {
-    checkWithCause(
+    check(
       found !== error,
       PROPERTY,
       () => `${where}: expected an answer with this error, found that the request throws it.`,

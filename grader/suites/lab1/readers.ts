@@ -1,7 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check, checkBytes, checkRefused } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf, printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
@@ -240,5 +239,5 @@ function expectNoneOpen(store: RawStore, when: string): void {
   const found = `${quantity(snapshots, 'snapshot')} and ${quantity(iterators, 'iterator')}`;
   const message = (): string =>
     `${when}: expected no open snapshots or iterators of the engine, found ${found}.${openedAt(snapshotSite)}`;
-  checkWithCause(snapshots === 0 && iterators === 0, 'closed reader', message, () => leak('open reader', snapshotSite));
+  check(snapshots === 0 && iterators === 0, 'closed reader', message, () => leak('open reader', snapshotSite));
 }

@@ -2,7 +2,6 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check, checkRefused } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
@@ -99,7 +98,7 @@ async function expectReleased(store: RawStore, engine: Engine): Promise<void> {
   await checkRefused('Stopped', PROPERTY, 'a snapshot of the engine after stop', () => engine.snapshot());
   const { snapshots, iterators, snapshotSite } = store.openHandles();
   const found = `${quantity(snapshots, 'snapshot')} and ${quantity(iterators, 'iterator')}`;
-  checkWithCause(
+  check(
     snapshots + iterators === 0,
     'closed reader',
     () => `after stop: expected no open snapshots of the engine, found ${found}.${openedAt(snapshotSite)}`,

@@ -67,6 +67,7 @@ async function stays(testCase: QuorumCase): Promise<void> {
     PROPERTY,
     () =>
       `The leader ${printed(testCase)}. Expected it to stay leader for ${10 * ELECTION_TICKS} ticks, found ${role}.`,
+    () => ({ actors: ['node 1'] }),
   );
 }
 
@@ -80,11 +81,13 @@ async function stepsDown(testCase: QuorumCase): Promise<void> {
     PROPERTY,
     () =>
       `The leader ${printed(testCase)}. Expected it to step down within ${2 * ELECTION_TICKS} ticks, found ${role}.`,
+    () => ({ actors: ['node 1'] }),
   );
   check(
     leader !== 1,
     PROPERTY,
     () => `The leader ${printed(testCase)}. It stepped down; expected another known leader or none, found itself.`,
+    () => ({ actors: ['node 1'] }),
   );
   check(
     term === before.term && vote === before.vote,
@@ -93,6 +96,7 @@ async function stepsDown(testCase: QuorumCase): Promise<void> {
       `The leader ${printed(testCase)}. It stepped down. ` +
       `Expected term ${before.term} and vote ${before.vote} as before, since only ` +
       `an election starts a new term, found term ${term} and vote ${vote}.`,
+    () => ({ actors: ['node 1'] }),
   );
 }
 

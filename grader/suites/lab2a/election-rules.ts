@@ -149,7 +149,7 @@ class ElectionRun {
     const expected = others.map((to) => `${to}: ${LOG.length}@${LOG.at(-1)!}`);
     this.check(
       found.join() === expected.join(),
-      () => `vote requests to ${expected.join(', ')}`,
+      () => `vote requests to ${expected.join(', ') || 'none'}`,
       found.join(', ') || 'none',
     );
   }
@@ -242,14 +242,19 @@ class ElectionRun {
   }
 
   private check(isRight: boolean, expected: () => string, found: string): void {
-    check(isRight, this.property, () => {
-      const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
-      return (
-        `Node 1 of ${this.group.ids.length}, in term ${this.model.term}, whose log ends with ` +
-        `${LOG.length}@${LOG.at(-1)!}. Expected ${expected()}, found ${found}. Its last inputs:\n` +
-        `${recent.join('\n')}`
-      );
-    });
+    check(
+      isRight,
+      this.property,
+      () => {
+        const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
+        return (
+          `Node 1 of ${this.group.ids.length}, in term ${this.model.term}, whose log ends with ` +
+          `${LOG.length}@${LOG.at(-1)!}. Expected ${expected()}, found ${found}. Its last inputs:\n` +
+          `${recent.join('\n')}`
+        );
+      },
+      () => ({ actors: ['node 1'] }),
+    );
   }
 }
 

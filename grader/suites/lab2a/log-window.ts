@@ -74,7 +74,7 @@ function compacts(log: LogModule): void {
   check(
     rest.join() === '5,6',
     PROPERTY,
-    () => `log compacted through 4: expected the entries 5,6 from 5 on, found ${rest.join()}.`,
+    () => `log compacted through 4: expected the entries 5,6 from 5 on, found ${rest.join() || 'none'}.`,
   );
   log.compact(state, 5);
   expectTerms(

@@ -112,7 +112,8 @@ function expectInFlightLimit(group: ScriptedGroup): void {
     const appends = group.inFlight.flatMap(({ message }) =>
       message.to === follower && message.entries.length > 0 ? message : [],
     );
-    const indexes = (): string => appends.map(({ entries }) => entries.map(({ index }) => index).join(' ')).join(', ');
+    const indexes = (): string =>
+      appends.map(({ entries }) => entries.map(({ index }) => index).join(' ') || 'none').join(', ');
     check(
       appends.length <= 4,
       PROPERTY,

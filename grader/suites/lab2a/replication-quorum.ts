@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
+import { aboutStatus } from '#harness/scenario/raft/describe-status';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
 import { bytesOf } from '#kit/bytes';
@@ -46,7 +47,12 @@ async function proposed(group: ScriptedGroup): Promise<number> {
 
 function expectCommit(group: ScriptedGroup, commit: number, why: string): void {
   const actual = group.status(1).commit;
-  check(actual === commit, PROPERTY, () => `${why}. Expected commit index ${commit} of the leader, found ${actual}.`);
+  check(
+    actual === commit,
+    PROPERTY,
+    () => `${why}. Expected commit index ${commit} of the leader, found ${actual}.`,
+    () => aboutStatus({ commit }, group.status(1)),
+  );
 }
 
 /** The quorum is computed from the members in the storage, not from the initial members in the configuration. */
@@ -56,7 +62,7 @@ async function currentMembers(context: ScenarioContext): Promise<void> {
   check(
     members.join() === '1,2,3',
     PROPERTY,
-    () => `Expected the members 1,2,3 of the storage, found ${members.join()}.`,
+    () => `Expected the members 1,2,3 of the storage, found ${members.join() || 'none'}.`,
   );
   group.connectOnly(1, 2);
   await group.elect(1);

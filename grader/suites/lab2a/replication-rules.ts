@@ -175,7 +175,7 @@ class ReplicationRun {
       expected === found,
       'commit',
       () => expected,
-      `${found}. The members have confirmed: ${this.leader.describe()}`,
+      `${found || 'none'}. The members have confirmed: ${this.leader.describe()}`,
     );
     for (const message of sent) {
       if (message.msgType === MessageType.MsgHeartbeat) this.expectHeartbeat(message);
@@ -217,7 +217,7 @@ class ReplicationRun {
     this.check(
       expected.join() === found.join(),
       'appends',
-      () => `an append with the leader's entries ${expected.join(', ')}`,
+      () => `an append with the leader's entries ${expected.join(', ') || 'none'}`,
       found.join(', '),
     );
     const bytes = entries.reduce((sum, { data }) => sum + data.length, 0);
@@ -277,13 +277,18 @@ class ReplicationRun {
   }
 
   private check(isRight: boolean, property: Property, expected: () => string, found: string): void {
-    check(isRight, property, () => {
-      const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
-      return (
-        `Node ${this.leader.id} leads ${this.group.ids.length} nodes. Expected ${expected()}, found ${found}. ` +
-        `The last inputs:\n${recent.join('\n')}`
-      );
-    });
+    check(
+      isRight,
+      property,
+      () => {
+        const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
+        return (
+          `Node ${this.leader.id} leads ${this.group.ids.length} nodes. Expected ${expected()}, ` +
+          `found ${found || 'none'}. The last inputs:\n${recent.join('\n')}`
+        );
+      },
+      () => ({ actors: [`node ${this.leader.id}`] }),
+    );
   }
 }
 

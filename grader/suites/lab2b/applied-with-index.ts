@@ -220,7 +220,7 @@ async function answersWhenApplied(store: ScriptedStore): Promise<void> {
     APPLIED_STATE,
     () =>
       'Commands 1, 2 and 3 of one peer were applied in one round. ' +
-      `Expected their answers in this order, found ${order}.`,
+      `Expected their answers in this order, found ${order || 'none'}.`,
   );
   check(reader !== undefined, 'requests', () => 'Expected a reader in the answer to a read, found none.');
   checkBytes(

@@ -1,7 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { check, checkEqual } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { printObject } from '#harness/scenario/print-object';
 import type { WriteOperation } from '#kit/engine';
 import { quantity } from '#kit/quantity';
@@ -57,7 +56,7 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
     for (const command of commands) command.expectComplete(peer);
     lost.expectNoReader();
     const { engine } = store;
-    checkWithCause(
+    check(
       engine.openReaders === 0,
       PROPERTY,
       () => `All readers of answers were closed. Expected no open reader, found ${engine.describeOpenReaders()}.`,

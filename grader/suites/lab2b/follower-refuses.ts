@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
+import { compareValues } from '#harness/checkers/compare';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
 import { bytesOf } from '#kit/bytes';
@@ -86,6 +87,7 @@ function refuse(store: ScriptedStore, role: 'follower' | 'candidate', leaderOn: 
       isRight,
       PROPERTY,
       () => `${who}: expected NotLeader with ${print(leader, leaderOn)}, found ${print(named?.id, named?.storeId)}.`,
+      () => ({ comparison: compareValues(print(leader, leaderOn), print(named?.id, named?.storeId), 'leader') }),
     );
   }
   expectNothingProposed(peer, who);

@@ -1,13 +1,13 @@
 import type { RawMethods } from '#cluster/services/store-methods';
 import { checkScan } from '#grader/scenarios/store/check-scan';
 import { LastWrites } from '#grader/scenarios/store/last-writes';
+import type { CallResult } from '#cluster/client/store-connection';
 import { check, checkBytes } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { unexpectedError } from '#harness/verdict/cause';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import { bytesOf } from '#kit/bytes';
+import { bytesOf, printBytes } from '#kit/bytes';
 import type { RegionError } from '#kit/wire/error';
 
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';
@@ -38,7 +38,10 @@ export class LeaderClient {
     const region = this.group.regions[0]!;
     const peer = region.peers.find(({ storeId }) => storeId === store.id);
     const whole = { ...request, context: { regionId: region.id, regionEpoch: region.regionEpoch, peer, term: 0 } };
-    const outcome = await this.client.call(store, method, method, whole as never);
+    const send = (): Promise<CallResult<unknown>> => this.client.ask(store, method, method, whole as never, Infinity);
+    const outcome = await this.client.operation(method, send, store.actor, {
+      what: () => describeRequest(method, request),
+    });
     return outcome.kind === 'answered' && outcome.response !== 'unknown'
       ? (outcome.response as Response<Method>)
       : undefined;
@@ -58,7 +61,13 @@ export class LeaderClient {
   async expectGet(key: string, expected: string | undefined, cf = ''): Promise<void> {
     const { value, notFound } = await this.request(`get ${key}`, 'rawGet', { key: bytesOf(key), cf });
     const expectedBytes = expected === undefined ? undefined : bytesOf(expected);
-    checkBytes(notFound ? undefined : value, expectedBytes, PROPERTY, this.writes.describeGet(bytesOf(key), cf));
+    checkBytes(
+      notFound ? undefined : value,
+      expectedBytes,
+      PROPERTY,
+      this.writes.describeGet(bytesOf(key), cf),
+      () => ({ key: printBytes(bytesOf(key)), rejects: 'answer' }),
+    );
   }
 
   /** @param expected the entries in order */
@@ -97,7 +106,7 @@ export class LeaderClient {
         () => `${what}: expected an answer, because no store is down; found that the outcome is unknown.`,
       );
       const { regionError, error } = response as { regionError?: RegionError; error: string };
-      checkWithCause(
+      check(
         error === '',
         PROPERTY,
         () => `${what}: expected a response without an error, found the error ${JSON.stringify(error)}.`,
@@ -107,4 +116,12 @@ export class LeaderClient {
       await this.context.simulation.sleep(RETRY_MS);
     }
   }
+}
+
+/** Describes a request for reports: `put lock/"moon"="Io"`. */
+function describeRequest(method: keyof RawMethods, request: RawMethods[keyof RawMethods]['request']): string {
+  const place = (key: Uint8Array): string => `${request.cf && `${request.cf}/`}${printBytes(key)}`;
+  if ('startKey' in request) return `scan from ${place(request.startKey)}, limit ${request.limit}`;
+  if ('value' in request) return `put ${place(request.key)}=${printBytes(request.value)}`;
+  return `${method === 'rawGet' ? 'get' : 'delete'} ${place(request.key)}`;
 }

@@ -1,5 +1,8 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
+import { describeIndexes } from '#harness/trace/describe-ready';
+import type { CheckSubject, ComparedValues } from '#harness/verdict/subject';
+import { compareFields, compareLists } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import { equalBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
@@ -174,17 +177,23 @@ function expectOnDisk({ disk }: ScriptedStore, { regionId, raft, raftState }: Fa
     isSame,
     PROPERTY,
     () => `${when}. Expected the log of region ${regionId} on disk${describeDifference(raft.entries, entries)}.`,
+    () => ({ region: regionId, comparison: compareLogs(raft.entries, entries) }),
   );
-  const expected = describe({
-    hardState: raft.hardState,
-    lastIndex: raft.entries.length,
-    lastTerm: raft.entries.at(-1)?.term ?? 0,
+  const state = { hardState: raft.hardState, lastIndex: raft.entries.length, lastTerm: raft.entries.at(-1)?.term ?? 0 };
+  const expected = describe(state);
+  const about = ({ hardState, ...last }: typeof state): CheckSubject => ({
+    region: regionId,
+    comparison: compareFields(
+      { ...state.hardState, lastIndex: state.lastIndex, lastTerm: state.lastTerm },
+      { ...hardState, ...last },
+    ),
   });
   check(
     describe(actual) === expected,
     PROPERTY,
     () =>
       `${when}. Expected the RaftLocalState of region ${regionId} on disk: ${expected}. Found: ${describe(actual)}.`,
+    () => about(actual),
   );
   check(
     describe(raftState) === expected,
@@ -192,7 +201,15 @@ function expectOnDisk({ disk }: ScriptedStore, { regionId, raft, raftState }: Fa
     () =>
       `${when}. Expected \`raftState\` of the peer of region ${regionId}, as on disk: ${expected}. Found: ` +
       `${describe(raftState)}.`,
+    () => about(raftState),
   );
+}
+
+/** Shows the commands only if the indexes and the terms are right. */
+function compareLogs(expected: readonly Entry[], found: readonly Entry[]): ComparedValues[] {
+  const print = describeIndexes(expected) === describeIndexes(found) ? printCommands : describeIndexes;
+  const printEach = (entries: readonly Entry[]): string[] => entries.map((entry) => print([entry]));
+  return compareLists(printEach(expected), printEach(found));
 }
 
 /** Shows only the first entries that differ if the logs are long. */

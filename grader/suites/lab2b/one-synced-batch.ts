@@ -108,6 +108,7 @@ function expectDurable({ disk }: ScriptedStore, { regionId, raft }: FakePeer, se
     () =>
       `"${describeMessage(sent)}" of region ${regionId} was sent. Expected term ${raft.term} and ` +
       `${quantity(raft.entries.length, 'entry', 'entries')} to be durable before, found ${has}.`,
+    () => ({ actors: ['store 1'], region: regionId, rejects: 'message' }),
   );
 }
 
@@ -128,8 +129,8 @@ async function expectOneBatch(store: ScriptedStore, peers: readonly FakePeer[]):
 }
 
 function expectSent({ sent, regionId, raft }: FakePeer): void {
-  const [found, expected] = [sent, raft.queued].map((messages) =>
-    messages.map((message) => describeMessage(message)).join('; '),
+  const [found, expected] = [sent, raft.queued].map(
+    (messages) => messages.map((message) => describeMessage(message)).join('; ') || 'none',
   );
   check(
     found === expected,

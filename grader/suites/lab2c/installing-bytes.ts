@@ -10,7 +10,6 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { type DataOnDisk, printDatum, readData, readEngine } from '#grader/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { check, checkBytes } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { contains } from '#kit/store/key-range';
 import { putRegion } from '#kit/store/records';
 import type { NodeCode } from '#harness/scenario/node-code';
@@ -200,7 +199,7 @@ async function closesReader(code: NodeCode): Promise<void> {
       PROPERTY,
       () => `${what}. Expected that installSnapshot throws the error of the disk; it ${outcome}.`,
     );
-    checkWithCause(
+    check(
       engine.openReaders === 0,
       PROPERTY,
       () => `${what}. Expected no open readers of the engine, found ${engine.describeOpenReaders()}.`,
@@ -213,7 +212,7 @@ async function closesReader(code: NodeCode): Promise<void> {
 async function closesReaderOfBadData(code: NodeCode): Promise<void> {
   const engine = await engineWith(diskBefore());
   await install(code, engine, [], engine.view(), snapshotBytes().subarray(0, -1)).catch(() => undefined);
-  checkWithCause(
+  check(
     engine.openReaders === 0,
     PROPERTY,
     () =>

@@ -1,8 +1,8 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { Peer } from '#cluster/store/peer';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
+import { compareValues } from '#harness/checkers/compare';
 import { check, checkEqual } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { describePeer } from '#harness/scenario/store/describe-peer';
 import { describeBatch } from '#kit/store/describe-record';
@@ -107,12 +107,14 @@ function expectData(tree: MemTree, expected: readonly string[], what: string): v
     extra === undefined,
     PROPERTY,
     () => `${what}. Expected only the data of the snapshot and of other regions, found ${extra} as well.`,
+    () => ({ comparison: compareValues('nothing', extra, 'data') }),
   );
   const missing = expected.find((line) => !found.includes(line));
   check(
     missing === undefined,
     PROPERTY,
     () => `${what}. Expected ${missing}, which the snapshot or another region has; the store does not have it.`,
+    () => ({ comparison: compareValues(missing, 'nothing', 'data') }),
   );
 }
 
@@ -161,7 +163,7 @@ async function restart(
   what: string,
 ): Promise<void> {
   const { lastIndex, applied, members } = (await loadPeer(code, engine.view())).status();
-  const found = `log to ${lastIndex}, applied ${applied}, members ${members.join()}`;
+  const found = `log to ${lastIndex}, applied ${applied}, members ${members.join() || 'none'}`;
   const expected = `log to ${index}, applied ${index}, members ${NEW_REGION.peers.map(({ id }) => id).join()}`;
   checkEqual(found, expected, PROPERTY, `${what}, and the store restarted. Expected a peer with`, '. Found:');
 }
@@ -189,7 +191,8 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
       keys.join() === '"b","c","d"',
       'snapshot',
       () =>
-        `An iterator was opened before a snapshot was installed. Expected the keys "b","c","d", found ${keys.join()}.`,
+        `An iterator was opened before a snapshot was installed. ` +
+        `Expected the keys "b","c","d", found ${keys.join() || 'none'}.`,
     );
     await expectValue(reader, 'c', '"old"', 'A reader that was opened before');
     await expectValue(reader, 'b', '"old"', 'A reader that was opened before');
@@ -200,7 +203,7 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
     later.close();
     const message = (): string =>
       `A snapshot was installed. Expected no open readers of the engine, found ${engine.describeOpenReaders()}.`;
-    checkWithCause(engine.openReaders === 0, 'snapshot', message, () => engine.leak());
+    check(engine.openReaders === 0, 'snapshot', message, () => engine.leak());
   },
 });
 

@@ -1,4 +1,5 @@
 import { ScriptedNode, type ScriptedNodeOptions, loadCode } from '#grader/scenarios/raft/scripted-node';
+import { compareValues } from '#harness/checkers/compare';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeInput } from '#harness/trace/describe-ready';
 import type { Ready } from '#kit/raft/ready';
@@ -41,7 +42,11 @@ export class SnapshotNode extends ScriptedNode {
   }
 
   expectLog(log: string, what: string): void {
-    this.check(this.log() === log, () => `${what}. Expected the log ${log}, found ${this.log()}.`);
+    this.check(
+      this.log() === log,
+      () => `${what}. Expected the log ${log}, found ${this.log()}.`,
+      () => ({ comparison: compareValues(log, this.log(), 'log') }),
+    );
   }
 
   /** Checks that the node's last response to the leader acknowledges the log up to `index`, the node's commit index. */

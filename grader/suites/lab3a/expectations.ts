@@ -50,6 +50,7 @@ async function expectNothingAppended(
     sentNow === sent,
     property,
     () => `${what} was refused. Expected that node ${id} sends nothing, found ${quantity(sentNow - sent, 'message')}.`,
+    () => ({ actors: [`node ${id}`] }),
   );
 }
 
@@ -94,5 +95,6 @@ export function expectSilent(group: MemberGroup, since: number, property: Proper
     found.length === 0,
     property,
     () => `${when}. Expected no messages, found ${found.length}, the first of type ${MessageType[found[0]!.msgType]}.`,
+    () => ({ actors: [`node ${found[0]!.from}`] }),
   );
 }

@@ -50,7 +50,7 @@ async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promis
   check(
     after.join() === members.join(),
     PROPERTY,
-    () => `A change was proposed. Expected unchanged members, found ${after.join(', ')}.`,
+    () => `A change was proposed. Expected unchanged members, found ${after.join(', ') || 'none'}.`,
   );
 }
 

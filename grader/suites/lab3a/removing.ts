@@ -70,7 +70,9 @@ async function election(context: ScenarioContext): Promise<void> {
   check(
     !receivers.includes(4),
     PROPERTY,
-    () => `Node 4 was removed. Expected vote requests to nodes 1 and 3, found requests to ${receivers.join(', ')}.`,
+    () =>
+      `Node 4 was removed. Expected vote requests to nodes 1 and 3, ` +
+      `found requests to ${receivers.join(', ') || 'none'}.`,
   );
   const { term } = group.status(2);
   group.step(2, vote({ from: 4, to: 2, term }));

@@ -140,13 +140,13 @@ async function orderOfPeers(context: ScenarioContext): Promise<void> {
       PROPERTY,
       () =>
         `Peer ${id} was added. Expected the peers of the region in ascending order of their ids, ${expected}; ` +
-        `found ${found}.`,
+        `found ${found || 'none'}.`,
     );
     const { members } = peer.raft;
     check(
       members.join(', ') === expected,
       PROPERTY,
-      () => `Peer ${id} was added. Expected the members ${expected} of Raft, found ${members.join(', ')}.`,
+      () => `Peer ${id} was added. Expected the members ${expected} of Raft, found ${members.join(', ') || 'none'}.`,
     );
   }
 }

@@ -1,6 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { printRegion } from '#grader/scenarios/store/read-disk';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { RegionEpoch } from '#kit/wire/meta';
@@ -119,12 +120,14 @@ function expectAnswer(store: RegionStore, { name, command, version, confVer }: K
       refused === undefined,
       PROPERTY,
       () => `${what}. Expected that it is valid, found "${refused?.message}".`,
+      () => ({ comparison: compareValues('valid', refused?.message) }),
     );
   check(
     refused?.epochNotMatch !== undefined,
     PROPERTY,
     () =>
       `${what}. Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
+    () => ({ comparison: compareValues('EpochNotMatch', refused?.message ?? 'valid') }),
   );
   const found = refused.epochNotMatch.currentRegions.map(printRegion).join('; ');
   check(

@@ -1,5 +1,6 @@
 import { printRegion } from '#grader/scenarios/store/read-disk';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
+import { compareValues } from '#harness/checkers/compare';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { printBytes } from '#kit/bytes';
@@ -22,6 +23,14 @@ export function expectRegion(found: Region | undefined, expected: Region, proper
     foundText === expectedText,
     property,
     () => `${what}. Expected region ${expectedText}; found ${foundText}.${difference}`,
+    () => ({
+      region: expected.id,
+      comparison:
+        found &&
+        differingFields(found, expected).flatMap((field) =>
+          compareValues(PRINTED_FIELDS[field]!(expected), PRINTED_FIELDS[field]!(found), field),
+        ),
+    }),
   );
 }
 
@@ -78,6 +87,7 @@ export function expectRecord(
     found === expected,
     property,
     () => `${what}: expected ${expected} as the record of region ${regionId}, found ${found}.`,
+    () => ({ region: regionId, comparison: compareValues(expected, found, 'record') }),
   );
   return record!.region;
 }
@@ -105,7 +115,8 @@ export function expectRecords(batch: WriteBatch, expected: readonly string[], pr
   check(
     found === wanted,
     property,
-    () => `${what}. Expected these records in the batch: ${wanted}; found ${found || 'none'}.`,
+    () => `${what}. Expected these records in the batch: ${wanted || 'none'}; found ${found || 'none'}.`,
+    () => ({ comparison: compareValues(wanted, found, 'records') }),
   );
 }
 

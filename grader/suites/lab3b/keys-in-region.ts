@@ -3,6 +3,7 @@ import { awkwardKeys, awkwardRanges, printDistinctly } from '#grader/scenarios/a
 import { deleteOperation, putOperation } from '#grader/scenarios/store/commands';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { compareValues } from '#harness/checkers/compare';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf, compareBytes, printBytes } from '#kit/bytes';
@@ -165,6 +166,7 @@ function expectInside(
     refused === undefined,
     PROPERTY,
     () => `${describe(region, key, what)}. Expected that it is valid, found "${refused?.message}".`,
+    () => ({ comparison: compareValues('valid', refused?.message) }),
   );
 }
 
@@ -193,6 +195,7 @@ function expectRefused(
     () =>
       `${described}. Expected KeyNotInRegion, found ` +
       `${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
+    () => ({ comparison: compareValues('KeyNotInRegion', refused?.message ?? 'valid') }),
   );
   const expected = typeof key === 'string' ? bytesOf(key) : key;
   const first =

@@ -86,7 +86,7 @@ async function entryOfChange(context: ScenarioContext): Promise<void> {
     check(
       members.length === 3,
       PROPERTY,
-      () => `${what}. Expected unchanged members of Raft until it is applied, found ${members.join(', ')}.`,
+      () => `${what}. Expected unchanged members of Raft until it is applied, found ${members.join(', ') || 'none'}.`,
     );
     expectRegionInAnyOrder(peer.region, makeRegion(), PROPERTY, `${what}. The region of the peer before it is applied`);
   }

@@ -1,4 +1,5 @@
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
@@ -49,11 +50,13 @@ export class BalanceDecisions {
       () =>
         `${why}. Expected ${wanted}, found ${found}, although ${forbidden!.why}. The input:\n` +
         `${indented(describeInput(input))}`,
+      () => ({ comparison: compareValues(wanted, found, 'move') }),
     );
     check(
       wanted === found,
       property,
       () => `${why}. Expected ${wanted}, found ${found}. The input:\n${indented(describeInput(input))}`,
+      () => ({ comparison: compareValues(wanted, found, 'move') }),
     );
   }
 }

@@ -145,7 +145,7 @@ class ConvergingCluster {
     for (const { region, approximateSize, leader } of cluster.regions) {
       const own = region.peers.map(({ storeId }) => storeId);
       const isComplete = own.length === 3 && own.every((storeId) => stores.includes(storeId));
-      const where = `region ${region.id} has peers on stores ${own.join(', ')}`;
+      const where = `region ${region.id} has peers on stores ${own.join(', ') || 'none'}`;
       check(
         isComplete,
         PROPERTY,

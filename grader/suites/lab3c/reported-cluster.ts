@@ -1,6 +1,8 @@
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { copyBytes } from '#kit/bytes';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
+import type { CheckSubject } from '#harness/verdict/subject';
+import { compareLists } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
@@ -113,6 +115,7 @@ export class ReportedCluster {
       () =>
         `Expected that this heartbeat is accepted, because ${why}:\n${indented(describeInfo(info))}\n` +
         `${knew(known)}\nFound that it is refused.`,
+      () => ({ region: info.region.id }),
     );
   }
 
@@ -125,6 +128,7 @@ export class ReportedCluster {
       !isAccepted,
       property,
       () => `Expected that this heartbeat is refused, ${refused()}\nFound that it is accepted.`,
+      () => ({ region: info.region.id }),
     );
     const changed = this.regions !== known || this.counters !== counters;
     check(
@@ -143,6 +147,7 @@ export class ReportedCluster {
       wanted === found,
       property,
       () => `${sentence(when)}Expected the regions\n${indented(wanted)}\nFound:\n${indented(found)}`,
+      () => aboutLines(wanted, found),
     );
   }
 
@@ -155,6 +160,7 @@ export class ReportedCluster {
       () =>
         `${sentence(when)}The scheduler knows\n${indented(this.regions)}\n` +
         `Expected the counters\n${indented(wanted)}\nFound:\n${indented(found)}`,
+      () => aboutLines(wanted, found),
     );
   }
 
@@ -164,6 +170,10 @@ export class ReportedCluster {
     const wanted = `store ${storeId}: ${counters}`;
     check(wanted === found, property, () => `${when}. Expected\n${indented(wanted)}\nFound:\n${indented(found)}`);
   }
+}
+
+function aboutLines(expected: string, found: string): CheckSubject {
+  return { comparison: compareLists(expected.split('\n'), found.split('\n')) };
 }
 
 /** Appends a period, unless the text ends with a list of lines. */

@@ -1,6 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardEntries, printDistinctly } from '#grader/scenarios/awkward-data';
 import { percolator } from '#grader/suites/references';
+import { compareLists } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf, toHex } from '#kit/bytes';
@@ -208,6 +209,12 @@ function expectBatch(found: WriteBatch, expected: WriteBatch, property: Property
     () =>
       `${when}. Expected the batch\n  ${describeBatch(expected)}\n  ${printBytesOf(expected)}\n` +
       `Found:\n  ${describeBatch(found)}\n  ${printBytesOf(found)}`,
+    () => ({
+      comparison: compareLists(
+        expected.map((each) => printBytesOf([each])),
+        found.map((each) => printBytesOf([each])),
+      ),
+    }),
   );
 }
 

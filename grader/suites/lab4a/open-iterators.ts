@@ -1,6 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
 import { leak } from '#harness/simulation/disk/simulated-engine';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
@@ -35,7 +34,7 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
           await functions[name](transaction, bytesOf(key));
           const { snapshots, iterators, iteratorSite } = region.store.openHandles();
           const call = `${name} "${key}" in transaction ${printTimestamp(transaction.startTimestamp)}`;
-          checkWithCause(
+          check(
             iterators === 0,
             'open iterators',
             () => `${call}: expected that all iterators are closed, found ${iterators} open.`,
@@ -84,7 +83,7 @@ async function readFails({ simulation }: ScenarioContext, region: MvccRegion): P
       () => `${what}: expected that it throws the error of the disk; ${outcome}.`,
     );
     const { iterators, iteratorSite } = region.store.openHandles();
-    checkWithCause(
+    check(
       iterators === 0,
       'open iterators',
       () => `${what}: expected that all iterators are closed, found ${iterators} open.`,

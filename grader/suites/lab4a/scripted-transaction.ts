@@ -1,6 +1,7 @@
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { indented } from '#grader/scenarios/describe';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
 import type { Property } from '#harness/verdict/property';
@@ -30,7 +31,6 @@ export class ScriptedTransaction {
   ) {
     this.transaction = region.transaction(startTimestamp);
     const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`);
-    notes.simulation.changes?.watchBatch(notes.actor, this.transaction.batch);
     const state = (): { batch: string } => ({
       batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
     });
@@ -65,13 +65,18 @@ export class ScriptedTransaction {
   }
 
   private expect(name: string, key: Data, property: Property, expected: string, found: string): void {
-    check(found === expected, property, () => {
-      const records = this.region.recordsOf(dataBytes(key)).join('\n') || 'nothing';
-      const call =
-        `${name} ${printDistinctly(dataBytes(key))} in transaction ` +
-        `${printTimestamp(this.transaction.startTimestamp)}`;
-      return `${call}: expected ${expected}, found ${found}. The region has of this key:\n${indented(records)}`;
-    });
+    check(
+      found === expected,
+      property,
+      () => {
+        const records = this.region.recordsOf(dataBytes(key)).join('\n') || 'nothing';
+        const call =
+          `${name} ${printDistinctly(dataBytes(key))} in transaction ` +
+          `${printTimestamp(this.transaction.startTimestamp)}`;
+        return `${call}: expected ${expected}, found ${found}. The region has of this key:\n${indented(records)}`;
+      },
+      () => ({ key: printBytes(dataBytes(key)), comparison: compareValues(expected, found, name) }),
+    );
   }
 
   /** Closes the snapshot. */

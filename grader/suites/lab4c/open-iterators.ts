@@ -11,7 +11,7 @@ import {
   describeRequest,
   loadHandler,
 } from '#grader/scenarios/mvcc/transaction-requests';
-import { checkWithCause } from '#harness/scenario/check-with-cause';
+import { check } from '#harness/scenario/check';
 import { leak } from '#harness/simulation/disk/simulated-engine';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
@@ -55,7 +55,7 @@ async function checkCall(region: MvccRegion, name: RequestName, request: Call[1]
   const handle = loadHandler(region, name);
   const what = `${name}: ${describeRequest(name, request as never)}`;
   const store = countingStore(region.mvccStore(), (open) =>
-    checkWithCause(
+    check(
       open === 0,
       'open iterators',
       () => `${what}.\nExpected that all iterators are closed at its end, found ${quantity(open, 'open one')}.`,

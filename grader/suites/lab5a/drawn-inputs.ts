@@ -424,7 +424,7 @@ class DrawnInputs {
     const count =
       round === undefined
         ? 'No round is in flight'
-        : `With it, these members have agreed in the latest round: ${agreeing.join(', ')}`;
+        : `With it, these members have agreed in the latest round: ${agreeing.join(', ') || 'none'}`;
     const what = `${this.describe()}. Node ${answer.from} sends it the ${describeAnswer(answer)}. ${count}`;
     this.expectUnmarked(node.receive(answer, this.property), what);
     if (!mayCampaign || 2 * agreeing.length <= members.length)

@@ -397,7 +397,7 @@ class DrawnLeader {
         `Node ${node.id} leads the members ${members.join(', ')}, and handles: ${event}`,
         round === undefined
           ? 'No round was in flight'
-          : `In the round with the ${describeContext(round)}, the nodes ${answered} have answered`,
+          : `In the round with the ${describeContext(round)}, the nodes ${answered || 'none'} have answered`,
       ];
       if (config.lease !== null) {
         sentences.push(

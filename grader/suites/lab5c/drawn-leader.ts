@@ -123,8 +123,8 @@ class JointLeader {
           ? 'candidate'
           : 'follower';
       const what =
-        `${this.describe()} campaigns. It has the votes of the nodes ${granted.join(', ')}. These have refused: ` +
-        `${refused.join(', ') || 'none'}`;
+        `${this.describe()} campaigns. It has the votes of the nodes ${granted.join(', ') || 'none'}. ` +
+        `These have refused: ${refused.join(', ') || 'none'}`;
       node.expect(node.id, { role, term, vote: node.id, leader: role === 'leader' ? node.id : 0 }, MAJORITIES, what);
       if (role !== 'candidate') break;
       const [from, isGranted] = [silent.pop()!, grants()];

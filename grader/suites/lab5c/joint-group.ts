@@ -56,7 +56,7 @@ export function nodesOf({ voters, votersOutgoing, learners }: ConfStateV2): numb
 
 /** Formats a configuration and the members: `voters 1 2, learners 3; members 1 2 3`. */
 export function describeWithMembers(confState: ConfStateV2, members: readonly number[]): string {
-  return `${describeConfState(confState)}; members ${members.join(' ')}`;
+  return `${describeConfState(confState)}; members ${members.join(' ') || 'none'}`;
 }
 
 /** The initial storage of a node that has applied a configuration. */

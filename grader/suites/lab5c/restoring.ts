@@ -115,7 +115,7 @@ async function drawnSnapshots(context: ScenarioContext, draws: Draws): Promise<v
     const confState = { nodes: draws.shuffled(nodesOf(drawn)), v2: draws.oneIn(3) ? undefined : drawn };
     const expected = describeWithMembers(confState.v2 ?? newConfState(confState.nodes), nodesOf(drawn));
     const what =
-      `Node 3 received a snapshot with the nodes ${confState.nodes.join(', ')}, ` +
+      `Node 3 received a snapshot with the nodes ${confState.nodes.join(', ') || 'none'}, ` +
       `${confState.v2 === undefined ? 'without' : 'and with'} v2`;
     const metadata = { index, term: 1, confState: ConfState.fromPartial(confState) };
     node.step(

@@ -127,8 +127,8 @@ function expectConcatenation(code: RowCode, draws: Draws): void {
     equalBytes(found, expected),
     'order of keys',
     () =>
-      `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ')}, which have ` +
-      `the types ${types.map(printType).join(', ')}. ` +
+      `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ') || 'none'}, ` +
+      `which have the types ${types.map(printType).join(', ') || 'none'}. ` +
       `Expected the results of encodeKeyValue, one after the other: ${printKey(expected)}. Found ${printKey(found)}.`,
   );
 }

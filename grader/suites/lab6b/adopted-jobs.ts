@@ -93,8 +93,8 @@ class Adoption {
 function printSchema({ databases, tables, jobs }: Schema): string {
   const states = tables.flatMap(({ indexes }) => indexes.map(({ state }) => state));
   return (
-    `the databases ${databases.join(', ')}; indexes in the states ${states.join(', ')}; ` +
-    `the jobs ${jobs.map(printJob).sort().join(', ')}`
+    `the databases ${databases.join(', ') || 'none'}; indexes in the states ${states.join(', ') || 'none'}; ` +
+    `the jobs ${jobs.map(printJob).sort().join(', ') || 'none'}`
   );
 }
 

@@ -228,7 +228,7 @@ async function randomRanges(context: ScenarioContext): Promise<void> {
       complete.slice(taken),
       resolved,
       'ranges of regions',
-      `These keys are known: ${texts.join(', ')}.`,
+      `These keys are known: ${texts.join(', ') || 'none'}.`,
     );
     taken = complete.length;
   };

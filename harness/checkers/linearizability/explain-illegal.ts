@@ -15,6 +15,8 @@ export interface IllegalExplanation<Input, Output> {
    */
   readonly stuck: readonly Operation<Input, Output>[];
   readonly message: string;
+  /** The other operations that `message` names as its proof. */
+  readonly named: readonly Operation<Input, Output>[];
 }
 
 /**
@@ -32,8 +34,8 @@ export function explainIllegal<State, Input, Output>(
   const search = new FirstIllegalReturn(model, check, maxSteps);
   const time = search.find();
   const stuck = stuckAt(check.operations, time, search.longestPrefix);
-  const message = whyStuck(model, search.shortestIllegal.history, check.operations, stuck);
-  return { longestPrefix: search.longestPrefix, stuck, message };
+  const { message, named } = whyStuck(model, search.shortestIllegal.history, check.operations, stuck);
+  return { longestPrefix: search.longestPrefix, stuck, message, named };
 }
 
 class FirstIllegalReturn<State, Input, Output> {

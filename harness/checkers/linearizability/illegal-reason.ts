@@ -16,18 +16,22 @@ export function whyStuck<State, Input, Output>(
   history: CompiledHistory,
   operations: readonly Operation<Input, Output>[],
   stuck: readonly Operation<Input, Output>[],
-): string {
+): { message: string; named: readonly Operation<Input, Output>[] } {
   const [first, ...others] = stuck;
   const returned = history.timeline.determinate - 1;
   const describe = (operation: Operation<Input, Output>): string =>
     `${model.describe(operation.input, operation.output)} by client ${operation.client}`;
   const byInvocation = new Map(operations.map((operation) => [operation.invokedAt, operation]));
-  const name = (rank: number): string => describe(byInvocation.get(history.timeline.invokedAt[rank]!)!);
+  const named: Operation<Input, Output>[] = [];
+  const name = (rank: number): string => {
+    named.push(byInvocation.get(history.timeline.invokedAt[rank]!)!);
+    return describe(named.at(-1)!);
+  };
   const reason =
     whyNotHeld(history, returned, name) ??
     `no order of the ${returned} operations that returned before it and the ${others.length} operations ` +
       'concurrent with it explains its result';
-  return `${describe(first!)} is illegal: ${reason}.`;
+  return { message: `${describe(first!)} is illegal: ${reason}.`, named };
 }
 
 /**

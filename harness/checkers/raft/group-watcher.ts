@@ -1,4 +1,5 @@
 import type { RaftState } from '#kit/raft/state';
+import { withSubject } from '#harness/verdict/subject';
 import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { raftInvariants } from '#harness/checkers/raft/invariants';
 import { type NodeView, isUnchanged, viewNode } from '#harness/checkers/raft/node-view';
@@ -48,6 +49,11 @@ export class GroupWatcher {
     const change = viewNode(state, incarnation, this.views.get(state.config.id));
     this.views.set(state.config.id, change.after);
     if (isUnchanged(change)) return;
-    for (const invariant of this.invariants) invariant.check(change);
+    withSubject(
+      () => ({ actors: [`node ${state.config.id}`] }),
+      () => {
+        for (const invariant of this.invariants) invariant.check(change);
+      },
+    );
   }
 }

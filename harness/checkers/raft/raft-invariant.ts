@@ -1,3 +1,4 @@
+import type { DescribeSubject } from '#harness/verdict/subject';
 import type { Property } from '#harness/verdict/property';
 import type { NodeChange } from '#harness/checkers/raft/node-view';
 import { type RunFailed, violation } from '#harness/verdict/verdict';
@@ -16,6 +17,6 @@ export interface RaftInvariant {
 }
 
 /** @param section the place in the Raft paper: `figure 3; section 5.2` */
-export function violated(property: Property, section: string, message: string): RunFailed {
-  return violation(property, `${message} (Ongaro & Ousterhout 2014, ${section}.)`);
+export function violated(property: Property, section: string, message: string, about?: DescribeSubject): RunFailed {
+  return violation(property, `${message} (Ongaro & Ousterhout 2014, ${section}.)`, [], about);
 }

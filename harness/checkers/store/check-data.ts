@@ -70,7 +70,9 @@ export class DataCheck {
     const message = (): string =>
       `${who}: ${cf}/${printBytes(key)} is in no region of the store. Expected that it is not on the disk, found ` +
       `${printValue(found)}. The data of a removed peer must be deleted.`;
-    check(found === undefined || this.records.isLeftover(key), 'data of removed peers', message);
+    check(found === undefined || this.records.isLeftover(key), 'data of removed peers', message, () => ({
+      key: printBytes(key),
+    }));
   }
 
   /**
@@ -116,7 +118,12 @@ export class DataCheck {
     what: string,
   ): RunFailed {
     const expected = this.expected.map.history(regionId)!.explain(cf, key, applied);
-    return violation('applied state', `${what}. Expected ${expected}; found ${printValue(tree.get(cf, key))}.`);
+    return violation(
+      'applied state',
+      `${what}. Expected ${expected}; found ${printValue(tree.get(cf, key))}.`,
+      [],
+      () => ({ region: regionId, key: printBytes(key) }),
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import { printRegion } from '#kit/store/region';
 import type { Region } from '#kit/wire/meta';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/checkers/check';
 
 import type { RegionStep } from './batch-steps';
@@ -102,6 +103,10 @@ export class RecordCheck {
       () =>
         `${who}: ${this.expected.indexName(found.id)} is ${appliedIndex}. ` +
         `Expected region ${found.id} with ${printRegion(expected)}; found ${printRegion(found)}.`,
+      () => ({
+        region: found.id,
+        comparison: compareValues(printRegion(expected), printRegion(found), `region ${found.id}`),
+      }),
     );
   }
 }

@@ -1,6 +1,7 @@
 import type { MemTree } from '#kit/engines/mem-tree';
 import { RAFT_COLUMN_FAMILY, entryKey, entryRange } from '#kit/store/layout';
 import { decodeEntry } from '#kit/store/records';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import type { DiskChange, RegionStates } from '#harness/checkers/store/disk-change';
 import type { DurableDisk } from '#harness/checkers/store/durable-disk';
 import { check } from '#harness/checkers/check';
@@ -63,6 +64,7 @@ function checkEntry(index: number, isThere: boolean, { applyState, raftState }: 
       `${who}: with the truncated index ${truncatedIndex} and the last index ${lastIndex} of the RaftLocalState, ` +
       `the log has ${entries}. Expected the same on disk, found ` +
       `${isThere ? `entry ${index} too` : `no entry ${index}`}.`,
+    () => ({ index }),
   );
 }
 
@@ -105,6 +107,6 @@ function checkIndexes({ raftState, applyState }: RegionStates, who: string): voi
   );
 }
 
-function checkLog(condition: boolean, message: () => string): void {
-  check(condition, 'log on disk', message);
+function checkLog(condition: boolean, message: () => string, about?: DescribeSubject): void {
+  check(condition, 'log on disk', message, about);
 }

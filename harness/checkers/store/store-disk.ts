@@ -4,6 +4,8 @@ import { MemTree } from '#kit/engines/mem-tree';
 import { RAFT_COLUMN_FAMILY, regionStateKey } from '#kit/store/layout';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
+import { actorName } from '#harness/simulation/address';
+import { withSubject } from '#harness/verdict/subject';
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import { check } from '#harness/checkers/check';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
@@ -102,7 +104,10 @@ export class StoreDisk {
    */
   check(): void {
     for (const { batch, tree } of this.unchecked.splice(0))
-      this.checkBatch(batch, tree, `store ${this.storeId} wrote a batch`);
+      withSubject(
+        () => ({ actors: [actorName(this.storeId)], rejects: 'write' }),
+        () => this.checkBatch(batch, tree, `store ${this.storeId} wrote a batch`),
+      );
   }
 
   /**

@@ -89,11 +89,3 @@ function versionRows({ versions, moments }: Anomaly, position: number): Record<s
       .map(({ value, version }) => ({ text: clipped(value, 24), note: `at ${version}` }));
   return Object.fromEntries(keys.map((key) => [key, cells(key)]));
 }
-
-/** An exploration has no `Anomaly`. Its message lists what each transaction did, indented below the verdict. */
-export function listedStory(message: string): Story {
-  const [verdict = '', ...lines] = message.split('\n');
-  const end = lines.findIndex((line) => !line.startsWith(' '));
-  const told = lines.slice(0, end < 0 ? undefined : end).slice(0, STEPS_MAX - 1);
-  return { actors: [], steps: [...told.map((line) => ({ say: line.trim() })), { say: verdict, isBroken: true }] };
-}

@@ -24,7 +24,7 @@ export interface Episode {
 }
 
 export interface IndexedEvent extends ReportEvent {
-  /** The position in the run. A `change` note has that of the event before it. */
+  /** The position in the run. */
   readonly index: number;
 }
 
@@ -44,9 +44,7 @@ const WAITS: ReadonlySet<string> = new Set(['get', 'next', 'write', 'file', 'sta
 /** Groups the events of a run into episodes, in the order of their causes. */
 export function episodesIn(events: readonly ReportEvent[]): readonly Episode[] {
   const grouping = new Grouping();
-  let index = -1;
-  for (const event of events) {
-    if (event.kind !== 'change') index++;
+  for (const [index, event] of events.entries()) {
     const isOfSimulation = isSimulation(event.actor) && event.kind !== 'fault';
     if (!IGNORED.has(event.kind) && !isOfSimulation) grouping.add({ ...event, index });
   }

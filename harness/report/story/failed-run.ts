@@ -1,7 +1,6 @@
 import type { FailureReport } from '#harness/report/report-data';
+import type { Failure } from '#harness/verdict/verdict';
 
-/** What a story is derived from. */
-export type FailedRun = Pick<
-  FailureReport,
-  'verdict' | 'property' | 'message' | 'events' | 'faults' | 'illegalOperations' | 'anomaly'
->;
+/** What a story is derived from. The message is only displayed, as the last step. */
+export type FailedRun = Pick<Failure, 'subject'> &
+  Pick<FailureReport, 'verdict' | 'property' | 'message' | 'events' | 'faults' | 'illegalOperations' | 'anomaly'>;

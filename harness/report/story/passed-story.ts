@@ -15,7 +15,7 @@ import { findWitness } from './witness';
 
 /** @returns `undefined` if the run has nothing to show, because the test only called functions that leave no trace */
 export function passedStory(trace: readonly TraceEvent[]): Story | undefined {
-  const part = failingPart(trace.filter(({ kind }) => kind !== 'change'));
+  const part = failingPart(trace);
   const events = part.isScripted ? withoutIdle(reportEvents(part.events)) : reportEvents(part.events);
   const episodes = episodesIn(events);
   const read = chooseRead(episodes);
@@ -24,9 +24,10 @@ export function passedStory(trace: readonly TraceEvent[]): Story | undefined {
   if (moment === undefined) return undefined;
   const run: FailedRun = {
     verdict: 'violation',
-    // The property and the message only select the keys and the fields of the state that the steps show.
+    // The property and the subject only select the key and the fields of the state that the steps show.
     property: moment.changes.has('role') ? 'election safety' : 'durability',
-    message: `${moment.actor}: ${inputText(moment)}`,
+    subject: { actors: [moment.actor], key: literalsIn(inputText(moment))[0] },
+    message: '',
     events: events.slice(0, endIndex(moment) + 1),
     faults: [],
     illegalOperations: [],

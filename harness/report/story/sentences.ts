@@ -6,8 +6,9 @@ import { type Episode, type IndexedEvent, eventsOfKind, inputText } from './epis
 import { plainPut, plainRequest } from './plain-keys';
 import { type Subject, capitalized, isField, namesKey } from './subject';
 
-/** The maximum number of characters of a quotation from the trace. */
+/** The maximum numbers of characters of a list that is quoted from the trace, and of a single item. */
 const QUOTED_MAX = 56;
+const ITEM_MAX = 80;
 const EFFECTS_MAX = 2;
 
 /** @param ticks the number of ticks that the actor has had since the previous step */
@@ -26,7 +27,7 @@ export function sentenceFor(episode: Episode, subject: Subject, ticks: number): 
     }
     case 'unprompted': {
       const write = ownWrite(episode, subject);
-      const isOnlyWrite = episode.changes.size + eventsOfKind(episode, 'send', 'attempt', 'broken').length === 0;
+      const isOnlyWrite = episode.changes.size + eventsOfKind(episode, 'send', 'attempt').length === 0;
       if (write !== undefined && isOnlyWrite)
         return joined(`${actor} has ${quotedBatch(write, subject)} on its disk`, []);
       return joined(actor, effects.length === 0 ? ['writes to its disk'] : effects, ' ');
@@ -57,7 +58,9 @@ function tellRequest(episode: Episode, subject: Subject): string {
   const { outcome, result } = answer?.data ?? {};
   const call = `${episode.actor} calls ${quotedRequest(episode, subject)}`;
   const response = eventsOfKind(episode, 'send').findLast(({ data }) => data['to'] === episode.actor);
-  if (answer === undefined && response === undefined) return joined(call, ['waits']);
+  const proposal = episode.changes.get('proposals')?.match(/\d+@\d+$/)?.[0];
+  if (answer === undefined && response === undefined)
+    return joined(call, [proposal === undefined ? 'waits' : `waits as proposal ${proposal}`]);
   if (answer === undefined) return joined(call, [`${response!.actor} answers ${quoted(labelFor(response!))}`]);
   if (outcome === 'unknown') return joined(call, ['gets no answer']);
   const got = `gets ${quoted(withoutValueLabel(String(result || outcome)), subject.key)}`;
@@ -79,11 +82,17 @@ export function withoutValueLabel(result: string): string {
   return result.replace(/^value /, '');
 }
 
-/** The last write of the key in an episode. */
-export function ownWrite(episode: Episode, { key }: Subject): IndexedEvent | undefined {
-  return eventsOfKind(episode, 'write').findLast(
-    ({ data }) => key === undefined || namesKey(String(data['operations']), key),
-  );
+/** The write of an episode that the check rejects, or else the last one of the key, or else the last one. */
+export function ownWrite(episode: Episode, { key, write, fields }: Subject): IndexedEvent | undefined {
+  const writes = eventsOfKind(episode, 'write');
+  const ofKey = writes.filter(({ data }) => key === undefined || namesKey(String(data['operations']), key));
+  // A store writes Raft's state before it applies entries.
+  return writes.find(({ index }) => index === write) ?? ofKey.at(fields[0] === 'raftState' ? 0 : -1);
+}
+
+/** Whether a description of operations has the entry at this index. */
+export function namesEntry(text: string, index: number | undefined): boolean {
+  return text.includes(`entry ${index}@`);
 }
 
 /** The test's description of a message that it gives to a node. */
@@ -106,6 +115,10 @@ function tellCall(episode: Episode, subject: Subject, effects: readonly string[]
       effects.length === 0 ? ['does nothing'] : effects,
       ' ',
     );
+  const calls = eventsOfKind(episode, 'call');
+  const { input } = (calls.find((call) => subject.actors.includes(call.actor)) ?? calls[0]!).data;
+  if (input !== undefined)
+    return joined(`${quoted(what)} gets ${quoted(input, undefined, 2 * QUOTED_MAX)}`, effects.slice(0, 1));
   const called = quoted(what, undefined, effects.length > 1 ? QUOTED_MAX : 2 * QUOTED_MAX);
   return joined(`the test calls ${called}${actor.startsWith('node') ? ` of ${actor}` : ''}`, effects, ', which ');
 }
@@ -120,19 +133,14 @@ function tellCrash({ actor, events }: Episode): string {
 
 /** The effects of an episode as predicates, the most relevant first. */
 function effectsIn(episode: Episode, subject: Subject): readonly string[] {
-  const [broken] = eventsOfKind(episode, 'broken');
   const byDeed = {
     change: tellChanges(episode, subject),
     message: tellMessage(episode, subject),
     write: tellWrite(episode, subject),
     answer: tellResults(episode, subject),
-    read: [],
   };
   const deeds = new Set([...subject.deeds, 'answer', 'message', 'change', 'write'] as const);
-  return [
-    ...(broken === undefined ? [] : [`breaks an invariant: ${String(broken.data['what']).replace(/\.$/, '')}`]),
-    ...[...deeds].flatMap((deed) => byDeed[deed].slice(0, 1)),
-  ];
+  return [...deeds].flatMap((deed) => byDeed[deed].slice(0, 1));
 }
 
 function tellChanges(episode: Episode, { fields }: Subject): readonly string[] {
@@ -181,8 +189,9 @@ function tellWrite(episode: Episode, subject: Subject): readonly string[] {
  */
 const PREDICATE = /^(returns|throws(?! RunFailed)|answers|sends|adds to the batch):? (.+)$/s;
 
-function tellResults(episode: Episode, { key }: Subject): readonly string[] {
+function tellResults(episode: Episode, { key, call }: Subject): readonly string[] {
   return eventsOfKind(episode, 'result')
+    .filter(({ data: { name = call } }) => call === undefined || name === call)
     .flatMap(({ data }) => {
       const [, verb, object] = PREDICATE.exec(String(data['what'])) ?? [];
       return verb === undefined
@@ -207,8 +216,8 @@ function quotedMessage({ data: { type, summary = '' } }: IndexedEvent, subject: 
 }
 
 /** The term of a message is left out unless the violation is about terms. */
-function quotedContent(type: string, content: string, { fields, verdict }: Subject): string {
-  const needsTerm = fields.includes('term') || /\bterm\b/.test(verdict);
+function quotedContent(type: string, content: string, { fields, rejects }: Subject): string {
+  const needsTerm = fields.includes('term') || rejects === 'message';
   const rest = needsTerm ? content : content.replace(/^term \d+(: | |$)/, '');
   return quoted(rest === '' ? type : `${type}${needsTerm ? ',' : ':'} ${rest}`);
 }
@@ -218,15 +227,19 @@ export function labelFor({ data: { type, summary = '' } }: IndexedEvent): string
   return shortLabel({ type: String(type), summary: String(summary) });
 }
 
-function quotedBatch({ data }: IndexedEvent, { key }: Subject): string {
-  return quoted(data['operations'] || 'nothing', key);
+function quotedBatch({ data }: IndexedEvent, { key, index }: Subject): string {
+  const operations = String(data['operations'] || 'nothing');
+  const ofEntry = operations.split('; ').filter((operation) => namesEntry(operation, index));
+  return quoted(operations.length > QUOTED_MAX && ofEntry.length > 0 ? ofEntry.join('; ') : operations, key);
 }
 
-/** Quotes a text of the trace. Of a long list, the items that name `key` are kept. */
+/** Quotes a text of the trace. A long list keeps the items that name `key`, and is cut after a whole item. */
 export function quoted(value: unknown, key?: string, length = QUOTED_MAX): string {
   const text = String(value).replaceAll('`', "'");
-  const items = text.split('; ').filter((item) => key !== undefined && namesKey(item, key));
-  return `\`${clipped(text.length > length && items.length > 0 ? items.join('; ') : text, length)}\``;
+  const ofKey = text.split('; ').filter((item) => key !== undefined && namesKey(item, key));
+  const shown = text.length > length && ofKey.length > 0 ? ofKey.join('; ') : text;
+  const end = shown.length > length ? Math.max(shown.lastIndexOf('; ', length), shown.indexOf('; ')) : -1;
+  return `\`${clipped(end > 0 ? `${shown.slice(0, end)}; …` : shown, Math.max(length + '; …'.length, ITEM_MAX))}\``;
 }
 
 export function clipped(text: string, length: number): string {

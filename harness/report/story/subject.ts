@@ -1,20 +1,14 @@
+import type { CheckSubject } from '#harness/verdict/subject';
+
 import type { FailedRun } from './failed-run';
 import { type Topic, topicFor } from './topics';
 
-/** What a violation is about. */
-export interface Subject extends Topic {
-  /** The sentence of the message that says what is wrong. */
-  readonly verdict: string;
-  /** The sentences before `verdict`, which describe the situation. */
-  readonly situation: readonly string[];
-  /** The actors that the message names. */
+/** What a violation is about: the subject of the failed check, completed with the topic of its property. */
+export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
+  /** Only those that take part in the run. */
   readonly actors: readonly string[];
-  /** The keys and values that the message names, as `printBytes` prints them. */
-  readonly literals: ReadonlySet<string>;
-  /** The first of `literals` that the run uses as a key. */
-  readonly key: string | undefined;
-  /** The fields that the verdict names, and then those of the property's topic. */
-  readonly fields: readonly string[];
+  /** The position in the run of the write that the check rejects. */
+  readonly write: number | undefined;
   /** The prefix of the keys of all requests in the story, which it leaves out: `write/`, or empty for the default. */
   readonly family?: string | undefined;
 }
@@ -22,36 +16,36 @@ export interface Subject extends Topic {
 /** A key or value, as `printBytes` prints it. */
 export const LITERAL = /(?:"(?:[^"\\]|\\.)*"|0x[\da-f]*)(?:… \(\d+ bytes\))?/g;
 
-/** The words by which messages refer to the fields of Raft's state. */
-const FIELD_WORDS: readonly (readonly [string, RegExp])[] = [
-  ['commit', /\bcommit index\b/],
-  ['applied', /\bapplied \d/],
-  ['stable', /\bstable\b/],
-  ['vote', /\bvote \d/],
-  ['leader', /\b[Ee]xpected leader \d/],
-  ['members', /\bmembers\b/],
-];
-
-export function subjectIn({ property, message, events }: FailedRun): Subject {
+export function subjectIn({ property, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
   const topic = topicFor(property);
-  const { situation, verdict } = splitMessage(message);
+  const { region, rejects, call, fields = [] } = subject;
   const present = new Set(events.map(({ actor }) => actor));
-  // Later lines list the whole state, and so name everything.
-  const head = `${message.split('\n', 1)[0]!} ${verdict}`;
-  const named = head.toLowerCase().match(/\b[a-z]+ \d+\b/g) ?? [];
-  const literals = new Set([...literalsIn(differenceIn(message)), ...literalsIn(head)]);
-  const touched = events.map(({ data }) => `${data['operations'] ?? ''} ${data['record'] ?? ''} ${data['what'] ?? ''}`);
+  const called = events.findLast(({ data }) => call !== undefined && data['name'] === call);
+  // A fake peer is an actor that is named after its region.
+  const named = [...(subject.actors ?? []), `region ${region}`, called?.actor ?? ''];
+  const actors = named.filter((actor) => present.has(actor));
+  const request = events.findLast(({ kind, actor, data }) =>
+    rejects === 'answer'
+      ? kind === 'invoke' || kind === 'call'
+      : kind === 'invoke' && actor === illegal?.actor && data['operation'] === illegal.operation,
+  );
   return {
     ...topic,
-    verdict,
-    situation,
-    actors: [...new Set(named)].filter((actor) => present.has(actor)),
-    literals,
-    key: [...literals].find((literal) => touched.some((text) => namesKey(text, literal))),
-    fields: [
-      ...new Set([...FIELD_WORDS.filter(([, word]) => word.test(verdict)).map(([field]) => field), ...topic.fields]),
-    ],
+    ...subject,
+    actors,
+    key: subject.key ?? literalsIn(String(request?.data['what'] ?? ''))[0],
+    write: rejects === 'write' ? lastCompletedWrite(events, actors) : undefined,
+    fields: [...new Set([...fields, ...topic.fields])],
+    ...(call !== undefined && { deeds: ['answer'] }),
+    ...(rejects === 'write' && { deeds: ['write'] }),
   };
+}
+
+function lastCompletedWrite(events: FailedRun['events'], actors: readonly string[]): number {
+  const end = events.findLast(({ kind, actor }) => kind === 'written' && actors.includes(actor));
+  return events.findLastIndex(
+    ({ kind, actor, data }) => kind === 'write' && actor === end?.actor && data['number'] === end.data['number'],
+  );
 }
 
 export function literalsIn(text: string): readonly string[] {
@@ -64,31 +58,9 @@ export function namesKey(text: string, key: string): boolean {
   return [...text.matchAll(LITERAL)].some(({ 0: literal, index }) => literal === key && text[index - 1] !== '=');
 }
 
-/** Whether a field of a `state`, `status` or `change` event is `field`. */
+/** Whether a field of a `state` or `status` event is `field`. */
 export function isField(name: string, field: string): boolean {
   return field === 'progress' ? /^(progress|node|store) \d/.test(name) : name === field;
-}
-
-/** The first line of a comparison of two disks that says how they differ. Empty if the message has none. */
-function differenceIn(message: string): string {
-  return /^\s+((?:expected, and missing|found, and not expected): .*)$/m.exec(message)?.[1] ?? '';
-}
-
-/**
- * A message describes the situation, and then what was expected and found. The verdict of a message of another form is
- * its first sentence.
- */
-function splitMessage(message: string): Pick<Subject, 'situation' | 'verdict'> {
-  const difference = differenceIn(message);
-  if (difference !== '') return { situation: [], verdict: `On the disk, ${difference}.` };
-  const text = message.replace(/\n\s+at .*/g, '').replace(/\s*\n\s+/g, ' ');
-  const sentences = text.split(/(?<=\.)\s+(?=[A-Z(])|\n/);
-  const expected = Math.max(
-    0,
-    sentences.findIndex((sentence) => /\bexpected\b/i.test(sentence)),
-  );
-  const found = /^Found\b/.test(sentences[expected + 1] ?? '') ? 2 : 1;
-  return { situation: sentences.slice(0, expected), verdict: sentences.slice(expected, expected + found).join(' ') };
 }
 
 export function capitalized(text: string): string {

@@ -16,7 +16,7 @@ import type { FailedRun } from './failed-run';
 import { onlyFamily, plainRequest } from './plain-keys';
 import { chosenMessage, clipped, fakeMessageIn, labelFor, sentenceFor, withoutValueLabel } from './sentences';
 import { type Subject, capitalized } from './subject';
-import type { Witness } from './witness';
+import { type Witness, isPartition } from './witness';
 import { type WrongAnswer, wrongAnswerIn } from './wrong-answer';
 
 const LABEL_MAX = 28;
@@ -42,18 +42,17 @@ export function tellStory(run: FailedRun, about: Subject, witness: Witness, all:
   const told = witness.episodes.map((episode, i) =>
     draft(episode, subject, ticksBetween(witness.episodes[i - 1], episode, all)),
   );
-  const faults = networkFaults(run, subject, witness).slice(0, STEPS_MAX - 1 - told.length);
+  const faults = partitionSteps(run, subject, witness).slice(0, STEPS_MAX - 1 - told.length);
   const last = run.events.length - 1;
   const until = run.illegalOperations.length > 0 && witness.culprit !== undefined ? endIndex(witness.culprit) : last;
-  // If the trace has no episode, the test has only called a function, and its message says with what.
-  const situation = told.length > 0 ? [] : subject.situation.slice(1 - STEPS_MAX);
   const steps = [...told, ...faults].sort((left, right) => left.until - right.until);
-  const wrong = steps.at(-1)?.episode === witness.culprit ? wrongAnswerIn(run, subject, witness) : undefined;
-  const verdict = { say: clipped(subject.verdict, SENTENCE_MAX), isBroken: true, event: Math.max(0, until), until };
-  const drafts: Draft[] = [
-    ...situation.map((say) => ({ say: clipped(say, SENTENCE_MAX), until })),
-    ...(wrong === undefined ? [...steps, verdict] : steps.with(-1, asViolation(steps.at(-1)!, wrong))),
-  ];
+  const endsWithCulprit = witness.culprit !== undefined && steps.at(-1)?.episode === witness.culprit;
+  const wrong = endsWithCulprit ? wrongAnswerIn(subject, witness.episodes) : undefined;
+  const say = clipped(wrong?.say ?? withoutDetails(run.message), SENTENCE_MAX);
+  const drafts: Draft[] =
+    wrong !== undefined || (endsWithCulprit && run.illegalOperations.length > 0)
+      ? steps.with(-1, asViolation(steps.at(-1)!, say))
+      : [...steps, { say, isBroken: true, event: Math.max(0, until), until }];
   const names = castFor(subject, witness, drafts);
   const [before, ...after] = statesAt(
     [(witness.episodes[0]?.events[0]!.index ?? last) - 1, ...drafts.map((each) => each.until)],
@@ -62,7 +61,7 @@ export function tellStory(run: FailedRun, about: Subject, witness: Witness, all:
     subject,
     witness,
   );
-  after[after.length - 1] = withWrongAnswer(after.at(-1)!, run, subject, witness, wrong);
+  after[after.length - 1] = withWrongAnswer(after.at(-1)!, run, witness, wrong);
   const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
   return {
     story: {
@@ -82,12 +81,17 @@ export function tellStory(run: FailedRun, about: Subject, witness: Witness, all:
   };
 }
 
+/** A message in one line. Its details are indented, and are too long for a step. */
+function withoutDetails(message: string): string {
+  return message.replace(/\n\s.*/s, ' …').replaceAll('\n', ' ');
+}
+
 /** The step of a request whose answer is the violation. */
-function asViolation(request: Draft, { say }: WrongAnswer): Draft {
+function asViolation(request: Draft, say: string): Draft {
   const messages = (request.messages ?? []).map((message): StoryMessage =>
     message.to === request.episode!.actor ? { ...message, is: 'wrong' } : message,
   );
-  return { ...request, say: clipped(say, SENTENCE_MAX), messages, isBroken: true };
+  return { ...request, say, messages, isBroken: true };
 }
 
 /** If the first write of a key is not synced, the disk that it brings into the picture was the same before. */
@@ -153,8 +157,8 @@ function messagesIn(episode: Episode, subject: Subject): StoryMessage[] {
   ];
 }
 
-/** The faults of the network that hold during the witness. The trace has no event for their beginning. */
-function networkFaults({ faults, events }: FailedRun, subject: Subject, { episodes }: Witness): Draft[] {
+/** The last partition that holds during the witness, and its healing. The trace has no events for them. */
+function partitionSteps({ faults, events }: FailedRun, subject: Subject, { episodes }: Witness): Draft[] {
   const [first] = episodes;
   // A partition lists every client on its side. Those that the story does not mention would bury the stores.
   const mentioned = new Set([...subject.actors, ...episodes.map(({ actor }) => actor)]);
@@ -162,16 +166,20 @@ function networkFaults({ faults, events }: FailedRun, subject: Subject, { episod
     label
       .replace(/, (client \d+)/g, (item, name: string) => (mentioned.has(name) ? item : ''))
       .replace(/^(.*\d) (?=partitioned )/, (_, side: string) => `${side} ${side.includes(',') ? 'are' : 'is'} `);
-  const matters = ({ kind, toMicros }: ReportFault): boolean =>
-    /partition/.test(kind) && (toMicros ?? Infinity) > first!.events[0]!.at;
-  return (first === undefined ? [] : faults.filter(matters))
-    .flatMap(({ label, fromMicros }) => {
-      const event = events.findIndex(({ at }) => at >= fromMicros);
-      return event < 0
-        ? []
-        : [{ say: `${capitalized(shortened(label))}.`, fault: 'partition', event, until: event - 1 }];
-    })
-    .slice(-1);
+  if (first === undefined) return [];
+  const [start, end] = [first.events[0]!.at, events[endIndex(episodes.at(-1)!)]?.at ?? Infinity];
+  const healsAt = ({ fromMicros, toMicros }: ReportFault): number =>
+    Math.min(toMicros ?? Infinity, events.find(({ kind, at }) => kind === 'heal' && at >= fromMicros)?.at ?? Infinity);
+  const partition = faults.findLast((each) => isPartition(each) && each.fromMicros <= end && healsAt(each) > start);
+  const stepAt = (micros: number, say: string, fault: string): Draft[] => {
+    const event = events.findIndex(({ at }) => at >= micros);
+    return event < 0 || micros > end ? [] : [{ say, fault, event, until: event - 1 }];
+  };
+  if (partition === undefined) return [];
+  return [
+    ...stepAt(partition.fromMicros, `${capitalized(shortened(partition.label))}.`, 'partition'),
+    ...stepAt(healsAt(partition), 'The partition heals.', 'partition heals'),
+  ];
 }
 
 /** The actors of a story: first those that the violation is about, then those of the steps, the last step first. */
@@ -205,8 +213,11 @@ function statesAt(
   const options = {
     place: placeInBatches(subject.key, episodes),
     showsSync: property === 'durability' || episodes.some(({ cause }) => cause === 'crash'),
-    region: (culprit?.events ?? []).concat(events as IndexedEvent[]).find(({ data }) => data['region'] !== undefined)
-      ?.data['region'],
+    region:
+      subject.region ??
+      (culprit?.events ?? []).concat(events as IndexedEvent[]).find(({ data }) => data['region'] !== undefined)?.data[
+        'region'
+      ],
   };
   const actors = new Map(names.map((name) => [name, new ActorStates(name, subject, options)]));
   let next = 0;
@@ -226,18 +237,11 @@ function placeInBatches(key: string | undefined, episodes: readonly Episode[]): 
 }
 
 /** If the violation is the result of a request, marks that result in its client's box. */
-function withWrongAnswer(
-  states: States,
-  run: FailedRun,
-  { situation }: Subject,
-  { culprit }: Witness,
-  wrong: WrongAnswer | undefined,
-): States {
-  const isAboutResult =
-    wrong !== undefined || run.illegalOperations.length > 0 || /\breturned\b/.test(situation.at(-1) ?? '');
+function withWrongAnswer(states: States, run: FailedRun, { culprit }: Witness, wrong: WrongAnswer | undefined): States {
+  const isAboutResult = wrong !== undefined || run.illegalOperations.length > 0;
   if (culprit?.cause !== 'request' || !isAboutResult) return states;
   const [result] = states[culprit.actor]?.rows?.[''] ?? [];
-  const text = wrong?.expected === undefined ? result?.text : clipped(`expected ${wrong.expected}`, LABEL_MAX);
+  const text = wrong === undefined ? result?.text : clipped(`expected ${wrong.expected}`, LABEL_MAX);
   return text === undefined ? states : { ...states, [culprit.actor]: { rows: { '': [{ text, is: 'bad' }] } } };
 }
 

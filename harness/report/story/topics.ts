@@ -1,35 +1,31 @@
 import type { GradedProperty } from '#harness/verdict/property';
 
-/** What a property is about. It decides which events witness a violation, and which state and line a story shows. */
+/** What a property is about. It decides which events witness a violation, and which state a story shows. */
 export interface Topic {
   /** The fields of the state that matter, the most important first. `progress` stands for that of every follower. */
   readonly fields: readonly string[];
-  /** What the solution does that violates the property, the likeliest first. */
-  readonly deeds: readonly Deed[];
-  /** The types of the messages, or the names of the records on the disk, that matter. */
-  readonly about?: RegExp;
+  /** The effects that a step tells first. */
+  readonly deeds: readonly ('change' | 'message' | 'write' | 'answer')[];
+  /** Otherwise a story leaves out the heartbeats that change nothing. */
+  readonly isAboutHeartbeats?: boolean | undefined;
 }
 
-/** `change` is a change of the first of the topic's fields. */
-export type Deed = 'change' | 'message' | 'write' | 'read' | 'answer';
-
 const ELECTION: Topic = { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change'] };
-const VOTE: Topic = { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'], about: /vote response/ };
+const VOTE: Topic = { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'] };
 const TIMER: Topic = { fields: ['timer', 'role'], deeds: ['change'] };
 const LOG: Topic = { fields: ['log', 'commit'], deeds: ['change'] };
 const COMMIT: Topic = { fields: ['commit', 'log', 'progress'], deeds: ['change'] };
-const FLOW: Topic = { fields: ['progress', 'log'], deeds: ['message'], about: /^(append|heartbeat|snapshot)$/ };
+const FLOW: Topic = { fields: ['progress', 'log'], deeds: ['message'] };
+const HEARTBEATS: Topic = { ...FLOW, isAboutHeartbeats: true };
 const READY: Topic = { fields: ['stable', 'applied', 'log'], deeds: ['change'] };
 const MEMBERS: Topic = { fields: ['members', 'change', 'role', 'configuration'], deeds: ['change'] };
-const TRANSFER: Topic = { fields: ['transfer', 'role'], deeds: ['message', 'change'], about: /timeout now/ };
-const READS: Topic = { fields: ['reads', 'lease', 'commit'], deeds: ['change', 'answer'] };
-const PERSISTED: Topic = { fields: ['raftState', 'log'], deeds: ['write'], about: /raft state|entry/ };
-const SENT_EARLY: Topic = { fields: ['raftState', 'log'], deeds: ['message', 'write'], about: /./ };
+const TRANSFER: Topic = { fields: ['transfer', 'role'], deeds: ['message', 'change'] };
+const READS: Topic = { fields: ['reads', 'lease', 'commit'], deeds: ['change', 'answer'], isAboutHeartbeats: true };
+const PERSISTED: Topic = { fields: ['raftState', 'log'], deeds: ['write'] };
 const APPLIED: Topic = { fields: ['applyState', 'commit', 'log'], deeds: ['write'] };
 const ANSWERS: Topic = { fields: ['proposals', 'log', 'commit'], deeds: ['answer'] };
-const REGIONS: Topic = { fields: [], deeds: ['write'], about: /region$/ };
 const WRITTEN: Topic = { fields: [], deeds: ['write'] };
-const READ: Topic = { fields: [], deeds: ['read'] };
+const READ: Topic = { fields: [], deeds: [] };
 
 const PROPERTIES: readonly (readonly [Topic, readonly GradedProperty[]])[] = [
   [ELECTION, ['elections', 'elected leader', 'elected by a majority', 'election safety', 'terms', 'monotonic term']],
@@ -39,21 +35,21 @@ const PROPERTIES: readonly (readonly [Topic, readonly GradedProperty[]])[] = [
   [LOG, ['log', 'log window', 'log matching', 'leader append-only', 'leader completeness', 'entries from the leader']],
   [LOG, ['appends', 'proposals', 'receiving snapshots', 'stale snapshots']],
   [COMMIT, ['commit', 'quorum', 'monotonic commit index', 'state machine safety', 'commit through a removal']],
-  [FLOW, ['backtracking', 'pipelining', 'replication', 'messages', 'heartbeats', 'sending snapshots', 'catching up']],
+  [FLOW, ['backtracking', 'pipelining', 'replication', 'messages', 'sending snapshots', 'catching up']],
+  [HEARTBEATS, ['heartbeats']],
   [READY, ['ready', 'pending snapshot']],
   [MEMBERS, ['membership', 'new members', 'removed members', 'removed leader', 'campaigns of members', 'learners']],
   [MEMBERS, ['one change at a time', 'proposing a change', 'joint changes', 'changes of configurations']],
   [TRANSFER, ['leader transfer', 'end of a transfer', 'timeout now', 'transfers with PreVote']],
   [READS, ['answers to reads', 'confirmed reads', 'rounds of reads', 'leases', 'promises', 'leases and transfers']],
   [PERSISTED, ['log on disk', 'group commit', 'number of writes', 'installing a snapshot', 'write failed']],
-  [PERSISTED, ['persisted before sent']],
-  [SENT_EARLY, ['durable before sent']],
+  [PERSISTED, ['persisted before sent', 'durable before sent']],
   [APPLIED, ['applied state', 'compaction', 'log size']],
   [ANSWERS, ['one answer each', 'one entry each', 'complete answers', 'one reader per answer', 'not leader']],
   [ANSWERS, ['acknowledged before committed', 'durable before acknowledged', 'impossible commands', 'stale commands']],
   [ANSWERS, ['proposing a split', 'proposing a change of peers', 'leader of two peers', 'transfer command']],
   [WRITTEN, ['durability', 'atomicity', 'last put', 'delete', 'changes of a batch']],
-  [REGIONS, ['splitting', 'changing peers', 'early right half', 'removed right half', 'regions on disk']],
+  [WRITTEN, ['splitting', 'changing peers', 'early right half', 'removed right half', 'regions on disk']],
   [WRITTEN, ['records on disk', 'batch of a request', 'prewrite', 'commit of a transaction', 'all or nothing']],
   [WRITTEN, ['rollback', 'resolving locks', 'expired locks', 'needless writes']],
   [READ, ['scan', 'snapshot', 'ordered map', 'buffers', 'closed reader', 'visible version', 'newest record', 'locks']],

@@ -3,17 +3,27 @@
  * violation shows, and goes back to those that produced what the violation is about.
  */
 import { isClientActor } from '#harness/report/model/event-data';
+import type { OperationName, ReportFault } from '#harness/report/report-data';
 import { STEPS_MAX } from '#harness/story/story';
 
 import { type Episode, endIndex, eventsOfKind, inputText } from './episodes';
 import type { FailedRun } from './failed-run';
 import { type Subject, isField, literalsIn, namesKey } from './subject';
 
-/** The last step of a story is the verdict. */
-const EPISODES_MAX = STEPS_MAX - 1;
+/** The maximum number of episodes that prove the violation. */
+const EVIDENCE_MAX = 4;
 
 /** Further episodes are added as context only up to this number, because a short story is easier to read. */
-const WITH_CONTEXT = 4;
+const WITH_CONTEXT = 3;
+
+/** The last step of a story is the verdict. A partition and its healing take two more, without an episode. */
+function episodesMax({ faults }: FailedRun): number {
+  return STEPS_MAX - 1 - (faults.some(isPartition) ? 2 : 0);
+}
+
+export function isPartition({ kind }: ReportFault): boolean {
+  return kind.includes('partition');
+}
 
 /** A test may make a few calls at once, and then check their results. */
 const CHECKED_TOGETHER = 4;
@@ -48,27 +58,29 @@ export function findWitness(run: FailedRun, subject: Subject, all: readonly Epis
       if (episode !== undefined && chosen.size < limit && isWorthTelling(episode)) chosen.add(episode);
     }
   };
-  take(evidenceFor(search), EPISODES_MAX);
+  const room = episodesMax(run);
+  // One step stays free for a crash.
+  take(evidenceFor(search), Math.min(EVIDENCE_MAX, room - lastFaults(past).filter(Boolean).length));
   take(subject.key === undefined || chosen.size === 1 ? [lastInputs] : [], WITH_CONTEXT);
   const since = Math.min(...[...chosen].map(endIndex));
-  take(
-    [({ past: before }) => lastFaults(before.filter((each) => endIndex(each) > since)), faultsOfFiles],
-    EPISODES_MAX,
-  );
+  take([({ past: before }) => lastFaults(before.filter((each) => endIndex(each) > since)), faultsOfFiles], room);
   return { episodes: [...chosen].sort((left, right) => endIndex(left) - endIndex(right)), culprit };
 }
 
 function evidenceFor({ run, subject, culprit }: Search): readonly Rule[] {
-  if (run.verdict === 'stuck') return [brokenInvariant, waitingClients, lastElection, ({ past }) => lastFaults(past)];
-  if (run.illegalOperations.length > 0) return [brokenInvariant, namedRequests, writersOfRead];
-  if (subject.key !== undefined) return [brokenInvariant, lastWrites, concurrentRequests];
-  return [brokenInvariant, senders, lastChanges, ...(culprit.cause === 'request' ? [concurrentRequests] : [])];
+  if (run.verdict === 'stuck') return [waitingClients, ({ past }) => lastFaults(past), lastElection];
+  if (run.illegalOperations.length > 0) return [namedRequests, writersOfRead];
+  if (subject.key !== undefined) return [lastWrites, concurrentRequests];
+  if (subject.call !== undefined) return [namedCall];
+  if (subject.index !== undefined) return [changesOfEntry, newLeader];
+  const duringPartition = run.faults.some(isPartition) ? [newLeader] : [];
+  return [senders, ...duringPartition, lastChanges, ...(culprit.cause === 'request' ? [concurrentRequests] : [])];
 }
 
 /** Timers without an effect, and requests to a store that is down, would fill every story. */
 function isWorthTelling(episode: Episode): boolean {
   const { cause, events } = episode;
-  if (cause === 'unprompted') return events.some(({ kind }) => ['send', 'attempt', 'write', 'broken'].includes(kind));
+  if (cause === 'unprompted') return events.some(({ kind }) => ['send', 'attempt', 'write'].includes(kind));
   if (cause === 'request')
     return !eventsOfKind(episode, 'return').some(({ data }) => data['outcome'] === 'refused' && data['result'] === '');
   return true;
@@ -79,16 +91,15 @@ function findCulprit(
   subject: Subject,
   episodes: readonly Episode[],
 ): Episode | undefined {
-  const [illegal] = illegalOperations;
-  const named = episodes.find(
-    ({ actor, events: [first] }) => actor === illegal?.actor && first!.data['operation'] === illegal.operation,
-  );
-  if (named !== undefined) return named;
+  const named = episodes.find((each) => isRequest(each, illegalOperations[0]));
+  const rejected = episodes.find(({ events }) => events.some(({ index }) => index === subject.write));
+  if (named !== undefined || rejected !== undefined) return named ?? rejected;
   const acts = episodes.filter((each) => !isFault(each)).sort((left, right) => endIndex(left) - endIndex(right));
   if (verdict === 'crash') return acts.at(-1);
   // The checks of a simulation run after every event. A scripted test may run on before it looks.
   const isScripted = acts.some(({ cause }) => cause === 'call');
   const ofSubject = acts.filter((each) => subject.actors.length === 0 || takesPart(each, subject.actors));
+  if (subject.rejects === 'answer') return ofSubject.findLast(({ cause }) => cause === 'request' || cause === 'call');
   const withKey =
     subject.key === undefined
       ? undefined
@@ -104,15 +115,15 @@ function hasKey({ events }: Episode, key: string): boolean {
 }
 
 /** Whether an episode only keeps a node going, and has no part in the violation. */
-function isRoutine(episode: Episode, { fields, verdict }: Subject): boolean {
+function isRoutine(episode: Episode, { fields, isAboutHeartbeats }: Subject): boolean {
   const what = inputText(episode);
   // Every tick advances the timer of the election, and that of a transfer.
   const isTimer = (field: string): boolean =>
     field === 'timer' || (what === 'tick' && episode.changes.get(field)?.endsWith(' ticks') === true);
   const others = fields.filter((field) => !isTimer(field));
-  if (changesFields(episode, others) || eventsOfKind(episode, 'broken').length > 0) return false;
-  if (READY_CALL.test(what)) return !/ready|To (apply|persist)/i.test(verdict) && fields[0] !== 'stable';
-  const isHeartbeat = (text: string): boolean => text.startsWith('heartbeat') && !/heartbeat|respon/.test(verdict);
+  if (changesFields(episode, others)) return false;
+  if (READY_CALL.test(what)) return !fields.includes('stable');
+  const isHeartbeat = (text: string): boolean => text.startsWith('heartbeat') && isAboutHeartbeats !== true;
   const sends = eventsOfKind(episode, 'send', 'attempt').map(({ data }) => String(data['type']));
   return (what === 'tick' || isHeartbeat(what)) && sends.every(isHeartbeat);
 }
@@ -135,17 +146,39 @@ function changesFields(episode: Episode, fields: readonly string[]): boolean {
   return [...episode.changes.keys()].some((name) => fields.some((field) => isField(name, field)));
 }
 
-const brokenInvariant: Rule = ({ past }) => [past.findLast((each) => eventsOfKind(each, 'broken').length > 0)];
+/** The requests that the proof of the linearizability checker names. */
+const namedRequests: Rule = ({ past, subject: { requests = [] } }) =>
+  requests.map((request) => past.find((each) => isRequest(each, request)));
 
-/** The requests that the proof of the linearizability checker names: `put("x", "1") → ok by client 2`. */
-const namedRequests: Rule = ({ past, run }) =>
-  [...run.message.matchAll(/(\w+)\(([^)]*)\)[^(]*? by (client \d+)/g)].slice(1).map(([, verb, values, client]) =>
-    past.find((each) => {
-      const what = inputText(each);
-      const hasValues = literalsIn(values!).every((literal) => what.includes(literal));
-      return each.actor === client && what.startsWith(verb!) && hasValues;
-    }),
-  );
+function isRequest({ actor, events: [first] }: Episode, request: OperationName | undefined): boolean {
+  return actor === request?.actor && first!.data['operation'] === request.operation;
+}
+
+/** The call that the check names, and the episodes that have answered it. */
+const namedCall: Rule = ({ past, subject: { call } }) => {
+  const named = past.filter(({ events }) => events.some(({ data }) => data['name'] === call));
+  // An earlier part of the test may have a call of the same name.
+  return named.slice(0, named.findIndex(({ events }) => events[0]!.data['name'] === call) + 1);
+};
+
+/** The last two episodes that have put an entry at the index into the log, such as a proposal and its replacement. */
+const changesOfEntry: Rule = ({ past, culprit, subject: { index, actors, region } }) => {
+  const actor = actors[0] ?? culprit.actor;
+  const firsts = new Map<string, Episode>();
+  for (const episode of [culprit, ...past].reverse()) {
+    const notes = episode.events.filter((note) => note.actor === actor && (note.data['region'] ?? region) === region);
+    const entries = notes.flatMap(({ data }) => String(data['log']).match(/\d+@\d+/g) ?? []);
+    const entry = entries.findLast((each) => parseInt(each) === index);
+    if (entry !== undefined && !firsts.has(entry)) firsts.set(entry, episode);
+  }
+  return [...firsts.values()].slice(-2);
+};
+
+/** The last election, if it has replaced a leader. */
+const newLeader: Rule = ({ past }) => {
+  const elections = past.filter((each) => each.changes.get('role') === 'leader');
+  return elections.length > 1 ? [elections[0]] : [];
+};
 
 /** The requests that wrote the values which the culprit has read, and the last request that changed its key. */
 const writersOfRead: Rule = ({ past, culprit, subject: { key } }) => {
@@ -200,6 +233,7 @@ const lastInputs: Rule = ({ past, culprit, subject }) => {
   return past.filter((each) => {
     const isInput = each.cause === 'call' || (each.cause !== 'unprompted' && each.actor === culprit.actor);
     if (!isInput || isFault(each) || isRoutine(each, subject)) return false;
+    if (subject.call !== undefined && !takesPart(each, subject.actors)) return false;
     const shape = inputText(each).replace(/\d+/g, '');
     seen.set(shape, (seen.get(shape) ?? 0) + 1);
     return seen.get(shape)! <= 2;

@@ -1,73 +1,49 @@
+import type { LatchedStore } from '#cluster/transactions/latched-store';
 import { ChangeNotes, attempt } from '#harness/simulation/changes/change-notes';
+import { watchMethods, watchedCopy } from '#harness/simulation/changes/watch';
 import type { LineFields, MessageLines } from '#harness/trace/vocabulary';
+import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import type { newRaftState } from '#kit/raft/new-state';
 import type { RaftState } from '#kit/raft/state';
 import type { Message } from '#kit/wire/raft';
 
-import { type ChangeListener, GIVEN_MODULES, notingCalls } from './given-modules';
-import { RaftChanges } from './raft-changes';
-import { brokenInvariant, stateBefore } from './raft-invariants';
-
-/** Where the notes about a Raft node belong. */
-interface NodeHome {
-  readonly actor: string;
-  region?: number | undefined;
-}
-
 /**
- * Also watches the given code and the Raft nodes: it records their changes and the `broken` notes, and remembers the
- * lines behind messages that are sent later.
+ * Finds the lines behind Raft's messages and the batches of transactions, which the given code sends and writes later.
+ * It replaces two given modules with versions that report to it, and that otherwise behave as the originals do.
  */
-export class DatabaseChangeNotes extends ChangeNotes implements ChangeListener {
-  private readonly homes = new WeakMap<RaftState, NodeHome>();
+export class DatabaseChangeNotes extends ChangeNotes {
   /** The lines of messages by `messageKey`, because a host may send a copy of a message. */
   private readonly latestOrigins = new Map<string, LineFields>();
-  private isBroken = false;
 
   override replaceModule(actor: string, name: string, exports: object): object {
-    if (name.startsWith('#labs/')) return { __esModule: true, ...exports, ...notingCalls(exports, this, actor) };
-    const replace = GIVEN_MODULES.get(name);
-    if (replace === undefined) return exports;
-    return Object.freeze({ __esModule: true, ...exports, ...replace(exports as never, this, actor) });
+    const replaced = (by: object): object => Object.freeze({ __esModule: true, ...exports, ...by });
+    if (name === '#kit/raft/new-state') return replaced(this.watchingMessages(actor, exports as never));
+    if (name === '#cluster/transactions/latched-store') return replaced(this.watchingBatches(exports as never));
+    return exports;
+  }
+
+  private watchingMessages(store: string, given: { newRaftState: typeof newRaftState }): typeof given {
+    return { newRaftState: (config, storage) => this.watchMessages(store, given.newRaftState(config, storage)) };
   }
 
   /** Returns the state that a new Raft node must use instead of `fresh`. */
-  watchState(store: string, fresh: RaftState): RaftState {
-    // The node belongs to the latest object of a scripted test, if that is on the same store.
-    const home: NodeHome = { actor: this.subject.startsWith(`${store}, `) ? this.subject : store };
-    const { state } = new RaftChanges(fresh, {
-      changed: (...changes) => {
-        const lines = this.runningLine();
-        for (const [field, value] of changes) this.change(home.actor, field, value, home.region, lines);
-      },
-      queued: (messages) => attempt(() => this.queued(store, messages as Message[])),
-    });
-    this.homes.set(state, home);
+  private watchMessages(store: string, fresh: RaftState): RaftState {
+    const queued = (added: readonly unknown[]): void => attempt(() => this.queued(store, added as Message[]));
+    const follow = (messages: unknown): void => {
+      // The array can outlive its place in the state, as it does in a `Ready`.
+      watchMethods(messages, (added) => state.messages === messages && queued(added));
+      if (Array.isArray(messages)) queued(messages);
+    };
+    const state = watchedCopy(fresh, 'messages', follow);
+    follow(state.messages);
     return state;
-  }
-
-  /** Sets the region that the notes about a node name. */
-  setRegion(state: RaftState, region: number | undefined): void {
-    const home = this.homes.get(state);
-    if (home !== undefined) home.region = region;
-  }
-
-  /** Makes a call of a Raft node, and records the run's first broken invariant. A call that throws is not checked. */
-  checkAfter<Result>(state: RaftState, call: () => Result): Result {
-    const before = this.isBroken ? undefined : attempt(() => stateBefore(state));
-    const result = call();
-    const broken = before && attempt(() => brokenInvariant(state, before));
-    if (broken === undefined || this.isBroken) return result;
-    this.isBroken = true;
-    const { actor, region } = this.homes.get(state)!;
-    this.simulation.note(actor, 'broken', () => ({ ...broken, ...(region && { region }) }));
-    return result;
   }
 
   private queued(store: string, messages: readonly Message[]): void {
     let lines: LineFields | undefined;
     for (const message of messages) {
       if (typeof message !== 'object' || this.origins.has(message)) continue;
-      lines ??= this.runningLine();
+      lines ??= this.simulation.runningLine();
       this.origins.set(message, lines);
       this.latestOrigins.set(messageKey(store, message), lines);
     }
@@ -75,7 +51,7 @@ export class DatabaseChangeNotes extends ChangeNotes implements ChangeListener {
 
   /** @param body a Raft message, an envelope or a piece of a snapshot that contains one, or any other message */
   override messageLines(actor: string, body: unknown): MessageLines {
-    const running = this.runningLine();
+    const running = this.simulation.runningLine();
     const origin = this.latestOrigins.size === 0 ? undefined : attempt(() => this.origin(actor, body as Message));
     if (origin === undefined) return running;
     return running.line === undefined ? origin : { ...origin, sentLine: running.line, sentBy: running.by };
@@ -84,6 +60,26 @@ export class DatabaseChangeNotes extends ChangeNotes implements ChangeListener {
   private origin(actor: string, body: Message | { readonly message: Message }): LineFields | undefined {
     if ('message' in body) return this.origin(actor, body.message);
     return this.origins.get(body) ?? this.latestOrigins.get(messageKey(actor, body));
+  }
+
+  /** The write of a transaction's batch gets the line that has asked for the transaction. */
+  private watchingBatches(given: { LatchedStore: typeof LatchedStore }): typeof given {
+    const { simulation, origins } = this;
+    const Watching = class LatchedStore extends given.LatchedStore {
+      override update<Response>(
+        startTimestamp: bigint,
+        keys: readonly Uint8Array[],
+        request: (transaction: MvccTransaction) => Promise<Response>,
+      ): Promise<Response> {
+        const asked = simulation.runningLine();
+        return super.update(startTimestamp, keys, (transaction) => {
+          origins.set(transaction.batch, asked);
+          return request(transaction);
+        });
+      }
+    };
+    Object.freeze(Watching.prototype);
+    return { LatchedStore: Watching };
   }
 }
 

@@ -1,3 +1,5 @@
+import type { CheckSubject } from '#harness/verdict/subject';
+import { compareFields } from '#harness/checkers/compare';
 import type { RaftStatus } from '#kit/raft/state';
 
 /** Describes a node's role: `2 follows 1 in term 3`. */
@@ -28,4 +30,11 @@ export function compareStatus(
   const text = (status: Partial<RaftStatus>): string =>
     fields.map((field) => `${field} ${String(status[field]) || 'none'}`).join(', ');
   return { expected: text(expected), found: text(found) };
+}
+
+/** The subject of a check that compares the status of a node. */
+export function aboutStatus(expected: Partial<RaftStatus>, found: RaftStatus): CheckSubject {
+  const comparison = compareFields(expected, found);
+  const fields = comparison.map(({ label }) => (label === 'lastIndex' ? 'log' : label));
+  return { actors: [`node ${found.id}`], fields, comparison };
 }

@@ -66,7 +66,7 @@ export abstract class RaftGroup<Member extends RaftMember> {
   /** One line per node that runs. */
   describe(): string {
     return this.statuses()
-      .map((status) => `  node ${describeStatus(status)}, members ${status.members.join(' ')}`)
+      .map((status) => `  node ${describeStatus(status)}, members ${status.members.join(' ') || 'none'}`)
       .join('\n');
   }
 }

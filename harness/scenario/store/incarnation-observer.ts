@@ -1,4 +1,3 @@
-import { DatabaseChangeNotes } from '#harness/scenario/database/database-change-notes';
 import type { ObservedPeer, StoreObserver } from '#cluster/store/store-observer';
 import type { EngineSnapshot } from '#kit/engine';
 import type { RaftStatus } from '#kit/raft/state';
@@ -40,8 +39,6 @@ export class IncarnationObserver implements StoreObserver {
   }
 
   private recordStatus(peer: ObservedPeer): void {
-    const { changes } = this.simulation;
-    if (changes instanceof DatabaseChangeNotes) changes.setRegion(peer.inspect(), this.nameRegion(peer).region);
     this.notes.show(() => ({ ...this.nameRegion(peer), ...describePeer(peer) }));
     const status = peer.raft.status();
     const before = this.recorded.get(peer.regionId);
@@ -83,7 +80,7 @@ export class IncarnationObserver implements StoreObserver {
       `store ${this.storeId} answers a read, entry ${index} of term ${term}. Expected a reader that no other ` +
       `answer has, found the reader that is already in the answer to entry ${before}. ` +
       'The receiver of an answer closes its reader.';
-    check(before === undefined, 'one reader per answer', message);
+    check(before === undefined, 'one reader per answer', message, () => ({ actors: [actorName(this.storeId)], index }));
     this.readers.set(reader, index);
   }
 }

@@ -4,6 +4,9 @@ import { messageName } from '#kit/raft/message';
 import type { LogState, RaftState } from '#kit/raft/state';
 import type { Proposal } from '#kit/store/store-peer';
 import { hasPeer, isInitialized } from '#kit/store/region';
+import { compareValues, printPlain } from '#harness/checkers/compare';
+import { actorName } from '#harness/simulation/address';
+import { withSubject } from '#harness/verdict/subject';
 import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
@@ -75,7 +78,10 @@ export class WatchedRegion {
 
   /** Checks the region's invariants. The simulation calls this after an event. */
   check(): void {
-    this.watcher.checkTouched();
+    withSubject(
+      () => ({ region: this.regionId }),
+      () => this.watcher.checkTouched(),
+    );
   }
 
   /**
@@ -148,6 +154,7 @@ export class WatchedRegion {
       replicas * 2 > members.length,
       isCommitted ? 'durable before acknowledged' : 'acknowledged before committed',
       message,
+      () => ({ actors: [actorName(store)], region: this.regionId, index, fields: ['log'] }),
     );
   }
 
@@ -190,7 +197,16 @@ function checkMembers(peer: ObservedPeer): void {
     members.length === region.peers.length && members.every((member) => hasPeer(region, member)),
     'membership',
     () =>
-      `Peer ${self.id} of region ${region.id} has the Raft members ${members.join(', ')}. ` +
+      `Peer ${self.id} of region ${region.id} has the Raft members ${printPlain(members)}. ` +
       `Expected those of its region: ${region.peers.map(({ id }) => id).join(', ')}.`,
+    () => ({
+      actors: [actorName(self.storeId)],
+      region: region.id,
+      comparison: compareValues(
+        region.peers.map(({ id }) => id),
+        members,
+        'members',
+      ),
+    }),
   );
 }

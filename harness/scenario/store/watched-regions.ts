@@ -8,6 +8,8 @@ import type { Proposal } from '#kit/store/store-peer';
 import type { Region } from '#kit/wire/meta';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
+import { actorName } from '#harness/simulation/address';
+import { withSubject } from '#harness/verdict/subject';
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import { basisOf, checkPersisted } from '#harness/checkers/raft/invariants/persisted-before-sent';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
@@ -143,7 +145,15 @@ export class WatchedRegions {
     this.checkRemoved(fromPeer?.id ?? 0, message.msgType);
     if (peer === undefined || peer.self.id !== message.from) return;
     const log = this.durable(regionId, peer.self.id);
-    checkPersisted(message, basisOf(message, peer.inspect()), this.map.changesRegions ? new LogAfterStart(log) : log);
+    withSubject(
+      () => ({ actors: [actorName(peer.self.storeId)], region: regionId, rejects: 'message' }),
+      () =>
+        checkPersisted(
+          message,
+          basisOf(message, peer.inspect()),
+          this.map.changesRegions ? new LogAfterStart(log) : log,
+        ),
+    );
   }
 
   /**

@@ -1,4 +1,4 @@
-/** Reports changes of objects, arrays, maps and sets in place. A watched value looks the same to a solution. */
+/** Reports changes of objects and arrays in place. A watched value looks the same to a solution. */
 
 /** The getters of watched fields. */
 const getters = new WeakSet<object>();
@@ -15,76 +15,55 @@ function isWatchedField({ get }: PropertyDescriptor): boolean {
   return get !== undefined && getters.has(get);
 }
 
-type Assigned = (name: string, value: unknown) => void;
-
 /**
- * Calls `assigned` after each assignment that changes one of these fields. Skips those that cannot be redefined.
- * @param names default: all fields
+ * Returns a copy of `fields` that calls `assigned` after each assignment to the field `name`. The solution must not
+ * have seen the object yet.
  */
-export function watchFields(target: unknown, assigned: Assigned, names?: readonly string[]): void {
-  if (!isObject(target)) return;
-  for (const name of names ?? Object.keys(target)) {
-    const field = Object.getOwnPropertyDescriptor(target, name);
-    if (field?.writable === true && field.configurable === true) defineWatched(target, name, field, assigned);
-  }
-}
-
-/** Like `watchFields`, for an object whose fields cannot be redefined. The solution must not have seen it yet. */
-export function watchedCopy<Fields extends object>(fields: Fields, assigned: Assigned): Fields {
-  const copy = {} as Fields;
-  for (const [name, field] of Object.entries(Object.getOwnPropertyDescriptors(fields)))
-    defineWatched(copy, name, field, assigned);
-  return Object.isExtensible(fields) ? copy : Object.preventExtensions(copy);
-}
-
-function defineWatched(target: object, name: string, field: PropertyDescriptor, assigned: Assigned): void {
+export function watchedCopy<Fields extends object>(
+  fields: Fields,
+  name: keyof Fields & string,
+  assigned: (value: unknown) => void,
+): Fields {
+  const descriptors: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(fields);
+  const field = descriptors[name]!;
   let value: unknown = field.value;
   const get = (): unknown => value;
   function set(this: object, next: unknown): void {
     // An object that inherits the field gets a field of its own, as with a data field.
-    if (this !== target) return void Object.defineProperty(this, name, { ...field, value: next, configurable: true });
-    const isSame = Object.is(value, next);
+    if (this !== copy) return void Object.defineProperty(this, name, { ...field, value: next, configurable: true });
     value = next;
-    if (!isSame) assigned(name, next);
+    assigned(next);
   }
   getters.add(get);
   hasWatched = true;
-  Object.defineProperty(target, name, { get, set, enumerable: field.enumerable, configurable: field.configurable });
+  const { enumerable, configurable } = field;
+  const copy = Object.defineProperties({} as Fields, {
+    ...descriptors,
+    [name]: { get, set, enumerable, configurable },
+  });
+  return Object.isExtensible(fields) ? copy : Object.preventExtensions(copy);
 }
 
-type Method = (this: unknown, ...args: unknown[]) => unknown;
-
-const ARRAY_METHODS = ['push', 'pop', 'shift', 'unshift', 'splice'];
-const COLLECTION_METHODS = ['set', 'add', 'delete', 'clear'];
+/** The methods that `watchMethods` has defined. */
+const methods = new WeakSet<object>();
 
 /**
- * Calls `called` after each call of a method that changes an array, a map or a set. An assignment to an element or to
- * `length` is not seen. A second call for the same collection replaces `called`.
+ * Calls `added` with the arguments of each call of a method that adds to an array. An assignment to an element is not
+ * seen. A second call for the same array replaces `added`.
  */
-export function watchMethods(target: unknown, called: (method: string, args: readonly unknown[]) => void): void {
-  if (!isObject(target) || !Object.isExtensible(target)) return;
-  const prototype: unknown = Object.getPrototypeOf(target);
-  if (prototype !== Array.prototype && prototype !== Map.prototype && prototype !== Set.prototype) return;
-  for (const name of Array.isArray(target) ? ARRAY_METHODS : COLLECTION_METHODS) {
-    const method = (prototype as Partial<Record<string, Method>>)[name];
-    if (method === undefined) continue;
-    const value: Method = function (...args) {
-      const before = size(target);
-      const result = method.apply(this, args);
-      if (size(target) !== before || name === 'set' || (name === 'splice' && args.length > 2)) called(name, args);
+export function watchMethods(target: unknown, added: (args: readonly unknown[]) => void): void {
+  if (!Array.isArray(target) || !Object.isExtensible(target) || Object.getPrototypeOf(target) !== Array.prototype)
+    return;
+  for (const name of ['push', 'unshift', 'splice'] as const) {
+    const value = function (this: unknown, ...args: unknown[]): unknown {
+      const result: unknown = Reflect.apply(Array.prototype[name], this, args);
+      added(args);
       return result;
     };
     Reflect.defineProperty(target, name, { value, writable: true, configurable: true, enumerable: false });
     methods.add(value);
     hasWatched = true;
   }
-}
-
-/** The methods that `watchMethods` has defined. */
-const methods = new WeakSet<object>();
-
-function size(collection: object): number {
-  return Array.isArray(collection) ? collection.length : (collection as ReadonlySet<unknown>).size;
 }
 
 /** The deepest level of objects that the console prints. */

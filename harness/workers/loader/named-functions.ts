@@ -1,4 +1,4 @@
-import { type AnyNode, parse } from 'acorn';
+import { type AnyNode, type Function as FunctionNode, parse } from 'acorn';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { childrenOf } from '#harness/workers/loader/syntax-tree';
@@ -8,6 +8,11 @@ export interface NamedFunction {
   readonly name: string;
   readonly start: CodePlace;
   readonly end: CodePlace;
+  /**
+   * Whether it only passes on what its caller has decided: its body is one statement, without a condition, an operator,
+   * `true`, `false` or a function.
+   */
+  readonly isHelper: boolean;
 }
 
 /**
@@ -18,11 +23,24 @@ export function namedFunctions(code: string): readonly NamedFunction[] {
   const found: NamedFunction[] = [];
   const visit = (node: AnyNode, parent: AnyNode | undefined): void => {
     const name = node.type.includes('Function') ? (definedName(node) ?? definedName(parent)) : undefined;
-    if (name !== undefined) found.push({ name, start: node.loc!.start, end: node.loc!.end });
+    if (name !== undefined) found.push({ name, start: node.loc!.start, end: node.loc!.end, isHelper: isHelper(node) });
     for (const child of childrenOf(node)) visit(child, node);
   };
   visit(parse(code, { ecmaVersion: 'latest', sourceType: 'script', locations: true }), undefined);
   return found;
+}
+
+function isHelper(node: AnyNode): boolean {
+  const { body } = node as FunctionNode;
+  const statements = body.type === 'BlockStatement' ? body.body : [body];
+  return statements.length === 1 && !decides(statements[0]!);
+}
+
+const DECIDING = /^(If|Switch|For|While|DoWhile|Try|Conditional|Logical|Binary|Unary)|Function/;
+
+function decides(node: AnyNode): boolean {
+  if (node.type === 'Literal') return typeof node.value === 'boolean';
+  return DECIDING.test(node.type) || childrenOf(node).some(decides);
 }
 
 function definedName(node: AnyNode | undefined): string | undefined {

@@ -25,22 +25,18 @@ export class SourceLines {
     return this.known.get(key);
   }
 
-  /** The first line of the function with this compiled text; `undefined` if the file does not define it. */
-  definition(text: string): SourceLine | undefined {
-    const offset = this.code.indexOf(text);
-    if (offset < 0) return undefined;
-    const lines = this.code.slice(0, offset).split('\n');
-    // A method's text begins with its name, but its function begins with the parameters.
-    return this.at({ line: lines.length, column: lines.at(-1)!.length + Math.max(0, text.search(/\(|=>/)) });
-  }
-
   private find(place: CodePlace): SourceLine | undefined {
     this.original ??= originalPlaces(this.code);
     const line = this.original(place)?.line;
     if (line === undefined) return undefined;
     this.functions ??= loadParser().namedFunctions(this.code);
     const around = this.functions.findLast(({ start, end }) => !isBefore(place, start) && isBefore(place, end));
-    return { file: showPath(this.file).split(sep).join('/'), line, by: around?.name ?? '' };
+    return {
+      file: showPath(this.file).split(sep).join('/'),
+      line,
+      by: around?.name ?? '',
+      isInHelper: around?.isHelper === true,
+    };
   }
 }
 

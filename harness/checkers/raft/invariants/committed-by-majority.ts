@@ -41,7 +41,9 @@ export class CommittedByMajority implements RaftInvariant {
       `Node ${node}, the leader of term ${leader.term}, moved its commit index to entry ${commit} of ` +
       `term ${term}.`;
     if (term !== leader.term)
-      throw violated('commit', SECTION, `${done} Expected an entry of its own term, ${leader.term}.`);
+      throw violated('commit', SECTION, `${done} Expected an entry of its own term, ${leader.term}.`, () => ({
+        index: commit,
+      }));
     for (const members of groupsOf(leader)) {
       const holders = this.holders(members, commit, term);
       if (holders.length * 2 > members.length) continue;
@@ -49,7 +51,7 @@ export class CommittedByMajority implements RaftInvariant {
         `${done} Expected a majority of the ${leader.groups === undefined ? 'members' : 'voters'}, ` +
         `${printNodes(members)}, to have this entry, found it in ${holders.length} of ${members.length} logs: ` +
         `${printNodes(holders)}.`;
-      throw violated('commit', SECTION, message);
+      throw violated('commit', SECTION, message, () => ({ index: commit }));
     }
   }
 

@@ -15,6 +15,7 @@ export class ElectionSafety implements RaftInvariant {
         'figure 3; section 5.2',
         `Expected at most one leader in term ${term}, found that node ${known} was its leader before, and that ` +
           `node ${node} is now.`,
+        () => ({ actors: [`node ${node}`, `node ${known}`] }),
       );
   }
 }

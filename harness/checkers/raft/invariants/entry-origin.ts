@@ -36,7 +36,7 @@ export class EntryOrigin implements RaftInvariant {
       `Node ${node}, a ${role} in term ${nodeTerm}, has a new entry ${index} of term ${term} in its log. Expected ` +
       `that only the leader of term ${term} creates entries of this term, found that no other node has ` +
       'had this entry.';
-    throw violated('entries from the leader', 'section 5.3', message);
+    throw violated('entries from the leader', 'section 5.3', message, () => ({ index }));
   }
 }
 

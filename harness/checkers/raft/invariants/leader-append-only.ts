@@ -10,7 +10,7 @@ export class LeaderAppendOnly implements RaftInvariant {
     const what = firstChanged > lastIndexOf(after) ? 'deleted' : 'overwrote';
     const leader = `Node ${after.node}, the leader of term ${after.term}`;
     const message = `${leader}, ${what} entry ${firstChanged} of its own log.`;
-    throw violated('leader append-only', 'figure 3; section 5.3', message);
+    throw violated('leader append-only', 'figure 3; section 5.3', message, () => ({ index: firstChanged }));
   }
 }
 
@@ -21,6 +21,6 @@ function checkAppended(leader: NodeView, first: number): void {
     const message =
       `Node ${leader.node}, the leader of term ${leader.term}, appended entry ${index} to its own log. ` +
       `Expected an entry of term ${leader.term}, found one of term ${term}.`;
-    throw violated('leader append-only', 'figure 3; section 5.3', message);
+    throw violated('leader append-only', 'figure 3; section 5.3', message, () => ({ index }));
   }
 }

@@ -37,7 +37,7 @@ export class LeaderCompleteness implements RaftInvariant {
         `Entry ${index} of term ${term} was committed in term ${inTerm}. Expected it in the log of node ` +
         `${leader.node}, the leader of term ${leader.term}, found ` +
         `${found === undefined ? 'no entry' : `an entry of term ${found}`}.`;
-      throw violated('leader completeness', 'figure 3; section 5.4', message);
+      throw violated('leader completeness', 'figure 3; section 5.4', message, () => ({ index }));
     });
   }
 

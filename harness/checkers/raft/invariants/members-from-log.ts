@@ -15,7 +15,7 @@ export class MembersFromLog implements RaftInvariant {
     if (after.applied === 0) return;
     const other = (this.known[after.applied] ??= after);
     if (other.members !== after.members && other.members.join() !== after.members.join())
-      throw differ('members', after, after.members.join(', '), other, printNodes(other.members));
+      throw differ('members', after, after.members.join(', ') || 'none', other, printNodes(other.members));
     if (other.groups !== after.groups && printGroups(other) !== printGroups(after))
       throw differ('voters', after, printGroups(after), other, printGroups(other));
   }

@@ -37,7 +37,7 @@ export class StateMachineSafety implements RaftInvariant {
     const message =
       `Node ${node} committed its entry ${index} of term ${entry.term}${printData(entry, other)}. Expected the ` +
       `entry that node ${other.node} had committed at this index, of term ${other.term}${printData(other, entry)}.`;
-    throw violated('state machine safety', 'figure 3; section 5.4.3', message);
+    throw violated('state machine safety', 'figure 3; section 5.4.3', message, () => ({ index }));
   }
 }
 
