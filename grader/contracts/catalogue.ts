@@ -1,3 +1,5 @@
+import { RAW_API } from './lab1/raw-api';
+import { STANDALONE_STORAGE } from './lab1/standalone-storage';
 import { PEER_STORAGE } from './lab2b/peer-storage';
 import { CHANGE_PEER } from './lab3b/change-peer';
 import { EPOCH } from './lab3b/epoch';
@@ -5,10 +7,21 @@ import { SPLIT } from './lab3b/split';
 import { TRANSFER_LEADER } from './lab3b/transfer-leader';
 import { BALANCE_REGION } from './lab3c/balance-region';
 import { REGION_HEARTBEAT } from './lab3c/region-heartbeat';
+import { MVCC } from './lab4a/mvcc';
+import { COMMIT } from './lab4b/commit';
+import { GET } from './lab4b/get';
+import { PREWRITE } from './lab4b/prewrite';
+import { BATCH_ROLLBACK } from './lab4c/batch-rollback';
+import { CHECK_TXN_STATUS } from './lab4c/check-txn-status';
+import { RESOLVE_LOCK } from './lab4c/resolve-lock';
+import { SCAN } from './lab4c/scan';
+import { SCANNER } from './lab4c/scanner';
 
 /** The `Contracts` of each file of the solution. */
 export const CONTRACTS: Readonly<Record<string, object>> = {
   // Lab 1.
+  'lab1/raw-api.ts': RAW_API,
+  'lab1/standalone-storage.ts': STANDALONE_STORAGE,
 
   // Lab 2: Raft.
 
@@ -24,4 +37,13 @@ export const CONTRACTS: Readonly<Record<string, object>> = {
   'lab3c/region-heartbeat.ts': REGION_HEARTBEAT,
 
   // Lab 4.
+  'lab4a/mvcc.ts': MVCC,
+  'lab4b/commit.ts': COMMIT,
+  'lab4b/get.ts': GET,
+  'lab4b/prewrite.ts': PREWRITE,
+  'lab4c/batch-rollback.ts': BATCH_ROLLBACK,
+  'lab4c/check-txn-status.ts': CHECK_TXN_STATUS,
+  'lab4c/resolve-lock.ts': RESOLVE_LOCK,
+  'lab4c/scan.ts': SCAN,
+  'lab4c/scanner.ts': SCANNER,
 };

@@ -24,6 +24,8 @@ export interface CheckedRun extends CheckedCalls {
 }
 
 type Members = Record<string, unknown>;
+type Class = new (...args: unknown[]) => object;
+type Wrap = (name: string, contract: unknown, original: unknown) => unknown;
 
 /** Runs tests on a solution whose calls are checked against the contracts. */
 export class CheckedSolution {
@@ -112,18 +114,31 @@ export class CheckedSolution {
 }
 
 /** Wraps what `instrument` cannot replace: the methods of classes, and functions that are exported from other files. */
-function wrapExports(
-  module: { exports: Members },
-  contracts: Members,
-  wrap: (name: string, contract: unknown, original: unknown) => unknown,
-): void {
+function wrapExports(module: { exports: Members }, contracts: Members, wrap: Wrap): void {
   for (const [name, contract] of Object.entries(contracts)) {
     const exported = module.exports[name];
     if (typeof exported !== 'function') continue;
-    const prototype = exported.prototype as Members;
-    for (const [method, ofMethod] of typeof contract === 'object' ? Object.entries(contract!) : [])
-      if (method in prototype) Reflect.set(prototype, method, wrap(`${name}.${method}`, ofMethod, prototype[method]));
-    const wrapped = wrap(name, contract, exported);
+    const wrapped =
+      typeof contract === 'object'
+        ? wrapClass(name, exported as Class, contract as Members, wrap)
+        : wrap(name, contract, exported);
     if (wrapped !== exported) module.exports = { __esModule: true, ...module.exports, [name]: wrapped };
   }
+}
+
+function wrapClass(name: string, original: Class, { construct, ...methods }: Members, wrap: Wrap): Class {
+  const wrapMethods = (owner: Members): Members => {
+    for (const [method, contract] of Object.entries(methods)) {
+      const wrapped = wrap(`${name}.${method}`, contract, owner[method]);
+      if (wrapped !== owner[method]) Reflect.set(owner, method, wrapped);
+    }
+    return owner;
+  };
+  wrapMethods(original.prototype as Members);
+  if (construct === undefined) return original;
+  // An instance can have methods of its own: fields whose values are arrow functions.
+  const create = wrap(`${name}.constructor`, construct, function (this: Class, ...args: unknown[]) {
+    return wrapMethods(Reflect.construct(original, args, this) as Members);
+  }) as (this: unknown, ...args: unknown[]) => object;
+  return new Proxy(original, { construct: (_, args, newTarget) => create.apply(newTarget, args) });
 }

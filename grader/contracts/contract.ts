@@ -17,10 +17,10 @@ export type Contract<Called> = Called extends (...args: infer Arguments) => infe
   ? (call: Call<Awaited<Result>>, ...args: Arguments) => void
   : never;
 
-/** The contracts of a module's functions, or of the methods of a class. */
+/** The contracts of a module's functions, or of the methods of a class. That of a constructor is named `construct`. */
 export type Contracts<Module> = {
-  readonly [Name in keyof Module]?: Module[Name] extends abstract new (...args: never) => infer Instance
-    ? Contracts<Instance>
+  readonly [Name in keyof Module]?: Module[Name] extends abstract new (...args: infer Arguments) => infer Instance
+    ? Contracts<Instance & { construct(...args: Arguments): Instance }>
     : Contract<Module[Name]>;
 };
 
@@ -28,6 +28,10 @@ export type Contracts<Module> = {
 export interface Ending<Result> {
   onReturn(check: (result: Result) => void): void;
   onThrow(check: (error: unknown) => void): void;
+  /** The function gets `standIn` instead of `argument`. See `Call.standIn`. */
+  replaceArgument<Argument>(argument: Argument, standIn: Argument): void;
+  /** The caller gets a stand-in instead of the result. A promise is never replaced. */
+  replaceResult(standInFor: (result: Result) => Result): void;
 }
 
 /** One call of a function of the solution. */
@@ -62,6 +66,14 @@ export interface Call<Result = unknown> extends Ending<Result> {
    * later call of that function, and its clauses blame this function.
    */
   follow<Returned extends object>(result: Returned, name: keyof Returned, contract: (later: Call) => void): void;
+  /**
+   * Returns an object that behaves like `target`, and runs a listener before each call of a method, whoever makes that
+   * call, and even after this call has ended. If concurrent calls share an object, each sees only its own use of it.
+   */
+  standIn<Target extends object>(
+    target: Target,
+    listeners: { readonly [Name in keyof Target]?: Listener<Target[Name]> },
+  ): Target;
 }
 
 export type Listener<Method> = Method extends (...args: infer Arguments) => infer Result

@@ -35,6 +35,8 @@ export class Monitor {
   readonly watches = new Map<unknown, Set<Watch>>();
   /** The innermost checked call on the current stack. */
   running: CheckedCall | undefined;
+  /** The place at which the solution has last read a member of an object. */
+  lastMember: (() => Place) | undefined;
 
   get isDone(): boolean {
     return this.clues.length > 0;
@@ -48,7 +50,7 @@ export class Monitor {
       this.attempt(() => checked.contract(call, ...args));
       this.running = call;
       try {
-        return call.run(() => original.apply(self, args));
+        return call.run(() => original.apply(self, call.replaced(args)));
       } finally {
         this.running = call.caller;
       }
@@ -60,6 +62,7 @@ export class Monitor {
 
   /** See `Hooks.member`. */
   member(target: unknown, place: () => Place): unknown {
+    this.lastMember = place;
     if (!this.watches.has(target)) return target;
     const get = (_: unknown, method: string): unknown => {
       const value: unknown = Reflect.get(target as object, method);
@@ -69,7 +72,7 @@ export class Monitor {
         // A method that was bound in one call can run in a later one.
         for (const watch of [...(this.watches.get(target) ?? [])])
           if (watch.method === method) this.attempt(() => watch.listen(effect, ...args));
-        return effect.run(() => value.apply(target, args));
+        return effect.run(() => value.apply(target, effect.replaced(args)));
       };
       return new Proxy(value, { apply });
     };
@@ -97,6 +100,8 @@ export class Monitor {
 class WatchedEnding implements Ending<unknown> {
   private readonly returned: ((result: unknown) => void)[] = [];
   private readonly thrown: ((error: unknown) => void)[] = [];
+  private standIns: Map<unknown, unknown> | undefined;
+  private standInFor: ((result: unknown) => unknown) | undefined;
 
   constructor(protected readonly monitor: Monitor) {}
 
@@ -106,6 +111,18 @@ class WatchedEnding implements Ending<unknown> {
 
   onThrow(check: (error: unknown) => void): void {
     this.thrown.push(check);
+  }
+
+  replaceArgument(argument: unknown, standIn: unknown): void {
+    (this.standIns ??= new Map()).set(argument, standIn);
+  }
+
+  replaceResult(standInFor: (result: unknown) => unknown): void {
+    this.standInFor = standInFor;
+  }
+
+  replaced(args: unknown[]): unknown[] {
+    return this.standIns === undefined ? args : args.map((argument) => this.standIns!.get(argument) ?? argument);
   }
 
   /** The checks of a promise run before the code that awaits it, because they are its first reaction. */
@@ -122,7 +139,10 @@ class WatchedEnding implements Ending<unknown> {
         (value) => this.end(this.returned, value),
         (error) => this.end(this.thrown, error),
       );
-    else this.end(this.returned, result);
+    else {
+      this.end(this.returned, result);
+      if (this.standInFor !== undefined && result) this.monitor.attempt(() => (result = this.standInFor!(result)));
+    }
     return result;
   }
 
@@ -200,6 +220,22 @@ class CheckedCall extends WatchedEnding implements Call {
       contract(later);
     };
     Reflect.set(result, name, this.monitor.checked({ ...this.checked, contract: withGiven }, original as AnyFunction));
+  }
+
+  standIn<Target extends object>(target: Target, listeners: object): Target {
+    const { monitor } = this;
+    const get = (_: unknown, method: string): unknown => {
+      const value: unknown = Reflect.get(target, method);
+      if (typeof value !== 'function') return value;
+      if (!Object.hasOwn(listeners, method)) return value.bind(target);
+      const place = monitor.lastMember ?? (() => this.checked.place());
+      return (...args: unknown[]) => {
+        const effect = new WatchedEffect(monitor, method, place);
+        monitor.attempt(() => Reflect.get(listeners, method)(effect, ...args));
+        return effect.run(() => value.apply(target, effect.replaced(args)));
+      };
+    };
+    return new Proxy<Target>({ ...target }, { get });
   }
 
   protected override end(checks: readonly ((value: unknown) => void)[], value: unknown): void {

@@ -31,7 +31,7 @@ export function describeErrors(errors: readonly KeyError[]): string {
 }
 
 /** Describes a conflict by its commit timestamp only: its other fields may have any value. */
-function describeError({ conflict, ...others }: KeyError): string {
+export function describeError({ conflict, ...others }: KeyError): string {
   if (conflict === undefined) return describeKeyError(others);
   const hasOthers = [others.locked, others.abort, others.retryable].some(Boolean);
   return (

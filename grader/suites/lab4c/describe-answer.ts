@@ -32,7 +32,7 @@ export function describeAnswer(name: RequestName, response: unknown): string {
 }
 
 /** Formats one result of a scan: `"a"="1"`, or `"b" is locked by transaction 5, primary key "a", TTL 3000 ms`. */
-function describePair({ key, value, error }: KvPair): string {
+export function describePair({ key, value, error }: KvPair): string {
   const pair = `${printBytes(key)}=${printBytes(value)}`;
   if (error === undefined) return pair;
   const isOfKey = error.locked !== undefined && printBytes(error.locked.key) === printBytes(key) && value.length === 0;

@@ -5,15 +5,24 @@
  * ordinary call through these layers, and the simulation's layer ends the call by throwing its data. So no layer
  * records an open reader.
  */
-import type { Engine } from '#kit/engine';
-import { MemTree } from '#kit/engines/mem-tree';
+import type { Engine, KeyRange } from '#kit/engine';
+import type { MemTree } from '#kit/engines/mem-tree';
 
 import { SimulatedDisk } from './disk';
 
 let isPeeking = false;
 
+/** All data in the snapshot behind a reader, and the range to which the layers limit the reader's iterators. */
+export class PeekedReader {
+  constructor(
+    readonly tree: MemTree,
+    readonly range: KeyRange = {},
+  ) {}
+}
+
 /** The simulation calls this before a call has any effect. */
-export function answerPeek(data: SimulatedDisk | MemTree): void {
+export function answerPeek(data: SimulatedDisk | PeekedReader): void {
+  // eslint-disable-next-line @typescript-eslint/only-throw-error
   if (isPeeking) throw data;
 }
 
@@ -25,8 +34,13 @@ export function peekDisk(engine: Pick<Engine, 'snapshot'>): SimulatedDisk | unde
 
 /** All data in the snapshot behind a reader; `undefined` if the snapshot is not simulated. */
 export function peekSnapshot(reader: { iterator(cf: 'default'): { close(): void } }): MemTree | undefined {
+  return peekReader(reader)?.tree;
+}
+
+/** `undefined` if the snapshot is not simulated. */
+export function peekReader(reader: { iterator(cf: 'default'): { close(): void } }): PeekedReader | undefined {
   const found = peek(() => reader.iterator('default'));
-  return found instanceof MemTree ? found : undefined;
+  return found instanceof PeekedReader ? found : undefined;
 }
 
 function peek(open: () => { close(): void }): unknown {

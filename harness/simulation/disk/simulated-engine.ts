@@ -6,7 +6,7 @@ import type { DiskTiming } from './disk-timing';
 import { describeThrown, stackOf } from '#harness/simulation/failure-from';
 import type { Incarnation } from '#harness/simulation/incarnation';
 import { ownBytes, ownRange, ownText } from '#harness/simulation/own-data';
-import { answerPeek } from './peek';
+import { PeekedReader, answerPeek } from './peek';
 import type { Diagnosis } from '#harness/verdict/cause';
 import { SimulatedBackend } from './simulated-backend';
 
@@ -120,7 +120,7 @@ function snapshotOf(
   return Object.freeze<EngineSnapshot>({
     get: (cf, key) => incarnation.call(() => snapshot.get(ownText(cf), ownBytes(key))),
     iterator: (cf, range) => {
-      answerPeek(tree);
+      answerPeek(new PeekedReader(tree, range));
       const iterator = iteratorOf(
         incarnation,
         incarnation.callNow(() => snapshot.iterator(ownText(cf), ownRange(range))),

@@ -1,0 +1,154 @@
+/** A raw request is compared with what its `Storage` gave it, so it is not blamed for a fault of the storage. */
+import type { Call, Clause, Contracts, Values } from '#grader/contracts/contract';
+import { equalValues } from '#grader/contracts/values';
+import { EMPTY_BYTES, compareBytes, copyBytes, printBytes } from '#kit/bytes';
+import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
+import type { KeyValue, WriteOperation } from '#kit/engine';
+import { MAX_KEY_BYTES } from '#kit/limits';
+import { nextUserKey } from '#kit/mvcc/keys';
+import type { Storage } from '#kit/storage';
+import type * as RawApi from '#labs/lab1/raw-api';
+
+import { type Iteration, ObservedStorage } from './observed-storage';
+import { copyOperation, refusalsOf, showOperation, showSlot } from './operations';
+
+const READS_KEY: Clause = {
+  broken: 'did not read the requested key from the storage',
+  hint: 'Which column family does the request mean, and which bytes does its key have at the moment of the call?',
+};
+
+const ANSWERS_VALUE: Clause = {
+  broken: 'did not answer with what the storage returned',
+  hint: 'What does a reader return for a missing key, and what for an empty value? Which fields tell the client?',
+};
+
+const WRITES_REQUEST: Clause = {
+  broken: 'did not give the storage the requested operation',
+  hint: 'Which column family does the request mean, and which bytes does it have at the moment of the call?',
+};
+
+const AWAITS_WRITE: Clause = {
+  broken: 'answered before the write of the storage had completed',
+  hint: 'What may a client assume once it has the response? From which moment on is that true?',
+};
+
+const ONE_READER: Clause = {
+  broken: 'read from more than one reader',
+  hint: 'Each reader is a snapshot of its own moment. What can be written between two of them?',
+};
+
+const READS_RANGE: Clause = {
+  broken: 'did not read all entries that it was asked for',
+  hint: 'In which column family and at which key does the scan begin? What are the only two reasons for it to end?',
+};
+
+const ANSWERS_ENTRIES: Clause = {
+  broken: 'did not answer with the first entries that the storage returned',
+  hint: 'Which of the entries of the iterator belong in the response, in which order, and how many at most?',
+};
+
+export const RAW_API: Contracts<typeof RawApi> = {
+  rawGet(call, storage, request) {
+    const slot = { cf: request.cf || DEFAULT_COLUMN_FAMILY, key: copyBytes(request.key) };
+    const given = (): string => describeRequest(request.cf, `the key ${printBytes(slot.key)}`);
+    const observed = new ObservedStorage(call, storage, { given, cf: slot.cf, afterError: { notFound: false } });
+    observed.onSuccess((response) => {
+      const read = observed.gets.findLast(({ cf, key }) => equalValues({ cf, key }, slot));
+      // An iterator can find one key, too.
+      if (read === undefined && observed.iterations.length > 0) return;
+      const other = observed.gets.at(-1);
+      const cannotExist = slot.key.length > MAX_KEY_BYTES && observed.hasOpenedReader;
+      const values = () => ({ read: [showSlot(slot), other && showSlot(other)] }) as const;
+      call.check(read !== undefined || cannotExist, READS_KEY, values, other?.effect);
+      const { value, notFound } = response;
+      call.expect(ANSWERS_VALUE, {
+        value: [read?.value ?? EMPTY_BYTES, value],
+        notFound: [read?.value === undefined, notFound],
+      });
+    });
+  },
+  rawPut(call, storage, { cf, key, value }) {
+    writes(call, storage, copyOperation({ type: 'put', cf, key, value }));
+  },
+  rawDelete(call, storage, { cf, key }) {
+    writes(call, storage, copyOperation({ type: 'delete', cf, key }));
+  },
+  rawScan(call, storage, { cf: named, startKey, limit }) {
+    const [cf, start] = [named || DEFAULT_COLUMN_FAMILY, copyBytes(startKey)];
+    const given = (): string => describeRequest(named, `the start key ${printBytes(start)} with the limit ${limit}`);
+    const observed = new ObservedStorage(call, storage, { given, cf, afterError: {} });
+    observed.onSuccess(({ kvs }) => {
+      const { iterations, gets } = observed;
+      const readers = new Set([...iterations, ...gets].map(({ reader }) => reader));
+      call.check(readers.size <= 1, ONE_READER, () => ({ readers: [1, readers.size] }));
+      if (iterations.some(({ range }) => range.isDescending)) return;
+      const { entries, isAll } = entriesFrom(iterations, cf, start);
+      const last = iterations.at(-1);
+      const values = (): Values => ({
+        'start of the iterator': [start, iterations[0] && (iterations[0].range.start ?? EMPTY_BYTES)],
+        ...(last?.range.end && { 'end of the iterator': [undefined, last.range.end] }),
+        'entries read from the start key on': [`${limit}, or all`, entries.length],
+      });
+      call.check(isAll || entries.length >= limit, READS_RANGE, values, last?.effect);
+      checkEntries(call, entries.slice(0, limit), kvs);
+    });
+  },
+};
+
+function describeRequest(cf: string, rest: string): string {
+  return `It got ${rest}, and ${cf === '' ? 'an empty `cf`' : `the column family "${cf}"`}.`;
+}
+
+function writes(call: Call<{ error: string }>, storage: Storage, requested: WriteOperation): void {
+  const operation = { ...requested, cf: requested.cf || DEFAULT_COLUMN_FAMILY };
+  const given = (): string => describeRequest(requested.cf, `the key ${printBytes(requested.key)}`);
+  const refusals = refusalsOf([operation]);
+  const observed = new ObservedStorage(call, storage, { given, cf: operation.cf, refusals, afterError: {} });
+  const values = (yours: readonly WriteOperation[]) =>
+    ({ batch: [showOperation(operation), yours.map(showOperation)] }) as const;
+  observed.onWrite = (effect, batch) => {
+    // Earlier operations on the same key have no effect.
+    const isOfKey = batch.every(({ cf, key }) => equalValues([cf, key], [operation.cf, operation.key]));
+    const holds = isOfKey && equalValues(batch.map(copyOperation).at(-1), operation);
+    call.check(holds || batch.length === 0, WRITES_REQUEST, () => values(batch), effect);
+  };
+  observed.onSuccess(() => {
+    const last = observed.writes.at(-1);
+    call.check(last !== undefined, WRITES_REQUEST, () => values([]));
+    call.expect(AWAITS_WRITE, { write: ['completed', last?.isDone ? 'completed' : 'in flight'] }, last?.effect);
+  });
+}
+
+/**
+ * The entries from `start` on that the iterators have returned without a gap.
+ * @returns `isAll` says whether they have reached the end of the column family
+ */
+function entriesFrom(
+  iterations: readonly Iteration[],
+  cf: string,
+  start: Uint8Array,
+): { entries: KeyValue[]; isAll: boolean } {
+  const entries: KeyValue[] = [];
+  let rest = start;
+  for (const { range, entries: returned, hasEnded } of iterations.filter((each) => each.cf === cf)) {
+    if (compareBytes(range.start ?? EMPTY_BYTES, rest) > 0) continue;
+    for (const entry of returned) {
+      if (compareBytes(entry.key, rest) < 0) continue;
+      entries.push(entry);
+      rest = nextUserKey(entry.key);
+    }
+    if (!hasEnded) continue;
+    if (range.end === undefined) return { entries, isAll: true };
+    if (compareBytes(range.end, rest) > 0) rest = range.end;
+  }
+  return { entries, isAll: false };
+}
+
+function checkEntries(call: Call, expected: readonly KeyValue[], yours: readonly KeyValue[]): void {
+  call.check(Array.isArray(yours), ANSWERS_ENTRIES, () => ({ kvs: ['a list', yours] }));
+  const fields = (entry: KeyValue | undefined): unknown => entry && { key: entry.key, value: entry.value };
+  const rows = Array.from({ length: Math.max(expected.length, yours.length) }, (_, i) => {
+    return [`kvs[${i}]`, [fields(expected[i]), fields(yours[i])]] as const;
+  });
+  call.expect(ANSWERS_ENTRIES, { ...Object.fromEntries(rows), 'kvs.length': [expected.length, yours.length] });
+}

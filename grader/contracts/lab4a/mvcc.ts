@@ -1,0 +1,155 @@
+import { blame } from '#grader/contracts/breach';
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { equalValues } from '#grader/contracts/values';
+import { printBytes } from '#kit/bytes';
+import type { WriteOperation } from '#kit/engine';
+import type { MemTree } from '#kit/engines/mem-tree';
+import { describeMvccKey } from '#kit/mvcc/describe-mvcc';
+import { lockKey, versionKey } from '#kit/mvcc/keys';
+import { decodeLock, encodeLock } from '#kit/mvcc/lock';
+import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import { type CommittedWrite, decodeWrite, encodeWrite } from '#kit/mvcc/write';
+import { printTimestamp } from '#kit/timestamp';
+import type * as Mvcc from '#labs/lab4a/mvcc';
+
+import { checkReads } from './observed-reads';
+import { describeKey, lockIn, recordsIn, showLock, showRecord, showRow, showWrite, valueIn } from './stored-keys';
+
+const RETURNS_LOCK: Clause = {
+  broken: 'did not return the lock that the snapshot has',
+  hint: 'Under which stored key does a lock lie? Does it matter who holds it, or what the batch contains?',
+};
+
+const RETURNS_VISIBLE: Clause = {
+  broken: 'did not return the visible version',
+  hint: 'Which records of the key are versions, which of those can this transaction see, and where is its value?',
+};
+
+const RETURNS_OWN: Clause = {
+  broken: "did not return the transaction's own record",
+  hint: "Which field of a record says whose it is? Where among the key's records can that of this transaction lie?",
+};
+
+const RETURNS_NEWEST: Clause = {
+  broken: 'did not return the newest record of the key',
+  hint: 'Which stored keys belong to this user key? May the kind or the timestamp of a record exclude it?',
+};
+
+const PASSES_ERRORS: Clause = {
+  broken: 'returned a result although a read failed',
+  hint: 'If the disk fails, what does the function know about the key? What will its caller conclude?',
+};
+
+const APPENDS_ONE: Clause = {
+  broken: 'did not append exactly one operation to the batch',
+  hint: "A batch takes effect in order. What must happen to its earlier operations, and where does this call's go?",
+};
+
+const WRITES_FORMAT: Clause = {
+  broken: 'added a wrong operation to the batch',
+  hint: 'Which column family, stored key and value does the table in "Records on disk" give for this function?',
+};
+
+export const MVCC: Contracts<typeof Mvcc> = {
+  getLock(call, transaction, key) {
+    returns(call, transaction, key, RETURNS_LOCK, (tree) => lockIn(tree, key), showLock);
+  },
+  getValue(call, transaction, key) {
+    const visible = (tree: MemTree): Uint8Array | undefined => valueIn(tree, key, transaction.startTimestamp);
+    returns(call, transaction, key, RETURNS_VISIBLE, visible, printBytes);
+  },
+  currentWrite(call, transaction, key) {
+    const own = (tree: MemTree): CommittedWrite | undefined =>
+      recordsIn(tree, key).find(({ startTimestamp }) => startTimestamp === transaction.startTimestamp);
+    returns(call, transaction, key, RETURNS_OWN, own, showRecord);
+  },
+  mostRecentWrite(call, transaction, key) {
+    returns(call, transaction, key, RETURNS_NEWEST, (tree) => recordsIn(tree, key)[0], showRecord);
+  },
+  putLock(call, transaction, key, lock) {
+    appends(call, transaction, key, { type: 'put', cf: 'lock', key: lockKey(key), value: encodeLock(lock) });
+  },
+  deleteLock(call, transaction, key) {
+    appends(call, transaction, key, { type: 'delete', cf: 'lock', key: lockKey(key) });
+  },
+  putValue(call, transaction, key, value) {
+    const stored = versionKey(key, transaction.startTimestamp);
+    appends(call, transaction, key, { type: 'put', cf: 'default', key: stored, value });
+  },
+  deleteValue(call, transaction, key) {
+    const stored = versionKey(key, transaction.startTimestamp);
+    appends(call, transaction, key, { type: 'delete', cf: 'default', key: stored });
+  },
+  putWrite(call, transaction, key, commitTimestamp, write) {
+    const stored = versionKey(key, commitTimestamp);
+    appends(call, transaction, key, { type: 'put', cf: 'write', key: stored, value: encodeWrite(write) });
+  },
+};
+
+export function describeCall({ startTimestamp }: MvccTransaction, key: Uint8Array): string {
+  return `It got ${printBytes(key)} in transaction ${printTimestamp(startTimestamp)}.`;
+}
+
+function returns<Found extends object>(
+  call: Call<Found | undefined>,
+  transaction: MvccTransaction,
+  key: Uint8Array,
+  clause: Clause,
+  expectedIn: (tree: MemTree) => Found | undefined,
+  show: (found: Found) => string,
+): void {
+  const given = (): string => describeCall(transaction, key);
+  const reads = checkReads(call, transaction, given, (result, { tree }) => {
+    const expected = expectedIn(tree);
+    call.given(() => `${given()} ${describeKey(tree, key)}`);
+    call.check(isSame(expected, result), clause, () => ({ result: showRow([expected, result], show) }));
+  });
+  call.onReturn(() => {
+    const values = { ending: ['throws DiskError', 'returns'] } as const;
+    if (reads.diskError) blame(call, { clause: PASSES_ERRORS, given: given(), values });
+  });
+  call.onThrow((error) => {
+    if (error === reads.diskError) reads.checkIteratorsClosed(() => `${given()} A read failed with \`DiskError\`.`);
+  });
+}
+
+/** A result may have more fields, and need not have those that the labs never set. */
+function isSame(expected: object | undefined, yours: object | undefined): boolean {
+  if (!expected || !yours || expected instanceof Uint8Array) return equalValues(expected, yours);
+  const fields = Object.entries(expected).filter(([name]) => name !== 'origin' && name !== 'asyncCommit');
+  return fields.every(([name, value]) => equalValues(value, Reflect.get(yours, name)));
+}
+
+function appends(call: Call, transaction: MvccTransaction, key: Uint8Array, expected: WriteOperation): void {
+  const earlier = [...transaction.batch];
+  call.given(() => describeCall(transaction, key));
+  call.onReturn(() => {
+    const { batch } = transaction;
+    const kept = earlier.filter((operation, i) => equalValues(operation, batch[i])).length;
+    call.expect(APPENDS_ONE, {
+      'operations in the batch': [earlier.length + 1, batch.length, earlier.length],
+      'earlier ones in place': [earlier.length, kept, earlier.length],
+    });
+    const yours = batch.at(-1) ?? expected;
+    const [expectedValue, value] = [expected, yours].map((each) => (each.type === 'put' ? each.value : undefined));
+    const { type, cf } = expected;
+    const holds = equalValues([type, cf, expected.key, expectedValue], [yours.type, yours.cf, yours.key, value]);
+    call.check(holds, WRITES_FORMAT, () => ({
+      type: [type, yours.type],
+      'column family': [cf, yours.cf],
+      'stored key': showRow([expected.key, yours.key], (stored) => showStoredKey(cf, stored)),
+      value: showRow([expectedValue, value], (bytes) => showStoredValue(cf, bytes)),
+    }));
+  });
+}
+
+/** `lock of "k"`, `write of "k" at 7`, `value of "k" by transaction 5`. */
+export function showStoredKey(cf: string, key: Uint8Array): string {
+  return describeMvccKey(cf, key) ?? `the bytes ${printBytes(key)}`;
+}
+
+/** @throws TypeKVError `InvalidArgument` if the bytes do not have the format of the column family */
+export function showStoredValue(cf: string, bytes: Uint8Array): string {
+  if (cf === 'lock') return showLock(decodeLock(bytes));
+  return cf === 'write' ? showWrite(decodeWrite(bytes)) : printBytes(bytes);
+}

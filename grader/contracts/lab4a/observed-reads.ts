@@ -1,0 +1,154 @@
+/** Observes how one call uses the reader of its transaction. */
+import { blame } from '#grader/contracts/breach';
+import type { Call, Clause, Effect, Ending } from '#grader/contracts/contract';
+import { equalValues } from '#grader/contracts/values';
+import { type PeekedReader, peekReader } from '#harness/simulation/disk/peek';
+import type { EngineIterator, IteratorRange } from '#kit/engine';
+import { TypeKVError } from '#kit/errors';
+import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import type { StorageReader } from '#kit/storage';
+import { intersection } from '#kit/store/key-range';
+
+const CLOSES_ITERATORS: Clause = {
+  broken: 'left an iterator open',
+  hint: 'In which ways can the function end after it has opened the iterator? Does each of them close it?',
+};
+
+const KEEPS_READER: Clause = {
+  broken: 'closed the reader of its transaction',
+  hint: 'Who has opened this reader, and who needs it after this call?',
+};
+
+const READS_BEFORE_CLOSING: Clause = {
+  broken: 'closed an iterator or a reader before it had finished reading',
+  hint: 'When does a `finally` block run if the function returns a promise without awaiting it?',
+};
+
+interface Snapshot {
+  readonly reader: StorageReader;
+  data: PeekedReader | undefined;
+  /** What its failed reads have thrown. */
+  readonly errors: Set<unknown>;
+}
+
+/** The snapshot behind each reader, and behind each of its stand-ins. */
+const snapshots = new WeakMap<StorageReader, Snapshot>();
+
+export class ObservedReads {
+  /** The error of a read that the disk has failed. */
+  diskError: TypeKVError | undefined;
+  private closing: Effect | undefined;
+  /** The error of a read from an iterator that this call had closed, and the call that closed it. */
+  private lateRead: { readonly error: unknown; readonly closing: Effect } | undefined;
+  private readonly snapshot: Snapshot;
+  /** The calls that have opened the iterators that are still open, with their column families. */
+  private readonly open = new Map<Effect, string>();
+
+  /** @param receiver the call that gets `transaction` as an argument */
+  constructor(
+    private readonly call: Call,
+    receiver: Ending<unknown>,
+    transaction: MvccTransaction,
+  ) {
+    const { reader } = transaction;
+    this.snapshot = snapshots.get(reader) ?? { reader, data: peekReader(reader), errors: new Set() };
+    const standIn = call.standIn(this.snapshot.reader, {
+      get: (effect) => effect.onThrow((error) => this.failed(error)),
+      iterator: (effect, cf, range) => {
+        effect.onThrow((error) => this.failed(error));
+        effect.replaceResult((iterator) => this.opened(effect, iterator, cf, range));
+      },
+      close: (effect) => (this.closing = effect),
+    });
+    snapshots.set(reader, this.snapshot).set(standIn, this.snapshot);
+    const handler: ProxyHandler<MvccTransaction> = {
+      get: (_, name) => (name === 'reader' ? standIn : Reflect.get(transaction, name)),
+      set: (_, name, value) => Reflect.set(transaction, name, value),
+    };
+    receiver.replaceArgument(transaction, new Proxy({ ...transaction }, handler));
+  }
+
+  /**
+   * The data behind the reader. It is `undefined` if the reader is not simulated, if a read has failed, or if an
+   * iterator has hidden entries, as those of a store do to limit the work of a request.
+   */
+  get data(): PeekedReader | undefined {
+    return this.snapshot.data;
+  }
+
+  /** Whether a read of the snapshot has thrown `error`, in whichever call. */
+  hasThrown(error: unknown): boolean {
+    return this.snapshot.errors.has(error);
+  }
+
+  /** Checks that the call does not end with `error` because it has closed something too early. */
+  checkThrown(error: unknown, given: () => string): void {
+    if (!(error instanceof TypeKVError && error.code === 'ReaderClosed')) return;
+    const effect = this.lateRead?.error === error ? this.lateRead.closing : this.closing;
+    const values = { ending: ['returns', 'throws ReaderClosed'] } as const;
+    if (effect) blame(this.call, { clause: READS_BEFORE_CLOSING, given: given(), values, effect });
+  }
+
+  checkIteratorsClosed(given: () => string): void {
+    for (const [effect, cf] of this.open)
+      blame(this.call, {
+        clause: CLOSES_ITERATORS,
+        given: `${given()} It opened an iterator of the column family \`${cf}\`.`,
+        values: { 'open iterators': [0, this.open.size] },
+        effect,
+      });
+  }
+
+  checkReaderOpen(given: () => string): void {
+    const effect = this.closing;
+    if (effect)
+      blame(this.call, { clause: KEEPS_READER, given: given(), values: { reader: ['open', 'closed'] }, effect });
+  }
+
+  private opened(opening: Effect, iterator: EngineIterator, cf: string, range: IteratorRange = {}): EngineIterator {
+    const stored = this.data?.tree.cursor(cf, { ...range, ...intersection(range, this.data.range) });
+    let closing: Effect | undefined;
+    this.open.set(opening, cf);
+    return this.call.standIn(iterator, {
+      next: (effect) => {
+        effect.onThrow((error) => {
+          this.failed(error);
+          if (closing) this.lateRead = { error, closing };
+        });
+        effect.onReturn((entry) => {
+          if (!equalValues(entry?.key, stored?.next()?.key)) this.snapshot.data = undefined;
+        });
+      },
+      close: (effect) => {
+        closing = effect;
+        this.open.delete(opening);
+      },
+    });
+  }
+
+  private failed(error: unknown): void {
+    this.snapshot.data = undefined;
+    this.snapshot.errors.add(error);
+    if (error instanceof TypeKVError && error.code === 'DiskError') this.diskError = error;
+  }
+}
+
+/**
+ * For a function that gets a transaction: checks how it leaves the reader, and then its result, if the data is known.
+ * @param given says what the function got
+ */
+export function checkReads<Result>(
+  call: Call<Result>,
+  transaction: MvccTransaction,
+  given: () => string,
+  checkResult: (result: Result, data: PeekedReader) => void,
+): ObservedReads {
+  const reads = new ObservedReads(call, call, transaction);
+  call.onReturn((result) => {
+    if (reads.data !== undefined) checkResult(result, reads.data);
+    reads.checkIteratorsClosed(given);
+    reads.checkReaderOpen(given);
+  });
+  call.onThrow((error) => reads.checkThrown(error, given));
+  return reads;
+}

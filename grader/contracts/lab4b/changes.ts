@@ -1,0 +1,153 @@
+/** Compares what a batch changes with what was promised. */
+import { type Breach, blame } from '#grader/contracts/breach';
+import type { Call, Clause, Values } from '#grader/contracts/contract';
+import { showStoredKey, showStoredValue } from '#grader/contracts/lab4a/mvcc';
+import { checkReads } from '#grader/contracts/lab4a/observed-reads';
+import { describeKey, lockIn, recordsIn, showRow, showSafely } from '#grader/contracts/lab4a/stored-keys';
+import { equalValues } from '#grader/contracts/values';
+import { describeCommitResponse } from '#grader/scenarios/transactions/describe-responses';
+import { equalBytes } from '#kit/bytes';
+import type { WriteBatch, WriteOperation } from '#kit/engine';
+import type { MemTree } from '#kit/engines/mem-tree';
+import { decodeUserKey, lockKey, versionKey } from '#kit/mvcc/keys';
+import type { Lock } from '#kit/mvcc/lock';
+import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import { type CommittedWrite, WriteKind } from '#kit/mvcc/write';
+import type { CommitResponse, KeyError } from '#kit/wire/kvrpc';
+
+const WRITES_ONLY_CHANGES: Clause = {
+  broken: 'wrote something that changes nothing',
+  hint: 'A request can arrive twice. What does the region have already, and what is left to write?',
+};
+
+export const FAILS_WITHOUT_WRITES: Clause = {
+  broken: 'wrote something although it failed',
+  hint: 'What does the batch contain at the moment when a key fails, and what happens to it afterwards?',
+};
+
+const KEEPS_BATCH: Clause = {
+  broken: 'removed an earlier operation from the batch',
+  hint: 'A request calls this function for several keys. Who else has added to the batch?',
+};
+
+/** An entry that must exist afterwards, or must not exist, and the clause that says so. */
+export type Promised = readonly [clause: Clause, result: WriteOperation];
+
+/** What a transaction has on a key: its lock, its record, or neither. */
+export interface Progress {
+  readonly key: Uint8Array;
+  readonly lock: Lock | undefined;
+  readonly record: CommittedWrite | undefined;
+}
+
+/**
+ * @returns `undefined` if nothing is promised for the state of a key: it has both the lock and a record of the
+ *   transaction, a value without a put, or another transaction's commit at the same timestamp
+ */
+export function progressOn(tree: MemTree, keys: readonly Uint8Array[], start: bigint): Progress[] | undefined {
+  const progress = keys.flatMap((key) => {
+    const [held, records] = [lockIn(tree, key), recordsIn(tree, key)];
+    const lock = held?.startTimestamp === start ? held : undefined;
+    const record = records.find(({ startTimestamp }) => startTimestamp === start);
+    const hasStrayValue = (lock ?? record)?.kind !== WriteKind.Put && tree.get('default', versionKey(key, start));
+    const isTaken = records.some((other) => other !== record && other.commitTimestamp === start);
+    return (lock && record) || hasStrayValue || isTaken ? [] : [{ key, lock, record }];
+  });
+  return progress.length === keys.length ? progress : undefined;
+}
+
+export function isCommitted({ record }: Progress): boolean {
+  return record !== undefined && record.kind !== WriteKind.Rollback;
+}
+
+/** A batch, the data to which it applies, and what the function got. */
+export interface Change {
+  readonly tree: MemTree;
+  readonly batch: WriteBatch;
+  given(): string;
+}
+
+/** @param othersStay is broken if the batch changes an entry that is not promised */
+export function findWrongChange(
+  { tree, batch, given }: Change,
+  promised: readonly Promised[],
+  othersStay: Clause,
+): Breach | undefined {
+  const [expected, yours] = [tree.apply(promised.map(([, result]) => result)), tree.apply(batch)];
+  const isSame = (one: MemTree, other: MemTree, { cf, key }: WriteOperation): boolean =>
+    equalValues(one.shared(cf, key), other.shared(cf, key));
+  const all = [...promised, ...batch.map((operation): Promised => [othersStay, operation])];
+  const [clause, wrong] = all.find(([, entry]) => !isSame(expected, yours, entry)) ?? [];
+  if (clause !== undefined && wrong !== undefined) {
+    const userKey = decodeUserKey(wrong.key);
+    const rows = all.flatMap(([, entry]): [string, Values[string]][] => {
+      if (!isOfKey(entry, lockKey(userKey))) return [];
+      const row = [expected, yours, tree].map((data) => data.shared(entry.cf, entry.key));
+      const show = (bytes: Uint8Array): string => showStoredValue(entry.cf, bytes);
+      return [[showStoredKey(entry.cf, entry.key), showRow([row[0], row[1], row[2]], show)]];
+    });
+    return { clause, given: `${given()} ${describeKey(tree, userKey)}`, values: Object.fromEntries(rows) };
+  }
+  // Beside real changes, a batch may delete an entry that does not exist.
+  const needless = batch.find((each) => (each.type === 'put' || promised.length === 0) && isSame(tree, yours, each));
+  return (
+    needless && {
+      clause: WRITES_ONLY_CHANGES,
+      given: `${given()} ${describeKey(tree, decodeUserKey(needless.key))}`,
+      values: { [showStoredKey(needless.cf, needless.key)]: ['not in the batch', `a ${needless.type} in the batch`] },
+    }
+  );
+}
+
+function isOfKey({ key }: WriteOperation, encoded: Uint8Array): boolean {
+  return equalBytes(key.subarray(0, encoded.length), encoded);
+}
+
+/**
+ * Compares a response that has only the field `error`.
+ * @param key the key that decides about the response
+ */
+export function findWrongError(
+  { tree, given }: Change,
+  key: Uint8Array | undefined,
+  clause: Clause,
+  [expected, response]: readonly [string, CommitResponse],
+): Breach | undefined {
+  const yours = showSafely(response, describeCommitResponse);
+  if (yours === expected) return undefined;
+  return {
+    clause,
+    given: key ? `${given()} ${describeKey(tree, key)}` : given(),
+    values: { result: [expected, yours] },
+  };
+}
+
+/** For each batch, the calls in flight that add to it. A request may handle its keys at the same time. */
+const writers = new WeakMap<WriteBatch, Set<{ isAlone: boolean }>>();
+
+/** For a function that ends a transaction on one key: judges the operations that it has added to the batch. */
+export function checkKeyEnding(
+  call: Call<KeyError | undefined>,
+  transaction: MvccTransaction,
+  key: Uint8Array,
+  given: () => string,
+  judge: (change: Change, response: CommitResponse) => Breach | undefined,
+): void {
+  const [earlier, encoded] = [[...transaction.batch], lockKey(key)];
+  const others = writers.get(transaction.batch) ?? new Set();
+  const writer = { isAlone: others.size === 0 };
+  for (const other of others) other.isAlone = false;
+  writers.set(transaction.batch, others.add(writer));
+  call.onReturn(() => others.delete(writer));
+  checkReads(call, transaction, given, (error, { tree }) => {
+    // If a request names a key twice, the second call has nothing left to add.
+    if (earlier.some((operation) => isOfKey(operation, encoded))) return;
+    const { batch } = transaction;
+    const isKept = earlier.every((operation, i) => operation === batch[i]);
+    const own = writer.isAlone && isKept ? batch.slice(earlier.length) : batch.filter((each) => isOfKey(each, encoded));
+    blame(call, judge({ tree, batch: own, given }, { error }));
+    const kept = isKept ? earlier : earlier.filter((operation) => batch.includes(operation));
+    call.given(given);
+    if (writer.isAlone && !error) call.expect(KEEPS_BATCH, { 'earlier operations': [earlier.length, kept.length] });
+  });
+}

@@ -1,0 +1,96 @@
+import type { Breach } from '#grader/contracts/breach';
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import { showList } from '#grader/contracts/values';
+import { committed, unlocked } from '#grader/scenarios/mvcc/records';
+import { COMMITTED, REFUSED } from '#grader/scenarios/transactions/describe-responses';
+import { printTimestamp } from '#kit/timestamp';
+import type { CommitRequest, CommitResponse } from '#kit/wire/kvrpc';
+import type * as Commit from '#labs/lab4b/commit';
+
+import {
+  type Change,
+  FAILS_WITHOUT_WRITES,
+  type Progress,
+  type Promised,
+  checkKeyEnding,
+  findWrongChange,
+  findWrongError,
+  isCommitted,
+  progressOn,
+} from './changes';
+import { checkRequest } from './requests';
+
+const ABORTS: Clause = {
+  broken: 'did not answer `abort` for a key that cannot be committed',
+  hint: 'Success tells the client that its write is visible. What on this key shows that for this very transaction?',
+};
+
+const SUCCEEDS: Clause = {
+  broken: 'did not succeed, although the transaction has locked or committed each key',
+  hint: 'A commit can arrive late or twice. What can a key have of this transaction then?',
+};
+
+const RECORDS_COMMIT: Clause = {
+  broken: 'did not write the right record for a locked key',
+  hint: 'Does each locked key get a record? Where do its kind and its two timestamps come from?',
+};
+
+const UNLOCKS: Clause = {
+  broken: 'did not remove the lock of a committed key',
+  hint: 'What does a later read of this key meet first?',
+};
+
+const OTHERS_STAY: Clause = {
+  broken: 'changed an entry that must stay as it is',
+  hint: 'Whose entry is this, and who still needs it after the commit?',
+};
+
+export const COMMIT: Contracts<typeof Commit> = {
+  kvCommit(call, store, { startVersion, commitVersion, keys }) {
+    const request = { startVersion, commitVersion, keys: [...keys] };
+    const given = (): string => describeCommit(request);
+    checkRequest(call, store, {
+      given,
+      maySkipStore: true,
+      closesIterators: false,
+      judge: ({ response, batch, data: { tree } }) => judgeCommit(request, { tree, batch, given }, response),
+    });
+  },
+  commitKey(call, transaction, key, commitVersion) {
+    const request = { startVersion: transaction.startTimestamp, commitVersion, keys: [key] };
+    const given = (): string => describeCommit(request);
+    checkKeyEnding(call, transaction, key, given, (change, response) => judgeCommit(request, change, response));
+  },
+};
+
+function describeCommit({ startVersion, commitVersion, keys }: CommitRequest): string {
+  return `Transaction ${printTimestamp(startVersion)} commits ${showList(keys)} at ${printTimestamp(commitVersion)}.`;
+}
+
+function judgeCommit(
+  { startVersion, commitVersion, keys }: CommitRequest,
+  change: Change,
+  response: CommitResponse,
+): Breach | undefined {
+  const progress = progressOn(change.tree, keys, startVersion);
+  if (progress === undefined || commitVersion <= startVersion) return undefined;
+  const failing = progress.find((each) => each.lock === undefined && !isCommitted(each));
+  if (failing !== undefined)
+    return (
+      findWrongError(change, failing.key, ABORTS, [REFUSED, response]) ??
+      findWrongChange(change, [], FAILS_WITHOUT_WRITES)
+    );
+  const promised = progress.flatMap((each) => promisedByCommit(each, commitVersion));
+  return (
+    findWrongError(change, progress.find(isCommitted)?.key ?? keys[0], SUCCEEDS, [COMMITTED, response]) ??
+    findWrongChange(change, promised, OTHERS_STAY)
+  );
+}
+
+export function promisedByCommit({ key, lock }: Progress, commitTimestamp: bigint): Promised[] {
+  if (lock === undefined) return [];
+  return [
+    [RECORDS_COMMIT, committed(key, lock.kind, lock.startTimestamp, commitTimestamp)],
+    [UNLOCKS, unlocked(key)],
+  ];
+}

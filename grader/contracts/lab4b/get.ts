@@ -1,0 +1,56 @@
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import { describeKey, lockIn, showRow, valueIn } from '#grader/contracts/lab4a/stored-keys';
+import { equalValues } from '#grader/contracts/values';
+import { describeGetResponse } from '#grader/scenarios/transactions/describe-responses';
+import { EMPTY_BYTES, printBytes } from '#kit/bytes';
+import type { MemTree } from '#kit/engines/mem-tree';
+import { locked } from '#kit/mvcc/key-errors';
+import { printTimestamp } from '#kit/timestamp';
+import type { GetResponse } from '#kit/wire/kvrpc';
+import type * as Get from '#labs/lab4b/get';
+
+import { checkRequest } from './requests';
+
+export const REPORTS_LOCK: Clause = {
+  broken: 'did not report a lock that stops the read',
+  hint: 'At which timestamps can the holder of this lock still commit? What does the client need to know about it?',
+};
+
+export const IGNORES_LATER_LOCK: Clause = {
+  broken: 'reported an error although no lock stops the read',
+  hint: 'Can the holder of the lock commit at a timestamp that this read sees?',
+};
+
+const RETURNS_VALUE: Clause = {
+  broken: 'did not answer with the visible version',
+  hint: 'At which timestamp does the request read? How does the response tell a missing key from an empty value?',
+};
+
+/** What a read of one key sees. */
+export function readIn(tree: MemTree, key: Uint8Array, version: bigint): GetResponse {
+  const lock = lockIn(tree, key);
+  const error = lock !== undefined && lock.startTimestamp <= version ? locked(key, lock) : undefined;
+  const value = error === undefined ? valueIn(tree, key, version) : EMPTY_BYTES;
+  return { error, value: value ?? EMPTY_BYTES, notFound: value === undefined };
+}
+
+export const GET: Contracts<typeof Get> = {
+  kvGet(call, store, { key, version }) {
+    const given = (): string => `It reads ${printBytes(key)} at ${printTimestamp(version)}.`;
+    checkRequest(call, store, {
+      given,
+      maySkipStore: false,
+      closesIterators: false,
+      judge({ response, data: { tree } }) {
+        const expected = readIn(tree, key, version);
+        const isSame = describeGetResponse(expected) === describeGetResponse(response);
+        if (isSame && equalValues(expected.value, response.value)) return undefined;
+        return {
+          clause: expected.error ? REPORTS_LOCK : response?.error ? IGNORES_LATER_LOCK : RETURNS_VALUE,
+          given: `${given()} ${describeKey(tree, key)}`,
+          values: { response: showRow([expected, response], describeGetResponse) },
+        };
+      },
+    });
+  },
+};

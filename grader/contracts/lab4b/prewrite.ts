@@ -1,0 +1,142 @@
+import type { Breach } from '#grader/contracts/breach';
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import { describeKey, lockIn, recordsIn, showSafely } from '#grader/contracts/lab4a/stored-keys';
+import { showList } from '#grader/contracts/values';
+import { lockedBy, storedValue } from '#grader/scenarios/mvcc/records';
+import { prewrite } from '#grader/scenarios/mvcc/region-model';
+import { describeError, describePrewriteResponse } from '#grader/scenarios/transactions/describe-responses';
+import { keyId } from '#kit/bytes';
+import type { MemTree } from '#kit/engines/mem-tree';
+import { locked, writeConflict } from '#kit/mvcc/key-errors';
+import { printTimestamp } from '#kit/timestamp';
+import type { KeyError, Mutation, PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
+import type * as Prewrite from '#labs/lab4b/prewrite';
+
+import { type Change, FAILS_WITHOUT_WRITES, type Promised, findWrongChange } from './changes';
+import { checkRequest } from './requests';
+
+const REFUSES_LOCKED: Clause = {
+  broken: 'accepted a key that another transaction has locked',
+  hint: 'How many transactions can have prewritten a key at a time? Does anything about the other lock matter?',
+};
+
+const REFUSES_CONFLICT: Clause = {
+  broken: 'accepted a key that has a record at or after its start',
+  hint: 'Which records of a key forbid this transaction to write it? Consider each kind, and both timestamps.',
+};
+
+const REPORTS_ALL: Clause = {
+  broken: 'did not report an error for each mutation that fails',
+  hint: 'The client wants to deal with all obstacles at once. What happens to the mutations after the first error?',
+};
+
+const REPORTS_NO_MORE: Clause = {
+  broken: 'reported more errors than mutations fail',
+  hint: 'Whose lock is no obstacle, and which records are none? How many errors can one mutation have?',
+};
+
+const REPORTS_RIGHT_ERRORS: Clause = {
+  broken: 'reported other errors than those of its mutations',
+  hint: 'Which error takes precedence on a key, what must it contain, and in which order do the errors come?',
+};
+
+const LOCKS: Clause = {
+  broken: 'did not write the right lock for a mutation',
+  hint: 'Does each mutation get a lock? Which part of the request does each field of the lock come from?',
+};
+
+const STORES_VALUES: Clause = {
+  broken: 'did not store the value of a put',
+  hint: 'A commit gets only keys. Where will a reader find the value of each put, even an empty one?',
+};
+
+const OTHERS_STAY: Clause = {
+  broken: 'changed an entry that must stay as it is',
+  hint: 'Which mutations have a value? What is left to do for a key that the transaction has locked already?',
+};
+
+export const PREWRITE: Contracts<typeof Prewrite> = {
+  kvPrewrite(call, store, sent) {
+    const request = { ...sent, mutations: sent.mutations.map((mutation) => ({ ...mutation })) };
+    const keys = request.mutations.map(({ key }) => key);
+    const given = (): string => `Transaction ${printTimestamp(request.startVersion)} prewrites ${showList(keys)}.`;
+    call.requires(new Set(keys.map(keyId)).size === keys.length);
+    checkRequest(call, store, {
+      given,
+      maySkipStore: keys.length === 0,
+      closesIterators: false,
+      judge({ response, batch, data: { tree } }) {
+        const change = { tree, batch, given };
+        const outcomes = request.mutations.map((mutation) => outcomeOf(tree, request, mutation));
+        const errors = outcomes.flatMap((outcome) => outcome.errors);
+        const promised = outcomes.flatMap((outcome) => outcome.promised);
+        return (
+          findWrongErrors(change, keys, errors, response) ??
+          (errors.length > 0
+            ? findWrongChange(change, [], FAILS_WITHOUT_WRITES)
+            : findWrongChange(change, promised, OTHERS_STAY))
+        );
+      },
+    });
+  },
+};
+
+/** Asks the model of the tests what one mutation does. */
+function outcomeOf(
+  tree: MemTree,
+  request: PrewriteRequest,
+  mutation: Mutation,
+): { errors: KeyError[]; promised: Promised[] } {
+  const { key } = mutation;
+  const { startVersion: startTs, primaryLock: primary } = request;
+  const held = lockIn(tree, key);
+  const locks = held === undefined ? [] : [{ key, ...held }];
+  const writes = recordsIn(tree, key).map((record) => ({ key, ...record }));
+  const { region, obstacles } = prewrite({ locks, writes, values: [] }, { ...request, mutations: [mutation] });
+  return {
+    errors: obstacles.map((obstacle) =>
+      'lock' in obstacle
+        ? locked(key, obstacle.lock)
+        : writeConflict({ startTs, conflictTs: obstacle.conflict, key, primary }),
+    ),
+    promised: [
+      ...region.locks.slice(locks.length).map((lock): Promised => [LOCKS, lockedBy(key, startTs, lock)]),
+      ...region.values.map(({ value }): Promised => [STORES_VALUES, storedValue(key, value, startTs)]),
+    ],
+  };
+}
+
+function findWrongErrors(
+  { tree, given }: Change,
+  keys: readonly Uint8Array[],
+  errors: readonly KeyError[],
+  response: PrewriteResponse,
+): Breach | undefined {
+  const [expected, described] = [
+    describePrewriteResponse({ ...response, errors: [...errors] }),
+    describePrewriteResponse(response),
+  ];
+  if (expected === described) return undefined;
+  const yours = response?.errors;
+  if (!Array.isArray(yours))
+    return { clause: REPORTS_RIGHT_ERRORS, given: given(), values: { response: [expected, described] } };
+  const rows = Array.from({ length: Math.max(errors.length, yours.length) }, (_, i) => {
+    return [showSafely(errors[i], describeError), showSafely(yours[i], describeError)] as const;
+  });
+  const first = rows.findIndex(([one, other]) => one !== other);
+  const error = yours.length > errors.length ? yours[first] : errors[first];
+  const named = (error?.locked ?? error?.conflict)?.key;
+  const key = keys.find((each) => named !== undefined && keyId(each) === keyId(named)) ?? keys[0];
+  return {
+    clause: clauseFor(errors, yours),
+    given: key === undefined ? given() : `${given()} ${describeKey(tree, key)}`,
+    values: Object.fromEntries(rows.map((row, i) => [`errors[${i}]`, row])),
+  };
+}
+
+function clauseFor(expected: readonly KeyError[], yours: readonly KeyError[]): Clause {
+  if (yours.length === expected.length) return REPORTS_RIGHT_ERRORS;
+  if (yours.length > expected.length) return REPORTS_NO_MORE;
+  if (yours.length > 0) return REPORTS_ALL;
+  return expected[0]?.locked ? REFUSES_LOCKED : REFUSES_CONFLICT;
+}

@@ -1,0 +1,99 @@
+import type { Breach } from '#grader/contracts/breach';
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import {
+  type Change,
+  FAILS_WITHOUT_WRITES,
+  type Progress,
+  type Promised,
+  checkKeyEnding,
+  findWrongChange,
+  findWrongError,
+  isCommitted,
+  progressOn,
+} from '#grader/contracts/lab4b/changes';
+import { checkRequest } from '#grader/contracts/lab4b/requests';
+import { showList } from '#grader/contracts/values';
+import { removedValue, rolledBack, unlocked } from '#grader/scenarios/mvcc/records';
+import { COMMITTED, REFUSED } from '#grader/scenarios/transactions/describe-responses';
+import { printTimestamp } from '#kit/timestamp';
+import type { BatchRollbackRequest, BatchRollbackResponse } from '#kit/wire/kvrpc';
+import type * as BatchRollback from '#labs/lab4c/batch-rollback';
+
+const ABORTS: Clause = {
+  broken: 'did not answer `abort` for a key that the transaction has committed',
+  hint: 'How do you find out that this transaction has committed a key, whatever happened to the key afterwards?',
+};
+
+const SUCCEEDS: Clause = {
+  broken: 'did not succeed, although the transaction has committed none of the keys',
+  hint: 'A rollback can come early, late or twice. What is the only thing that makes it impossible?',
+};
+
+const RECORDS_ROLLBACK: Clause = {
+  broken: 'did not leave the record of the rollback on a key',
+  hint: 'A prewrite of this transaction may still be in flight. What stops it on this key, and at which timestamp?',
+};
+
+const UNLOCKS: Clause = {
+  broken: 'did not remove the lock of the transaction',
+  hint: 'What does a later request for this key meet first?',
+};
+
+const REMOVES_VALUE: Clause = {
+  broken: 'did not remove the value of the transaction',
+  hint: 'What has the prewrite stored for this key, and who will ever remove it?',
+};
+
+const OTHERS_STAY: Clause = {
+  broken: 'changed an entry that must stay as it is',
+  hint: 'Which transaction does this entry belong to, and which one is rolled back?',
+};
+
+export const BATCH_ROLLBACK: Contracts<typeof BatchRollback> = {
+  kvBatchRollback(call, store, { startVersion, keys }) {
+    const request = { startVersion, keys: [...keys] };
+    const given = (): string => describeRollback(request);
+    checkRequest(call, store, {
+      given,
+      maySkipStore: true,
+      closesIterators: true,
+      judge: ({ response, batch, data: { tree } }) => judgeRollback(request, { tree, batch, given }, response),
+    });
+  },
+  rollbackKey(call, transaction, key) {
+    const request = { startVersion: transaction.startTimestamp, keys: [key] };
+    const given = (): string => describeRollback(request);
+    checkKeyEnding(call, transaction, key, given, (change, response) => judgeRollback(request, change, response));
+  },
+};
+
+function describeRollback({ startVersion, keys }: BatchRollbackRequest): string {
+  return `It rolls back transaction ${printTimestamp(startVersion)} on ${showList(keys)}.`;
+}
+
+function judgeRollback(
+  { startVersion, keys }: BatchRollbackRequest,
+  change: Change,
+  response: BatchRollbackResponse,
+): Breach | undefined {
+  const progress = progressOn(change.tree, keys, startVersion);
+  if (progress === undefined) return undefined;
+  const failing = progress.find(isCommitted);
+  if (failing !== undefined)
+    return (
+      findWrongError(change, failing.key, ABORTS, [REFUSED, response]) ??
+      findWrongChange(change, [], FAILS_WITHOUT_WRITES)
+    );
+  const promised = progress.flatMap((each) => promisedByRollback(each, startVersion));
+  const unusual = progress.find(({ lock }) => lock === undefined);
+  return (
+    findWrongError(change, unusual?.key ?? keys[0], SUCCEEDS, [COMMITTED, response]) ??
+    findWrongChange(change, promised, OTHERS_STAY)
+  );
+}
+
+export function promisedByRollback({ key, lock, record }: Progress, start: bigint): Promised[] {
+  if (record !== undefined) return [];
+  const recorded: Promised = [RECORDS_ROLLBACK, rolledBack(key, start)];
+  return lock ? [recorded, [UNLOCKS, unlocked(key)], [REMOVES_VALUE, removedValue(key, start)]] : [recorded];
+}

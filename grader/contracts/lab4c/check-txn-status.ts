@@ -1,0 +1,81 @@
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import { describeKey, showRow } from '#grader/contracts/lab4a/stored-keys';
+import { type Progress, findWrongChange, isCommitted, progressOn } from '#grader/contracts/lab4b/changes';
+import { checkRequest } from '#grader/contracts/lab4b/requests';
+import { equalValues } from '#grader/contracts/values';
+import { printBytes } from '#kit/bytes';
+import { decomposeTimestamp, printTimestamp } from '#kit/timestamp';
+import { Action, type CheckTxnStatusResponse } from '#kit/wire/kvrpc';
+import type * as CheckTxnStatus from '#labs/lab4c/check-txn-status';
+
+import { promisedByRollback } from './batch-rollback';
+
+const REPORTS_LIVE: Clause = {
+  broken: 'answered wrongly for a lock that has not expired',
+  hint: 'Which parts of the two timestamps count, and in which millisecond does a lock expire? What is `lockTtl` then?',
+};
+
+const REPORTS_EXPIRED: Clause = {
+  broken: 'answered wrongly for an expired lock',
+  hint: 'In which millisecond does a lock expire, and what does the client learn about a lock that you remove?',
+};
+
+const REPORTS_COMMIT: Clause = {
+  broken: 'answered wrongly for a committed transaction',
+  hint: 'Which record on the key is that of this transaction, whatever others did later? What does the client need?',
+};
+
+const REPORTS_ROLLBACK: Clause = {
+  broken: 'answered wrongly for a transaction that was rolled back before',
+  hint: 'How does the record of a rollback differ from that of a commit? Has this request done anything?',
+};
+
+const REPORTS_MISSING: Clause = {
+  broken: 'answered wrongly for a transaction that has neither a lock nor a record',
+  hint: 'Whose lock and records does the key have? What must become of a transaction whose prewrite is lost or late?',
+};
+
+const OTHERS_STAY: Clause = {
+  broken: 'changed an entry that must stay as it is',
+  hint: 'In which cases may this request write at all, and whose entries may it touch then?',
+};
+
+export const CHECK_TXN_STATUS: Contracts<typeof CheckTxnStatus> = {
+  kvCheckTxnStatus(call, store, { primaryKey: key, lockTs, currentTs }) {
+    const given = (): string =>
+      `It checks transaction ${printTimestamp(lockTs)} on ${printBytes(key)} at ${printTimestamp(currentTs)}.`;
+    checkRequest(call, store, {
+      given,
+      maySkipStore: true,
+      closesIterators: true,
+      judge({ response, batch, data: { tree } }) {
+        const [progress] = progressOn(tree, [key], lockTs) ?? [];
+        if (progress === undefined || progress.lock?.ttlMs === 0) return undefined;
+        const ageMs = decomposeTimestamp(currentTs).physicalMs - decomposeTimestamp(lockTs).physicalMs;
+        const [clause, { lockTtl = 0, commitVersion = 0n, action = Action.NoAction }] = statusOf(progress, ageMs);
+        const promised = action === Action.NoAction ? [] : promisedByRollback(progress, lockTs);
+        const values = {
+          lockTtl: [lockTtl, response?.lockTtl],
+          commitVersion: showRow([commitVersion, response?.commitVersion], printTimestamp),
+          action: showRow([action, response?.action], (each) => Action[each] ?? String(each)),
+        } as const;
+        if (Object.values(values).every(([expected, yours]) => equalValues(expected, yours)))
+          return findWrongChange({ tree, batch, given }, promised, OTHERS_STAY);
+        const { lock } = progress;
+        const state = lock ? `Its lock has a TTL of ${lock.ttlMs} ms, and is ${ageMs} ms old.` : describeKey(tree, key);
+        return { clause, given: `${given()} ${state}`, values };
+      },
+    });
+  },
+};
+
+/** The fields of the response that are not 0. */
+function statusOf(progress: Progress, ageMs: number): [Clause, Partial<CheckTxnStatusResponse>] {
+  const { lock, record } = progress;
+  if (record)
+    return isCommitted(progress) ? [REPORTS_COMMIT, { commitVersion: record.commitTimestamp }] : [REPORTS_ROLLBACK, {}];
+  if (lock === undefined) return [REPORTS_MISSING, { action: Action.LockNotExistRollback }];
+  return ageMs > lock.ttlMs
+    ? [REPORTS_EXPIRED, { action: Action.TTLExpireRollback }]
+    : [REPORTS_LIVE, { lockTtl: lock.ttlMs }];
+}

@@ -1,0 +1,92 @@
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import { describeKey, firstKeyIn, showRow, showSafely } from '#grader/contracts/lab4a/stored-keys';
+import { IGNORES_LATER_LOCK, REPORTS_LOCK, readIn } from '#grader/contracts/lab4b/get';
+import { checkRequest } from '#grader/contracts/lab4b/requests';
+import { equalValues } from '#grader/contracts/values';
+import { describePair } from '#grader/suites/lab4c/describe-answer';
+import type { PeekedReader } from '#harness/simulation/disk/peek';
+import { compareBytes, printBytes } from '#kit/bytes';
+import { nextUserKey } from '#kit/mvcc/keys';
+import { printTimestamp } from '#kit/timestamp';
+import type { KvPair, ScanRequest } from '#kit/wire/kvrpc';
+import type * as Scan from '#labs/lab4c/scan';
+
+const HAS_PAIRS: Clause = {
+  broken: 'answered without a list of pairs',
+  hint: 'What does the response contain if the scan finds no key? Does every path return it?',
+};
+
+const HAS_ALL_KEYS: Clause = {
+  broken: 'left out a key that exists',
+  hint: 'Where does the scan begin, where does it continue after a key, and which keys count toward the limit?',
+};
+
+const HAS_NO_OTHERS: Clause = {
+  broken: 'returned a key that does not belong at its place',
+  hint: 'Would `kvGet` find this key at the timestamp? Is it in the range, and have you returned it already?',
+};
+
+const KEEPS_LIMIT: Clause = {
+  broken: 'returned more pairs than its limit',
+  hint: 'Which entries count toward the limit, and when do you compare with it?',
+};
+
+const HAS_VALUES: Clause = {
+  broken: 'returned a wrong value for a key',
+  hint: 'What would `kvGet` return for this key at the timestamp of the request?',
+};
+
+export const SCAN: Contracts<typeof Scan> = {
+  kvScan(call, store, { startKey, limit, version }) {
+    const given = (): string => `It scans from ${printBytes(startKey)} at ${printTimestamp(version)}, limit ${limit}.`;
+    checkRequest(call, store, {
+      given,
+      maySkipStore: limit === 0,
+      closesIterators: true,
+      judge({ response, data }) {
+        if (!Array.isArray(response?.pairs))
+          return { clause: HAS_PAIRS, given: given(), values: { pairs: ['a list', response?.pairs] } };
+        const [expected, yours] = [pairsIn(data, { startKey, limit, version }), response.pairs];
+        const positions = [...(expected.length > yours.length ? expected : yours).keys()];
+        const first = positions.find((i) => !isSame(expected[i], yours[i]));
+        if (first === undefined) return undefined;
+        const [clause, { key }] = clauseFor(expected[first], yours[first], first >= limit);
+        const near = positions.slice(Math.max(0, first - 1), first + 2);
+        return {
+          clause,
+          given: `${given()} ${describeKey(data.tree, key)}`,
+          values: Object.fromEntries(
+            near.map((i) => {
+              const pair = isSame(expected[i], yours[i]) ? expected[i] : yours[i];
+              return [`pairs[${i}]`, showRow([expected[i], pair], describePair)];
+            }),
+          ),
+        };
+      },
+    });
+  },
+};
+
+function pairsIn(data: PeekedReader, { startKey, limit, version }: ScanRequest): KvPair[] {
+  const pairs: KvPair[] = [];
+  for (let key = firstKeyIn(data, startKey); key && pairs.length < limit; key = firstKeyIn(data, nextUserKey(key))) {
+    const { notFound, value, error } = readIn(data.tree, key, version);
+    if (!notFound) pairs.push({ key, value, error });
+  }
+  return pairs;
+}
+
+function isSame(expected: KvPair | undefined, yours: KvPair | undefined): boolean {
+  const parts = (pair: KvPair | undefined): unknown[] => [pair?.key, pair?.value, showSafely(pair, describePair)];
+  return equalValues(parts(expected), parts(yours));
+}
+
+/** Returns the clause for two different pairs at one position, and the pair that it is about. */
+function clauseFor(expected: KvPair | undefined, yours: KvPair | undefined, isOverLimit: boolean): [Clause, KvPair] {
+  if (expected === undefined)
+    return [isOverLimit ? KEEPS_LIMIT : yours!.error ? IGNORES_LATER_LOCK : HAS_NO_OTHERS, yours!];
+  const order = yours === undefined ? -1 : compareBytes(expected.key, yours.key);
+  if (order > 0) return [HAS_NO_OTHERS, yours!];
+  if (order < 0) return [HAS_ALL_KEYS, expected];
+  return [expected.error ? REPORTS_LOCK : yours!.error ? IGNORES_LATER_LOCK : HAS_VALUES, expected];
+}

@@ -1,0 +1,21 @@
+import type { Clause, Contracts } from '#grader/contracts/contract';
+import { checkReads } from '#grader/contracts/lab4a/observed-reads';
+import { describeKey, firstKeyIn } from '#grader/contracts/lab4a/stored-keys';
+import { printBytes } from '#kit/bytes';
+import type * as Scanner from '#labs/lab4c/scanner';
+
+const FINDS_FIRST: Clause = {
+  broken: 'did not return the first key that has a lock or a record',
+  hint: 'In which column families can a key appear? Which of your keys are user keys, and which are stored keys?',
+};
+
+export const SCANNER: Contracts<typeof Scanner> = {
+  nextKey(call, transaction, start) {
+    const given = (): string => `It got the start key ${printBytes(start)}.`;
+    checkReads(call, transaction, given, (key, data) => {
+      const expected = firstKeyIn(data, start);
+      call.given(() => (expected === undefined ? given() : `${given()} ${describeKey(data.tree, expected)}`));
+      call.expect(FINDS_FIRST, { result: [expected, key] });
+    });
+  },
+};
