@@ -1,0 +1,68 @@
+/** Runs correct solutions with the contracts, which must neither fire, nor throw, nor change a run. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { testsOf } from '#grader/catalogue/suites';
+import { CheckedSolution } from '#grader/contracts/checked-solution';
+import { PROJECT_ROOT } from '#grader/root';
+import { foldersUpTo } from '#grader/run/plan/folders-up-to';
+import { newLoader } from '#grader/worker/run-task';
+import type { PartFolders } from '#grader/worker/task';
+import { runScenario } from '#harness/scenario/run-scenario';
+import { COURSE_PARTS } from '#kit/parts';
+
+import { type Variation, combinations } from './variations';
+
+const RELEASES = join(PROJECT_ROOT, 'tests', 'releases', 'fixtures');
+
+export const SECOND_SOLUTION = foldersIn(join(__dirname, 'second-solution'));
+
+export const RELEASED_REFERENCES: readonly (readonly [name: string, folders: PartFolders])[] = readdirSync(RELEASES)
+  .map((name) => [name, foldersIn(join(RELEASES, name))] as const)
+  .filter(([, folders]) => 'lab1' in folders);
+
+/** Solutions that together have each variation of labs 1 to 4. */
+export function variedSolutions(): readonly (readonly Variation[])[] {
+  const isRequired = ({ folder }: Variation): boolean => COURSE_PARTS.some((part) => part.folder === folder);
+  const seen = new Set<Variation>();
+  return combinations()
+    .map((variations) => variations.filter(isRequired))
+    .filter((variations) => seen.size < variations.reduce((all, each) => all.add(each), seen).size);
+}
+
+function foldersIn(solution: string): PartFolders {
+  const folders = COURSE_PARTS.map(({ folder }) => [folder, join(solution, folder)] as const);
+  return Object.fromEntries(folders.filter(([, path]) => existsSync(path)));
+}
+
+export interface AlarmOptions {
+  readonly methods: readonly SimulatedTest['method'][];
+  /** The number of seeds of a simulation. Default: 1. */
+  readonly seeds?: number;
+  /** Whether to repeat each run without contracts, and compare the hashes. Default: false. */
+  readonly comparesHashes?: boolean;
+}
+
+/** One line for each run in which something has gone wrong. */
+export async function alarmsOf(all: PartFolders, options: AlarmOptions): Promise<readonly string[]> {
+  const { methods, seeds = 1, comparesHashes = false } = options;
+  const alarms: string[] = [];
+  for (const part of COURSE_PARTS.filter(({ folder }) => folder in all)) {
+    const folders = foldersUpTo(part.name, all);
+    const [checked, code] = [
+      new CheckedSolution(folders, (compile) => newLoader(folders, compile)),
+      newLoader(folders),
+    ];
+    for (const test of testsOf(part)) {
+      if (test.kind !== 'simulated' || !methods.includes(test.method)) continue;
+      for (let seed = 1; seed <= (test.method === 'simulation' ? seeds : 1); seed++) {
+        const { clues, errors, traceHash } = await checked.run(test, { seed });
+        const plain = comparesHashes ? await runScenario(test, { seed, code, keepEvents: false }) : { traceHash };
+        const problem = clues[0]?.claim ?? errors[0] ?? (plain.traceHash === traceHash ? undefined : 'another hash');
+        if (problem !== undefined) alarms.push(`${test.id}, seed ${seed}: ${String(problem)}`);
+      }
+    }
+  }
+  return alarms;
+}

@@ -1,0 +1,37 @@
+/**
+ * Goal: contracts cover every stub of labs 1 to 4, and never fire for correct code. Method: run the scripted tests of
+ * other correct solutions with them. `contracts.nightly.test.ts` adds the simulations, and `zoo --explanations`
+ * measures how many bugs the contracts name.
+ */
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { CONTRACTS } from '#grader/contracts/catalogue';
+import { PROJECT_ROOT } from '#grader/root';
+import { COURSE_PARTS } from '#kit/parts';
+
+import { SECOND_SOLUTION, alarmsOf, variedSolutions } from './contract-alarms';
+import { withVariations } from './variations';
+
+jest.setTimeout(300_000);
+
+test('each function that students must write has a contract', () => {
+  const files = [...new Set(COURSE_PARTS.map(({ folder }) => folder))].flatMap((folder) =>
+    readdirSync(join(PROJECT_ROOT, 'labs', folder)).map((name) => `${folder}/${name}`),
+  );
+  const missing = files.flatMap((file) => {
+    const stubs = readFileSync(join(PROJECT_ROOT, 'labs', file), 'utf8').matchAll(/NotImplemented\('\w+: ([\w.]+)'\)/g);
+    const has = (name: string) => name.split('.').reduce((owner: any, member) => owner?.[member], CONTRACTS[file]);
+    return [...stubs].map(([, name]) => name!).filter((name) => !has(name));
+  });
+  expect(missing).toEqual([]);
+});
+
+test('no contract fires for the second solution, or changes its runs', async () => {
+  expect(await alarmsOf(SECOND_SOLUTION, { methods: ['scripted'], comparesHashes: true })).toEqual([]);
+});
+
+test('no contract fires for a solution with a variation of each part', async () => {
+  const alarms = withVariations(variedSolutions()[0]!, (folders) => alarmsOf(folders, { methods: ['scripted'] }));
+  expect(await alarms).toEqual([]);
+});

@@ -1,0 +1,25 @@
+/**
+ * Goal: no contract fires for correct code. Method: run the tests of labs 1 to 4 on every correct solution that we
+ * have.
+ */
+import { RELEASED_REFERENCES, SECOND_SOLUTION, alarmsOf, variedSolutions } from './contract-alarms';
+import { withVariations } from './variations';
+
+jest.setTimeout(1_200_000);
+
+const methods = ['scripted', 'simulation'] as const;
+
+test('no contract fires for the second solution, or changes its runs', async () => {
+  const options = { methods: [...methods, 'exploration' as const], seeds: 2, comparesHashes: true };
+  expect(await alarmsOf(SECOND_SOLUTION, options)).toEqual([]);
+});
+
+test.each(RELEASED_REFERENCES)('no contract fires for the reference of the release %s', async (_, folders) => {
+  expect(await alarmsOf(folders, { methods })).toEqual([]);
+});
+
+for (const variations of variedSolutions()) {
+  test(`no contract fires for ${variations.map(({ id }) => id).join(', ')}`, async () => {
+    expect(await withVariations(variations, (folders) => alarmsOf(folders, { methods }))).toEqual([]);
+  });
+}
