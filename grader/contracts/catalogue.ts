@@ -16,6 +16,14 @@ import { CHECK_TXN_STATUS } from './lab4c/check-txn-status';
 import { RESOLVE_LOCK } from './lab4c/resolve-lock';
 import { SCAN } from './lab4c/scan';
 import { SCANNER } from './lab4c/scanner';
+import { ELECTION } from './lab2a/election';
+import { LOG } from './lab2a/log';
+import { READY } from './lab2a/ready';
+import { REPLICATION } from './lab2a/replication';
+import { PEER_STORAGE } from './lab2b/peer-storage';
+import { RAFT_SNAPSHOT } from './lab2c/raft-snapshot';
+import { LEADER_TRANSFER } from './lab3a/leader-transfer';
+import { MEMBERSHIP } from './lab3a/membership';
 
 /** The `Contracts` of each file of the solution. */
 export const CONTRACTS: Readonly<Record<string, object>> = {
@@ -24,6 +32,13 @@ export const CONTRACTS: Readonly<Record<string, object>> = {
   'lab1/standalone-storage.ts': STANDALONE_STORAGE,
 
   // Lab 2: Raft.
+  'lab2a/election.ts': ELECTION,
+  'lab2a/log.ts': LOG,
+  'lab2a/ready.ts': READY,
+  'lab2a/replication.ts': REPLICATION,
+  'lab2c/raft-snapshot.ts': RAFT_SNAPSHOT,
+  'lab3a/leader-transfer.ts': LEADER_TRANSFER,
+  'lab3a/membership.ts': MEMBERSHIP,
 
   // Lab 2: the store.
   'lab2b/peer-storage.ts': PEER_STORAGE,

@@ -14,8 +14,10 @@ test('no contract fires for the second solution, or changes its runs', async () 
   expect(await alarmsOf(SECOND_SOLUTION, options)).toEqual([]);
 });
 
-test.each(RELEASED_REFERENCES)('no contract fires for the reference of the release %s', async (_, folders) => {
-  expect(await alarmsOf(folders, { methods })).toEqual([]);
+test.each(RELEASED_REFERENCES)('no contract fires for the reference of the release %s', async (name, folders) => {
+  // That reference has a real bug, which costs it two tests: it ignores a vote that follows a rejection.
+  const isKnownBug = (alarm: string): boolean => name === 'first' && alarm.includes('`handleRequestVoteResponse`');
+  expect((await alarmsOf(folders, { methods })).filter((alarm) => !isKnownBug(alarm))).toEqual([]);
 });
 
 for (const variations of variedSolutions()) {

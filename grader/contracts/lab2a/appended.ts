@@ -1,0 +1,68 @@
+/** What an append must do to a follower's log. Both `maybeAppend` and `handleAppend` promise it. */
+import type { Call, Clause } from '#grader/contracts/contract';
+import type { LogState } from '#kit/raft/state';
+import type { Entry } from '#kit/wire/raft';
+
+import { type Position, entriesIn, expectEntries, knownTerm, lastPosition, showEntries } from './log-facts';
+
+const KEEPS_COMMITTED: Clause = {
+  broken: 'replaced a committed entry',
+  hint: 'What must happen to a committed entry, whatever an append says?',
+};
+const KEEPS_ENTRIES: Clause = {
+  broken: 'changed the log, although the append brought nothing to store',
+  hint: 'An append can be rejected, late or a duplicate. Which entries may a follower delete?',
+};
+const STORES_ENTRIES: Clause = {
+  broken: 'left the wrong entries in the log',
+  hint: 'Which entries of the append does the log have already, and what happens from the first one that it lacks?',
+};
+const MOVES_STABLE: Clause = {
+  broken: 'left a wrong `stable` index',
+  hint: 'Up to which index are the entries of the log, as it is now, on the disk?',
+};
+
+export interface AppendOutcome {
+  /** The index up to which the append proves a match; `undefined` if it must be rejected. */
+  readonly proven: number | undefined;
+  readonly conflictsWithCommitted: boolean;
+  /** The log is compared after this index only, because a copy of the whole log would be too expensive. */
+  readonly after: number;
+  /** The entries after `after`, before the call. */
+  readonly old: readonly Entry[];
+  /** The entries of the append that the log lacks. */
+  readonly missing: readonly Entry[];
+  readonly stable: number;
+  /** A sentence about the entries that the append meets, with a leading space. */
+  describe(): string;
+}
+
+export function appendOutcome(log: LogState, previous: Position, entries: readonly Entry[]): AppendOutcome {
+  const isKnown = ({ index, term }: Position): boolean => knownTerm(log, index) === term;
+  const fits = previous.index < log.snapshotIndex || isKnown(previous);
+  const missing = fits ? entries.filter((entry) => entry.index > log.snapshotIndex && !isKnown(entry)) : [];
+  const after = Math.max(log.snapshotIndex, Math.min(previous.index, lastPosition(log).index) - 1);
+  const old = entriesIn(log, after, Infinity);
+  return {
+    proven: fits ? Math.max(log.snapshotIndex, previous.index + entries.length) : undefined,
+    conflictsWithCommitted: missing.some(({ index }) => index <= log.committed),
+    after,
+    old,
+    missing: entries.filter(({ index }) => index >= (missing[0]?.index ?? Infinity)),
+    stable: log.stable,
+    describe: () => (old.length === 0 ? '' : ` From index ${after + 1} on, the log had ${showEntries(old)}.`),
+  };
+}
+
+export function expectAppended(call: Call, log: LogState, outcome: AppendOutcome): void {
+  const { after, old, missing, stable } = outcome;
+  const yours = entriesIn(log, after, Infinity);
+  if (outcome.conflictsWithCommitted) {
+    const count = log.committed - after;
+    return expectEntries(call, KEEPS_COMMITTED, old.slice(0, count), yours.slice(0, count));
+  }
+  const firstMissing = missing[0]?.index ?? Infinity;
+  const expected = [...old.filter(({ index }) => index < firstMissing), ...missing];
+  expectEntries(call, missing.length === 0 ? KEEPS_ENTRIES : STORES_ENTRIES, expected, yours);
+  call.expect(MOVES_STABLE, { stable: [Math.min(stable, firstMissing - 1), log.stable, stable] });
+}

@@ -1,0 +1,275 @@
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { showList } from '#grader/contracts/values';
+import type { RaftState, Role } from '#kit/raft/state';
+import { type Message, MessageType } from '#kit/wire/raft';
+import type * as Election from '#labs/lab2a/election';
+
+import { HEARTBEATS } from './heartbeats';
+import { describeMarks, isAsRecent } from './log-facts';
+import { type Before, describeReceived, expectSent, isMajority, onNode, otherMembers } from './node-call';
+import {
+  ROLE_CHANGE,
+  blameSuspect,
+  expectCandidate,
+  expectFollower,
+  expectLeader,
+  watchCampaign,
+  watchTimer,
+} from './roles';
+
+const QUORUM: Clause = {
+  broken: 'returned the wrong size of a majority',
+  hint: 'Two majorities must always have a member in common. Does that hold for an even number of current members?',
+};
+const OTHERS: Clause = {
+  broken: 'returned the wrong members',
+  hint: 'Which field has the current members, and does it include this node?',
+};
+const KEEPS_MEMBERS: Clause = {
+  broken: 'changed the members',
+  hint: 'Which methods of an array change it, and which return a new one?',
+};
+const TERM_NEVER_FALLS: Clause = {
+  broken: 'called `becomeFollower` with an earlier term',
+  hint: 'A node that returns to an earlier term could vote in it again. Which term did you mean?',
+};
+const COUNTS_TICK: Clause = {
+  broken: 'miscounted the tick, or acted before the timeout',
+  hint: 'Which field has the length of the current wait, and at which tick does the wait end?',
+};
+const CAMPAIGNS_AT_TIMEOUT: Clause = {
+  broken: 'did not start an election at the timeout',
+  hint: 'At which tick does the wait end, and does it end for a candidate too?',
+};
+const DECIDES_HANDLING: Clause = {
+  broken: 'decided wrongly whether the message is handled',
+  hint: 'After the rules for terms were applied, which messages belong to the current term?',
+};
+const REJECTS_OLD_REQUEST: Clause = {
+  broken: 'answered a message of an earlier term wrongly',
+  hint: 'Which messages are requests, and how does the sender of each learn that its term is over?',
+};
+const ANSWERS_REQUEST: Clause = {
+  broken: 'did not send one response to the candidate',
+  hint: 'What does a candidate need to hear from this node, whatever the decision is?',
+};
+const REFUSES_VOTE: Clause = {
+  broken: 'granted a vote that it must refuse',
+  hint: 'Which two conditions must a candidate meet, every time it asks?',
+};
+const GRANTS_VOTE: Clause = {
+  broken: 'refused a vote that it must grant',
+  hint: 'Which are the only two reasons to refuse? Remember that a request can arrive twice.',
+};
+const RECORDS_VOTE: Clause = {
+  broken: 'did not record its vote',
+  hint: 'What keeps this node from voting for a second candidate in this term?',
+};
+const DECIDES_ELECTION: Clause = {
+  broken: 'drew the wrong conclusion from the votes',
+  hint: 'Whose answers count, how often does each count, and how many does it take to win or to lose?',
+};
+const RECORDS_ANSWER: Clause = {
+  broken: 'recorded the answer wrongly',
+  hint: 'A member can answer twice, and differently. Which of its answers counts?',
+};
+
+/** The type of the response to each request. */
+const RESPONSES: ReadonlyMap<MessageType, MessageType> = new Map([
+  [MessageType.MsgRequestVote, MessageType.MsgRequestVoteResponse],
+  [MessageType.MsgAppend, MessageType.MsgAppendResponse],
+  [MessageType.MsgHeartbeat, MessageType.MsgAppendResponse],
+  [MessageType.MsgSnapshot, MessageType.MsgAppendResponse],
+]);
+
+/** Messages of later labs that only a leader sends. The page does not say whether they name the leader. */
+const LATER_FROM_LEADER: readonly MessageType[] = [MessageType.MsgTimeoutNow, MessageType.MsgReadIndexResp];
+
+const describeMembers = ({ members }: Pick<Before, 'members'>): string => `The members are ${showList(members)}.`;
+
+function readsMembers(call: Call, state: RaftState, clause: Clause, expected: unknown): void {
+  const members = [...state.members];
+  call.given(() => `Node ${state.config.id} called it. ${describeMembers({ members })}`);
+  call.onReturn((result) => {
+    call.expect(clause, { result: [expected, result] });
+    call.expect(KEEPS_MEMBERS, { members: [members, state.members] });
+  });
+}
+
+export const ELECTION: Contracts<typeof Election> = {
+  ...HEARTBEATS,
+
+  quorum: (call, state) => readsMembers(call, state, QUORUM, Math.ceil((state.members.length + 1) / 2)),
+
+  others: (call, state) => readsMembers(call, state, OTHERS, otherMembers(state)),
+
+  becomeFollower(call, state, term, leader) {
+    call.requires(term >= state.term, TERM_NEVER_FALLS, () => ({ term: [`at least ${state.term}`, term] }));
+    const expectRestart = watchTimer(call, state);
+    onNode(call, state, {
+      got: () => `It got term ${term} and leader ${leader}.`,
+      changes: ROLE_CHANGE,
+      ensure(before) {
+        expectFollower(call, state, before, term, leader);
+        expectRestart();
+      },
+    });
+  },
+
+  becomeCandidate(call, state) {
+    const expectRestart = watchTimer(call, state);
+    onNode(call, state, {
+      changes: ROLE_CHANGE,
+      ensure(before) {
+        expectCandidate(call, state, before);
+        expectRestart();
+      },
+    });
+  },
+
+  becomeLeader(call, state) {
+    if (state.role === 'leader') return;
+    onNode(call, state, {
+      got: (before) => `${describeMembers(before)} ${describeMarks(before.log)}`,
+      changes: ROLE_CHANGE,
+      ensure: (before) => expectLeader(call, state, before, before.term, before.vote),
+    });
+  },
+
+  resetElectionTimer(call, state) {
+    const got = (): string => `\`electionTicks\` is ${state.config.electionTicks}.`;
+    if (state.role !== 'leader') onNode(call, state, { got, changes: ['timer'], ensure: watchTimer(call, state) });
+  },
+
+  tickElection(call, state) {
+    if (state.role === 'leader') return;
+    const ticks = state.electionElapsed + 1;
+    const got = (before: Before): string => `This was tick ${ticks} of a timeout of ${before.electionTimeout}.`;
+    if (!state.members.includes(state.config.id))
+      return onNode(call, state, { got: describeMembers, changes: ['timer'] });
+    const expectCampaign = ticks >= state.electionTimeout ? watchCampaign(call, state) : undefined;
+    onNode(call, state, {
+      got,
+      changes: expectCampaign ? [...ROLE_CHANGE, 'messages'] : ['timer'],
+      ensure(before, sent) {
+        if (expectCampaign === undefined) return expectTickCounted(call, state, before);
+        call.expect(CAMPAIGNS_AT_TIMEOUT, { term: [before.term + 1, state.term] });
+        expectCampaign(before, sent);
+      },
+    });
+  },
+
+  campaign(call, state) {
+    if (state.role === 'leader') return;
+    const got = (before: Before): string => `${describeMembers(before)} ${describeMarks(before.log)}`;
+    if (state.members.includes(state.config.id))
+      onNode(call, state, { got, changes: [...ROLE_CHANGE, 'messages'], ensure: watchCampaign(call, state) });
+    else onNode(call, state, { got: describeMembers, changes: ['timer'], ensure: watchTimer(call, state) });
+  },
+
+  checkTerm(call, state, message) {
+    const [isLater, isEarlier] = [message.term > state.term, message.term < state.term];
+    const expectRestart = isLater ? watchTimer(call, state) : undefined;
+    // A message of the leader may already do here what its handler does in any case.
+    const isFromLeader = RESPONSES.get(message.msgType) === MessageType.MsgAppendResponse;
+    onNode(call, state, {
+      got: () => describeReceived(message),
+      changes: isEarlier ? ['messages'] : isLater ? ROLE_CHANGE : isFromLeader ? ['role', 'timer'] : [],
+      ensure(before, sent, result) {
+        if (isLater) expectFollower(call, state, before, message.term, leaderAfter(state, message, isFromLeader));
+        expectRestart?.();
+        call.expect(DECIDES_HANDLING, { result: [!isEarlier, result] });
+        if (isEarlier) expectOldRejected(call, message, sent);
+      },
+    });
+  },
+
+  handleRequestVote(call, state, message) {
+    if (message.term !== state.term) return;
+    const { from, index, logTerm: term } = message;
+    const mayGrant = (state.vote === 0 || state.vote === from) && isAsRecent({ index, term }, state.log);
+    const mayRefuse = !mayGrant || (state.vote === 0 && state.leader !== 0);
+    const expectRestart = watchTimer(call, state);
+    onNode(call, state, {
+      got: ({ vote, log }) =>
+        `It had voted for ${vote === 0 ? 'nobody' : `node ${vote}`}. ` +
+        `${describeMarks(log)} ${describeReceived(message)}`,
+      changes: (sent) => (sent[0]?.reject ? ['messages'] : ['messages', 'term', 'timer']),
+      ensure(before, sent) {
+        expectSent(call, ANSWERS_REQUEST, sent, MessageType.MsgRequestVoteResponse, [from]);
+        if (sent[0]?.reject) return call.check(mayRefuse, GRANTS_VOTE, () => ({ reject: [false, true] }));
+        call.check(mayGrant, REFUSES_VOTE, () => ({ reject: [true, false] }));
+        call.expect(RECORDS_VOTE, { vote: [from, state.vote, before.vote], term: [before.term, state.term] });
+        expectRestart();
+      },
+    });
+  },
+
+  handleRequestVoteResponse(call, state, message) {
+    if (message.term !== state.term) return;
+    if (state.role === 'candidate') countsAnswer(call, state, message);
+    else onNode(call, state, { got: () => describeReceived(message), changes: [] });
+  },
+};
+
+/** One tick before the timeout. */
+export function expectTickCounted(call: Call, state: RaftState, before: Before): void {
+  call.expect(COUNTS_TICK, {
+    term: [before.term, state.term],
+    electionElapsed: [before.electionElapsed + 1, state.electionElapsed],
+    electionTimeout: [before.electionTimeout, state.electionTimeout],
+  });
+}
+
+/** The leader that a node must know after a message of a later term. If two answers are right, it picks the node's. */
+function leaderAfter({ leader, config }: RaftState, { msgType, from }: Message, isFromLeader: boolean): number {
+  const isLeftToHandler = isFromLeader && (config.replicates || msgType === MessageType.MsgHeartbeat);
+  if (leader === 0 && (isLeftToHandler || LATER_FROM_LEADER.includes(msgType))) return 0;
+  return isFromLeader || LATER_FROM_LEADER.includes(msgType) ? from : 0;
+}
+
+function expectOldRejected(call: Call, { msgType, from }: Message, sent: readonly Message[]): void {
+  const response = RESPONSES.get(msgType);
+  if (response !== undefined) {
+    expectSent(call, REJECTS_OLD_REQUEST, sent, response, [from]);
+    call.expect(REJECTS_OLD_REQUEST, { reject: [true, sent[0]?.reject] });
+  } else if ([...RESPONSES.values(), MessageType.MsgHeartbeatResponse].includes(msgType)) {
+    expectSent(call, REJECTS_OLD_REQUEST, sent, msgType, []);
+  }
+}
+
+function countsAnswer(call: Call, state: RaftState, message: Message): void {
+  const { from, reject } = message;
+  const { members, config } = state;
+  const answers = new Map(state.votes).set(config.id, true);
+  const isNew = answers.get(from) !== true && answers.get(from) !== !reject;
+  if (isNew) answers.set(from, !reject);
+  // A solution may use `logTerm` to mark the rejection of an old request, and not count that.
+  const mayIgnore = !isNew || !members.includes(from) || (reject && message.logTerm !== 0);
+  const decides = (answer: boolean): boolean => isMajority(members, (member) => answers.get(member) === answer);
+  const role: Role = decides(true) ? 'leader' : decides(false) ? 'follower' : 'candidate';
+  const voters = (answer: boolean): string => showList([...answers.keys()].filter((id) => answers.get(id) === answer));
+  const expectRestart = watchTimer(call, state);
+  onNode(call, state, {
+    got: (before) =>
+      `${describeMembers(before)} ${describeReceived(message)} ` +
+      `With that, the votes are: ${voters(true)}. The rejections are: ${voters(false)}.`,
+    changes: () => (state.role === 'candidate' ? ['role'] : ROLE_CHANGE),
+    ensure(before) {
+      const old = new Map(before.votes);
+      const isRight = state.role === role || (mayIgnore && state.role === 'candidate');
+      if (!isRight) blameSuspect(state, old);
+      call.check(isRight, DECIDES_ELECTION, () => ({ role: [role, state.role] }));
+      if (state.role === 'leader') return expectLeader(call, state, before, before.term, before.vote);
+      if (state.role === 'follower') {
+        expectFollower(call, state, before, before.term, 0);
+        return expectRestart();
+      }
+      for (const member of otherMembers(state)) {
+        const yours = state.votes.get(member);
+        if (!mayIgnore || yours !== old.get(member))
+          call.expect(RECORDS_ANSWER, { [`votes.get(${member})`]: [answers.get(member), yours, old.get(member)] });
+      }
+    },
+  });
+}

@@ -1,0 +1,213 @@
+/** What every function of a leader must respect when it sends appends or commits entries. */
+import type { Call, Clause } from '#grader/contracts/contract';
+import { equalValues, showList } from '#grader/contracts/values';
+import type { Progress, RaftState } from '#kit/raft/state';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+import { expectEntries, fittingEntries, knownTerm, lastPosition } from './log-facts';
+import {
+  type Before,
+  type Part,
+  describeNode,
+  expectSilent,
+  isMajority,
+  otherMembers,
+  withoutAppends,
+} from './node-call';
+
+const COMMITS_SAFELY: Clause = {
+  broken: 'committed an entry that is not safe yet',
+  hint: 'On how many of the current members is this entry, and of which term must it be?',
+};
+const COMMITS_AT_ONCE: Clause = {
+  broken: 'left the commit index too low',
+  hint: 'Which entry of this term does a majority have now, the leader included? Another response may never come.',
+};
+const SENDS_TO_FOLLOWERS: Clause = {
+  broken: 'sent an append to a node that is not a follower',
+  hint: 'Who needs the entries of this leader?',
+};
+const NAMES_PREVIOUS: Clause = {
+  broken: 'sent an append that names the wrong previous entry',
+  hint: 'Which entry does the follower compare with its log, and what if the leader has discarded it?',
+};
+const FILLS_APPEND: Clause = {
+  broken: 'sent an append with the wrong entries',
+  hint: 'Which entries follow the previous one, and how many of them does `maxAppendBytes` allow?',
+};
+const CARRIES_COMMIT: Clause = {
+  broken: "sent an append without the leader's commit index",
+  hint: 'How does a follower learn which entries it may apply?',
+};
+const STARTS_AT_NEXT: Clause = {
+  broken: 'sent an append that does not start at `next`',
+  hint: 'Which entries has this follower acknowledged, and which are on their way to it?',
+};
+const MOVES_NEXT: Clause = {
+  broken: 'left a wrong `next`',
+  hint: 'Which entry should this follower get next? The answer differs between probing and pipelining.',
+};
+const TRACKS_INFLIGHT: Clause = {
+  broken: 'left a wrong `inflight`',
+  hint: 'Which appends still wait for a response, and by which index is each of them recorded?',
+};
+const KEEPS_LIMIT: Clause = {
+  broken: 'left too many appends in flight',
+  hint: 'How many appends may wait for a response while the leader probes, and how many while it pipelines?',
+};
+const SENDS_WAITING: Clause = {
+  broken: 'did not send entries that were waiting',
+  hint: 'This follower lacks entries, and the limit allows another append. What else would send them?',
+};
+const KEEPS_MODE: Clause = {
+  broken: 'switched between probing and pipelining without a reason',
+  hint: 'Which response ends probing, and which one starts it again?',
+};
+const KEEPS_MATCH: Clause = {
+  broken: 'left a wrong `match`',
+  hint: 'What is the highest index that this member has acknowledged? Responses can arrive in any order.',
+};
+
+/** A leader may commit and send appends at any event, as long as both follow the rules. */
+export const REPLICATING: readonly Part[] = ['commit', 'messages', 'window'];
+
+export type Window = Readonly<Pick<Progress, 'next' | 'inflight'>>;
+
+/** `Node 2 had match 4, next 7, inflight [6], probing false.` */
+export function describeProgress(before: Before, id: number): string {
+  const record = before.progress.get(id);
+  if (record === undefined) return `Node ${id} had no record in \`progress\`.`;
+  const { match, next, probing, inflight } = record;
+  const ends = inflight.length === 0 ? '' : showList(inflight);
+  return `Node ${id} had match ${match}, next ${next}, inflight [${ends}], probing ${probing}.`;
+}
+
+/**
+ * The commit index is not above what the copies allow.
+ * @param isDue whether it must also have reached that index
+ */
+export function expectCommit(call: Call, state: RaftState, before: Before, isDue: boolean): void {
+  const { members, log, config } = state;
+  if (!isDue && log.committed === before.log.committed) return;
+  const recorded = (id: number): number => (state.progress.get(id) ?? before.progress.get(id))?.match ?? 0;
+  const allowed = (copy: (id: number) => number): number => {
+    const isSafe = (index: number): boolean =>
+      knownTerm(log, index) === before.term && isMajority(members, (member) => copy(member) >= index);
+    return Math.max(before.log.committed, ...members.map(copy).filter(isSafe));
+  };
+  // The two differ while `propose` has appended an entry, and has not yet moved the leader's own `match`.
+  const max = allowed((id) => (id === config.id ? lastPosition(log).index : recorded(id)));
+  const min = isDue ? allowed(recorded) : before.log.committed;
+  if (log.committed >= min && log.committed <= max) return;
+  const expected = log.committed > max ? max : min;
+  const index = Math.max(expected, log.committed);
+  call.given(
+    () =>
+      `${describeNode(config.id, before)} The members ${showList(members)} now have match ` +
+      `${showList(members.map(recorded))}. Entry ${index} has term ${knownTerm(log, index)}.`,
+  );
+  const clause = log.committed > max ? COMMITS_SAFELY : COMMITS_AT_ONCE;
+  call.expect(clause, { committed: [expected, log.committed, before.log.committed] });
+}
+
+export function expectMatch(call: Call, state: RaftState, before: Before, id: number, match: number): void {
+  const yours = state.progress.get(id)?.match;
+  call.check(yours === match, KEEPS_MATCH, () => ({
+    [`match of ${id}`]: [match, yours, before.progress.get(id)?.match],
+  }));
+}
+
+export function expectProbing(call: Call, state: RaftState, id: number, probing: boolean, clause = KEEPS_MODE): void {
+  const yours = state.progress.get(id)?.probing;
+  call.check(yours === probing, clause, () => ({ [`probing of ${id}`]: [probing, yours] }));
+}
+
+/** The call has sent only correct appends, and has recorded them. The contract checks the record of `except` itself. */
+export function expectAppends(
+  call: Call,
+  state: RaftState,
+  before: Before,
+  sent: readonly Message[],
+  except = 0,
+): void {
+  expectSilent(call, withoutAppends(sent));
+  const followers = otherMembers(state);
+  for (const append of sent) {
+    call.check(followers.includes(append.to), SENDS_TO_FOLLOWERS, () => ({ to: [`one of ${followers}`, append.to] }));
+    if (append.msgType === MessageType.MsgAppend) expectContent(call, state, before, append);
+  }
+  for (const id of followers) {
+    const old = before.progress.get(id);
+    if (id === except || old === undefined) continue;
+    expectMatch(call, state, before, id, old.match);
+    expectProbing(call, state, id, old.probing);
+    expectWindow(call, state, id, sent, [old]);
+  }
+}
+
+function expectContent(call: Call, { log, config }: RaftState, before: Before, append: Message): void {
+  const { to, index, logTerm, entries, commit } = append;
+  const term = knownTerm(log, index);
+  call.check(term !== undefined && logTerm === term, NAMES_PREVIOUS, () => ({
+    [`append to ${to}`]: [term === undefined ? 'none' : `after ${index}@${term}`, `after ${index}@${logTerm}`],
+  }));
+  // An append without entries may announce the commit index, even if entries are waiting.
+  if (entries.length > 0)
+    expectEntries(call, FILLS_APPEND, fittingEntries(log, index + 1, config.maxAppendBytes), entries);
+  call.check(commit >= before.log.committed && commit <= log.committed, CARRIES_COMMIT, () => ({
+    [`commit for ${to}`]: [log.committed, commit],
+  }));
+}
+
+/**
+ * The record of follower `id` is one of `starts`, continued by the appends that were sent to it.
+ * @param starts the correct records before anything is sent. A failure is compared with the first one
+ */
+export function expectWindow(
+  call: Call,
+  state: RaftState,
+  id: number,
+  sent: readonly Message[],
+  starts: readonly Window[],
+): void {
+  const { next, probing, inflight } = state.progress.get(id)!;
+  const appends = sent.filter(({ to }) => to === id);
+  const limit = probing ? 1 : state.config.maxInflightAppends;
+  call.check(inflight.length <= limit, KEEPS_LIMIT, () => ({
+    [`appends in flight to ${id}`]: [`at most ${limit}`, inflight.length],
+  }));
+  const outcome = (start: Window, recorded: readonly Message[]) => {
+    let position = start.next;
+    const firsts = recorded.map(({ entries }) => (probing ? position : (position += entries.length) - entries.length));
+    const ends = recorded.map(({ index, entries }) => index + entries.length);
+    return {
+      first: [firsts, recorded.map(({ index }) => index + 1)],
+      next: [position, next],
+      inflight: [[...start.inflight, ...ends], inflight],
+    } as const;
+  };
+  const fits = (start: Window, recorded: readonly Message[]): boolean =>
+    Object.values(outcome(start, recorded)).every(([expected, yours]) => equalValues(expected, yours));
+  // An append that only announces the commit index needs no place in `inflight`.
+  const withEntries = appends.filter(({ entries }) => probing || entries.length > 0);
+  if (starts.some((start) => fits(start, appends) || fits(start, withEntries))) return;
+  const first = outcome(starts[0]!, appends);
+  call.expect(STARTS_AT_NEXT, { [`first entry for ${id}`]: first.first });
+  call.expect(MOVES_NEXT, { [`next of ${id}`]: first.next });
+  call.expect(TRACKS_INFLIGHT, { [`inflight of ${id}`]: first.inflight });
+}
+
+/** Whether the leader can send this follower an append. Otherwise the follower needs a snapshot. */
+export function isReachable({ log, progress }: RaftState, id: number): boolean {
+  return knownTerm(log, progress.get(id)!.next - 1) !== undefined;
+}
+
+/** No entry waits for follower `id`, unless its limit of appends in flight is reached. */
+export function expectNothingWaits(call: Call, state: RaftState, id: number): void {
+  const { next, probing, inflight } = state.progress.get(id)!;
+  const hasRoom = inflight.length < (probing ? 1 : state.config.maxInflightAppends);
+  const last = lastPosition(state.log).index;
+  call.check(!hasRoom || next > last || !isReachable(state, id), SENDS_WAITING, () => ({
+    [`unsent for ${id}`]: ['no entry', next === last ? `entry ${next}` : `entries ${next} to ${last}`],
+  }));
+}

@@ -1,0 +1,160 @@
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { equalValues } from '#grader/contracts/values';
+import type { Ready } from '#kit/raft/ready';
+import type { RaftState } from '#kit/raft/state';
+import type { HardState, Snapshot } from '#kit/wire/raft';
+import type * as ReadyFunctions from '#labs/lab2a/ready';
+
+import {
+  describeMarks,
+  entriesIn,
+  expectEntries,
+  knownTerm,
+  lastPosition,
+  showEntries,
+  showPosition,
+} from './log-facts';
+import { type Before, describeNode, onNode, showSent } from './node-call';
+
+const SEES_WORK: Clause = {
+  broken: 'overlooked pending work',
+  hint: 'A ready has five fields. Can each of them alone make `hasReady` true?',
+};
+const SEES_NO_WORK: Clause = {
+  broken: 'did not return false, although nothing is to do',
+  hint: 'What would the next ready contain now?',
+};
+const ONLY_LOOKS: Clause = {
+  broken: 'took the messages out of the state',
+  hint: 'The host asks first, and calls `ready` afterwards. What must still be there by then?',
+};
+const HARD_STATE: Clause = {
+  broken: 'returned the wrong hard state',
+  hint: 'Which three values must survive a crash, and when is there no need to write them?',
+};
+const UNSTABLE_ENTRIES: Clause = {
+  broken: 'returned the wrong entries to persist',
+  hint: 'Which entries of the log are not on the disk yet?',
+};
+const COMMITTED_ENTRIES: Clause = {
+  broken: 'returned the wrong entries to apply',
+  hint: 'Which entries may the host apply now, and what must it do first if a snapshot is pending?',
+};
+const PENDING_SNAPSHOT: Clause = {
+  broken: 'did not return the pending snapshot',
+  hint: 'How does the host learn that it has a snapshot to install?',
+};
+const TAKES_MESSAGES: Clause = {
+  broken: 'did not move the messages from the state into the ready',
+  hint: 'Each message must be in exactly one ready. Where does a message go that is added after this call?',
+};
+const COPIES_ENTRIES: Clause = {
+  broken: "returned the log's own array",
+  hint: 'The log can change before `advance`. What happens to the ready then?',
+};
+const ADVANCES_STABLE: Clause = {
+  broken: 'left a wrong `stable` index',
+  hint: 'The log may have changed since `ready`. Which entries of the current log has the host written?',
+};
+const ADVANCES_APPLIED: Clause = {
+  broken: 'left a wrong `applied` index',
+  hint: 'The state may have changed since `ready`. Which entries has the host applied, or got from a snapshot?',
+};
+const ADVANCES_PERSISTED: Clause = {
+  broken: 'left a wrong `persisted`',
+  hint: 'The state may have changed since `ready`. Which hard state is on the disk now?',
+};
+const ADVANCES_SNAPSHOT: Clause = {
+  broken: 'left a wrong `pendingSnapshot`',
+  hint: 'Another snapshot may have arrived since `ready`. Which one has the host installed?',
+};
+
+export function showSnapshot(snapshot: Snapshot | undefined): string | undefined {
+  return snapshot && (snapshot.metadata ? `as of ${showPosition(snapshot.metadata)}` : 'without metadata');
+}
+
+function hardStateToWrite({ term, vote, log, persisted }: RaftState): HardState | undefined {
+  const current = { term, vote, commit: log.committed };
+  return equalValues(current, persisted) ? undefined : current;
+}
+
+/** The first field of the next ready that is not empty. */
+function pendingWork(state: RaftState): keyof Ready | undefined {
+  const { log, messages, pendingSnapshot } = state;
+  if (messages.length > 0) return 'messages';
+  if (pendingSnapshot !== undefined) return 'snapshot';
+  if (log.stable < lastPosition(log).index) return 'entries';
+  if (log.applied < log.committed) return 'committedEntries';
+  return hardStateToWrite(state) && 'hardState';
+}
+
+export const READY: Contracts<typeof ReadyFunctions> = {
+  hasReady(call, state) {
+    const [work, { length }] = [pendingWork(state), state.messages];
+    call.given(() => `${describeNode(state.config.id, state)}${work ? ` The next ready would have \`${work}\`.` : ''}`);
+    call.onReturn((result) => {
+      if (Boolean(result) !== (work !== undefined))
+        call.expect(work ? SEES_WORK : SEES_NO_WORK, { result: [work !== undefined, result] });
+      call.check(state.messages.length === length, ONLY_LOOKS, () => ({
+        'messages.length': [length, state.messages.length],
+      }));
+    });
+  },
+
+  ready(call, state) {
+    const [messages, hardState] = [[...state.messages], hardStateToWrite(state)];
+    onNode(call, state, {
+      got: ({ log, pendingSnapshot }) =>
+        `${describeMarks(log)} It had stable ${log.stable}, committed ${log.committed} and applied ${log.applied}` +
+        `${pendingSnapshot ? ', and a pending snapshot' : ''}.`,
+      changes: ['queue'],
+      ensure(before, _, ready) {
+        call.expect(HARD_STATE, { hardState: [hardState, ready.hardState, before.persisted] });
+        call.expect(PENDING_SNAPSHOT, {
+          snapshot: [showSnapshot(before.pendingSnapshot), showSnapshot(ready.snapshot)],
+        });
+        expectReadyEntries(call, state, before, ready);
+        const isMoved = equalValues(messages, ready.messages) && state.messages.length === 0;
+        call.check(isMoved && ready.messages !== state.messages, TAKES_MESSAGES, () => ({
+          'ready.messages': [showSent(messages), ready.messages && showSent(ready.messages)],
+          'state.messages': ['none', ready.messages === state.messages ? 'the same array' : showSent(state.messages)],
+        }));
+      },
+    });
+  },
+
+  advance(call, state, done) {
+    const { log } = state;
+    const written = done.entries.findLast(({ index, term }) => knownTerm(log, index) === term)?.index ?? 0;
+    const pending = showSnapshot(state.pendingSnapshot);
+    const remaining = pending === showSnapshot(done.snapshot) ? undefined : pending;
+    onNode(call, state, {
+      got: (before) =>
+        `The host has persisted ${showEntries(done.entries)}, and applied ${showEntries(done.committedEntries)}. ` +
+        describeMarks(before.log),
+      changes: ['stable', 'applied', 'persisted'],
+      ensure({ log: { stable, applied }, persisted }) {
+        // A snapshot that arrived after `ready` has replaced the log, so its entries may count as not written.
+        if (remaining === undefined || log.stable !== stable)
+          call.expect(ADVANCES_STABLE, { stable: [Math.max(stable, written), log.stable, stable] });
+        const lastApplied = done.committedEntries.at(-1)?.index ?? 0;
+        call.expect(ADVANCES_APPLIED, { applied: [Math.max(applied, lastApplied), log.applied, applied] });
+        call.expect(ADVANCES_PERSISTED, { persisted: [done.hardState ?? persisted, state.persisted, persisted] });
+        call.expect(ADVANCES_SNAPSHOT, { pendingSnapshot: [remaining, showSnapshot(state.pendingSnapshot), pending] });
+      },
+    });
+  },
+};
+
+function expectReadyEntries(call: Call, { log }: RaftState, before: Before, ready: Ready): void {
+  const { stable, applied, committed } = before.log;
+  expectEntries(call, UNSTABLE_ENTRIES, entriesIn(log, stable, Infinity), ready.entries);
+  // Committed entries that are not stable may wait for the next ready.
+  const yours = applied + (ready.committedEntries?.length ?? 0);
+  const through = yours >= Math.min(stable, committed) && yours <= committed ? yours : committed;
+  const expected = before.pendingSnapshot === undefined ? entriesIn(log, applied, through) : [];
+  expectEntries(call, COMMITTED_ENTRIES, expected, ready.committedEntries);
+  call.check(ready.entries !== log.entries && ready.committedEntries !== log.entries, COPIES_ENTRIES, () => ({
+    entries: ['a copy', '`log.entries` itself'],
+  }));
+}

@@ -1,0 +1,181 @@
+/** What a change of role must leave behind. Several functions promise each of these. */
+import type { Call, Clause } from '#grader/contracts/contract';
+import type { RaftState, Role } from '#kit/raft/state';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+import { type Before, type Part, expectSent, isMajority, otherMembers } from './node-call';
+
+const RESTARTS_TIMER: Clause = {
+  broken: 'did not restart the election timer',
+  hint: 'How long should this node wait from now on before it starts an election?',
+};
+const TIMEOUT_IN_RANGE: Clause = {
+  broken: 'left an election timeout outside of its range',
+  hint: 'What are the shortest and the longest timeout, and which values does `random` return?',
+};
+const DRAWS_TIMEOUT: Clause = {
+  broken: 'kept the old election timeout',
+  hint: 'Two nodes have drawn the same timeout. What keeps them from splitting the vote again and again?',
+};
+const TAKES_ROLE: Clause = {
+  broken: 'left the wrong role, term or leader',
+  hint: 'What is this node after the event, in which term, and which leader can it know?',
+};
+const ONE_VOTE_PER_TERM: Clause = {
+  broken: 'left the wrong vote',
+  hint: 'A vote belongs to one term. For whom has this node voted in the term that it is in now?',
+};
+const FORGETS_ROLE: Clause = {
+  broken: 'kept state of the previous role',
+  hint: 'Which fields have a meaning only for one candidacy, or for one leadership?',
+};
+const COUNTS_FROM_ZERO: Clause = {
+  broken: 'did not start the tick counters of the leader at 0',
+  hint: 'When are the first heartbeats and the first quorum check of a new leader due?',
+};
+const HAS_RECORDS: Clause = {
+  broken: 'did not create one record in `progress` per member',
+  hint: 'Whose copies of an entry count toward a majority?',
+};
+const STARTS_PROGRESS: Clause = {
+  broken: 'started with a wrong record in `progress`',
+  hint: 'What does a new leader know about the log of this member, and what does it have to guess?',
+};
+const REQUESTS_VOTES: Clause = {
+  broken: 'did not send one vote request to each other member',
+  hint: 'Whose votes does a candidate have to ask for?',
+};
+const NAMES_LAST_ENTRY: Clause = {
+  broken: 'did not name the last entry in a vote request',
+  hint: 'What does a voter need in order to compare the two logs?',
+};
+const RECORDS_OWN_VOTE: Clause = {
+  broken: 'did not record the own vote in `votes`, so it was not counted later',
+  hint: 'Where does your code look when it counts the votes?',
+};
+
+/** The parts of the state that a change of role affects. */
+export const ROLE_CHANGE: readonly Part[] = ['term', 'role', 'timer'];
+
+/**
+ * The timeout that resulted from a node's latest call of `random`, as soon as it is known. A node is missing if its
+ * code reads `random` in a way that `Call.watch` does not see.
+ */
+const drawnTimeouts = new WeakMap<RaftState, number | undefined>();
+
+/** Call it before the function runs. The result checks that the election timer has restarted since. */
+export function watchTimer(call: Call, state: RaftState): () => void {
+  const { config, electionElapsed, electionTimeout } = state;
+  let hasDrawn = false;
+  call.watch(config, 'random', () => {
+    hasDrawn = true;
+    drawnTimeouts.set(state, undefined);
+  });
+  return () => {
+    const [timeout, min] = [state.electionTimeout, config.electionTicks];
+    call.expect(RESTARTS_TIMER, { electionElapsed: [0, state.electionElapsed, electionElapsed] });
+    call.check(Number.isInteger(timeout) && timeout >= min && timeout < 2 * min, TIMEOUT_IN_RANGE, () => ({
+      electionTimeout: [`${min} to ${2 * min - 1}`, timeout],
+    }));
+    if (!drawnTimeouts.has(state)) return;
+    const drawn = drawnTimeouts.get(state) ?? timeout;
+    drawnTimeouts.set(state, drawn);
+    call.check(timeout !== electionTimeout || (hasDrawn && timeout === drawn), DRAWS_TIMEOUT, () => ({
+      electionTimeout: ['a new random value', `still ${timeout}`],
+    }));
+  };
+}
+
+interface Standing {
+  readonly role: Role;
+  readonly term: number;
+  readonly leader: number;
+  readonly vote: number;
+}
+
+function expectStanding(call: Call, state: RaftState, before: Before, expected: Standing): void {
+  call.expect(TAKES_ROLE, {
+    role: [expected.role, state.role, before.role],
+    term: [expected.term, state.term, before.term],
+    leader: [expected.leader, state.leader, before.leader],
+  });
+  call.expect(ONE_VOTE_PER_TERM, { vote: [expected.vote, state.vote, before.vote] });
+}
+
+function expectForgotten(call: Call, state: RaftState): void {
+  const { votes, progress, role, config } = state;
+  call.expect(FORGETS_ROLE, {
+    'votes of': [[], [...votes.keys()].filter((voter) => role !== 'candidate' || voter !== config.id)],
+    'progress of': [[], role === 'leader' ? [] : [...progress.keys()]],
+    transferTarget: [0, state.transferTarget],
+  });
+}
+
+export function expectFollower(call: Call, state: RaftState, before: Before, term: number, leader: number): void {
+  expectStanding(call, state, before, { role: 'follower', term, leader, vote: term === before.term ? before.vote : 0 });
+  if (before.role !== 'follower') expectForgotten(call, state);
+}
+
+export function expectCandidate(call: Call, state: RaftState, before: Before): void {
+  const { id } = state.config;
+  expectStanding(call, state, before, { role: 'candidate', term: before.term + 1, leader: 0, vote: id });
+  expectForgotten(call, state);
+  if (state.votes.get(id) !== true)
+    suspectVotes(state, (votes) => call.expect(RECORDS_OWN_VOTE, { [`votes.get(${id})`]: [true, votes.get(id)] }));
+}
+
+export function expectLeader(call: Call, state: RaftState, before: Before, term: number, vote: number): void {
+  const { id, checkQuorum } = state.config;
+  expectStanding(call, state, before, { role: 'leader', term, leader: id, vote });
+  expectForgotten(call, state);
+  call.expect(COUNTS_FROM_ZERO, {
+    heartbeatElapsed: [0, state.heartbeatElapsed],
+    ...(checkQuorum && { electionElapsed: [0, state.electionElapsed] }),
+  });
+  call.expect(HAS_RECORDS, { 'progress of': [state.members, [...state.progress.keys()].sort((a, b) => a - b)] });
+  const last = before.log.lastIndex;
+  for (const [member, { match, next, probing, inflight, active }] of state.progress)
+    call.expect(STARTS_PROGRESS, {
+      [`match of ${member}`]: [member === id ? last : 0, match],
+      next: [last + 1, next],
+      ...(member !== id && { probing: [true, probing], inflight: [[], inflight] }),
+      ...(member !== id && checkQuorum && { active: [false, active] }),
+    });
+  const arrays = new Set(otherMembers(state).map((member) => state.progress.get(member)?.inflight));
+  call.expect(HAS_RECORDS, { 'separate `inflight` arrays': [otherMembers(state).length, arrays.size] });
+}
+
+/** Call it before the function runs. The result checks that the node has started an election since. */
+export function watchCampaign(call: Call, state: RaftState): (before: Before, sent: readonly Message[]) => void {
+  const expectRestart = watchTimer(call, state);
+  return (before, sent) => {
+    const { id } = state.config;
+    if (isMajority(state.members, (member) => member === id)) {
+      if (state.role === 'candidate') blameSuspect(state, state.votes);
+      expectLeader(call, state, before, before.term + 1, id);
+    } else {
+      expectCandidate(call, state, before);
+      expectRestart();
+    }
+    expectSent(call, REQUESTS_VOTES, sent, MessageType.MsgRequestVote, otherMembers(state));
+    for (const { index, logTerm } of sent)
+      call.expect(NAMES_LAST_ENTRY, { index: [before.log.lastIndex, index], logTerm: [before.log.lastTerm, logTerm] });
+  };
+}
+
+type VotesCheck = (votes: RaftState['votes']) => void;
+
+/**
+ * `votes` may lack the candidate's own vote, or keep the vote of a removed member, if the code that counts makes up for
+ * it. So such a call is only a suspect, and is blamed when a count of the same election goes wrong.
+ */
+const suspects = new WeakMap<RaftState, { readonly term: number; readonly check: VotesCheck }>();
+
+export function suspectVotes(state: RaftState, check: VotesCheck): void {
+  if (suspects.get(state)?.term !== state.term) suspects.set(state, { term: state.term, check });
+}
+
+export function blameSuspect(state: RaftState, votes: RaftState['votes']): void {
+  const suspect = suspects.get(state);
+  if (suspect?.term === state.term) suspect.check(votes);
+}

@@ -1,0 +1,141 @@
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { watchRecognition } from '#grader/contracts/lab2a/heartbeats';
+import { describeProgress } from '#grader/contracts/lab2a/leading';
+import { expectReset } from '#grader/contracts/lab2a/log';
+import { describeMarks, knownTerm } from '#grader/contracts/lab2a/log-facts';
+import { type Before, type Part, expectSent, isLeading, onNode, otherMembers } from '#grader/contracts/lab2a/node-call';
+import { showSnapshot } from '#grader/contracts/lab2a/ready';
+import { ROLE_CHANGE } from '#grader/contracts/lab2a/roles';
+import { ascending } from '#kit/raft/conf-state';
+import type { RaftState } from '#kit/raft/state';
+import { type Message, MessageType, type Snapshot } from '#kit/wire/raft';
+import type * as RaftSnapshot from '#labs/lab2c/raft-snapshot';
+
+const SENDS_WHEN_NEEDED: Clause = {
+  broken: 'did not send snapshots to just the followers that need one',
+  hint: 'To which followers can the leader send no append, and to which of them is nothing on its way?',
+};
+const DESCRIBES_SNAPSHOT: Clause = {
+  broken: 'sent a snapshot with the wrong contents',
+  hint: 'The host adds the data of its state machine. Which entry and which members do those data belong to?',
+};
+const COUNTS_AS_PROBE: Clause = {
+  broken: 'left a wrong record in `progress`',
+  hint: 'Whose record changes, and what lets lab2a wait for the response, and try again if the snapshot is lost?',
+};
+const TAKES_MEMBERS: Clause = {
+  broken: 'did not take the members of the snapshot, in ascending order',
+  hint: 'The entries that changed the members were discarded. How does this node learn of those changes?',
+};
+const KEEPS_FOR_HOST: Clause = {
+  broken: 'did not keep the snapshot for the next ready',
+  hint: 'Raft does not touch the disk. How do the data get there, even if an older snapshot is still waiting?',
+};
+const RESTORES_IF_LACKING: Clause = {
+  broken: 'decided wrongly whether the snapshot replaces the log',
+  hint: 'How can you tell whether this node has every entry that the snapshot stands for, in its log or discarded?',
+};
+const COMMITS_SNAPSHOT: Clause = {
+  broken: 'left the wrong commit index',
+  hint: 'What does a snapshot prove about the entries up to its index, and what if it arrives late?',
+};
+const ANSWERS_SNAPSHOT: Clause = {
+  broken: 'did not respond with one acceptance of its commit index',
+  hint: "The leader waits for this response in every case. Which entries of this log are surely the leader's?",
+};
+
+const RESTORING: readonly Part[] = ['entries', 'commit', 'stable', 'applied', 'members'];
+
+export const RAFT_SNAPSHOT: Contracts<typeof RaftSnapshot> = {
+  sendSnapshots(call, state) {
+    if (!isLeading(state)) return;
+    const { log } = state;
+    const behind = otherMembers(state).filter((id) => state.progress.get(id)!.next <= log.snapshotIndex);
+    let subject = behind[0];
+    onNode(call, state, {
+      got: (before) =>
+        `${describeMarks(before.log)} It had applied ${before.log.applied}. ` +
+        (subject === undefined ? '' : describeProgress(before, subject)),
+      changes: ['messages', 'window'],
+      ensure(before, sent) {
+        const isSent = (id: number): boolean => sent.some(({ to }) => to === id);
+        const receivers = behind.filter((id) => {
+          const { probing, inflight } = before.progress.get(id)!;
+          // The leader may wait for appends in flight. A probe that ends at the applied index may be a snapshot.
+          return inflight.length === 0 || (isSent(id) && !(probing && inflight[0] === log.applied));
+        });
+        subject = otherMembers(state).find((id) => receivers.includes(id) !== isSent(id)) ?? subject;
+        expectSent(call, SENDS_WHEN_NEEDED, sent, MessageType.MsgSnapshot, receivers);
+        for (const message of sent) expectMetadata(call, state, message);
+        for (subject of otherMembers(state)) expectRecord(call, state, before, subject, isSent(subject));
+      },
+    });
+  },
+
+  handleSnapshot(call, state, { from, term: senderTerm, snapshot }) {
+    if (state.role === 'leader' || senderTerm !== state.term || snapshot?.metadata === undefined) return;
+    const { log } = state;
+    const { index, term } = snapshot.metadata;
+    const ownTerm = knownTerm(log, index);
+    const restores = index > log.committed && ownTerm !== term;
+    const expectRecognition = watchRecognition(call, state, from);
+    onNode(call, state, {
+      got: (before) =>
+        `It got a snapshot ${showSnapshot(snapshot)}. ${describeMarks(before.log)} It had committed ` +
+        `${before.log.committed}${ownTerm === undefined ? '' : `, and knew the entry ${index}@${ownTerm}`}.`,
+      changes: [...ROLE_CHANGE, 'commit', 'messages', ...(restores ? RESTORING : [])],
+      ensure(before, sent) {
+        expectRecognition(before);
+        const isReplaced =
+          log.snapshotIndex !== before.log.snapshotIndex || state.pendingSnapshot !== before.pendingSnapshot;
+        call.expect(RESTORES_IF_LACKING, { 'log replaced': [restores, isReplaced] });
+        if (restores) expectRestored(call, state, before, snapshot);
+        const committed = Math.max(before.log.committed, index);
+        call.expect(COMMITS_SNAPSHOT, { committed: [committed, log.committed] });
+        expectSent(call, ANSWERS_SNAPSHOT, sent, MessageType.MsgAppendResponse, [from]);
+        call.expect(ANSWERS_SNAPSHOT, { reject: [false, sent[0]?.reject], index: [committed, sent[0]?.index] });
+      },
+    });
+  },
+
+  restore(call, state, snapshot) {
+    // Nothing is promised for a stale snapshot. The contract of `handleSnapshot` reports that.
+    if (snapshot.metadata === undefined || snapshot.metadata.index <= state.log.committed) return;
+    onNode(call, state, {
+      got: () => `It got a snapshot ${showSnapshot(snapshot)}.`,
+      // `handleSnapshot` changes the role and the timer in any case.
+      changes: [...RESTORING, 'role', 'timer'],
+      ensure: (before) => expectRestored(call, state, before, snapshot),
+    });
+  },
+};
+
+function expectMetadata(call: Call, { log, members }: RaftState, { snapshot }: Message): void {
+  const metadata = snapshot?.metadata;
+  call.expect(DESCRIBES_SNAPSHOT, {
+    index: [log.applied, metadata?.index],
+    term: [knownTerm(log, log.applied), metadata?.term],
+    members: [members, metadata?.confState && ascending(metadata.confState.nodes)],
+    'bytes of data': [0, snapshot?.data?.length],
+  });
+}
+
+function expectRecord(call: Call, state: RaftState, before: Before, id: number, isSent: boolean): void {
+  const [old, { next, probing, inflight }] = [before.progress.get(id)!, state.progress.get(id)!];
+  call.expect(COUNTS_AS_PROBE, {
+    probing: [isSent || old.probing, probing],
+    inflight: [isSent ? [state.log.applied] : old.inflight, inflight],
+    // Any `next` will do with which the follower still needs a snapshot.
+    next: [isSent && next > old.match && next <= state.log.snapshotIndex ? next : old.next, next],
+  });
+}
+
+function expectRestored(call: Call, state: RaftState, before: Before, snapshot: Snapshot): void {
+  const { index, term, confState } = snapshot.metadata!;
+  expectReset(call, state.log, before.log, index, term);
+  call.expect(TAKES_MEMBERS, { members: [ascending(confState?.nodes ?? []), state.members, before.members] });
+  call.expect(KEEPS_FOR_HOST, {
+    pendingSnapshot: [showSnapshot(snapshot), showSnapshot(state.pendingSnapshot)],
+    'bytes of data': [snapshot.data.length, state.pendingSnapshot?.data.length],
+  });
+}

@@ -1,0 +1,137 @@
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { describeProgress, expectAppends, isReachable } from '#grader/contracts/lab2a/leading';
+import { describeMarks, entriesIn, lastPosition } from '#grader/contracts/lab2a/log-facts';
+import {
+  type Before,
+  describeReceived,
+  expectSent,
+  isLeading,
+  onNode,
+  otherMembers,
+  withoutAppends,
+} from '#grader/contracts/lab2a/node-call';
+import { expectAppendTo } from '#grader/contracts/lab2a/responses';
+import { ROLE_CHANGE, watchCampaign } from '#grader/contracts/lab2a/roles';
+import { showList } from '#grader/contracts/values';
+import type { RaftState } from '#kit/raft/state';
+import { EntryType, type Message, MessageType } from '#kit/wire/raft';
+import type * as LeaderTransfer from '#labs/lab3a/leader-transfer';
+
+const STARTS_TRANSFER: Clause = {
+  broken: 'did not start the transfer with a new time limit',
+  hint: 'Which two fields describe a transfer, and what may an earlier transfer have left in them?',
+};
+const IGNORES_TARGET: Clause = {
+  broken: 'did not ignore a request that must change nothing',
+  hint: 'For which three kinds of target is there nothing to start?',
+};
+const WAITS_FOR_TARGET: Clause = {
+  broken: 'sent `MsgTimeoutNow` without a reason',
+  hint: 'What must the target have in order to win its election, and whose response shows that it does?',
+};
+const PROMPTS_TARGET: Clause = {
+  broken: 'did not send one `MsgTimeoutNow` to a target that has the whole log',
+  hint: 'The target has nothing more to acknowledge. What else would make it start its election?',
+};
+const UPDATES_TARGET: Clause = {
+  broken: 'sent no append to a target that lags',
+  hint: 'The appends in flight may be lost, and the transfer has a time limit. How does the target catch up?',
+};
+const LIMITS_TRANSFER: Clause = {
+  broken: 'did not keep to the time limit of the transfer',
+  hint: 'Which field counts the ticks of a transfer, and at which tick exactly does the transfer end?',
+};
+const CAMPAIGNS_AT_ONCE: Clause = {
+  broken: 'decided wrongly whether to start an election',
+  hint: 'Which nodes must ignore this message, and how long may the others wait?',
+};
+
+function hasWholeLog({ progress, log }: RaftState, id: number): boolean {
+  return progress.get(id)?.match === lastPosition(log).index;
+}
+
+function expectTimeoutNow(call: Call, sent: readonly Message[], target: number, isDue: boolean): void {
+  const clause = isDue ? PROMPTS_TARGET : WAITS_FOR_TARGET;
+  expectSent(call, clause, withoutAppends(sent), MessageType.MsgTimeoutNow, isDue ? [target] : []);
+}
+
+const onlyAppends = (sent: readonly Message[]): Message[] =>
+  sent.filter(({ msgType }) => msgType === MessageType.MsgAppend);
+
+export const LEADER_TRANSFER: Contracts<typeof LeaderTransfer> = {
+  transferLeader(call, state, target) {
+    if (!isLeading(state)) return;
+    const starts = otherMembers(state).includes(target) && target !== state.transferTarget;
+    onNode(call, state, {
+      got: (before) =>
+        `It got target ${target}. ` +
+        (starts
+          ? `${describeProgress(before, target)} ${describeMarks(before.log)}`
+          : `The members were ${showList(before.members)}, and \`transferTarget\` was ${before.transferTarget}.`),
+      changes: starts ? ['transfer', 'messages', 'window'] : [],
+      ensure(before, sent) {
+        const elapsed = starts ? 0 : before.transferElapsed;
+        call.expect(starts ? STARTS_TRANSFER : IGNORES_TARGET, {
+          transferTarget: [starts ? target : before.transferTarget, state.transferTarget],
+          ...(state.transferTarget !== 0 && { transferElapsed: [elapsed, state.transferElapsed] }),
+        });
+        if (!starts) return;
+        expectTimeoutNow(call, sent, target, hasWholeLog(state, target));
+        if (!hasWholeLog(state, target) && isReachable(state, target))
+          expectAppendTo(call, UPDATES_TARGET, sent, target);
+        expectAppends(call, state, before, onlyAppends(sent), target);
+      },
+    });
+  },
+
+  continueTransfer(call, state, message) {
+    const target = state.transferTarget;
+    if (!isLeading(state) || !state.progress.has(target)) return;
+    const mayPrompt = message.from === target && hasWholeLog(state, target);
+    onNode(call, state, {
+      got: (before) =>
+        `${describeReceived(message)} The target was node ${target}, with match ` +
+        `${before.progress.get(target)!.match}. ${describeMarks(before.log)}`,
+      changes: ['messages', 'window'],
+      ensure(before, sent) {
+        // A late response of a target that has caught up may cause another `MsgTimeoutNow`, or none.
+        const isLate = message.reject || message.index < before.log.lastIndex;
+        expectTimeoutNow(call, sent, target, mayPrompt && (!isLate || withoutAppends(sent).length > 0));
+        expectAppends(call, state, before, onlyAppends(sent), target);
+      },
+    });
+  },
+
+  tickTransfer(call, state) {
+    if (state.role !== 'leader' || state.transferTarget === 0) return;
+    const [ticks, limit] = [state.transferElapsed + 1, state.config.electionTicks];
+    onNode(call, state, {
+      got: () => `This was tick ${ticks} of the transfer, and \`electionTicks\` is ${limit}.`,
+      changes: ['transfer'],
+      ensure: ({ transferTarget }) =>
+        call.expect(LIMITS_TRANSFER, {
+          transferTarget: [ticks < limit ? transferTarget : 0, state.transferTarget],
+          ...(ticks < limit && { transferElapsed: [ticks, state.transferElapsed] }),
+        }),
+    });
+  },
+
+  handleTimeoutNow(call, state) {
+    const { config, role, members, log } = state;
+    const change = entriesIn(log, log.applied, log.committed).find((each) => each.entryType !== EntryType.EntryNormal);
+    if (change?.entryType === EntryType.EntryConfChangeV2) return;
+    const starts = role !== 'leader' && members.includes(config.id) && change === undefined;
+    const expectCampaign = starts ? watchCampaign(call, state) : undefined;
+    onNode(call, state, {
+      got: (before: Before) =>
+        `The members were ${showList(before.members)}.` +
+        (change ? ` The change at ${change.index} was committed, but not applied.` : ''),
+      // `campaign` restarts the timer of a node that is not a member.
+      changes: starts ? [...ROLE_CHANGE, 'messages'] : members.includes(config.id) ? [] : ['timer'],
+      ensure(before, sent) {
+        call.expect(CAMPAIGNS_AT_ONCE, { term: [starts ? before.term + 1 : before.term, state.term, before.term] });
+        expectCampaign?.(before, sent);
+      },
+    });
+  },
+};
