@@ -1,4 +1,4 @@
-import { basename, sep } from 'node:path';
+import { basename, dirname, sep } from 'node:path';
 
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { CheckedCalls, PartFolders } from '#grader/worker/task';
@@ -11,8 +11,10 @@ import { evaluate, toJavaScript } from '#harness/workers/loader/javascript';
 import { namedFunctions } from '#harness/workers/loader/named-functions';
 import { showPath } from '#harness/workers/loader/show-path';
 import { COURSE_PARTS } from '#kit/parts';
+import { isOfFirstRelease } from '#releases/first-release';
 
 import { CONTRACTS } from './catalogue';
+import { OTHER_FUNCTIONS } from './contract';
 import { HOOKS, type Hooks, instrument } from './instrument';
 import { type AnyContract, Monitor } from './monitor';
 
@@ -64,7 +66,7 @@ export class CheckedSolution {
     if (!options.restricted) return plain;
     const { file, source } = options;
     const [folder] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
-    const contracts = (CONTRACTS[`${folder}/${basename(file).toLowerCase()}`] ?? {}) as Members;
+    const contracts = this.contractsFor(folder, file);
     const code = toJavaScript(file, source);
     const placeAt = (place: CodePlace | undefined): Place => {
       const { line = 1, by = '' } = (place && plain.lines.at(place)) ?? {};
@@ -111,18 +113,28 @@ export class CheckedSolution {
       },
     };
   }
+
+  private contractsFor(folder: string | undefined, file: string): Members {
+    const name = `${folder}/${basename(file).toLowerCase()}`;
+    // In the first release, `applyCommitted` promised less. The loader's adapter does the rest.
+    if (name === 'lab2b/apply.ts' && isOfFirstRelease([dirname(file)])) return {};
+    return (CONTRACTS[name] ?? {}) as Members;
+  }
 }
 
 /** Wraps what `instrument` cannot replace: the methods of classes, and functions that are exported from other files. */
 function wrapExports(module: { exports: Members }, contracts: Members, wrap: Wrap): void {
-  for (const [name, contract] of Object.entries(contracts)) {
+  for (const name of Object.keys(OTHER_FUNCTIONS in contracts ? module.exports : contracts)) {
     const exported = module.exports[name];
     if (typeof exported !== 'function') continue;
+    const contract = contracts[name] ?? (/^class\b/.test(String(exported)) ? undefined : contracts[OTHER_FUNCTIONS]);
     const wrapped =
       typeof contract === 'object'
         ? wrapClass(name, exported as Class, contract as Members, wrap)
         : wrap(name, contract, exported);
-    if (wrapped !== exported) module.exports = { __esModule: true, ...module.exports, [name]: wrapped };
+    // Another file may read an exported variable later, so the exports are copied only if they cannot be changed.
+    if (wrapped !== exported && !Reflect.set(module.exports, name, wrapped))
+      module.exports = { __esModule: true, ...module.exports, [name]: wrapped };
   }
 }
 

@@ -24,6 +24,12 @@ export type Contracts<Module> = {
     : Contract<Module[Name]>;
 };
 
+/**
+ * The key of a contract for each exported function that has none under its name. A solution may move the work of a stub
+ * to a function of its own, which the contract recognizes by its arguments.
+ */
+export const OTHER_FUNCTIONS = '*';
+
 /** How a call ends. If it returns a promise, that is when the promise settles. */
 export interface Ending<Result> {
   onReturn(check: (result: Result) => void): void;

@@ -4,9 +4,11 @@ import { storeConfigWithDefaults } from '#cluster/store/store-config';
 import { NOBODY } from '#cluster/store/store-observer';
 import { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import type { ModuleScope } from '#harness/simulation/code-source';
+import { answerPeek } from '#harness/simulation/disk/peek';
 import { frozen } from '#harness/simulation/own-data';
-import type { Engine, WriteOperation } from '#kit/engine';
+import type { Engine, EngineSnapshot, WriteOperation } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
+import { MemTree } from '#kit/engines/mem-tree';
 import type { Transport } from '#kit/transport';
 
 /**
@@ -32,9 +34,17 @@ function environment(engine: Engine, transport: Transport): PeerEnvironment {
   return { config, engine, transport, snapshots, observer: NOBODY, random: () => 0 };
 }
 
+/** Lets contracts see the content of an engine that is not simulated. */
+class PeekableEngine extends RecordedEngine {
+  override snapshot(): EngineSnapshot {
+    answerPeek(() => MemTree.empty().apply(this.writes.flatMap(({ batch }) => batch)));
+    return super.snapshot();
+  }
+}
+
 /** An engine in memory with this content. */
 export async function engineWith(content: readonly WriteOperation[]): Promise<RecordedEngine> {
-  const engine = new RecordedEngine(new MemEngine());
+  const engine = new PeekableEngine(new MemEngine());
   await engine.open();
   await engine.write(content, { sync: true });
   return engine;

@@ -6,7 +6,7 @@
  * records an open reader.
  */
 import type { Engine, KeyRange } from '#kit/engine';
-import type { MemTree } from '#kit/engines/mem-tree';
+import { MemTree } from '#kit/engines/mem-tree';
 
 import { SimulatedDisk } from './disk';
 
@@ -21,9 +21,10 @@ export class PeekedReader {
 }
 
 /** The simulation calls this before a call has any effect. */
-export function answerPeek(data: SimulatedDisk | PeekedReader): void {
-  // eslint-disable-next-line @typescript-eslint/only-throw-error
-  if (isPeeking) throw data;
+export function answerPeek(data: SimulatedDisk | PeekedReader | (() => MemTree)): void {
+  if (!isPeeking) return;
+  const found: unknown = typeof data === 'function' ? data() : data;
+  throw found;
 }
 
 /** The disk behind an engine; `undefined` if the engine is not simulated. */
@@ -32,9 +33,11 @@ export function peekDisk(engine: Pick<Engine, 'snapshot'>): SimulatedDisk | unde
   return found instanceof SimulatedDisk ? found : undefined;
 }
 
-/** All data in the snapshot behind a reader; `undefined` if the snapshot is not simulated. */
-export function peekSnapshot(reader: { iterator(cf: 'default'): { close(): void } }): MemTree | undefined {
-  return peekReader(reader)?.tree;
+/** The data that a new reader of an engine would see; `undefined` if the engine does not answer a peek. */
+export function peekData(engine: Pick<Engine, 'snapshot'>): MemTree | undefined {
+  const found = peek(() => engine.snapshot());
+  if (found instanceof SimulatedDisk) return found.tree;
+  return found instanceof MemTree ? found : undefined;
 }
 
 /** `undefined` if the snapshot is not simulated. */

@@ -1,0 +1,215 @@
+/** Follows the entries of one peer through a call of `applyCommitted`. */
+import type { Call, Clause, Effect, Values } from '#grader/contracts/contract';
+import { equalValues } from '#grader/contracts/values';
+import { keyId } from '#kit/bytes';
+import type { WriteBatch, WriteOperation } from '#kit/engine';
+import type { MemTree } from '#kit/engines/mem-tree';
+import { commandOf, decodeCommand, encodeCommand } from '#kit/store/command';
+
+import type { DurableApplyState } from '#kit/store/records';
+import type { AppliedAdmin, StorePeer } from '#kit/store/store-peer';
+import type { RegionError } from '#kit/wire/error';
+import type { Region } from '#kit/wire/meta';
+import type { Entry } from '#kit/wire/raft';
+import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import type { Committed } from '#labs/lab2b/apply';
+
+import * as clauses from './apply-clauses';
+import { showCommand, showPeer, showPosition, showPositions, stateValues, storedApplyState } from './batches';
+import { WatchedProposals } from './proposals';
+
+/** The state of the call and of its write. */
+export interface Progress {
+  write: 'not started' | 'in flight' | 'done' | 'failed';
+  hasReturned: boolean;
+}
+
+/** The part of a call between two admin commands. The region is the same throughout, and so is `checkApply`. */
+interface Phase {
+  readonly region: Region;
+  /** The results of `checkApply`, by `commandId`. */
+  readonly checked: Map<string, RegionError | undefined>;
+}
+
+function commandId(command: RaftCmdRequest): string {
+  return keyId(encodeCommand(command));
+}
+
+/** An entry, and what the peer's methods have returned for it. */
+export class Step {
+  readonly command: RaftCmdRequest | undefined;
+  private readonly id: string;
+  /** The result of `applyAdmin`. `afterWrites` counts the calls of its `afterWrite`, if they can be counted. */
+  admin: { readonly result: AppliedAdmin; readonly added: WriteBatch; afterWrites: number | undefined } | undefined;
+
+  constructor(
+    readonly entry: Entry,
+    public phase: Phase,
+  ) {
+    const data = commandOf(entry);
+    this.command = data.length > 0 ? decodeCommand(data) : undefined;
+    this.id = this.command ? commandId(this.command) : '';
+  }
+
+  get isChecked(): boolean {
+    return this.command === undefined || this.phase.checked.has(this.id);
+  }
+
+  get refusal(): RegionError | undefined {
+    return this.command && this.phase.checked.get(this.id);
+  }
+
+  show(): string {
+    const refused = this.refusal ? ', refused by checkApply' : '';
+    return `${showPosition(this.entry)} (${showCommand(commandOf(this.entry))}${refused})`;
+  }
+}
+
+/** The changes that the command of a step asks for. */
+export function operationsOf({ command, admin }: Step): WriteBatch {
+  if (admin !== undefined) return admin.added;
+  return (command?.requests ?? []).flatMap((request): WriteOperation[] => {
+    const target = request.put ?? request.delete;
+    return target === undefined ? [] : [{ type: request.put ? 'put' : 'delete', ...target } as WriteOperation];
+  });
+}
+
+export class AppliedPeer {
+  readonly peer: StorePeer;
+  readonly steps: readonly Step[];
+  readonly proposals: WatchedProposals;
+  /** Whether code of a later part is running, for which the call is not responsible. */
+  isInAdmin = false;
+  private readonly before: DurableApplyState;
+  /** `peer.applyState` after the latest admin command. */
+  private afterAdmin: DurableApplyState;
+  private phase: Phase;
+
+  constructor(
+    private readonly call: Call,
+    { peer, entries }: Committed,
+    private readonly progress: Progress,
+  ) {
+    this.peer = peer;
+    this.proposals = new WatchedProposals(call, peer);
+    this.before = this.afterAdmin = peer.applyState;
+    this.phase = { region: peer.region, checked: new Map() };
+    this.steps = entries.map((entry) => new Step(entry, this.phase));
+    call.watch(peer, 'checkApply', (effect, command) =>
+      effect.onReturn((refusal) => this.phase.checked.set(commandId(command), refusal)),
+    );
+    call.watch(peer, 'applyAdmin', (effect, entry, command, batch) => this.onAdmin(effect, entry, command, batch));
+  }
+
+  /** The changes of all commands that were not refused. */
+  effects(): WriteBatch {
+    return this.steps.flatMap((step) => (step.refusal === undefined ? operationsOf(step) : []));
+  }
+
+  private onAdmin(effect: Effect<AppliedAdmin>, entry: Entry, command: RaftCmdRequest, batch: WriteBatch): void {
+    const step = this.steps.find((each) => each.entry.index === entry.index);
+    if (step === undefined) return;
+    this.checkAsked(step);
+    const isDue = step.command?.adminRequest !== undefined && step.refusal === undefined;
+    const [expected, calls] = [isDue ? 1 : 0, step.admin ? 2 : 1];
+    this.check(calls === expected, clauses.APPLIES_ADMIN, () => ({ calls: [expected, calls] }), { step, effect });
+    const commands = (): Values => ({ command: [step.command, command] });
+    this.check(equalValues(step.command, command), clauses.APPLIES_ADMIN, commands, { step, effect });
+    const { appliedIndex } = this.peer.applyState;
+    const indexes = (): Values => ({ appliedIndex: [`${entry.index - 1} or ${entry.index}`, appliedIndex] });
+    const isCurrent = appliedIndex === entry.index - 1 || appliedIndex === entry.index;
+    this.check(isCurrent, clauses.INDEX_IS_CURRENT, indexes, { step, effect });
+    this.checkState(appliedIndex);
+    const { length } = batch;
+    this.isInAdmin = true;
+    effect.onReturn((result) => {
+      this.isInAdmin = false;
+      step.admin = { result, added: batch.slice(length), afterWrites: undefined };
+      this.watchAfterWrite(step);
+      this.afterAdmin = this.peer.applyState;
+      this.phase = { region: this.peer.region, checked: new Map() };
+      for (const later of this.steps) if (later.entry.index > entry.index) later.phase = this.phase;
+    });
+  }
+
+  /** `Call.watch` would miss a function that is taken out of the result in a parameter list, so it is replaced. */
+  private watchAfterWrite(step: Step): void {
+    const admin = step.admin!;
+    const { afterWrite } = admin.result;
+    const watched = (): void => {
+      const { write, hasReturned } = this.progress;
+      // If the function has returned without a write, its caller writes.
+      if (write !== 'done' && !hasReturned)
+        this.check(false, clauses.RUNS_AFTER_WRITE, () => ({ 'the write': ['done', write] }), { step });
+      admin.afterWrites!++;
+      const resume = this.proposals.yieldToHost();
+      this.isInAdmin = true;
+      afterWrite!.call(admin.result);
+      this.isInAdmin = false;
+      resume();
+    };
+    if (afterWrite !== undefined && Reflect.set(admin.result, 'afterWrite', watched)) admin.afterWrites = 0;
+  }
+
+  checkAfterWrite(step: Step): void {
+    const calls = step.admin?.afterWrites ?? 1;
+    this.check(calls === 1, clauses.RUNS_AFTER_WRITE, () => ({ 'calls of afterWrite': [1, calls] }), { step });
+  }
+
+  private checkAsked(step: Step): void {
+    this.check(step.isChecked, clauses.ASKS_FIRST, () => ({ checkApply: ['asked', 'not asked'] }), { step });
+  }
+
+  /**
+   * @param written the disk after the call's batch
+   * @param records how many apply states of this peer the call has added itself
+   */
+  checkBatch(written: MemTree, records: number): void {
+    const { peer, steps, before } = this;
+    if (steps.length > 0) {
+      const values = stateValues(this.expectedState(), storedApplyState(written, peer.regionId), before);
+      this.check(isEqual(values), clauses.STORES_INDEX, () => values);
+    }
+    const allowed = Math.min(steps.length, 1);
+    this.check(records <= allowed, clauses.STORES_INDEX_ONCE, () => ({ records: [allowed, records] }));
+    for (const step of steps) {
+      this.checkAsked(step);
+      const isMissing = step.command?.adminRequest && !step.refusal && !step.admin;
+      this.check(!isMissing, clauses.APPLIES_ADMIN, () => ({ calls: [1, 0] }), { step });
+    }
+  }
+
+  /** @param appliedIndex if the call has not applied all entries yet */
+  checkState(appliedIndex?: number): void {
+    const expected = { ...this.expectedState(), ...(appliedIndex !== undefined && { appliedIndex }) };
+    const values = stateValues(expected, this.peer.applyState, this.before);
+    this.check(isEqual(values), clauses.UPDATES_STATE, () => values);
+  }
+
+  private expectedState(): DurableApplyState {
+    return { ...this.afterAdmin, appliedIndex: this.steps.at(-1)?.entry.index ?? this.before.appliedIndex };
+  }
+
+  /** The sentences about this peer, and about the entry that matters. */
+  describe(step?: Step): string {
+    const entries = this.steps.map(({ entry }) => entry);
+    const list = entries.length > 0 ? `the entries ${showPositions(entries)}` : 'no entries';
+    const got = `${showPeer(this.peer)}: it got ${list}.`;
+    return step === undefined ? got : `${got} The entry in question is ${step.show()}.`;
+  }
+
+  private check(
+    holds: boolean,
+    clause: Clause,
+    values: () => Values,
+    about: { step?: Step; effect?: Effect } = {},
+  ): void {
+    if (holds) return;
+    this.call.given(() => this.describe(about.step));
+    this.call.check(holds, clause, values, about.effect);
+  }
+}
+
+function isEqual(values: Values): boolean {
+  return Object.values(values).every(([expected, yours]) => expected === yours);
+}

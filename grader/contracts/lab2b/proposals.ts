@@ -1,0 +1,116 @@
+/** Follows the proposals of a peer during one call, and prints their answers. */
+import type { Call, Clause, Effect } from '#grader/contracts/contract';
+import type { EngineSnapshot } from '#kit/engine';
+import type { Callback } from '#kit/store/callback';
+import type { Proposal, StorePeer } from '#kit/store/store-peer';
+import type { RegionError } from '#kit/wire/error';
+import type { RaftCmdResponse } from '#kit/wire/raft-command';
+
+import { showPositions } from './batches';
+
+export const [NO_ANSWER, SUCCESS, STALE, UNKNOWN] = ['no answer', 'success', 'StaleCommand', 'outcomeUnknown'];
+
+/** A call of a callback. */
+export interface Answer {
+  /** `SUCCESS`, `UNKNOWN`, or the name of an error. */
+  readonly outcome: string;
+  readonly effect: Effect;
+  readonly response?: RaftCmdResponse;
+  readonly reader?: EngineSnapshot | undefined;
+}
+
+export function watchAnswers(call: Call, callback: Callback, listen: (answer: Answer) => void): void {
+  call.watch(callback, 'outcomeUnknown', (effect) => listen({ outcome: UNKNOWN, effect }));
+  call.watch(callback, 'answer', (effect, response, reader) => {
+    const error = response.header?.error;
+    listen({ outcome: error === undefined ? SUCCESS : showError(error), effect, response, reader });
+  });
+}
+
+/** The name of an error: `EpochNotMatch`. */
+export function showError(error: RegionError): string {
+  const [field] = Object.entries(error).find(([, value]) => typeof value === 'object') ?? [];
+  return field === undefined ? 'an error without a name' : field.charAt(0).toUpperCase() + field.slice(1);
+}
+
+export const ANSWERS_ONCE: Clause = {
+  broken: 'answered a command twice',
+  hint: 'After you have called a callback, can your code reach it again, in this call or in a later one?',
+};
+const REMOVES_DECIDED: Clause = {
+  broken: 'kept a proposal whose outcome is decided',
+  hint: 'Which proposals does this call decide? Is each of them out of `peer.proposals`, wherever it was in the list?',
+};
+const KEEPS_WAITING: Clause = {
+  broken: 'dropped a proposal that still waits',
+  hint: 'Which proposals can still take effect? Remember that new ones can arrive while you wait for the disk.',
+};
+
+/** @param earlier the outcome of an earlier answer to the same proposal */
+type AnswerListener = (proposal: Proposal, answer: Answer, earlier: string | undefined) => void;
+
+export class WatchedProposals {
+  /** The proposals that were in `peer.proposals` at some time, by their callbacks. */
+  private readonly seen = new Map<Callback, Proposal>();
+  private readonly answers = new Map<Callback, string>();
+  /** Whether the host has removed the peer. It then answers the proposals itself. */
+  private isRemoved = false;
+  private listen: AnswerListener | undefined;
+
+  constructor(
+    private readonly call: Call,
+    private readonly peer: StorePeer,
+  ) {
+    this.watchNew();
+  }
+
+  onAnswer(listen: AnswerListener): void {
+    this.listen = listen;
+  }
+
+  /** The host can add proposals, or remove the peer, from now until the returned function is called. */
+  yieldToHost(): () => void {
+    const { length } = this.peer.proposals;
+    return () => {
+      this.isRemoved ||= length > 0 && this.peer.proposals.length === 0;
+      this.watchNew();
+    };
+  }
+
+  private watchNew(): void {
+    for (const proposal of this.peer.proposals) {
+      const { callback } = proposal;
+      if (this.seen.has(callback)) continue;
+      this.seen.set(callback, proposal);
+      watchAnswers(this.call, callback, (answer) => {
+        this.listen?.(proposal, answer, this.answers.get(callback));
+        this.answers.set(callback, answer.outcome);
+      });
+    }
+  }
+
+  unanswered(): Proposal[] {
+    return this.isRemoved ? [] : [...this.seen.values()].filter(({ callback }) => !this.answers.has(callback));
+  }
+
+  /** Checks that `peer.proposals` has the proposals that wait, in their order, and none that was answered. */
+  checkList(waits: (proposal: Proposal) => boolean): void {
+    if (this.isRemoved) return;
+    const expected = this.unanswered().filter(waits);
+    const yours = this.peer.proposals.filter(({ callback }) => this.seen.has(callback));
+    const values = () => ({
+      'peer.proposals': [
+        showPositions(expected),
+        showPositions(yours),
+        showPositions([...this.seen.values()]),
+      ] as const,
+    });
+    this.call.check(!yours.some(({ callback }) => this.answers.has(callback)), REMOVES_DECIDED, values);
+    const kept = yours.filter(waits);
+    this.call.check(
+      expected.every(({ callback }, i) => kept[i]?.callback === callback),
+      KEEPS_WAITING,
+      values,
+    );
+  }
+}

@@ -1,0 +1,55 @@
+/** The clauses of `handleReadies`, in the order of a round. */
+import type { Clause } from '#grader/contracts/contract';
+
+export const TAKES_ONE_READY: Clause = {
+  broken: 'did not take exactly one ready from a peer',
+  hint: 'Raft hands out its work only once, and keeps changing while you wait. Which readies belong to this round?',
+};
+export const INSTALLS_FIRST: Clause = {
+  broken: 'did not install the snapshot of a ready before the rest',
+  hint: 'A snapshot replaces the whole log, and installing it takes time. What has to wait until it is in the batch?',
+};
+export const PERSISTS_ALL: Clause = {
+  broken: 'left a part of a ready out of the synced batch',
+  hint: 'Imagine a crash after this write. Does the disk have the snapshot, entries and hard state of each ready?',
+};
+export const SYNCS: Clause = {
+  broken: 'wrote entries, a term, a vote or a snapshot without a sync',
+  hint: 'What can a crash do to this write, and what have your messages promised by then?',
+};
+export const SYNCS_ONCE: Clause = {
+  broken: 'made a synced write that the round does not need',
+  hint: 'A sync is slow. How many does a round need for all of its peers, and when does it need none?',
+};
+export const SENDS_WHEN_DURABLE: Clause = {
+  broken: 'sent a message before the readies were durable',
+  hint: 'If the power fails right after this message has left, what does the restarted store still know?',
+};
+export const SENDS_ALL: Clause = {
+  broken: 'did not send exactly the messages of a ready, in their order',
+  hint: 'Does each message of each ready reach `send` of its own peer once, whatever else the ready has?',
+};
+export const APPLIES_COMMITTED: Clause = {
+  broken: 'did not apply exactly the committed entries of its readies',
+  hint: 'Which field of a ready has the entries to apply? Do those of all peers reach one call, in every round?',
+};
+export const APPLIES_WHEN_STORED: Clause = {
+  broken: 'applied an entry before it was in the stored log',
+  hint: 'An entry can be new and committed in the same ready. What does a crash between your two writes leave?',
+};
+export const LEAVES_WAITING: Clause = {
+  broken: 'answered a proposal that no applied entry decides',
+  hint: 'Can another store still have the entry of this proposal, and commit it?',
+};
+export const ADVANCES_LAST: Clause = {
+  broken: 'called `advance` before the work of the ready was done',
+  hint: 'What does `advance` tell Raft? Has each of these steps run, and have you waited for it?',
+};
+export const ADVANCES_ONCE: Clause = {
+  broken: 'did not call `advance` exactly once with the ready that it took',
+  hint: 'How does each Raft node learn which work is done, even if its ready had little to do?',
+};
+export const STORES_COMMIT: Clause = {
+  broken: 'did not store the hard state of a ready',
+  hint: 'A hard state has three fields. Does it reach the disk whichever of them has changed?',
+};

@@ -1,0 +1,92 @@
+import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { recordIn, showOperations, showPeer, stateValues, watchBatch } from '#grader/contracts/lab2b/batches';
+import { showList } from '#grader/contracts/values';
+import type { WriteBatch } from '#kit/engine';
+import type { PeerRaft } from '#kit/store/store-peer';
+import { AdminCmdType } from '#kit/wire/raft-command';
+import type * as CompactLog from '#labs/lab2c/compact-log';
+
+const CHANGES_NOTHING: Clause = {
+  broken: 'acted on a command that must change nothing',
+  hint: 'A command can be repeated or out of date. Between which two indexes can a log be compacted?',
+};
+const DELETES_ENTRIES: Clause = {
+  broken: 'did not delete exactly the discarded entries',
+  hint: 'Which is the first entry that is still on the disk, and which is the last one that the command discards?',
+};
+const DELETES_ONCE: Clause = {
+  broken: 'deleted entries that were discarded before',
+  hint: 'How large is your batch after a million entries? Where does the log on the disk begin?',
+};
+const UPDATES_STATE: Clause = {
+  broken: 'left a wrong `peer.applyState`',
+  hint: 'After a restart, what has to be known about the last discarded entry, and what must stay as it is?',
+};
+const COMPACTS_MEMORY: Clause = {
+  broken: 'did not discard the same entries from memory',
+  hint: 'The Raft node has its own copy of the log. How does it learn where the log begins now?',
+};
+const RESPONDS: Clause = {
+  broken: 'did not return a CompactLog response',
+  hint: 'What does the proposer get as its answer, even if the command has changed nothing?',
+};
+
+/** A few repeated deletions do no harm. */
+const REPEATED_DELETIONS_MAX = 10;
+
+export const COMPACT_LOG: Contracts<typeof CompactLog> = {
+  applyCompactLog(call, peer, { compactIndex, compactTerm }, batch) {
+    const { regionId, applyState: before } = peer;
+    const { truncatedIndex, appliedIndex } = before;
+    call.given(
+      () =>
+        `${showPeer(peer)}: the command discards the entries up to ${compactIndex}@${compactTerm}. ` +
+        `The truncated index was ${truncatedIndex}, and the applied index is ${appliedIndex}.`,
+    );
+    let inMemory = truncatedIndex;
+    // `discardThrough` is the name of `compact` in earlier releases.
+    const raft = peer.raft as PeerRaft & { discardThrough: PeerRaft['compact'] };
+    for (const method of ['compact', 'discardThrough'] as const)
+      call.watch(raft, method, (_, index) => (inMemory = Math.max(inMemory, index)));
+    const addedSince = watchBatch(call, batch);
+    call.onReturn((response) => {
+      const added = addedSince();
+      const acts = truncatedIndex < compactIndex && compactIndex <= appliedIndex;
+      const expected = acts ? { ...before, truncatedIndex: compactIndex, truncatedTerm: compactTerm } : before;
+      call.expect(acts ? UPDATES_STATE : CHANGES_NOTHING, stateValues(expected, peer.applyState, before));
+      const discarded = Array.from(
+        { length: expected.truncatedIndex - truncatedIndex },
+        (_, i) => truncatedIndex + 1 + i,
+      );
+      const all = deletedEntries(added, regionId);
+      checkDeletedOnce(call, all, truncatedIndex);
+      const deleted = all.filter((index) => index > truncatedIndex);
+      const isExact = discarded.length === deleted.length && discarded.every((index, i) => index === deleted[i]);
+      call.check(isExact, acts ? DELETES_ENTRIES : CHANGES_NOTHING, () => ({
+        'deleted entries': [showList(discarded), showList(deleted)],
+      }));
+      const others = added.filter((operation) => recordIn(operation)?.regionId !== regionId);
+      call.check(others.length === 0, DELETES_ENTRIES, () => ({ 'other changes': ['none', showOperations(others)] }));
+      call.expect(acts ? COMPACTS_MEMORY : CHANGES_NOTHING, {
+        'compacted in memory': [expected.truncatedIndex, inMemory],
+      });
+      call.expect(RESPONDS, { cmdType: ['CompactLog', AdminCmdType[response?.cmdType]] });
+    });
+  },
+};
+
+/** The indexes of the entries that `operations` delete, in ascending order. */
+export function deletedEntries(operations: WriteBatch, regionId: number): number[] {
+  const indexes = operations.flatMap((operation) => {
+    const record = operation.type === 'delete' ? recordIn(operation) : undefined;
+    return record?.kind === 'entry' && record.regionId === regionId ? [record.index!] : [];
+  });
+  return [...new Set(indexes)].sort((left, right) => left - right);
+}
+
+export function checkDeletedOnce(call: Call, deleted: readonly number[], truncatedIndex: number): void {
+  const repeated = deleted.filter((index) => index <= truncatedIndex);
+  call.check(repeated.length <= REPEATED_DELETIONS_MAX, DELETES_ONCE, () => ({
+    'deleted again': ['none', showList(repeated)],
+  }));
+}
