@@ -27,7 +27,7 @@ export interface FailureStyle {
 /** What the terminal shows of a report. */
 export type Explanation = Pick<FailureReport, 'story' | 'clues' | 'earlier' | 'hint'> & { readonly events: number };
 
-/** A failure fits on the screen of a standard terminal, unless its steps or the values that differ need more. */
+/** A failure fits on the screen of a standard terminal, unless its steps or a table of values need more. */
 export const FAILURE_LINES_MAX = 24;
 
 /** The width of the labels `FAILED`, `Repeat` and so on. */
@@ -46,10 +46,13 @@ type Extras = ReadonlySet<(typeof EXTRAS)[number]>;
  * lines, and the commands that help.
  */
 export function printFailure(test: TestResult, explanation: Explanation | undefined, style: FailureStyle): string[] {
-  const choices = EXTRAS.map((_, i) => layOut(test, explanation, new Set(EXTRAS.slice(i)), style));
+  // The hint of a broken clause is never left out.
+  const sets = EXTRAS.map((_, i) => new Set(EXTRAS.slice(i))).filter(
+    (extras) => extras.has('first hint') || !startsWithClause(explanation?.clues),
+  );
+  const choices = sets.map((extras) => layOut(test, explanation, extras, style));
   const story = (room: number): string[] => printStory(test, explanation, room, style);
-  // After a broken clause, the story gives way to the hint.
-  const wanted = story(startsWithClause(explanation?.clues) ? 0 : Infinity).length;
+  const wanted = story(Infinity).length;
   const room = ({ above, below }: Layout): number => FAILURE_LINES_MAX - above.length - below.length;
   const chosen = choices.find((layout) => wanted <= room(layout)) ?? choices.at(-1)!;
   return [...chosen.above, ...story(room(chosen)), ...chosen.below];
@@ -107,10 +110,7 @@ function printTitle(test: TestResult, { colors, columns }: FailureStyle): string
   return labelled(colors.red(colors.bold('FAILED'.padEnd(LABEL_WIDTH))), lines);
 }
 
-/**
- * Prints the story from its first step. The last step is the message, which is shortened to fit into `room` lines.
- * After a broken clause, the steps are left to the report unless all of them fit.
- */
+/** Prints the story from its first step. The last step is the message, which is shortened to fit into `room` lines. */
 function printStory(
   { verdict, failure }: TestResult,
   explanation: Explanation | undefined,
@@ -123,10 +123,9 @@ function printStory(
     explanation?.story.actors.length === 0 || failure!.rule === 'not implemented' ? undefined : explanation?.story;
   const message = wrapText(failure!.message, columns - NUMBER_WIDTH).split('\n');
   const hasClause = startsWithClause(explanation?.clues);
-  const whole = story === undefined ? NO_STEPS : storyTable(story, columns);
-  const fits = 1 + whole.steps.slice(0, -1).flat().length + message.length <= room;
-  const { header, steps } = hasClause && !fits ? NO_STEPS : whole;
+  const { header, steps } = story === undefined ? NO_STEPS : storyTable(story, columns);
   const told = steps.slice(0, -1).flat();
+  const fits = 1 + told.length + message.length <= room;
   // If the message is cut, the table still has the values that differ.
   const comparison = hasClause || fits ? undefined : explanation?.story.comparison;
   const table = comparison === undefined ? [] : comparisonLines(comparison, columns);

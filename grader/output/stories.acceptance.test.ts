@@ -1,6 +1,7 @@
 /**
  * Goal: a failure opens on the few steps that prove it, and on the line that they point to, within one screen.
- * Method: explain the failure of a mutant in this process, and print it.
+ * Method: explain the failure of a mutant in this process, and print it. Most mutants also break a clause, whose line
+ * replaces that of the story. So the clause is left out, unless the test is about it.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,6 +23,7 @@ import { findMutants } from '#grader/zoo/mutants';
 import type { FailureReport, ReportEvent, ReportEventData } from '#harness/report/report-data';
 import { explainRun } from '#harness/report/story/explain-run';
 import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
+import { comparisonLines } from '#harness/report/text/comparison-table';
 import { MESSAGES_MAX, STEPS_MAX, statesAfterSteps } from '#harness/story/story';
 import type { CheckSubject } from '#harness/verdict/subject';
 
@@ -43,15 +45,16 @@ interface Explained {
 const reports = new Map<string, Promise<Explained>>();
 
 function explained(id: string): Promise<Explained> {
-  if (!reports.has(id)) reports.set(id, explain(id));
+  if (!reports.has(id)) reports.set(id, explain(id, false));
   return reports.get(id)!;
 }
 
-async function explain(id: string): Promise<Explained> {
+async function explain(id: string, withClause: boolean): Promise<Explained> {
   const mutant = mutants.find((each) => each.id === id)!;
   const { parts } = select({ parts: [mutant.part] }, SUITES);
-  const solution = { name: 'labs', folder: join(home, id, 'reference') };
-  injectMutant(mutant, join(home, id));
+  const copy = join(home, String(withClause), id);
+  const solution = { name: 'labs', folder: join(copy, 'reference') };
+  injectMutant(mutant, copy);
   const kill = readKnownKills()[id]!;
   const [graded, seed] = [testById(kill.test), kill.seed!];
   const folders = foldersFor(solution, parts, new Set());
@@ -61,6 +64,7 @@ async function explain(id: string): Promise<Explained> {
   const run = {
     test: graded,
     smallestFailure: { seed, failure },
+    explanation: withClause ? failure : { ...failure, checked: { clues: [], used: [] } },
     verdict: () => failure.verdict,
     figures: () => undefined,
     summary: () => ({}),
@@ -102,13 +106,22 @@ test('a write without sync is shown in memory, then lost in the crash, then miss
   expect([excerpt!.lines[0], excerpt!.lines.at(-1)]).toEqual([expect.stringContaining('async write('), '  }']);
 });
 
-test.each([LOST_WRITE, 'lab2a/up-to-date-strictly'])(
-  '%s: the command for hints skips the first hint only if the failure shows it',
+test('the command for hints skips the first hint only if the failure shows it', async () => {
+  const { report, lines } = await explained(LOST_WRITE);
+  const text = lines.join('\n').replace(/\s+/g, ' ');
+  expect(text).toContain('npx typekv next');
+  expect(text.includes(' --more')).toBe(text.includes(report.hint!.text));
+});
+
+test.each([LOST_WRITE, 'lab2b/conflicting-entries-not-deleted', 'lab4b/some-keys-locked'])(
+  '%s: a broken clause is followed by all steps of the story, and by its own hint',
   async (id) => {
-    const { report, lines } = await explained(id);
-    const text = lines.join('\n').replace(/\s+/g, ' ');
-    expect(text).toContain('npx typekv next');
-    expect(text.includes(' --more')).toBe(text.includes(report.hint!.text));
+    const { report, lines } = await explain(id, true);
+    const clause = lines.findIndex((line) => /\.ts:\d+/.test(line));
+    const steps = lines.slice(clause).flatMap((line) => /^ {1,2}(\d+) {2}\S/.exec(line)?.[1] ?? []);
+    expect([report.clues![0]!.kind, clause > 0]).toEqual(['clause', true]);
+    expect(steps.map(Number)).toEqual(report.story.steps.map((_, i) => i + 1));
+    expect(lines.join(' ').replace(/\s+/g, ' ')).toContain(report.hint!.text);
   },
 );
 
@@ -251,13 +264,14 @@ test.each(ALL)('rewording the message of %s changes only the sentence that displ
   expect([explain(''), explain(misleading)]).toEqual([explain(report.message), explain(report.message)]);
 });
 
-test.each(ALL)('the failure of %s has a short story, and fits on one screen', async (id) => {
+test.each(ALL)('the failure of %s has a short story, and fits on one screen beside its table', async (id) => {
   const { report, lines } = await explained(id);
   const { steps } = report.story;
   expect(steps.length).toBeLessThanOrEqual(STEPS_MAX);
   expect(steps.filter(({ isBroken }) => isBroken)).toEqual([steps.at(-1)]);
   expect(steps.filter(({ messages = [] }) => messages.length > MESSAGES_MAX)).toEqual([]);
-  expect(lines.length).toBeLessThanOrEqual(FAILURE_LINES_MAX);
+  const table = new Set(comparisonLines(report.story.comparison ?? [], 80));
+  expect(lines.filter((line) => !table.has(line)).length).toBeLessThanOrEqual(FAILURE_LINES_MAX);
   // The path of the temporary folder may be too long for a line.
   expect(lines.filter((line) => line.length > 80 && !line.includes('--solution'))).toEqual([]);
 });

@@ -66,7 +66,7 @@ const ADVANCES_PERSISTED: Clause = {
 };
 const ADVANCES_SNAPSHOT: Clause = {
   broken: 'left a wrong `pendingSnapshot`',
-  hint: 'Another snapshot may have arrived since `ready`. Which one has the host installed?',
+  hint: 'Which snapshot has the host installed, and is that the one that is pending now?',
 };
 
 export function showSnapshot(snapshot: Snapshot | undefined): string | undefined {

@@ -111,7 +111,8 @@ function clauseLines({ claim, place, given, comparison }: BrokenClause, width: n
   const [what, where] = [claim.replaceAll('`', ''), `${place.file}:${place.line}`];
   const gap = width - what.length - where.length;
   return {
-    place: gap >= 2 ? [`${what}${' '.repeat(gap)}${where}`] : [what, where].flatMap((text) => wrapCell(text, width, 2)),
+    // The path stays on one line, so that a terminal can link it.
+    place: gap >= 2 ? [`${what}${' '.repeat(gap)}${where}`] : [...wrapCell(what, width, 2), where],
     code: given === '' ? [] : wrapCell(given.replaceAll('`', ''), width, Infinity),
     claim: comparison.length === 0 ? [] : comparisonLines(comparison, width),
   };
