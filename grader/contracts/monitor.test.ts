@@ -5,6 +5,7 @@ import type { Call, Effect } from './contract';
 import { type Hooks, HOOKS, instrument } from './instrument';
 import { Monitor } from './monitor';
 
+// oxlint-disable-next-line typescript/no-explicit-any -- the functions under test are untyped text
 type TestContracts = Record<string, (call: Call<any>, argument: any) => void>;
 
 const CLAUSE = { broken: 'did wrong', hint: 'Why?' };
@@ -18,7 +19,6 @@ function load(code: string, contracts: TestContracts) {
       monitor.checked({ name, contract: contracts[name]!, place: at(name, 1) }, original as never),
     member: (target, line) => monitor.member(target, at('f', line)),
   };
-  // eslint-disable-next-line no-new-func
   const f = new Function(HOOKS, `'use strict';${instrument(code, Object.keys(contracts))}\nreturn f;`)(hooks);
   return { f, monitor };
 }

@@ -1,5 +1,6 @@
 /** Reads and prints a `LogState` for the contracts of Raft, which must not call the solution's `log.ts`. */
 import type { Call, Clause, Values } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import { equalValues } from '#grader/contracts/values';
 import { printBytes } from '#kit/bytes';
 import type { LogState } from '#kit/raft/state';
@@ -60,10 +61,6 @@ export function fittingEntries(log: LogState, from: number, maxBytes: number): E
   let [last, bytes] = [from, size(from)];
   while (bytes + size(last + 1) <= maxBytes) bytes += size(++last);
   return entriesIn(log, from - 1, last);
-}
-
-export function showPosition({ index, term }: Position): string {
-  return `${index}@${term}`;
 }
 
 /** `3@2 4@2`, or `3@2 … 90@4` for more than five entries. */

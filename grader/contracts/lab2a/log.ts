@@ -1,4 +1,5 @@
 import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 import type * as Log from '#labs/lab2a/log';
@@ -19,7 +20,6 @@ import {
   logMarks,
   requiresUnlessTolerated,
   showEntries,
-  showPosition,
 } from './log-facts';
 
 const LAST_ENTRY: Clause = {

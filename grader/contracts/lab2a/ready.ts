@@ -1,19 +1,12 @@
 import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import { equalValues } from '#grader/contracts/values';
 import type { Ready } from '#kit/raft/ready';
 import type { RaftState } from '#kit/raft/state';
 import type { HardState, Snapshot } from '#kit/wire/raft';
 import type * as ReadyFunctions from '#labs/lab2a/ready';
 
-import {
-  describeMarks,
-  entriesIn,
-  expectEntries,
-  knownTerm,
-  lastPosition,
-  showEntries,
-  showPosition,
-} from './log-facts';
+import { describeMarks, entriesIn, expectEntries, knownTerm, lastPosition, showEntries } from './log-facts';
 import { type Before, describeNode, onNode, showSent } from './node-call';
 
 const SEES_WORK: Clause = {

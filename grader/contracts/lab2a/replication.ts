@@ -1,4 +1,5 @@
 import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { ErrorCode, TypeKVError } from '#kit/errors';
 import { makeEntry } from '#kit/raft/message';
@@ -18,7 +19,6 @@ import {
   findLastKnown,
   knownTerm,
   lastPosition,
-  showPosition,
 } from './log-facts';
 import { type Before, type Part, describeReceived, expectSent, isLeading, onNode, otherMembers } from './node-call';
 import { RESPONSES } from './responses';

@@ -1,5 +1,6 @@
 /** Follows the entries of one peer through a call of `applyCommitted`. */
 import type { Call, Clause, Effect, Values } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import { equalValues } from '#grader/contracts/values';
 import { keyId } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
@@ -15,7 +16,7 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import type { Committed } from '#labs/lab2b/apply';
 
 import * as clauses from './apply-clauses';
-import { showCommand, showPeer, showPosition, showPositions, stateValues, storedApplyState } from './batches';
+import { showCommand, showPeer, showPositions, stateValues, storedApplyState } from './batches';
 import { WatchedProposals } from './proposals';
 
 /** The state of the call and of its write. */

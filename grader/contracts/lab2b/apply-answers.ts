@@ -1,5 +1,6 @@
 /** Checks the answers that a call of `applyCommitted` gives to the proposals of one peer. */
 import type { Call, Clause, Values } from '#grader/contracts/contract';
+import { errorName, showPosition } from '#grader/contracts/show';
 import { equalValues, showList } from '#grader/contracts/values';
 import type { EngineSnapshot } from '#kit/engine';
 import { printRegion } from '#kit/store/region';
@@ -8,10 +9,9 @@ import { AdminCmdType, CmdType } from '#kit/wire/raft-command';
 
 import { type AppliedPeer, type Progress, type Step, operationsOf } from './applied-peer';
 import * as clauses from './apply-clauses';
-import { showPosition } from './batches';
 import type { WatchedReaders } from './engine-calls';
 import type { Round } from './handle-readies';
-import { ANSWERS_ONCE, type Answer, NO_ANSWER, STALE, SUCCESS, UNKNOWN, showError } from './proposals';
+import { ANSWERS_ONCE, type Answer, NO_ANSWER, STALE, SUCCESS, UNKNOWN } from './proposals';
 import { SHARED_READS } from './propose';
 
 /** What the peers of a call share. */
@@ -42,7 +42,7 @@ export class AppliedProposals {
     if (step === undefined) return { outcome: NO_ANSWER };
     if (step.entry.index > index) return { outcome: UNKNOWN, step };
     if (step.entry.index < index || step.entry.term !== term) return { outcome: STALE, step };
-    return { outcome: step.refusal ? showError(step.refusal) : SUCCESS, step };
+    return { outcome: step.refusal ? errorName(step.refusal) : SUCCESS, step };
   }
 
   private onAnswer(proposal: Proposal, answer: Answer, earlier: string | undefined): void {

@@ -1,5 +1,6 @@
 /** What the contracts of the store share: reading a batch, and printing its parts. */
 import type { Call, Clause, Values } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import { equalValues, showList } from '#grader/contracts/values';
 import { shorten } from '#harness/verdict/verdict';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
@@ -14,10 +15,6 @@ import type { StorePeer } from '#kit/store/store-peer';
 export interface Position {
   readonly index: number;
   readonly term: number;
-}
-
-export function showPosition({ index, term }: Position): string {
-  return `${index}@${term}`;
 }
 
 export function showPositions(positions: readonly Position[]): string {

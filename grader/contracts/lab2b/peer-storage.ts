@@ -1,4 +1,5 @@
 import type { Call, Clause, Contracts, Values } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import { equalValues } from '#grader/contracts/values';
 import type { WriteBatch } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
@@ -14,7 +15,6 @@ import {
   showCommand,
   showOperations,
   showPeer,
-  showPosition,
   showPositions,
   stateValues,
   storedRaftState,

@@ -1,9 +1,9 @@
 /** Follows the proposals of a peer during one call, and prints their answers. */
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
+import { errorName } from '#grader/contracts/show';
 import type { EngineSnapshot } from '#kit/engine';
 import type { Callback } from '#kit/store/callback';
 import type { Proposal, StorePeer } from '#kit/store/store-peer';
-import type { RegionError } from '#kit/wire/error';
 import type { RaftCmdResponse } from '#kit/wire/raft-command';
 
 import { showPositions } from './batches';
@@ -23,14 +23,8 @@ export function watchAnswers(call: Call, callback: Callback, listen: (answer: An
   call.watch(callback, 'outcomeUnknown', (effect) => listen({ outcome: UNKNOWN, effect }));
   call.watch(callback, 'answer', (effect, response, reader) => {
     const error = response.header?.error;
-    listen({ outcome: error === undefined ? SUCCESS : showError(error), effect, response, reader });
+    listen({ outcome: error === undefined ? SUCCESS : errorName(error), effect, response, reader });
   });
-}
-
-/** The name of an error: `EpochNotMatch`. */
-export function showError(error: RegionError): string {
-  const [field] = Object.entries(error).find(([, value]) => typeof value === 'object') ?? [];
-  return field === undefined ? 'an error without a name' : field.charAt(0).toUpperCase() + field.slice(1);
 }
 
 export const ANSWERS_ONCE: Clause = {

@@ -1,4 +1,5 @@
 import type { Call, Clause, Contracts, Effect } from '#grader/contracts/contract';
+import { showNotLeader, showPosition } from '#grader/contracts/show';
 import { equalValues } from '#grader/contracts/values';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import { TypeKVError } from '#kit/errors';
@@ -8,11 +9,10 @@ import type { Callback } from '#kit/store/callback';
 import { decodeCommand, encodeCommand } from '#kit/store/command';
 import { describeCommand } from '#kit/store/describe-command';
 import type { PeerRaft, Proposal, StorePeer } from '#kit/store/store-peer';
-import type { Peer } from '#kit/wire/meta';
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 import type * as Propose from '#labs/lab2b/propose';
 
-import { type Position, showCommand, showPeer, showPosition, showPositions } from './batches';
+import { type Position, showCommand, showPeer, showPositions } from './batches';
 import { roundOf } from './handle-readies';
 import { ANSWERS_ONCE, type Answer, STALE, watchAnswers } from './proposals';
 
@@ -178,10 +178,6 @@ function refusalsFor({ region }: StorePeer, { header, requests }: RaftCmdRequest
     [(header?.term || node.term) < node.term, STALE, REFUSES],
   ];
   return reasons.filter(([applies]) => applies).map(([, outcome, clause]) => [outcome, clause]);
-}
-
-function showNotLeader(leader: Peer | undefined): string {
-  return leader === undefined ? 'NotLeader without a peer' : `NotLeader: peer ${leader.id} on store ${leader.storeId}`;
 }
 
 function showThrown(error: unknown): string {

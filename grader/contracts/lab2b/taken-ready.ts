@@ -1,5 +1,6 @@
 /** Follows the work of one ready through a call of `handleReadies`. */
 import type { Call, Clause, Effect, Values } from '#grader/contracts/contract';
+import { showPosition } from '#grader/contracts/show';
 import { equalValues } from '#grader/contracts/values';
 import { describeHardState, describeInput } from '#harness/trace/describe-ready';
 import { keyId } from '#kit/bytes';
@@ -17,7 +18,6 @@ import {
   recordIn,
   showOperations,
   showPeer,
-  showPosition,
   showPositions,
   storedApplyState,
   storedRaftState,

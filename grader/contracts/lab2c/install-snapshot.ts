@@ -6,7 +6,6 @@ import {
   keyValues,
   recordIn,
   showPeer,
-  showPosition,
   showPositions,
   stateValues,
   storedApplyState,
@@ -16,6 +15,7 @@ import {
 import { WatchedFailure, WatchedReaders } from '#grader/contracts/lab2b/engine-calls';
 import { roundOf } from '#grader/contracts/lab2b/handle-readies';
 import { ANSWERS_ONCE, NO_ANSWER, STALE, UNKNOWN, WatchedProposals } from '#grader/contracts/lab2b/proposals';
+import { showPosition } from '#grader/contracts/show';
 
 import { equalValues } from '#grader/contracts/values';
 import { peekData } from '#harness/simulation/disk/peek';

@@ -1,4 +1,5 @@
 import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { showNotLeader } from '#grader/contracts/show';
 import { equalValues } from '#grader/contracts/values';
 import { regionRecord } from '#grader/suites/lab3b/expectations';
 import { initialState, stateAfter } from '#grader/suites/lab3b/region-model';
@@ -14,7 +15,7 @@ import type * as ChangePeer from '#labs/lab3b/change-peer';
 
 import { Applying, type HostCall, showRecordKind } from './applying';
 import { regionFields, showRegion, sideBySide } from './fields';
-import { Proposing, showNotLeader } from './proposing';
+import { Proposing } from './proposing';
 
 const REFUSES_SECOND_PEER: Clause = {
   broken: 'did not refuse a second peer on a store',

@@ -1,5 +1,6 @@
 /** Judges a result of `checkEpoch` with the examples and the model of the graded tests. */
 import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import { errorName } from '#grader/contracts/show';
 import { showList } from '#grader/contracts/values';
 import { KINDS } from '#grader/suites/lab3b/epoch-numbers';
 import { has, keysIn } from '#grader/suites/lab3b/region-model';
@@ -10,7 +11,7 @@ import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import type * as Epoch from '#labs/lab3b/epoch';
 
-import { errorName, regionFields, showRegion, sideBySide } from './fields';
+import { regionFields, showRegion, sideBySide } from './fields';
 
 const REFUSES_OTHER_EPOCH: Clause = {
   broken: 'did not return EpochNotMatch for a command of another epoch',

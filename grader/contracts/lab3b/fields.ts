@@ -1,7 +1,6 @@
 /** Turns regions and errors into the values of a clause. */
 import type { Values } from '#grader/contracts/contract';
 import { confVerOf, printRange, versionOf } from '#kit/store/region';
-import type { RegionError } from '#kit/wire/error';
 import type { Peer, Region } from '#kit/wire/meta';
 
 /** Plain values by their labels. */
@@ -36,10 +35,4 @@ export function showPeer({ id, storeId }: Peer): string {
 /** Describes a region without its peers: `region 7 ("d" to "m", version 4, confVer 6)`. */
 export function showRegion(region: Region): string {
   return `region ${region.id} (${printRange(region)}, version ${versionOf(region)}, confVer ${confVerOf(region)})`;
-}
-
-/** The name of an error, as the page writes it. An error of `adminRefused` has only a message. */
-export function errorName(error: RegionError): string {
-  const [field] = Object.entries(error).find(([, value]) => typeof value === 'object') ?? [];
-  return field === undefined ? 'adminRefused' : `${field.charAt(0).toUpperCase()}${field.slice(1)}`;
 }

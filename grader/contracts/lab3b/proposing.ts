@@ -1,6 +1,7 @@
 /** The clauses that are common to the three functions that get an admin command on a leader. */
 import type { RaftNode } from '#cluster/raft-node';
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
+import { errorName, showNotLeader, showPosition } from '#grader/contracts/show';
 import { equalValues, showList } from '#grader/contracts/values';
 import { equalBytes } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
@@ -11,10 +12,9 @@ import { describeCommand } from '#kit/store/describe-command';
 import { printRange } from '#kit/store/region';
 import type { RegionPeer, RegionRaft } from '#kit/store/region-peer';
 import type { Proposal } from '#kit/store/store-peer';
-import type { Peer } from '#kit/wire/meta';
 import type { RaftCmdRequest, RaftCmdResponse } from '#kit/wire/raft-command';
 
-import { errorName, regionFields, showPeer, sideBySide } from './fields';
+import { regionFields, showPeer, sideBySide } from './fields';
 
 const PROPOSES_NOTHING: Clause = {
   broken: 'proposed a command that must not enter the log',
@@ -157,18 +157,10 @@ export class Proposing {
   }
 }
 
-export function showNotLeader(leader: Peer | undefined): string {
-  return `NotLeader ${leader ? `with peer ${leader.id} on store ${leader.storeId}` : 'without a peer'}`;
-}
-
 function showAnswer({ header }: RaftCmdResponse): string {
   const error = header?.error;
   if (error === undefined) return 'success';
   return error.notLeader ? showNotLeader(error.notLeader.leader) : errorName(error);
-}
-
-function showPosition({ index, term }: Pick<Proposal, 'index' | 'term'>): string {
-  return `${index}@${term}`;
 }
 
 /** The `status` of a real node calls lab2a, which a contract must not do. */
