@@ -31,6 +31,7 @@ export function resultOf(run: TestRun): object {
     cause: cause?.kind,
     stack: [],
     clue: undefined,
+    checked: explanation.checked.clues.map((clue) => ({ ...clue, place: [clue.place.function, clue.place.line] })),
     part: explanation.part.events.map(withoutStacks),
   };
   return { id: run.test.id, verdict, property, loop, place, ...run.summary(), shrunk };

@@ -82,12 +82,18 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
 function chooseClues({ explanation, guess, earlierTest: earlier }: TestRun, facts: readonly Clue[]): readonly Clue[] {
   const { clues } = explanation!.checked;
   const [clause] = clues;
-  const known = clause !== undefined || earlier !== undefined ? clues : facts;
-  if (guess === undefined) return known;
-  const isInFile = ({ place }: Clue): boolean => place.file === guess.place.file;
-  const isRepeated = known.some((clue) => isInFile(clue) && clue.place.line === guess.place.line);
-  const isElsewhere = clause !== undefined && !(isInFile(clause) && clause.place.function === guess.place.function);
-  return isRepeated || isElsewhere ? known : [...known, guess];
+  // If the failure names the same line as the clause, it says more about that line: "Nothing awaits this call."
+  const detailed = (clue: Clue): Clue => (clue === clause ? clue : (facts.find(isAtLineOf(clue)) ?? clue));
+  const known = clause !== undefined || earlier !== undefined ? clues.map(detailed) : facts;
+  if (guess === undefined || known.some(isAtLineOf(guess))) return known;
+  const { file, function: name } = guess.place;
+  return clause === undefined || (clause.place.file === file && clause.place.function === name)
+    ? [...known, guess]
+    : known;
+}
+
+function isAtLineOf({ place: { file, line } }: Clue): (clue: Clue) => boolean {
+  return ({ place }) => place.file === file && place.line === line;
 }
 
 function earlierTest(run: TestRun, code: GradedCode): FailureReport['earlier'] {

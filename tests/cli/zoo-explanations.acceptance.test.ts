@@ -3,10 +3,10 @@ import { EXIT } from '#cli/exit-codes';
 
 import { runTypekv } from './testing/run-typekv';
 
-test('zoo --explanations finds that the fact names the mutated function', async () => {
+test('zoo --explanations finds that the first place is in the mutated function', async () => {
   const options = ['--bug', 'unsynced-write', '--workers', '1'];
   const { status, stdout } = await runTypekv('zoo', 'lab1', '--explanations', ...options);
-  expect(stdout).toMatch(/^named +lab1\/unsynced-write\n.*; steps: \d\n +fact: lab1\/\S+ write \(mutated\)\n/);
-  expect(stdout).toContain('a fact that names a mutated function: 1 (100.0 %)\n');
+  expect(stdout).toMatch(/^named +lab1\/unsynced-write\n.*; steps: \d\n +clause in lab1\/\S+ write: /);
+  expect(stdout).toContain('a right first place: 1 (100.0 %)\n');
   expect(status).toBe(EXIT.pass);
 });

@@ -21,7 +21,8 @@ test('each function that students must write has a contract', () => {
   );
   const missing = files.flatMap((file) => {
     const stubs = readFileSync(join(PROJECT_ROOT, 'labs', file), 'utf8').matchAll(/NotImplemented\('\w+: ([\w.]+)'\)/g);
-    const has = (name: string) => name.split('.').reduce<unknown>((owner, member) => Object(owner)[member], CONTRACTS[file]);
+    const has = (name: string) =>
+      name.split('.').reduce<unknown>((owner, member) => Object(owner)[member], CONTRACTS[file]);
     return [...stubs].map(([, name]) => name!).filter((name) => !has(name));
   });
   expect(missing).toEqual([]);

@@ -73,9 +73,9 @@ function hardStateToWrite({ term, vote, log, persisted }: RaftState): HardState 
 
 /** The first field of the next ready that is not empty. */
 function pendingWork(state: RaftState): keyof Ready | undefined {
-  const { log, messages, pendingSnapshot } = state;
-  if (messages.length > 0) return 'messages';
-  if (pendingSnapshot !== undefined) return 'snapshot';
+  const { log } = state;
+  if (state.messages.length > 0) return 'messages';
+  if (state.pendingSnapshot !== undefined) return 'snapshot';
   if (log.stable < lastPosition(log).index) return 'entries';
   if (log.applied < log.committed) return 'committedEntries';
   return hardStateToWrite(state) && 'hardState';

@@ -38,7 +38,7 @@ function commandId(command: RaftCmdRequest): string {
 
 /** An entry, and what the peer's methods have returned for it. */
 export class Step {
-  readonly command: RaftCmdRequest | undefined;
+  readonly command?: RaftCmdRequest;
   private readonly id: string;
   /** The result of `applyAdmin`. `afterWrites` counts the calls of its `afterWrite`, if they can be counted. */
   admin: { readonly result: AppliedAdmin; readonly added: WriteBatch; afterWrites: number | undefined } | undefined;

@@ -68,8 +68,7 @@ type PeerState = Pick<StorePeer, 'region' | 'raftState' | 'applyState'>;
 
 export const INSTALL_SNAPSHOT: Contracts<typeof InstallSnapshot> = {
   installSnapshot(call, engine, peer, snapshot, batch) {
-    const { regionId, region, raftState, applyState } = peer;
-    const { index, term } = snapshot.metadata!;
+    const [{ regionId, region, raftState, applyState }, { index, term }] = [peer, snapshot.metadata!];
     const [disk, data, round] = [peekData(engine), tryToDecode(snapshot.data), roundOf(peer)];
     const before = { region, raftState, applyState };
     call.given(() => `${showPeer(peer)}: it got the snapshot ${index}@${term}${describe(before, data)}`);

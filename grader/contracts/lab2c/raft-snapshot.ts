@@ -131,9 +131,9 @@ function expectRecord(call: Call, state: RaftState, before: Before, id: number, 
 }
 
 function expectRestored(call: Call, state: RaftState, before: Before, snapshot: Snapshot): void {
-  const { index, term, confState } = snapshot.metadata!;
-  expectReset(call, state.log, before.log, index, term);
-  call.expect(TAKES_MEMBERS, { members: [ascending(confState?.nodes ?? []), state.members, before.members] });
+  const metadata = snapshot.metadata!;
+  expectReset(call, state.log, before.log, metadata.index, metadata.term);
+  call.expect(TAKES_MEMBERS, { members: [ascending(metadata.confState?.nodes ?? []), state.members, before.members] });
   call.expect(KEEPS_FOR_HOST, {
     pendingSnapshot: [showSnapshot(snapshot), showSnapshot(state.pendingSnapshot)],
     'bytes of data': [snapshot.data.length, state.pendingSnapshot?.data.length],

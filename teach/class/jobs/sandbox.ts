@@ -48,9 +48,8 @@ const OWN = [
   ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
     (name) => `grader/${name}.ts`,
   ),
-  ...['catalogue', 'exam', 'guess', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map(
-    (name) => `grader/${name}`,
-  ),
+  ...['catalogue', 'contracts', 'exam', 'guess', 'next', 'output'].map((name) => `grader/${name}`),
+  ...['remembered', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
 ];
 
 /**
