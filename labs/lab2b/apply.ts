@@ -24,29 +24,13 @@ export interface Committed {
 }
 
 /**
- * Applies the committed entries of all peers, in their order, with one write
- * that is not synced. After a crash at any moment, the data of each peer are
- * the result of exactly the entries up to its stored applied index.
+ * Applies the committed entries of all peers to the data, and answers the
+ * waiting proposals whose outcome these entries decide.
  *
- * A command for which `peer.checkApply` returns an error has no effect, but
- * counts as applied. An admin command is applied by `peer.applyAdmin`; the
- * `afterWrite` of its result runs after the write and before the command's
- * answer.
+ * The contract is in docs/lab2b.md: see "Applying" for the write, "Callbacks"
+ * for the outcome of a proposal, and "Requests" for the content of an answer.
  *
- * These entries can decide the outcome of waiting proposals. Each such proposal
- * leaves `peer.proposals`, and is answered once, in the order of the entries,
- * as soon as a new reader would see their effects:
- *
- * - with success, or the error of `checkApply`, if its own entry was applied;
- * - with `StaleCommand`, if its entry can never be applied;
- * - with `outcomeUnknown`, if its index was skipped, which only a snapshot
- *   does.
- *
- * The answer to a read has a reader of its own, which sees the effects of all
- * earlier entries.
- *
- * @throws TypeKVError `DiskError` if the engine's write fails; nothing is
- *   answered then
+ * @throws TypeKVError `DiskError` if the engine's write fails: see "Durability"
  */
 export async function applyCommitted(
   engine: Engine,

@@ -11,23 +11,13 @@ import type { StorePeer } from '#kit/store/store-peer';
 
 /**
  * Runs one round: takes one ready from each peer's Raft node
- * (`peer.raft.ready()`), and completes when all its work is done: its snapshot
- * (`peer.installSnapshot`), entries and hard state are stored, its messages are
- * sent, its committed entries are applied, and the node has been told so with
- * `advance`.
+ * (`peer.raft.ready()`), and completes when all the work of these readies is
+ * done. The store calls this function again only after it has completed.
  *
- * No message or answer depends on state that a crash could undo. All peers
- * share at most one synced write, and there is none if there is nothing to
- * persist.
- *
- * The store calls this function again only after it has completed. Meanwhile
- * the Raft nodes accept ticks, messages and proposals; the resulting work waits
- * for the next call.
+ * The contract is in docs/lab2b.md: see "Group commit" and "Durability".
  *
  * @param peers every peer with pending work, in ascending order of region ids
- * @throws TypeKVError `DiskError` if a write of the engine fails. The state of
- *   the disk is then unknown, so nothing is sent or answered after it, and the
- *   store stops
+ * @throws TypeKVError `DiskError` if a write of the engine fails
  */
 export async function handleReadies(
   engine: Engine,

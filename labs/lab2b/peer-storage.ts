@@ -15,11 +15,7 @@ import type { StorePeer } from '#kit/store/store-peer';
  * Adds to `batch` the operations that store the entries and the hard state of
  * `ready`, and updates `peer.raftState`.
  *
- * Once the batch is written, the disk has exactly the log and the hard state
- * that Raft had when it made the ready, and the stored `lastIndex` and
- * `lastTerm` are those of the last entry. If the ready's `hardState` is
- * `undefined`, the stored hard state stays as it is. If the ready has neither
- * entries nor a hard state, nothing is added.
+ * The contract is in docs/lab2b.md: see "Disk layout" and "The peer".
  */
 export function persistReady(
   peer: StorePeer,

@@ -14,22 +14,15 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
  * Proposes `command`, whether it is a read or a write, to the peer's Raft node,
- * and adds the proposal to `peer.proposals`. Earlier proposals keep waiting.
+ * and adds the proposal to `peer.proposals`. If this peer cannot propose the
+ * command, the callback gets a refusal at once.
  *
- * If the command cannot be proposed, the callback is answered at once with an
- * error:
+ * The contract is in docs/lab2b.md: see "Requests", "Not leader" and
+ * "Callbacks".
  *
- * - `NotLeader`, if this peer is not the leader. The error names the leader's
- *   peer if it is known;
- * - `NotLeader` without a peer, if this leader is handing its role to another
- *   peer (lab3a);
- * - `StaleCommand`, if the header's term is not 0 and is below the Raft node's
- *   term: the sender knows an older leader.
- *
- * @throws TypeKVError `UnknownColumnFamily` if a put or delete names a family
- *   that is not in `DATA_COLUMN_FAMILIES` (from `#kit/column-family`), or
- *   `KeyTooLarge` if its key is longer than `MAX_KEY_BYTES` (from
- *   `#kit/limits`). Nothing is proposed then
+ * @throws TypeKVError `UnknownColumnFamily` or `KeyTooLarge` if the command is
+ *   invalid: see "Command validation". `DATA_COLUMN_FAMILIES` comes from
+ *   `#kit/column-family`, and `MAX_KEY_BYTES` from `#kit/limits`
  */
 export function proposeCommand(
   peer: StorePeer,

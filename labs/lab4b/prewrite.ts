@@ -8,21 +8,12 @@ import type { PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
 
 /**
  * Locks the keys of all `request.mutations` for the transaction
- * `request.startVersion`, and stores the values of the puts. A lock's kind is
- * `writeKindOf(mutation.op)`, from `#kit/mvcc/write`. The writes become visible
- * later, with the commit. (Percolator, figure 6, `Prewrite`.)
+ * `request.startVersion`, and stores the values of the puts. The writes become
+ * visible later, with the commit. (Percolator, figure 6, `Prewrite`.)
  *
- * The response has one error per mutation that fails, in the order of the
- * mutations. If any mutation fails, nothing is written. The errors come from
- * `#kit/mvcc/key-errors`:
- *
- * - `locked`: another transaction has a lock on the key. This error takes
- *   precedence.
- * - `writeConflict`: the key has a record at or after this transaction's start.
- *   `conflictTs` is the commit timestamp of the newest record.
- *
- * A request can arrive twice. If a key already has this transaction's lock, its
- * mutation succeeds, and the key stays as it is.
+ * The contract is in docs/lab4b.md: see "Prewrite", "Write conflicts", "All or
+ * nothing" and "Repeated requests". `writeKindOf` comes from `#kit/mvcc/write`,
+ * and `locked` and `writeConflict` from `#kit/mvcc/key-errors`.
  */
 export function kvPrewrite(
   store: MvccStore,

@@ -12,8 +12,10 @@ import type {
 
 /**
  * Rolls back the transaction `request.startVersion` on all of `request.keys`,
- * each as `rollbackKey` describes. If that fails for any key, the response has
- * its error, and nothing is written.
+ * or on none of them.
+ *
+ * The contract is in docs/lab4c.md: see "Rollback" and "Committed
+ * transactions".
  */
 export function kvBatchRollback(
   store: MvccStore,
@@ -23,15 +25,14 @@ export function kvBatchRollback(
 }
 
 /**
- * Rolls back the transaction on one key. Afterwards the key has neither a lock
- * nor a value of this transaction. It has a record of kind `Rollback` at the
- * transaction's start timestamp, so the transaction can never lock or commit
- * the key again. Other transactions' locks, values and records stay. A repeated
- * rollback writes nothing.
+ * Rolls back the transaction on one key, so that it can never lock or commit
+ * the key again.
  *
- * @returns `undefined` if the key is rolled back; or, if the transaction has
- *   committed the key, which nobody can undo, an error built with `aborted`
- *   from `#kit/mvcc/key-errors`
+ * The contract is in docs/lab4c.md: see "Rollback" and "Committed
+ * transactions".
+ *
+ * @returns `undefined` if the key is rolled back; otherwise an error, built
+ *   with `aborted` from `#kit/mvcc/key-errors`
  */
 export async function rollbackKey(
   transaction: MvccTransaction,

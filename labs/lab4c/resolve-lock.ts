@@ -7,13 +7,12 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 /**
- * Ends the transaction `request.startVersion` on all keys of the region that
- * have its lock, in one batch. It commits them at `request.commitVersion`, or
- * rolls them back if that is `0n`. The client got this decision from
- * `kvCheckTxnStatus`.
+ * Commits or rolls back the locks that the transaction `request.startVersion`
+ * has in this region. The client got the decision, `request.commitVersion`,
+ * from `kvCheckTxnStatus`.
  *
- * It is not an error if the transaction has no lock here, or if another request
- * ends it in the same way in the meantime. Other transactions' locks stay.
+ * The contract is in docs/lab4c.md: see "Resolving locks" and "Between reading
+ * and latching".
  */
 export async function kvResolveLock(
   store: MvccStore,

@@ -7,8 +7,9 @@ import { WriteKind } from '#kit/mvcc/write';
 import type { BatchRollbackRequest, BatchRollbackResponse, KeyError } from '#kit/wire/kvrpc';
 
 /**
- * Rolls back the transaction `request.startVersion` on all of `request.keys`, each as `rollbackKey` describes. If that
- * fails for any key, the response has its error, and nothing is written.
+ * Rolls back the transaction `request.startVersion` on all of `request.keys`, or on none of them.
+ *
+ * The contract is in docs/lab4c.md: see "Rollback" and "Committed transactions".
  *
  * @hint
  * Call `rollbackKey` for each key inside one `store.update`. At the first error, empty `transaction.batch`.
@@ -26,13 +27,11 @@ export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchR
 }
 
 /**
- * Rolls back the transaction on one key. Afterwards the key has neither a lock nor a value of this transaction. It has
- * a record of kind `Rollback` at the transaction's start timestamp, so the transaction can never lock or commit the key
- * again. Other transactions' locks, values and records stay. A repeated rollback writes nothing.
+ * Rolls back the transaction on one key, so that it can never lock or commit the key again.
  *
- * @returns `undefined` if the key is rolled back; or, if the transaction has committed the key, which nobody can undo,
- *   an error built with `aborted` from `#kit/mvcc/key-errors`
+ * The contract is in docs/lab4c.md: see "Rollback" and "Committed transactions".
  *
+ * @returns `undefined` if the key is rolled back; otherwise an error, built with `aborted` from `#kit/mvcc/key-errors`
  * @hint
  * Ask `currentWrite` first: if the transaction has a record, it has ended on this key. Otherwise delete the lock and the
  * value if the lock is that of this transaction. Add the record even without such a lock: the prewrite may still be in

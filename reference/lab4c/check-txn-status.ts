@@ -9,20 +9,11 @@ import { Action, type CheckTxnStatusRequest, type CheckTxnStatusResponse } from 
 import { rollbackKey } from './batch-rollback';
 
 /**
- * Reports what became of the transaction `request.lockTs`, judging by its primary key `request.primaryKey`. A client
- * sends this request when it meets one of the transaction's locks. There are three responses, and the fields that a
- * response does not use are 0:
+ * Reports whether the transaction `request.lockTs` is still running, has committed, or is rolled back, and can roll it
+ * back on its primary key. A client sends this request when it meets one of the transaction's locks.
  *
- * - `lockTtl` is the lock's whole TTL: the transaction holds a lock that has not expired.
- * - `commitVersion` is the commit timestamp: the transaction has committed.
- * - Both are 0: the transaction is rolled back, and can never commit.
- *
- * `action` says whether this request is the one that rolled the transaction back: `Action.TTLExpireRollback` if it
- * removed an expired lock, and `Action.LockNotExistRollback` if there was no lock to remove. Otherwise it is
- * `Action.NoAction`, and nothing is written. `Action` comes from `#kit/wire/kvrpc`.
- *
- * A lock has **expired** if more milliseconds than its TTL lie between its start timestamp and `request.currentTs`.
- * `decomposeTimestamp` from `#kit/timestamp` returns the milliseconds of a timestamp as `physicalMs`.
+ * The contract is in docs/lab4c.md: see "The status of a transaction" and "Expired locks". `Action` comes from
+ * `#kit/wire/kvrpc`, and `decomposeTimestamp` from `#kit/timestamp`.
  *
  * @hint
  * Read and decide inside `store.update`. The lock of another transaction counts as no lock. There are five cases:

@@ -10,11 +10,10 @@ import type { KvPair, ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
 import { nextKey } from './scanner';
 
 /**
- * Returns the first `request.limit` keys from `request.startKey` on that exist at the timestamp `request.version`, with
- * their values, in ascending order. For each key of the region, a scan sees what `kvGet` would see.
+ * Reads up to `request.limit` keys from `request.startKey` on, as `kvGet` would see them at the timestamp
+ * `request.version`.
  *
- * If `kvGet` would answer `locked` for a key, the key is in the response too, with that error and an empty value. Such
- * an entry counts toward the limit, and the scan continues after it.
+ * The contract is in docs/lab4c.md: see "Keys of a scan" and "Locks in a scan".
  *
  * @hint
  * Inside one `store.read`, find a key with `nextKey` and read it as `kvGet` does. Continue from `nextUserKey` of that key,
