@@ -27,8 +27,9 @@ export interface Committed {
  * Applies the committed entries of all peers to the data, and answers the
  * waiting proposals whose outcome these entries decide.
  *
- * The contract is in docs/lab2b.md: see "Applying" for the write, "Callbacks"
- * for the outcome of a proposal, and "Requests" for the content of an answer.
+ * The rules are in "Applying" for the write, "Callbacks" for the outcome of a
+ * proposal, and "Requests" for the content of an answer:
+ * `npx typekv docs lab2b#applying`.
  *
  * @throws TypeKVError `DiskError` if the engine's write fails: see "Durability"
  */

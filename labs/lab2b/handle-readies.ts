@@ -14,7 +14,8 @@ import type { StorePeer } from '#kit/store/store-peer';
  * (`peer.raft.ready()`), and completes when all the work of these readies is
  * done. The store calls this function again only after it has completed.
  *
- * The contract is in docs/lab2b.md: see "Group commit" and "Durability".
+ * The rules are in "Group commit" and "Durability":
+ * `npx typekv docs lab2b#group-commit`.
  *
  * @param peers every peer with pending work, in ascending order of region ids
  * @throws TypeKVError `DiskError` if a write of the engine fails

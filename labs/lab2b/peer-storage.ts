@@ -15,7 +15,8 @@ import type { StorePeer } from '#kit/store/store-peer';
  * Adds to `batch` the operations that store the entries and the hard state of
  * `ready`, and updates `peer.raftState`.
  *
- * The contract is in docs/lab2b.md: see "Disk layout" and "The peer".
+ * The rules are in "Disk layout" and "The peer":
+ * `npx typekv docs lab2b#disk-layout`.
  */
 export function persistReady(
   peer: StorePeer,

@@ -17,8 +17,8 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
  * and adds the proposal to `peer.proposals`. If this peer cannot propose the
  * command, the callback gets a refusal at once.
  *
- * The contract is in docs/lab2b.md: see "Requests", "Not leader" and
- * "Callbacks".
+ * The rules are in "Requests", "Not leader" and "Callbacks":
+ * `npx typekv docs lab2b#requests`.
  *
  * @throws TypeKVError `UnknownColumnFamily` or `KeyTooLarge` if the command is
  *   invalid: see "Command validation". `DATA_COLUMN_FAMILIES` comes from

@@ -14,21 +14,13 @@ import type { Entry } from '#kit/wire/raft';
 import type { ChangePeerRequest, RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes a ChangePeer command as a membership change
- * (`peer.raft.proposeConfChange`), and adds the proposal to `peer.proposals`.
- * The entry's data is the command, encoded with `encodeCommand` from
- * `#kit/store/command`. The store calls this function on a leader, after
+ * Gets a ChangePeer command into the log, so that it is answered when its entry
+ * is applied. If this leader cannot make the change, the sender learns at once
+ * why not, or where to ask instead. The store calls it on a leader, after
  * `checkEpoch`.
  *
- * If the change is not possible, nothing is proposed, and the callback is
- * answered at once with a `refusal` that has the current term. Its error comes
- * from `#kit/store/region-errors`:
- *
- * - `adminRefused`, if the new peer's store already has a peer of the region,
- *   or if Raft refuses the change (`ConfChangeRefused`);
- * - `notLeader` without a peer, if this leader is transferring its leadership;
- * - `notLeader` with the other peer, if the command removes the leader of two
- *   peers. In this case, start a transfer to the other peer.
+ * The rules are in "Proposing a change of peers" and "The leader of two peers":
+ * `npx typekv docs lab3b#proposing-a-change-of-peers`.
  */
 export function proposeChangePeer(
   peer: RegionPeer,
@@ -39,17 +31,12 @@ export function proposeChangePeer(
 }
 
 /**
- * Applies a ChangePeer command. On return, both `peer.region` and Raft's
- * members (`peer.raft.applyConfChange`) have changed, and `batch` has the
- * region record (`putRegion` from `#kit/store/records`). The new region has its
- * peers in ascending order of their ids, a confVer that is higher by 1, and the
- * same version. Do not modify the old epoch object or the old list of peers.
+ * Applies a ChangePeer command. The region, the members of its Raft group and
+ * its record on disk change together, even if the store crashes. A peer that is
+ * removed disappears from its store with its keys, and never comes back.
  *
- * If this peer is not in the new region, the batch gets a tombstone instead
- * (`putTombstone`, from the same module). It names this peer, and has the
- * region's range and the new epoch. Once the tombstone is on disk, the region
- * is discarded (`peer.discard`). Both also apply to each later change of the
- * same round, after the one that removed this peer.
+ * The rules are in "Applying a change of peers" and "Removing this peer":
+ * `npx typekv docs lab3b#applying-a-change-of-peers`.
  *
  * @returns the response with the new region, and in `afterWrite` anything that
  *   has to wait until the batch is written

@@ -13,24 +13,15 @@ import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Checks whether `command` is valid for `region`. The store calls it twice:
- * before the command is proposed, and again when its entry is applied, with the
- * region as it is at that entry. The result depends on the arguments alone, so
- * all peers make the same decision about an entry.
+ * Decides whether `command` is valid for `region`, so that a command that was
+ * meant for another state of the region has no effect. All peers must make the
+ * same decision about an entry.
  *
- * The header has the epoch that the sender knew; a missing epoch counts as
- * version 0 and confVer 0. A command depends on the version if it concerns the
- * region's keys, and on the confVer if it concerns its peers. Reads and writes
- * concern just the keys, and TransferLeader just the peers. Split and
- * ChangePeer concern both, and CompactLog concerns neither.
+ * The rules are in "Epochs", "Keys" and "Checked twice":
+ * `npx typekv docs lab3b#epochs`.
  *
- * Build the errors with `epochNotMatch` and `keyNotInRegion` from
- * `#kit/store/region-errors`. To test a key, use `contains` from
- * `#kit/store/key-range` and `rangeOf` from `#kit/store/snapshot-data`.
- *
- * @returns `EpochNotMatch` with `region`, if a number on which the command
- *   depends differs; otherwise `KeyNotInRegion` with the first key of a put,
- *   delete or split that is outside the region; otherwise `undefined`
+ * @returns `undefined` for a valid command; otherwise `EpochNotMatch` or
+ *   `KeyNotInRegion`, from `#kit/store/region-errors`
  */
 export function checkEpoch(
   region: Region,

@@ -13,15 +13,12 @@ import type { AppliedAdmin } from '#kit/store/store-peer';
 import type { RaftCmdRequest, SplitRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes a Split command with `proposeCommand` from `#labs/lab2b/propose`.
- * The store calls it on a leader, after `checkEpoch`, so the split key is in
- * the region.
+ * Gets a Split command into the log, or refuses it at once if it cannot make
+ * two proper regions. The store calls it on a leader, after `checkEpoch`, so
+ * the split key is in the region.
  *
- * In two cases nothing is proposed, and the callback is answered at once with
- * `adminRefused` from `#kit/store/region-errors`:
- *
- * - The split key is the region's start key, so the left half would be empty.
- * - There is not exactly one new peer id per peer.
+ * The rules are in "Proposing a split":
+ * `npx typekv docs lab3b#proposing-a-split`.
  */
 export function proposeSplit(
   peer: RegionPeer,
@@ -32,30 +29,16 @@ export function proposeSplit(
 }
 
 /**
- * Applies a Split command, which makes two regions out of `peer.region`.
- *
- * - The left half keeps the id, the peers and the log, and ends at the split
- *   key. On return, it is `peer.region`.
- * - The right half has the rest of the range. The request has its id and its
- *   peers' ids: the first new peer is on the store of the first old peer, and
- *   so on. Its log starts as `initialLog` from `#kit/store/initial-peer` says,
- *   and `putInitialPeer` from that module returns its records.
- * - Both halves have the old confVer, and a version that is higher by 1.
- *
- * After a crash, a store has either the whole region or both halves. The new
- * peer starts (`peer.startPeer`) once its records are on disk.
+ * Applies a Split command, which makes two regions out of `peer.region`. This
+ * peer continues in the left half, and the store gets a peer of the right half.
+ * After a crash, the store has either the whole region or both halves.
  *
  * Other stores may have split earlier, so this store's peer of the right half
- * can already have a past:
+ * can already have a past. The split must not make it forget a vote, nor bring
+ * it back if it was removed.
  *
- * - It may have voted (`peer.hardStateOf`). If its stored term is not lower
- *   than that of `initialLog`, it keeps that term and its vote. Otherwise it
- *   starts in the term of `initialLog`, without a vote. Its commit index is
- *   always that of `initialLog`.
- * - It may have been removed (`peer.tombstoneOf`). Then it is not created.
- *   Instead, the batch gets a tombstone that lists only that peer, with the
- *   right half's range and the old tombstone's epoch. Once the tombstone is on
- *   disk, that region is discarded (`peer.discard`).
+ * The rules are in "Applying a split" and the two sections after it:
+ * `npx typekv docs lab3b#applying-a-split`.
  *
  * @returns the response with both halves, the left one first, and in
  *   `afterWrite` anything that has to wait until the batch is written

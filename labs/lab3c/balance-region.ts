@@ -7,22 +7,11 @@ import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 
 /**
  * Chooses the next move of one peer, from a full store (the source) to an
- * emptier one (the target). The scheduler then adds a peer on the target,
- * transfers the leadership if the old peer has it, and removes the old peer. Do
- * not modify `input`.
+ * emptier one (the target). Repeated moves balance the stores, and then come to
+ * an end. The scheduler carries out the move. Do not modify `input`.
  *
- * A move is possible if both stores are up, the region has exactly
- * `input.maxReplicas` peers, one on the source and none on the target, and the
- * source is still at least as full as the target afterwards. Choose among the
- * possible moves in this order:
- *
- * - Take the fullest source, by `size`.
- * - Take the region by the role of its peer on the source: pending first, then
- *   follower, then leader. Among equals, take the first in `input.regions`.
- * - Take the emptiest target.
- *
- * Among stores of equal size, the lower id wins. `peerOnStore` comes from
- * `#kit/store/region`, and `isPending` from `#kit/scheduler/region-info`.
+ * The rules say which move it must be. They are in "Source and target", "Peers
+ * that move" and "Tolerance": `npx typekv docs lab3c#source-and-target`.
  *
  * @returns the move, or `undefined` if no move is possible
  */

@@ -5,9 +5,7 @@
  * scheduler's only news of regions.
  *
  * Heartbeats can be lost, repeated, and delayed. So an old one can arrive after
- * a newer one, and a leader that has been replaced can still send some. The
- * epoch and the term tell which of two heartbeats is older; the time of arrival
- * does not.
+ * a newer one, and a leader that has been replaced can still send some.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -15,21 +13,14 @@ import type { ClusterInfo } from '#kit/scheduler/cluster-info';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 
 /**
- * Handles a heartbeat. It is refused, and changes nothing, in two cases:
+ * Brings the scheduler's map of regions and its counters per store up to date
+ * with a heartbeat. A heartbeat that is older than what the scheduler knows
+ * changes nothing.
  *
- * - A known region that has the same id, or that overlaps this one, has a
- *   higher version or a higher confVer.
- * - The known region with the same id has a higher term.
+ * The rules are in "Stale heartbeats" and the three sections after it:
+ * `npx typekv docs lab3c#stale-heartbeats`.
  *
- * Any other heartbeat, even a repeated one, replaces the region with the same
- * id and every region that it overlaps. Afterwards each store's counters are
- * the sums over the regions in the tree. `NO_COUNTERS` from
- * `#kit/scheduler/cluster-info` has the counters of a store without peers, and
- * `isPending` from `#kit/scheduler/region-info` tells whether a peer is
- * pending. Do not modify `info`.
- *
- * @param info the heartbeat. The caller has checked that the region has an
- *   epoch, and that the leader and the pending peers are among its peers
+ * @param info the heartbeat. Do not modify it
  * @returns whether the heartbeat was accepted
  */
 export function handleRegionHeartbeat(

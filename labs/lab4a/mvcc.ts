@@ -7,9 +7,10 @@
  * request. The requests of lab4b and lab4c are built from them.
  *
  * Each `key` here is a user key. `#kit/mvcc/keys` turns it into a stored key,
- * `#kit/mvcc/lock` encodes locks, and `#kit/mvcc/write` encodes records. The
- * functions that write only add to `transaction.batch`, and the functions that
- * read do not see that batch.
+ * `#kit/mvcc/lock` encodes locks, and `#kit/mvcc/write` encodes records.
+ *
+ * The rules for the stored bytes, the batch and iterators are in the contract:
+ * `npx typekv docs lab4a#the-contract`.
  */
 
 import { NotImplemented } from '#kit/errors';
@@ -46,11 +47,11 @@ export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
 }
 
 /**
- * Returns the value of `key` as the transaction sees it: the value of the
- * newest version whose commit timestamp is at most the transaction's start
- * timestamp. The result is `undefined` if there is no such version, or if that
- * version is a delete. Only puts and deletes are versions: other records do not
- * affect the result, and neither does the key's lock.
+ * Returns the value that `key` had when the transaction started, or `undefined`
+ * if it had none.
+ *
+ * The rules are in "The visible version":
+ * `npx typekv docs lab4a#the-visible-version`.
  */
 export async function getValue(
   transaction: MvccTransaction,
@@ -60,8 +61,8 @@ export async function getValue(
 }
 
 /**
- * Stores `value` under the transaction's start timestamp. Nobody sees it until
- * a record of kind `Put` points to it.
+ * Stores this transaction's `value` for `key`. Nobody sees it until a record of
+ * kind `Put` points to it.
  */
 export function putValue(
   { batch, startTimestamp }: MvccTransaction,
@@ -97,10 +98,12 @@ export function putWrite(
 }
 
 /**
- * Returns this transaction's own record of `key`: the one that has its start
- * timestamp, whatever the record's kind and commit timestamp. The result is
+ * Returns the record that says how this transaction ended on `key`, or
  * `undefined` if the transaction has neither committed the key nor been rolled
  * back on it.
+ *
+ * The rules are in "The record of the transaction":
+ * `npx typekv docs lab4a#the-record-of-the-transaction`.
  */
 export function currentWrite(
   transaction: MvccTransaction,

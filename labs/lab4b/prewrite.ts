@@ -11,9 +11,10 @@ import type { PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
  * `request.startVersion`, and stores the values of the puts. The writes become
  * visible later, with the commit. (Percolator, figure 6, `Prewrite`.)
  *
- * The contract is in docs/lab4b.md: see "Prewrite", "Write conflicts", "All or
- * nothing" and "Repeated requests". `writeKindOf` comes from `#kit/mvcc/write`,
- * and `locked` and `writeConflict` from `#kit/mvcc/key-errors`.
+ * The rules are in "Prewrite", "Write conflicts", "All or nothing" and
+ * "Repeated requests": `npx typekv docs lab4b#prewrite`. `writeKindOf` comes
+ * from `#kit/mvcc/write`, and `locked` and `writeConflict` from
+ * `#kit/mvcc/key-errors`.
  */
 export function kvPrewrite(
   store: MvccStore,

@@ -14,8 +14,8 @@ import type {
  * Rolls back the transaction `request.startVersion` on all of `request.keys`,
  * or on none of them.
  *
- * The contract is in docs/lab4c.md: see "Rollback" and "Committed
- * transactions".
+ * The rules are in "Rollback" and "Committed transactions":
+ * `npx typekv docs lab4c#rollback`.
  */
 export function kvBatchRollback(
   store: MvccStore,
@@ -28,8 +28,8 @@ export function kvBatchRollback(
  * Rolls back the transaction on one key, so that it can never lock or commit
  * the key again.
  *
- * The contract is in docs/lab4c.md: see "Rollback" and "Committed
- * transactions".
+ * The rules are in "Rollback" and "Committed transactions":
+ * `npx typekv docs lab4c#rollback`.
  *
  * @returns `undefined` if the key is rolled back; otherwise an error, built
  *   with `aborted` from `#kit/mvcc/key-errors`

@@ -17,9 +17,9 @@ import type {
  * committed, or is rolled back, and can roll it back on its primary key. A
  * client sends this request when it meets one of the transaction's locks.
  *
- * The contract is in docs/lab4c.md: see "The status of a transaction" and
- * "Expired locks". `Action` comes from `#kit/wire/kvrpc`, and
- * `decomposeTimestamp` from `#kit/timestamp`.
+ * The rules are in "The status of a transaction" and "Expired locks":
+ * `npx typekv docs lab4c#the-status-of-a-transaction`. `Action` comes from
+ * `#kit/wire/kvrpc`, and `decomposeTimestamp` from `#kit/timestamp`.
  */
 export function kvCheckTxnStatus(
   store: MvccStore,

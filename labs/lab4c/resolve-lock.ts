@@ -11,8 +11,8 @@ import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
  * has in this region. The client got the decision, `request.commitVersion`,
  * from `kvCheckTxnStatus`.
  *
- * The contract is in docs/lab4c.md: see "Resolving locks" and "Between reading
- * and latching".
+ * The rules are in "Resolving locks" and "Between reading and latching":
+ * `npx typekv docs lab4c#resolving-locks`.
  */
 export async function kvResolveLock(
   store: MvccStore,

@@ -10,7 +10,8 @@ import type { ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
  * Reads up to `request.limit` keys from `request.startKey` on, as `kvGet` would
  * see them at the timestamp `request.version`.
  *
- * The contract is in docs/lab4c.md: see "Keys of a scan" and "Locks in a scan".
+ * The rules are in "Keys of a scan" and "Locks in a scan":
+ * `npx typekv docs lab4c#keys-of-a-scan`.
  */
 export function kvScan(
   store: MvccStore,

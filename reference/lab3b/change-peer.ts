@@ -14,22 +14,18 @@ import { type ConfChange, ConfChangeType, type Entry } from '#kit/wire/raft';
 import { AdminCmdType, type ChangePeerRequest, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes a ChangePeer command as a membership change (`peer.raft.proposeConfChange`), and adds the proposal to
- * `peer.proposals`. The entry's data is the command, encoded with `encodeCommand` from `#kit/store/command`. The store
- * calls this function on a leader, after `checkEpoch`.
+ * Gets a ChangePeer command into the log, so that it is answered when its entry is applied. If this leader cannot make
+ * the change, the sender learns at once why not, or where to ask instead. The store calls it on a leader, after
+ * `checkEpoch`.
  *
- * If the change is not possible, nothing is proposed, and the callback is answered at once with a `refusal` that has
- * the current term. Its error comes from `#kit/store/region-errors`:
- *
- * - `adminRefused`, if the new peer's store already has a peer of the region, or if Raft refuses the change
- *   (`ConfChangeRefused`);
- * - `notLeader` without a peer, if this leader is transferring its leadership;
- * - `notLeader` with the other peer, if the command removes the leader of two peers. In this case, start a transfer to
- *   the other peer.
+ * The rules are in "Proposing a change of peers" and "The leader of two peers":
+ * `npx typekv docs lab3b#proposing-a-change-of-peers`.
  *
  * @hint
  * Handle the two cases that Raft cannot handle first: a second peer on a store (`peerOnStore`), and the leader of two.
- * Then propose, with the peer's id as the node. Catch Raft's two refusals, and pass any other error on.
+ * Then call `peer.raft.proposeConfChange`, with the peer's id as the node and `encodeCommand` for the data, and add the
+ * proposal to `peer.proposals`. Catch Raft's two refusals, turn them into errors of `#kit/store/region-errors`, and
+ * pass any other error on.
  */
 export function proposeChangePeer(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
   const { changeType, peer: target } = command.adminRequest!.changePeer!;
@@ -69,23 +65,21 @@ function confChange(changeType: ConfChangeType, { id: nodeId }: Peer): ConfChang
 }
 
 /**
- * Applies a ChangePeer command. On return, both `peer.region` and Raft's members (`peer.raft.applyConfChange`) have
- * changed, and `batch` has the region record (`putRegion` from `#kit/store/records`). The new region has its peers in
- * ascending order of their ids, a confVer that is higher by 1, and the same version. Do not modify the old epoch object
- * or the old list of peers.
+ * Applies a ChangePeer command. The region, the members of its Raft group and its record on disk change together,
+ * even if the store crashes. A peer that is removed disappears from its store with its keys, and never comes back.
  *
- * If this peer is not in the new region, the batch gets a tombstone instead (`putTombstone`, from the same module). It
- * names this peer, and has the region's range and the new epoch. Once the tombstone is on disk, the region is discarded
- * (`peer.discard`). Both also apply to each later change of the same round, after the one that removed this peer.
+ * The rules are in "Applying a change of peers" and "Removing this peer":
+ * `npx typekv docs lab3b#applying-a-change-of-peers`.
  *
  * @returns the response with the new region, and in `afterWrite` anything that has to wait until the batch is written
  *
  * @hint
  * Build a new region object, set `peer.region`, and call `raft.applyConfChange` at once: the next entry of the batch is
- * checked against them. Only the region is stored. After a crash, Raft's members are the peers of the region on disk,
- * which is in one batch with the applied index.
+ * checked against them. Only the region is stored (`putRegion` from `#kit/store/records`). After a crash, Raft's
+ * members are the peers of the region on disk, which is in one batch with the applied index.
  *
- * Look for this peer's id in the new region, not for its store. If it is missing, return an `afterWrite` that discards.
+ * Look for this peer's id in the new region, not for its store. If it is missing, use `putTombstone` instead, and
+ * return an `afterWrite` that calls `peer.discard`.
  */
 export function applyChangePeer(peer: RegionPeer, _: Entry, request: ChangePeerRequest, batch: WriteOperation[]): AppliedAdmin {
   const region = changedRegion(peer.region, request);

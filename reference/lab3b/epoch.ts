@@ -10,23 +10,16 @@ import type { Region } from '#kit/wire/meta';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Checks whether `command` is valid for `region`. The store calls it twice: before the command is proposed, and again
- * when its entry is applied, with the region as it is at that entry. The result depends on the arguments alone, so all
- * peers make the same decision about an entry.
+ * Decides whether `command` is valid for `region`, so that a command that was meant for another state of the region has
+ * no effect. All peers must make the same decision about an entry.
  *
- * The header has the epoch that the sender knew; a missing epoch counts as version 0 and confVer 0. A command depends
- * on the version if it concerns the region's keys, and on the confVer if it concerns its peers. Reads and writes
- * concern just the keys, and TransferLeader just the peers. Split and ChangePeer concern both, and CompactLog concerns
- * neither.
+ * The rules are in "Epochs", "Keys" and "Checked twice": `npx typekv docs lab3b#epochs`.
  *
- * Build the errors with `epochNotMatch` and `keyNotInRegion` from `#kit/store/region-errors`. To test a key, use
- * `contains` from `#kit/store/key-range` and `rangeOf` from `#kit/store/snapshot-data`.
- *
- * @returns `EpochNotMatch` with `region`, if a number on which the command depends differs; otherwise `KeyNotInRegion`
- *   with the first key of a put, delete or split that is outside the region; otherwise `undefined`
+ * @returns `undefined` for a valid command; otherwise `EpochNotMatch` or `KeyNotInRegion`, from
+ *   `#kit/store/region-errors`
  *
  * @hint
- * Compare these numbers for equality. A higher number is as wrong as a lower one.
+ * Compare these numbers of the header's epoch with the region's, and return `epochNotMatch` if one differs.
  *
  * | command | version | confVer |
  * | --- | --- | --- |
@@ -36,7 +29,8 @@ import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
  * | TransferLeader | | equal |
  * | CompactLog | | |
  *
- * Then collect the keys in the order of the requests, and test each with `contains` and `rangeOf`.
+ * Then collect the keys in the order of the requests, and test each with `contains` from `#kit/store/key-range` and
+ * `rangeOf` from `#kit/store/snapshot-data`.
  */
 export function checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
   const { version, confVer } = checkedNumbers(command);

@@ -15,14 +15,14 @@ import type { HardState } from '#kit/wire/raft';
 import { AdminCmdType, type RaftCmdRequest, type SplitRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes a Split command with `proposeCommand` from `#labs/lab2b/propose`. The store calls it on a leader, after
- * `checkEpoch`, so the split key is in the region.
+ * Gets a Split command into the log, or refuses it at once if it cannot make two proper regions. The store calls it on
+ * a leader, after `checkEpoch`, so the split key is in the region.
  *
- * In two cases nothing is proposed, and the callback is answered at once with `adminRefused` from
- * `#kit/store/region-errors`:
+ * The rules are in "Proposing a split": `npx typekv docs lab3b#proposing-a-split`.
  *
- * - The split key is the region's start key, so the left half would be empty.
- * - There is not exactly one new peer id per peer.
+ * @hint
+ * Check the split key with `equalBytes`, and count the new ids. Then either answer with `adminRefused` from
+ * `#kit/store/region-errors`, or leave the command and its answer to `proposeCommand` from `#labs/lab2b/propose`.
  */
 export function proposeSplit(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
   const reason = refusalOf(peer.region, command.adminRequest!.split!);
@@ -37,38 +37,27 @@ function refusalOf({ id, startKey, peers }: Region, { splitKey, newPeerIds }: Sp
 }
 
 /**
- * Applies a Split command, which makes two regions out of `peer.region`.
+ * Applies a Split command, which makes two regions out of `peer.region`. This peer continues in the left half, and the
+ * store gets a peer of the right half. After a crash, the store has either the whole region or both halves.
  *
- * - The left half keeps the id, the peers and the log, and ends at the split key. On return, it is `peer.region`.
- * - The right half has the rest of the range. The request has its id and its peers' ids: the first new peer is on the
- *   store of the first old peer, and so on. Its log starts as `initialLog` from `#kit/store/initial-peer` says, and
- *   `putInitialPeer` from that module returns its records.
- * - Both halves have the old confVer, and a version that is higher by 1.
+ * Other stores may have split earlier, so this store's peer of the right half can already have a past. The split must
+ * not make it forget a vote, nor bring it back if it was removed.
  *
- * After a crash, a store has either the whole region or both halves. The new peer starts (`peer.startPeer`) once its
- * records are on disk.
- *
- * Other stores may have split earlier, so this store's peer of the right half can already have a past:
- *
- * - It may have voted (`peer.hardStateOf`). If its stored term is not lower than that of `initialLog`, it keeps that
- *   term and its vote. Otherwise it starts in the term of `initialLog`, without a vote. Its commit index is always that
- *   of `initialLog`.
- * - It may have been removed (`peer.tombstoneOf`). Then it is not created. Instead, the batch gets a tombstone that
- *   lists only that peer, with the right half's range and the old tombstone's epoch. Once the tombstone is on disk,
- *   that region is discarded (`peer.discard`).
+ * The rules are in "Applying a split" and the two sections after it: `npx typekv docs lab3b#applying-a-split`.
  *
  * @returns the response with both halves, the left one first, and in `afterWrite` anything that has to wait until the
  *   batch is written
  *
  * @hint
- * Add the records of both halves to `batch`, with `putRegion` and `putInitialPeer`, or with `putTombstone`. Start or
- * discard in `afterWrite`.
+ * Build both halves as new objects. Set `peer.region` to the left one at once, and add its record to `batch` with
+ * `putRegion`. Then ask `peer.tombstoneOf` about the right half.
  *
- * If the stored term is not lower than that of `initialLog`, keep the stored term and vote; otherwise use the hard
- * state of `initialLog`. A peer that forgot its vote could vote twice in a term.
+ * If there is no tombstone, build an `InitialPeer` from the right half and `initialLog` (`#kit/store/initial-peer`).
+ * Merge `peer.hardStateOf` into a copy of its hard state: a vote survives exactly if its term does. Add its records
+ * with `putInitialPeer`, and call `peer.startPeer` in `afterWrite`.
  *
- * The old tombstone has no range, so it would leave the keys behind. The new one omits the other peers of the split,
- * because the region may have had others at the epoch of the removal.
+ * If there is one, copy the right half, give the copy that tombstone's epoch, and keep only its peer on this store. Add
+ * it with `putTombstone`, and call `peer.discard` in `afterWrite`.
  */
 export function applySplit(peer: RegionPeer, request: SplitRequest, batch: WriteOperation[]): AppliedAdmin {
   const [left, right] = halves(peer.region, request);

@@ -7,15 +7,14 @@ import type { RegionPeer } from '#kit/store/region-peer';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Starts to transfer the leadership to the peer that the command names (`peer.raft.transferLeader`). The store calls it
- * on a leader, after `checkEpoch`. A transfer does not go through the log: nothing is proposed, and the callback is
- * answered at once, with `success` or `refusal` from `#kit/store/command`.
+ * Starts to transfer the leadership to the peer that the command names, and tells the sender whether the transfer has
+ * started. The store calls it on a leader, after `checkEpoch`.
  *
- * Success means that the transfer has started. It can still fail, for example because the other peer is down. The
- * sender finds out by looking at who leads the region later.
+ * The rules are in "The transfer command": `npx typekv docs lab3b#the-transfer-command`.
  *
- * If the region has no peer with that id, no transfer starts, and the answer is `adminRefused` from
- * `#kit/store/region-errors`.
+ * @hint
+ * Look for the peer's id with `hasPeer` from `#kit/store/region`, before you call `peer.raft.transferLeader`. Build the
+ * answer with `success` or `refusal` from `#kit/store/command`.
  */
 export function transferLeader(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
   const target = command.adminRequest!.transferLeader!.peer!;

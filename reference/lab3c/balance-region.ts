@@ -4,28 +4,18 @@ import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 
 /**
- * Chooses the next move of one peer, from a full store (the source) to an emptier one (the target). The scheduler then
- * adds a peer on the target, transfers the leadership if the old peer has it, and removes the old peer. Do not modify
- * `input`.
+ * Chooses the next move of one peer, from a full store (the source) to an emptier one (the target). Repeated moves
+ * balance the stores, and then come to an end. The scheduler carries out the move. Do not modify `input`.
  *
- * A move is possible if both stores are up, the region has exactly `input.maxReplicas` peers, one on the source and
- * none on the target, and the source is still at least as full as the target afterwards. Choose among the possible
- * moves in this order:
- *
- * - Take the fullest source, by `size`.
- * - Take the region by the role of its peer on the source: pending first, then follower, then leader. Among equals,
- *   take the first in `input.regions`.
- * - Take the emptiest target.
- *
- * Among stores of equal size, the lower id wins. `peerOnStore` comes from `#kit/store/region`, and `isPending` from
- * `#kit/scheduler/region-info`.
+ * The rules say which move it must be. They are in "Source and target", "Peers that move" and "Tolerance":
+ * `npx typekv docs lab3c#source-and-target`.
  *
  * @returns the move, or `undefined` if no move is possible
  *
  * @hint
- * Sort two copies of the stores that are up. For each source, list its regions by role. For each region, find the
- * emptiest store without a peer of it. The source loses the region's size and the target gains it, so their difference
- * must be at least twice that size. If it is not, try the next region, and then the next source.
+ * Sort two copies of the stores that are up. For each source, list its regions by role, with `peerOnStore` from
+ * `#kit/store/region` and `isPending` from `#kit/scheduler/region-info`. For each region, find the emptiest store
+ * without a peer of it. If that move would overshoot, try the next region, and then the next source.
  */
 export function balanceRegion(input: BalanceInput): RegionMove | undefined {
   const fullestFirst = input.stores.filter(({ isUp }) => isUp).sort((left, right) => right.size - left.size || left.id - right.id);

@@ -4,8 +4,9 @@
  * built from them.
  *
  * Each `key` here is a user key. `#kit/mvcc/keys` turns it into a stored key, `#kit/mvcc/lock` encodes locks, and
- * `#kit/mvcc/write` encodes records. The functions that write only add to `transaction.batch`, and the functions that read
- * do not see that batch.
+ * `#kit/mvcc/write` encodes records.
+ *
+ * The rules for the stored bytes, the batch and iterators are in the contract: `npx typekv docs lab4a#the-contract`.
  */
 import type { KeyRange } from '#kit/engine';
 import { lockKey, decodeVersionKey, versionKey, versionRange } from '#kit/mvcc/keys';
@@ -30,14 +31,13 @@ export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
 }
 
 /**
- * Returns the value of `key` as the transaction sees it: the value of the newest version whose commit timestamp is at
- * most the transaction's start timestamp. The result is `undefined` if there is no such version, or if that version is
- * a delete. Only puts and deletes are versions: other records do not affect the result, and neither does the key's
- * lock.
+ * Returns the value that `key` had when the transaction started, or `undefined` if it had none.
+ *
+ * The rules are in "The visible version": `npx typekv docs lab4a#the-visible-version`.
  *
  * @hint
- * Iterate over the records of the key from the start timestamp on, the newest first, and skip those of the kinds
- * `Rollback` and `Lock`. If the next one is a put, the value is in `default`, under the start timestamp in that record.
+ * Iterate over the records of the key from the start timestamp into the past (`versionRange`), until you find one that
+ * is a version. The value of a put is in `default`, under the start timestamp in that record.
  */
 export async function getValue(transaction: MvccTransaction, key: Uint8Array): Promise<Uint8Array | undefined> {
   const { reader, startTimestamp } = transaction;
@@ -46,7 +46,7 @@ export async function getValue(transaction: MvccTransaction, key: Uint8Array): P
   return version?.kind === WriteKind.Put ? reader.get('default', versionKey(key, version.startTimestamp)) : undefined;
 }
 
-/** Stores `value` under the transaction's start timestamp. Nobody sees it until a record of kind `Put` points to it. */
+/** Stores this transaction's `value` for `key`. Nobody sees it until a record of kind `Put` points to it. */
 export function putValue({ batch, startTimestamp }: MvccTransaction, key: Uint8Array, value: Uint8Array): void {
   batch.push({ type: 'put', cf: 'default', key: versionKey(key, startTimestamp), value });
 }
@@ -65,9 +65,10 @@ export function putWrite({ batch }: MvccTransaction, key: Uint8Array, commitTime
 }
 
 /**
- * Returns this transaction's own record of `key`: the one that has its start timestamp, whatever the record's kind and
- * commit timestamp. The result is `undefined` if the transaction has neither committed the key nor been rolled back on
- * it.
+ * Returns the record that says how this transaction ended on `key`, or `undefined` if the transaction has neither
+ * committed the key nor been rolled back on it.
+ *
+ * The rules are in "The record of the transaction": `npx typekv docs lab4a#the-record-of-the-transaction`.
  *
  * @hint
  * The commit timestamp is unknown, so search from the newest record down to the start timestamp. Records of other

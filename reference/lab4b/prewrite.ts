@@ -9,8 +9,9 @@ import { type KeyError, type Mutation, type PrewriteRequest, PrewriteResponse } 
  * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores the values of the
  * puts. The writes become visible later, with the commit. (Percolator, figure 6, `Prewrite`.)
  *
- * The contract is in docs/lab4b.md: see "Prewrite", "Write conflicts", "All or nothing" and "Repeated requests".
- * `writeKindOf` comes from `#kit/mvcc/write`, and `locked` and `writeConflict` from `#kit/mvcc/key-errors`.
+ * The rules are in "Prewrite", "Write conflicts", "All or nothing" and "Repeated requests":
+ * `npx typekv docs lab4b#prewrite`. `writeKindOf` comes from `#kit/mvcc/write`, and `locked` and `writeConflict` from
+ * `#kit/mvcc/key-errors`.
  *
  * @hint
  * Work inside one `store.update` with all keys. For each key, look for your own lock first, then for another lock, and

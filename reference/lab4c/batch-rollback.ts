@@ -9,7 +9,7 @@ import type { BatchRollbackRequest, BatchRollbackResponse, KeyError } from '#kit
 /**
  * Rolls back the transaction `request.startVersion` on all of `request.keys`, or on none of them.
  *
- * The contract is in docs/lab4c.md: see "Rollback" and "Committed transactions".
+ * The rules are in "Rollback" and "Committed transactions": `npx typekv docs lab4c#rollback`.
  *
  * @hint
  * Call `rollbackKey` for each key inside one `store.update`. At the first error, empty `transaction.batch`.
@@ -29,7 +29,7 @@ export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchR
 /**
  * Rolls back the transaction on one key, so that it can never lock or commit the key again.
  *
- * The contract is in docs/lab4c.md: see "Rollback" and "Committed transactions".
+ * The rules are in "Rollback" and "Committed transactions": `npx typekv docs lab4c#rollback`.
  *
  * @returns `undefined` if the key is rolled back; otherwise an error, built with `aborted` from `#kit/mvcc/key-errors`
  * @hint

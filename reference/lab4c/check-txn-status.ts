@@ -12,8 +12,9 @@ import { rollbackKey } from './batch-rollback';
  * Reports whether the transaction `request.lockTs` is still running, has committed, or is rolled back, and can roll it
  * back on its primary key. A client sends this request when it meets one of the transaction's locks.
  *
- * The contract is in docs/lab4c.md: see "The status of a transaction" and "Expired locks". `Action` comes from
- * `#kit/wire/kvrpc`, and `decomposeTimestamp` from `#kit/timestamp`.
+ * The rules are in "The status of a transaction" and "Expired locks":
+ * `npx typekv docs lab4c#the-status-of-a-transaction`. `Action` comes from `#kit/wire/kvrpc`, and `decomposeTimestamp`
+ * from `#kit/timestamp`.
  *
  * @hint
  * Read and decide inside `store.update`. The lock of another transaction counts as no lock. There are five cases:

@@ -11,7 +11,7 @@ import { rollbackKey } from './batch-rollback';
  * Commits or rolls back the locks that the transaction `request.startVersion` has in this region. The client got the
  * decision, `request.commitVersion`, from `kvCheckTxnStatus`.
  *
- * The contract is in docs/lab4c.md: see "Resolving locks" and "Between reading and latching".
+ * The rules are in "Resolving locks" and "Between reading and latching": `npx typekv docs lab4c#resolving-locks`.
  *
  * @hint
  * The keys are not in the request, so find them with `store.read` before you acquire their latches. What you have read can

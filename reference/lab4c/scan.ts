@@ -13,7 +13,7 @@ import { nextKey } from './scanner';
  * Reads up to `request.limit` keys from `request.startKey` on, as `kvGet` would see them at the timestamp
  * `request.version`.
  *
- * The contract is in docs/lab4c.md: see "Keys of a scan" and "Locks in a scan".
+ * The rules are in "Keys of a scan" and "Locks in a scan": `npx typekv docs lab4c#keys-of-a-scan`.
  *
  * @hint
  * Inside one `store.read`, find a key with `nextKey` and read it as `kvGet` does. Continue from `nextUserKey` of that key,
