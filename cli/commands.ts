@@ -35,7 +35,7 @@ const GROUPS = {
   operators: {
     cluster: 'Start a cluster of store processes, show its state, or change it.',
     kv: 'Read and write the data of a running cluster.',
-    sql: 'Serve SQL to clients of MySQL and MariaDB, over a running cluster.',
+    sql: 'Serve SQL to MySQL and MariaDB clients, over a running cluster.',
     changefeed: 'Print what transactions change, or copy it into another cluster.',
     serve: 'Serve the raw requests of lab1 over gRPC.',
     torture: 'Kill processes of a test cluster, and check that no data are lost.',

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { PROJECT_ROOT } from '#grader/root';
 import { releaseCommits, RELEASES } from '#tools/release/names';
 
-const PAGE = 'docs/upgrading.md';
+const PAGE = 'releases/README.md';
 const TABLE_ROW = /^\| [^|]+ \| `([\da-f]{7,})` \|/;
 
 test('the table of releases lists exactly the recorded releases', () => {

@@ -30,9 +30,9 @@ export const RELEASES: readonly string[] = readdirSync(RELEASES_FOLDER)
   .filter((name) => existsSync(join(RELEASES_FOLDER, name, 'names.json')))
   .sort();
 
-/** The abbreviated commit of each release, by its name, from the table in `docs/upgrading.md`. */
+/** The abbreviated commit of each release, by its name, from the table in `releases/README.md`. */
 export function releaseCommits(): ReadonlyMap<string, string> {
-  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs/upgrading.md')));
+  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'releases/README.md')));
   const rows = page.matchAll(/^\| (?:the|version) (\S+)[^|]*\| `([\da-f]{7,})` \|/gm);
   return new Map(Array.from(rows, ([, name, commit]) => [name!, commit!]));
 }
