@@ -51,7 +51,7 @@ export async function readDocuments(options: ReadOptions): Promise<Library> {
   const all = [...published, ...alsoChecked.map(read)];
   const documents = new Map(all.map((document) => [document.file, document]));
   const links = all.map((document) => resolveLinks(document, { root, documents, published: new Set(found.published) }));
-  const moves = readMoves(root);
+  const moves = readMoves(root, published);
   const isComplete = edition.kind === 'checkout' && edition.reference?.size !== 0;
   return {
     markdown,

@@ -11,6 +11,9 @@ import { RELEASED_ANCHORS_FILE, readReleasedAnchors } from './released-anchors';
 /** The file's first lines describe its format. */
 export const MOVES_FILE = 'releases/moved-anchors.txt';
 
+/** In `MOVES_FILE`, this anchor stands for all headings that have left a page. */
+const ANY_HEADING = '*';
+
 /** A heading, or the top of a page if the anchor is empty. */
 export interface Place {
   readonly file: string;
@@ -25,16 +28,33 @@ export interface Move {
   readonly line: number;
 }
 
-export function readMoves(root: string): Move[] {
+/** @param documents the pages, in which the headings of a page that was split are looked up */
+export function readMoves(root: string, documents: readonly Document[]): Move[] {
   if (!existsSync(join(root, MOVES_FILE))) return [];
   const lines = decodeText(readFileSync(join(root, MOVES_FILE))).split('\n');
-  const moves = lines.flatMap((text, i) => {
+  const written = lines.flatMap((text, i) => {
     if (text === '' || text.startsWith('#')) return [];
     const [left = '', right = ''] = text.split(' -> ');
     const from = parsePlace(left, '');
     return { from, to: parsePlace(right, right.startsWith('#') ? from.file : ''), line: i + 1 };
   });
+  const moves = written.filter(({ from }) => from.anchor !== ANY_HEADING);
+  for (const split of written.filter(({ from }) => from.anchor === ANY_HEADING))
+    moves.push(...movesOfSplit(split, moves, documents));
   return moves.map((move) => ({ ...move, to: lastPlace(move.to, moves) }));
+}
+
+/**
+ * Expands `docs/a.md#* -> docs/b.md` into one move for each heading of the new page that the old page does not have.
+ * @param earlier these moves take precedence
+ */
+function movesOfSplit(split: Move, earlier: readonly Move[], documents: readonly Document[]): Move[] {
+  const headings = documents.find(({ file }) => file === split.to.file)?.headings;
+  // Keep the line as it is, so that `checkMoves` reports its target.
+  if (headings === undefined || split.to.anchor !== '') return [split];
+  return headings
+    .map(({ anchor }) => ({ from: { ...split.from, anchor }, to: { ...split.to, anchor }, line: split.line }))
+    .filter(({ from }) => !hasPlace(documents, from) && !earlier.some((move) => nameOf(move.from) === nameOf(from)));
 }
 
 function parsePlace(text: string, defaultFile: string): Place {
@@ -82,6 +102,7 @@ export function checkMoves(root: string, documents: readonly Document[], moves: 
 function problemOf(move: Move, moves: readonly Move[], documents: readonly Document[]): string | undefined {
   const [from, to] = [nameOf(move.from), nameOf(move.to)];
   if (to === '') return 'expected a line such as docs/lab1.md#overview -> #the-idea';
+  if (move.from.anchor === ANY_HEADING) return `${to} is not a page`;
   if (hasPlace(documents, move.from)) return `${from} exists: delete this line`;
   if (moves.find((other) => nameOf(other.from) === from) !== move) return `${from} has two lines: delete one`;
   return hasPlace(documents, move.to) ? undefined : `${from} is moved to ${to}, which does not exist`;
