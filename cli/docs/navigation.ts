@@ -42,17 +42,20 @@ export const NAVIGATION: readonly NavigationGroup[] = [
     title: 'Reference',
     files: [
       'docs/grading.md',
+      'docs/cluster-commands.md',
+      'docs/results.md',
       'docs/glossary.md',
       'docs/instructors.md',
       'docs/submissions.md',
       'docs/course-file.md',
       'docs/gradebook.md',
       'docs/exam.md',
+      'docs/instructor-commands.md',
       'docs/systems.md',
       'docs/upgrading.md',
     ],
   },
-  { title: 'The project', files: ['CONTRIBUTING.md', 'SECURITY.md'] },
+  { title: 'The project', files: ['CONTRIBUTING.md', 'docs/contributor-commands.md', 'SECURITY.md'] },
   {
     title: 'Decisions',
     files: [
@@ -79,8 +82,9 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const FOR_CHECKOUTS = /^(?:docs\/(?:architecture|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
-const FOR_INSTRUCTORS = /^docs\/(?:course-file|exam|gradebook|instructors|submissions)\.md$/;
+const FOR_CHECKOUTS =
+  /^(?:docs\/(?:architecture|contributor-commands|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+const FOR_INSTRUCTORS = /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|submissions)\.md$/;
 
 /** Whether an edition has a file, as far as the pages decide that. */
 export function hasPage(kind: EditionKind, file: string): boolean {

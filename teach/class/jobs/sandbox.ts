@@ -123,7 +123,7 @@ export type FoundSandbox =
   | { readonly sandbox: Sandbox; readonly problem?: undefined }
   | { readonly sandbox?: undefined; readonly problem: string };
 
-const REMEDY = 'See "The sandbox" in docs/grading.md.';
+const REMEDY = 'See "The sandbox" in docs/instructor-commands.md.';
 
 /**
  * The sandbox for a command, or `undefined` if it continues without one.

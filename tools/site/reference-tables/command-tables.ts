@@ -1,5 +1,5 @@
 /**
- * Makes the tables of `docs/grading.md` from the definitions of the command line. A row that holds only in some
+ * Makes the tables of commands and options from the definitions of the command line. A row that holds only in some
  * editions has the comments of `cli/docs/edition-page.ts`.
  */
 import type { Argument, Command, Option } from 'commander';
@@ -26,10 +26,22 @@ function conditionFor(names: readonly string[]): string | undefined {
   return kinds.includes('instructors') ? 'instructors' : 'checkout';
 }
 
+const CLUSTER_COMMANDS = ['serve', 'cluster', 'kv', 'sql', 'changefeed', 'torture'];
+
+/** The page in `docs/` that describes a command, without its extension. */
+export function commandPage(name: string): string {
+  const pages = {
+    students: CLUSTER_COMMANDS.includes(name) ? 'cluster-commands' : 'grading',
+    instructors: 'instructor-commands',
+    checkout: 'contributor-commands',
+  };
+  return pages[kindWith(name)];
+}
+
 /** All commands. Each links to the heading with its name. */
 export function commandsTable(): string {
   const rows = Object.entries(commandsIn('checkout')).map(([name, description]) => [
-    cell(`<a href="#${name}"><code>${name}</code></a>`),
+    cell(`<a href="${commandPage(name)}.html#${name}"><code>${name}</code></a>`),
     meaningCell(description, conditionFor([name])),
   ]);
   return htmlTable({ label: 'Commands', columns: ['Command', 'What it does'], rows });
@@ -47,7 +59,7 @@ export function optionsTable([name = '']: readonly string[]): string {
       : command.registeredArguments.map(argumentRow)),
     ...command.options.filter((option) => !isShared(option)).map((option) => optionRow(option)),
     ...(shared.length > 0
-      ? [[cell(shared.map(optionName).join('')), cell('See <a href="#shared-options">Shared options</a>.')]]
+      ? [[cell(shared.map(optionName).join('')), cell('See <a href="grading.html#shared-options">Shared options</a>.')]]
       : []),
   ];
   return htmlTable({ label: `Options of ${name}`, columns: [`npx typekv ${name} …`, 'Meaning'], rows });

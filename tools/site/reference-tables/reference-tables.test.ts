@@ -5,15 +5,15 @@ import { commandsIn } from '#cli/commands';
 import { pageFor } from '#cli/docs/edition-page';
 import { PROJECT_ROOT } from '#grader/root';
 
-import { optionsTable, sharedOptionsTable } from './command-tables';
+import { commandPage, optionsTable, sharedOptionsTable } from './command-tables';
 import { jsonFields } from './json-table';
 
-const PAGE = readFileSync(join(PROJECT_ROOT, 'docs', 'grading.md'), 'utf8');
+const read = (page: string): string => readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8');
 
 test('each command has a section with the table of its options', () => {
-  const sections = PAGE.toLowerCase().split(/^#+ /m);
+  const sections = (name: string): string[] => read(commandPage(name)).split(/^#+ /m);
   const hasSection = (name: string): boolean =>
-    sections.some((text) => text.startsWith(`${name}\n`) && text.includes(`\n::: options ${name}\n`));
+    sections(name).some((text) => text.startsWith(`${name}\n`) && text.includes(`\n::: options ${name}\n`));
   expect(Object.keys(commandsIn('checkout')).filter((name) => !hasSection(name))).toEqual([]);
 });
 
@@ -41,7 +41,8 @@ test('a format has the fields of nested, inherited and imported types', () => {
 });
 
 test('each field of a documented format has a comment', () => {
-  const fields = [...PAGE.matchAll(/^::: json (\S+) (\w+)$/gm)].flatMap(([, file, name]) => jsonFields(file!, name!));
+  const pages = read('results') + read('contributor-commands');
+  const fields = [...pages.matchAll(/^::: json (\S+) (\w+)$/gm)].flatMap(([, file, name]) => jsonFields(file!, name!));
   expect(fields.length).toBeGreaterThan(100);
   expect(fields.filter(({ comment }) => comment === '').map(({ name }) => name)).toEqual([]);
 });
