@@ -21,12 +21,8 @@ test('a table that lacks a graded test is reported', () => {
   ]);
 });
 
-test.each(['mutants', 'in the four labs', 'in the optional ones', 'more'])(
-  'a wrong number before "%s" in the README is reported, with the right one',
-  (words) => {
-    const findings = checkEdited('README.md', (page) => page.replace(new RegExp(`[\\d,]*\\d ${words}`), '1$&'));
-    expect(findings).toEqual([
-      expect.stringMatching(`^README.md: a number of mutants is wrong: write ".*\\d ${words}"$`),
-    ]);
-  },
-);
+test('a wrong number of mutants in the README is reported, with the right one', () => {
+  expect(checkEdited('README.md', (page) => page.replace(/[\d,]+ mutants/, '1$&'))).toEqual([
+    expect.stringMatching(/^README.md: the number of mutants is wrong: write "kill about [\d,]+00 mutants"$/),
+  ]);
+});

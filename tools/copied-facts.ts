@@ -7,13 +7,13 @@ import { DOCUMENTS } from '#cli/docs/navigation';
 import { PROJECT_ROOT } from '#grader/root';
 import { findMutants } from '#grader/zoo/mutants';
 import { decodeText } from '#kit/decode-text';
-import { COURSE_PARTS, PARTS, type Part } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 
 import { withTables } from './site/table-copies';
 
 /** @param read returns the text of a page */
 export function checkCopiedFacts(read = readPage): Finding[] {
-  return [...DOCUMENTS.flatMap((file) => checkTables(file, read(file))), ...checkMutantCounts(read('README.md'))];
+  return [...DOCUMENTS.flatMap((file) => checkTables(file, read(file))), ...checkMutantCount(read('README.md'))];
 }
 
 /** A missing page counts as empty, because the check of its part reports it. */
@@ -27,23 +27,10 @@ function checkTables(file: string, page: string): Finding[] {
   return [{ where: file, problem: 'a generated table is out of date', action: 'run npx typekv docs' }];
 }
 
-function checkMutantCounts(readme: string): Finding[] {
-  const mutants = findMutants();
-  const count = (parts: readonly Part[]): number =>
-    mutants.filter(({ part }) => parts.some(({ folder }) => folder === part)).length;
-  const [inLabs, required] = [count(PARTS), count(COURSE_PARTS)];
-  const phrases = [
-    `kill ${format(inLabs)} mutants`,
-    `${format(required)} in the four labs`,
-    `${format(inLabs - required)} in the optional ones`,
-    `kills ${format(mutants.length - inLabs)} more`,
-  ];
-  const text = readme.replaceAll(/\s+/g, ' ');
-  return phrases
-    .filter((phrase) => !text.includes(` ${phrase}`))
-    .map((phrase) => ({ where: 'README.md', problem: 'a number of mutants is wrong', action: `write "${phrase}"` }));
-}
-
-function format(count: number): string {
-  return count.toLocaleString('en-US');
+/** The README rounds the number to hundreds. */
+function checkMutantCount(readme: string): Finding[] {
+  const count = findMutants().filter(({ part }) => PARTS.some(({ folder }) => folder === part)).length;
+  const phrase = `kill about ${(Math.round(count / 100) * 100).toLocaleString('en-US')} mutants`;
+  if (readme.replaceAll(/\s+/g, ' ').includes(phrase)) return [];
+  return [{ where: 'README.md', problem: 'the number of mutants is wrong', action: `write "${phrase}"` }];
 }

@@ -10,6 +10,7 @@ import {
   createTable,
   downloadFromCanvas,
   enterOutdatedClone,
+  forgetSync,
   listOwnTest,
   readAccounts,
   receivePackage,
@@ -26,6 +27,7 @@ export const WALKS: readonly Walk[] = [
   {
     page: 'README.md',
     skipped: { 'npm ci && npm test': 'CI runs it', 'npm ci && npx typekv grade': 'CI grades the whole reference' },
+    before: { 'npm run grade lab2b': ({ home }) => forgetSync(join(home, 'labs', 'lab2b', 'handle-readies.ts')) },
   },
   {
     page: 'docs/lab2b.md',
