@@ -10,7 +10,7 @@ export interface Part {
   readonly folder: string;
   /** The subject of the part, for people. */
   readonly title: string;
-  /** The page in `docs/` that teaches it, without `.md`. */
+  /** The page in `docs/` that teaches it, without `.md`: `lab2aa`. See `pageFile`. */
   readonly page: string;
   /**
    * The files that belong to this part and not to the others in its folder: `["election.ts", "log.ts"]`. Only for parts
@@ -48,6 +48,19 @@ export const COURSE_PARTS: readonly Part[] = PARTS.filter(({ optional }) => opti
 
 /** The folders of the parts, each once, in the order of the course. */
 export const PART_FOLDERS: readonly string[] = [...new Set(PARTS.map((part) => part.folder))];
+
+/** The file of the page that teaches a part: `docs/lab2aa.md`. It has the part's tasks, contract and hints. */
+export function pageFile({ page }: Pick<Part, 'page'>): string {
+  return `docs/${page}.md`;
+}
+
+/**
+ * The files of the pages that teach some parts, in reading order. Parts that share a folder also share an overview,
+ * which is named after the folder and comes first: `docs/lab2a.md`.
+ */
+export function lessonFiles(parts: readonly Part[]): readonly string[] {
+  return [...new Set(parts.flatMap((part) => [pageFile({ page: part.folder }), pageFile(part)]))];
+}
 
 /** The labs, each once, in the order of the course. */
 export const LABS: readonly string[] = [...new Set(PARTS.map((part) => part.lab))];

@@ -8,7 +8,7 @@ import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
 import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { decodeText } from '#kit/decode-text';
-import { type Part, countedAs } from '#kit/parts';
+import { type Part, countedAs, pageFile } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
 
 import { checkCopiedFacts } from './copied-facts';
@@ -105,7 +105,7 @@ function checkTests({ name, folder }: Part): Finding[] {
 }
 
 function checkPage({ name, folder, page, title }: Part): Finding[] {
-  const file = `docs/${page}.md`;
+  const file = pageFile({ page });
   if (!existsSync(join(PROJECT_ROOT, file)))
     return [{ where: name, problem: `${file} is missing`, action: 'write the page of the part' }];
   const text = decodeText(readFileSync(join(PROJECT_ROOT, file)));

@@ -26,5 +26,8 @@ export function findPage(name: string, pages: readonly string[]): string {
 export function pageNamed(name: string): string {
   const [file = ''] = name.split('#');
   const plain = file.replaceAll('\\', '/').replace(/^(?:.*\/)?docs\/|\.(?:md|html)$/g, '');
-  return `${partsNamed(plain)?.[0]?.page ?? plain}.html`;
+  const [part] = partsNamed(plain) ?? [];
+  if (part === undefined) return `${plain}.html`;
+  // A lab or a folder begins with the page that is named after the folder.
+  return `${part.name === plain ? part.page : part.folder}.html`;
 }

@@ -1,5 +1,5 @@
 import type { EditionKind } from '#grader/edition';
-import { COURSE_PARTS, PARTS, type Part } from '#kit/parts';
+import { COURSE_PARTS, PARTS, PART_FOLDERS, lessonFiles } from '#kit/parts';
 
 /** A group of pages in the sidebar. */
 export interface NavigationGroup {
@@ -8,16 +8,11 @@ export interface NavigationGroup {
   readonly files: readonly string[];
 }
 
-/** The pages of the parts, without duplicates, in course order. A new part needs no edit here. */
-function pagesOf(parts: readonly Part[]): readonly string[] {
-  return [...new Set(parts.map(({ page }) => `docs/${page}.md`))];
-}
+const LAB_PAGES = lessonFiles(COURSE_PARTS);
+const OPTIONAL_PAGES = lessonFiles(PARTS.filter(({ optional }) => optional === true));
 
-const LAB_PAGES = pagesOf(COURSE_PARTS);
-const OPTIONAL_PAGES = pagesOf(PARTS.filter(({ optional }) => optional === true));
-
-/** Each lab page has one cheat sheet. */
-const CHEAT_SHEETS = pagesOf(PARTS).map((page) => page.replace('docs/', 'docs/cheatsheets/'));
+/** Each folder of `labs/` has one cheat sheet. */
+const CHEAT_SHEETS = PART_FOLDERS.map((folder) => `docs/cheatsheets/${folder}.md`);
 
 /** The pages of the site in their order. The sidebar shows this order, and "Next" follows it. */
 export const NAVIGATION: readonly NavigationGroup[] = [

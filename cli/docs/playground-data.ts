@@ -6,7 +6,7 @@
  * The results are scripts, because a page that was opened from disk can load nothing else.
  */
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { deflateSync } from 'node:zlib';
 
 import { renderDebugger } from '#cli/debug/html/page';
@@ -15,7 +15,7 @@ import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import { PARTS } from '#kit/parts';
+import { PARTS, lessonFiles } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
 import { pageFor } from './edition-page';
@@ -65,7 +65,7 @@ export function codeScripts(reference: ReadonlySet<string>): readonly (readonly 
 
 /** The pages of the parts as students get them, without answers, for `next` and the hints. */
 function pages(): Readonly<Record<string, string>> {
-  const names = [...new Set([...PARTS.map(({ page }) => `${page}.md`), 'debugging.md'])];
+  const names = [...lessonFiles(PARTS).map((file) => basename(file)), 'debugging.md'];
   const edition = { kind: 'students', reference: new Set<string>() } as const;
   return Object.fromEntries(names.map((name) => [name, pageFor(edition, read(join(PROJECT_ROOT, 'docs', name)))]));
 }

@@ -1,8 +1,8 @@
-import { relativeAddress } from '#cli/docs/output-path';
+import { outputPath, relativeAddress } from '#cli/docs/output-path';
 import { topBar } from '#harness/look/frame';
 import { FAVICON } from '#harness/look/logo';
 import { escapeMarkup } from '#harness/story/html/escape';
-import { PARTS } from '#kit/parts';
+import { PARTS, lessonFiles } from '#kit/parts';
 
 import type { Heading } from './document';
 import { figureScript, hasFigure } from './figures';
@@ -126,7 +126,7 @@ function groupOf(sidebar: readonly SidebarGroup[], page: string): SidebarGroup |
 /** The text of a page. Above its title is a small line: the part's name in a lesson, and otherwise the page's group. */
 function article(parts: PageParts): string {
   const { page, body } = parts;
-  if (PARTS.some((part) => `${part.page}.html` === page)) {
+  if (lessonFiles(PARTS).map(outputPath).includes(page)) {
     const text = body.replace(/(<h1 .*?>)(\w+): /, '$1<span class="kicker">$2<span>: </span></span>');
     return `<article>\n${text}</article>`;
   }

@@ -33,7 +33,7 @@ async function main(): Promise<void> {
   const saved = new SavedFiles(TYPEKV_STUBS, new VersionStorage(openStorage(), 'debugger'));
   const isWritten = Object.keys(saved.edited()).some((path) => path.startsWith(`${part.folder}/`));
   if (!parts.includes(part) && !isWritten)
-    throw new Error(`The debugger runs your own code, and you have not written ${part.page} in the playground yet.`);
+    throw new Error(`The debugger runs your own code, and you have not written ${part.folder} in the playground yet.`);
   byId('whose').textContent =
     `This run uses ${parts.includes(part) ? 'the reference solution' : 'your code from the playground'}.`;
 

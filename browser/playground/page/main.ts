@@ -14,7 +14,7 @@ parts.append(
 const playground = new Playground();
 
 function showPart(): void {
-  const named = PARTS.find(({ name, page }) => [name, page].includes(location.hash.slice(1)));
+  const named = PARTS.find(({ name, folder }) => [name, folder].includes(location.hash.slice(1)));
   const part = named ?? PARTS[0]!;
   parts.value = part.name;
   playground.showPart(part);
