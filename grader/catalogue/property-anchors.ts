@@ -3,11 +3,16 @@ import type { Part } from '#kit/parts';
 
 type Page = Part['page'];
 
-/** Page and heading: `lab2a#votes`. */
+/** Page and heading: `lab2aa#votes`. */
 type Anchor = string;
 
 /** Either one anchor for all parts, or one per page. A test whose page is not listed links to its own `docsAnchor`. */
 type Anchors = Anchor | Readonly<Record<Page, Anchor>>;
+
+/** The same anchor for the three parts of Raft. */
+function inLab2a(anchor: Anchor): Readonly<Record<Page, Anchor>> {
+  return { lab2aa: anchor, lab2ab: anchor, lab2ac: anchor };
+}
 
 /**
  * The anchors for an invariant of Raft. In the parts after lab2a, they link to sections about the store: if Raft has
@@ -15,7 +20,7 @@ type Anchors = Anchor | Readonly<Record<Page, Anchor>>;
  */
 function ofRaft(anchor: Anchor): Readonly<Record<Page, Anchor>> {
   return {
-    lab2a: `lab2a#${anchor}`,
+    ...inLab2a(anchor),
     lab2b: 'lab2b#how-to-read-a-failure',
     lab2c: 'lab2c#receiving',
     lab3a: 'lab3a#simulation',
@@ -43,7 +48,8 @@ const PROPERTY_ANCHORS: Readonly<
   },
   liveness: {
     lab1: 'debugging#code-that-does-not-end',
-    lab2a: 'lab2a#pipelining',
+    lab2ab: 'lab2ab#pipelining',
+    lab2ac: 'lab2ab#pipelining',
     lab2b: 'lab2b#liveness',
     lab2c: 'lab2c#catching-up',
     lab3a: 'lab3a#simulation',
@@ -62,7 +68,7 @@ const PROPERTY_ANCHORS: Readonly<
   'closed reader': 'lab1#readers',
   'column families': 'lab1#column-families',
   delete: 'lab1#requests',
-  durability: { lab1: 'lab1#durability', lab2a: 'lab2a#a-committed-entry-disappears', lab7a: 'lab7a#crashes' },
+  durability: { lab1: 'lab1#durability', ...inLab2a('lab2ab#a-committed-entry-disappears'), lab7a: 'lab7a#crashes' },
   gRPC: 'lab1#grpc',
   'last put': 'lab1#requests',
   'missing and empty': 'lab1#requests',
@@ -72,49 +78,49 @@ const PROPERTY_ANCHORS: Readonly<
   scan: 'lab1#scans',
   snapshot: { lab1: 'lab1#readers', lab2c: 'lab2c#installing', lab7a: 'lab7a#the-engine' },
 
-  commit: ofRaft('commit'),
-  'elected by a majority': ofRaft('votes'),
-  'election safety': ofRaft('two-leaders-in-one-term'),
-  'entries from the leader': ofRaft('proposals'),
-  'leader append-only': ofRaft('conflicts'),
+  commit: ofRaft('lab2ab#commit'),
+  'elected by a majority': ofRaft('lab2aa#votes'),
+  'election safety': ofRaft('lab2aa#two-leaders-in-one-term'),
+  'entries from the leader': ofRaft('lab2ab#proposals'),
+  'leader append-only': ofRaft('lab2ab#conflicts'),
   // Wrong votes or commits would be reported under their own properties first. So a violation of leader completeness
   // means that an entry was lost from a log.
-  'leader completeness': ofRaft('a-committed-entry-disappears'),
-  'log matching': ofRaft('conflicts'),
-  'messages unchanged': 'lab2a#log',
-  'monotonic commit index': ofRaft('commit'),
-  'monotonic term': { ...ofRaft('terms'), lab3b: 'lab3b#a-right-half-that-is-there-already' },
-  'one vote per term': { ...ofRaft('votes'), lab3b: 'lab3b#a-right-half-that-is-there-already' },
+  'leader completeness': ofRaft('lab2ab#a-committed-entry-disappears'),
+  'log matching': ofRaft('lab2ab#conflicts'),
+  'messages unchanged': 'lab2ab#log',
+  'monotonic commit index': ofRaft('lab2ab#commit'),
+  'monotonic term': { ...ofRaft('lab2aa#terms'), lab3b: 'lab3b#a-right-half-that-is-there-already' },
+  'one vote per term': { ...ofRaft('lab2aa#votes'), lab3b: 'lab3b#a-right-half-that-is-there-already' },
   'persisted before sent': {
-    lab2a: 'lab2a#ready',
+    ...inLab2a('lab2ac#ready'),
     lab2b: 'lab2b#durability',
     lab2c: 'lab2b#durability',
     lab3b: 'lab3b#a-right-half-that-is-there-already',
     lab5d: 'lab5d#sending',
   },
-  'plain state': 'lab2a#log',
-  ready: 'lab2a#ready',
-  'state machine safety': ofRaft('appends'),
-  'vote for an up-to-date log': ofRaft('votes'),
+  'plain state': 'lab2ab#log',
+  ready: 'lab2ac#ready',
+  'state machine safety': ofRaft('lab2ab#appends'),
+  'vote for an up-to-date log': ofRaft('lab2aa#votes'),
 
-  appends: 'lab2a#appends',
-  backtracking: 'lab2a#backtracking',
-  'election timeout': 'lab2a#timeouts',
-  'elected leader': 'lab2a#votes',
-  elections: 'lab2a#votes',
-  heartbeats: 'lab2a#heartbeats',
-  log: 'lab2a#log',
-  'log window': 'lab2a#log',
-  messages: { lab2a: 'lab2a#pipelining', lab7b: 'lab7b#messages' },
-  'pending snapshot': 'lab2a#snapshots',
-  pipelining: 'lab2a#pipelining',
-  proposals: 'lab2a#proposals',
-  quorum: 'lab2a#commit',
-  'quorum check': 'lab2a#quorum-check',
-  replication: 'lab2a#pipelining',
-  'stable leader': 'lab2a#timeouts',
-  terms: 'lab2a#terms',
-  votes: 'lab2a#votes',
+  appends: 'lab2ab#appends',
+  backtracking: 'lab2ab#backtracking',
+  'election timeout': 'lab2aa#timeouts',
+  'elected leader': 'lab2aa#votes',
+  elections: 'lab2aa#votes',
+  heartbeats: 'lab2aa#heartbeats',
+  log: 'lab2ab#log',
+  'log window': 'lab2ab#log',
+  messages: { ...inLab2a('lab2ab#pipelining'), lab7b: 'lab7b#messages' },
+  'pending snapshot': 'lab2ac#snapshots',
+  pipelining: 'lab2ab#pipelining',
+  proposals: 'lab2ab#proposals',
+  quorum: 'lab2ab#commit',
+  'quorum check': 'lab2aa#quorum-check',
+  replication: 'lab2ab#pipelining',
+  'stable leader': 'lab2aa#timeouts',
+  terms: 'lab2aa#terms',
+  votes: 'lab2aa#votes',
 
   'acknowledged before committed': 'lab2b#callbacks',
   'applied state': { lab2b: 'lab2b#applying', lab2c: 'lab2c#installing', lab3b: 'lab3b#checked-twice' },

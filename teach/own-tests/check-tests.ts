@@ -1,16 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { suiteOf } from '#grader/catalogue/suites';
-import { findSection } from '#grader/next/page-section';
-import { PROJECT_ROOT } from '#grader/root';
+import { findPageWith } from '#grader/next/lesson-page';
 import { UsageError } from '#grader/usage-error';
 import { KINDS, isFaultKind } from '#harness/simulation/faults/kinds';
-import { decodeText } from '#kit/decode-text';
-import { PARTS, type Part } from '#kit/parts';
+import { PARTS, type Part, pageFile } from '#kit/parts';
 
 /**
  * Loads the tests of an instructor, and checks their definitions. No compiler has checked their types.
@@ -67,13 +62,13 @@ function problemOfFields(test: GradedTest): string | undefined {
   return undefined;
 }
 
-function problemOfAnchor({ docsAnchor }: GradedTest, { page, folder }: Part): string | undefined {
-  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`)));
+function problemOfAnchor({ docsAnchor }: GradedTest, part: Part): string | undefined {
   const isGiven = typeof docsAnchor === 'string' && docsAnchor !== '';
-  if (isGiven && findSection(text, docsAnchor) !== undefined) return undefined;
-  const usual = [...new Set(suiteOf(folder).map((test) => test.docsAnchor))];
+  if (isGiven && findPageWith(docsAnchor, part) !== undefined) return undefined;
+  const tests = suiteOf(part.folder).filter((test) => test.part === part.name);
+  const usual = [...new Set(tests.map((test) => test.docsAnchor))];
   return (
     `${isGiven ? `has the unknown docsAnchor '${docsAnchor}'` : 'has no docsAnchor'}. ` +
-    `Name the heading of docs/${page}.md that explains the property, for example: ${usual.join(', ')}.`
+    `Name the heading of ${pageFile(part)} that explains the property, for example: ${usual.join(', ')}.`
   );
 }

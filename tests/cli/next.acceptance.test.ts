@@ -73,7 +73,7 @@ test(
         stderr: 'Grading lab1 …\n',
         stdout:
           'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election.\n' +
-          `Read: docs/lab2a.md\nNext: npx typekv next lab2aa --solution ${solution.folder}\n`,
+          `Read: docs/lab2aa.md\nNext: npx typekv next lab2aa --solution ${solution.folder}\n`,
       });
       expect(again.split('\n\n').at(-1)).toBe(done.stdout.replace(/.*\n/, ''));
     } finally {

@@ -5,18 +5,18 @@
  * variations.
  */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import { PARTS } from '#kit/parts';
+import { PARTS, lessonFiles } from '#kit/parts';
 
 import { type Freedom, problemsOfFreedoms } from './freedoms';
 import { pageSentences } from './page-sentences';
 import { VARIATIONS } from './variations';
 
 const FOLDER = join(__dirname, 'freedoms');
-const PAGES = [...new Set(PARTS.map(({ page }) => page))];
+const PAGES = lessonFiles(PARTS).map((file) => basename(file, '.md'));
 
 test.each(PAGES)('each choice on the page %s has a variation', (page) => {
   const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));

@@ -21,7 +21,7 @@ const PAGES = readdirSync(FOLDER).map((file) => file.replace(/\.json$/, ''));
 
 /** The tests and mutants of the lab to which a page belongs. */
 function knownTo(page: string): Known {
-  const { lab } = PARTS.find((part) => part.page === page)!;
+  const { lab } = PARTS.find((part) => [part.page, part.folder].includes(page))!;
   const parts = PARTS.filter((part) => part.lab === lab);
   return {
     tests: new Set(CATALOGUE.filter(({ part }) => parts.some(({ name }) => name === part)).map(({ id }) => id)),

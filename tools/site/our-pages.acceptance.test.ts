@@ -7,12 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { DOCUMENTS } from '#cli/docs/navigation';
+import { outputPath } from '#cli/docs/output-path';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { ALL_ANCHORS } from '#grader/catalogue/property-anchors';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS } from '#kit/parts';
 
 import { buildSite } from './build-site';
+import { readReleasedAnchors } from './old-links/released-anchors';
 import { PLAIN } from './small-project';
 
 const output = mkdtempSync(join(tmpdir(), 'typekv-site-'));
@@ -53,6 +55,22 @@ test.each(CATALOGUE.map((test) => [test.id, test.docsAnchor, test.part]))(
     expect(properties).toContain(`<h3 id="${anchor}">`);
   },
 );
+
+test('every released anchor is on its page, or leads to a heading of another page', () => {
+  const html = (path: string): string => readFileSync(join(output, path), 'utf8');
+  const lost = [...readReleasedAnchors(PROJECT_ROOT)]
+    .filter(([file]) => DOCUMENTS.includes(file) && file.startsWith('docs/'))
+    .flatMap(([file, anchors]) => {
+      const text = html(outputPath(file));
+      const isFound = (anchor: string): boolean => {
+        const [, page, moved] = new RegExp(`<a id="${anchor}" href="([^"#]*)#([^"]*)" data-moved`).exec(text) ?? [];
+        if (page === undefined) return text.includes(` id="${anchor}"`);
+        return new RegExp(`<h\\d id="${moved}"`).test(html(join(outputPath(file), '..', page)));
+      };
+      return anchors.filter((anchor) => !isFound(anchor)).map((anchor) => `${file}#${anchor}`);
+    });
+  expect(lost).toEqual([]);
+});
 
 test.each(ALL_ANCHORS)('a property is explained at %s', (place) => {
   const [page, anchor] = place.split('#');

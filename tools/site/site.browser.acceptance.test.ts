@@ -109,7 +109,7 @@ describeInBrowser('the site', () => {
   test('the first result of a search is in the lesson that teaches the term', async () => {
     const lessons = {
       linearizable: 'lab1',
-      election: 'lab2a',
+      election: 'lab2aa',
       split: 'lab3b',
       'two-phase commit': 'lab4b',
       lease: 'lab5b',

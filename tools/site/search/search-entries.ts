@@ -1,6 +1,6 @@
 import { withReference } from '#cli/docs/edition-page';
 import { outputPath } from '#cli/docs/output-path';
-import { PARTS, lessonFiles } from '#kit/parts';
+import { PARTS, lessonFiles, pageFile } from '#kit/parts';
 
 import { tableOf } from '../containers';
 import { type Document, visibleText } from '../document';
@@ -52,7 +52,7 @@ function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
       section: text,
       // All editions for students share one index, so it has only the passages that need no reference.
       text: withReference(new Set(), texts.join(' ')).replace(/\s+/g, ' '),
-      subjects: level === 1 ? parts.map((part) => part.title) : [],
+      subjects: level === 1 ? parts.filter((part) => pageFile(part) === file).map((part) => part.title) : [],
       bold: parts.length > 0 ? body.flatMap(boldTerms) : [],
       weight: weightOf(file, above),
     };
