@@ -6,7 +6,7 @@ import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/look/frame';
 import { decodeText } from '#kit/decode-text';
 
 /** Our own assets, from `assets/`. */
-const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'reading.js'];
+const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'sittings.js', 'reading.js'];
 
 /** The styles and scripts that every page loads, by their paths in the site. */
 export function siteAssets(): Map<string, string> {

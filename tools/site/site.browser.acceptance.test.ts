@@ -87,6 +87,33 @@ describeInBrowser('the site', () => {
     await page.waitForURL(/cluster-operation\.html#back-up-the-data$/);
   });
 
+  test('a task is shown alone with its rules and hints, but is printed with the whole lesson', async () => {
+    const visible = (): Promise<boolean[]> =>
+      Promise.all(
+        ['task-2-heartbeats', 'quorum-check', 'a-leader-steps-down-too-early-or-never', 'votes', 'the-idea'].map((id) =>
+          page.locator(`#${id}`).isVisible(),
+        ),
+      );
+    await open('lab2aa.html');
+    await page.locator('.sittings').getByRole('link', { name: 'Task 1' }).click();
+    await page.locator('[rel="next"]', { hasText: 'Task 2' }).click();
+    await page.getByText('You are reading: Task 2').waitFor();
+    expect(await visible()).toEqual([true, true, true, false, false]);
+    expect([await overflowOf(page), await accessibilityProblems(page)]).toEqual([0, []]);
+    await page.emulateMedia({ media: 'print' });
+    const printed = await visible();
+    await page.emulateMedia({ media: null });
+    expect(printed).not.toContain(false);
+  });
+
+  test('a link from a task to a hidden section opens the whole lesson there, and Back returns', async () => {
+    await open('lab2aa.html?sitting=3');
+    await page.getByRole('link', { name: 'record of a follower' }).click();
+    await page.waitForURL(/lab2aa\.html#what-a-leader-knows-about-its-followers$/);
+    await page.goBack();
+    await page.getByText('You are reading: Task 2').waitFor();
+  });
+
   test('a button copies its command', async () => {
     await open('index.html');
     await page.locator('.command', { hasText: 'typekv cluster' }).getByRole('button').click();
