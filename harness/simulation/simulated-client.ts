@@ -17,6 +17,8 @@ import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulati
 export interface ToldOperation {
   readonly what?: () => string;
   readonly result?: () => string;
+  /** The method that the operation calls, if it is a single call. The meaning of an answer can depend on it. */
+  readonly method?: string;
 }
 
 /** A client of the nodes. An exception in a node's code ends the run. A crash of a node does not. */
@@ -57,7 +59,7 @@ export class SimulatedClient {
     request: RequestOf<Service, Method>,
     timeoutMs = Infinity,
   ): Promise<CallResult<ResponseOf<Service, Method>>> {
-    const told = { what: () => this.simulation.printers.request({ name, method, request }) };
+    const told = { what: () => this.simulation.printers.request({ name, method, request }), method };
     return this.operation(name, () => this.ask(node, name, method, request, timeoutMs), node.actor, told);
   }
 
@@ -79,7 +81,9 @@ export class SimulatedClient {
     const outcome = await run();
     arrived();
     this.simulation.record(this.actor, 'return', { operation, outcome: outcome.kind }, () => ({
-      result: told.result?.() ?? (outcome.kind === 'answered' ? this.simulation.printers.answer(outcome.response) : ''),
+      result:
+        told.result?.() ??
+        (outcome.kind === 'answered' ? this.simulation.printers.answer(outcome.response, told.method) : ''),
     }));
     return outcome;
   }

@@ -12,8 +12,15 @@ type PrintKnown = (message: object) => string | undefined;
  * @param maxLength in characters
  */
 export function printPlainAnswer(answer: unknown, maxLength = MAX_LENGTH, printKnown?: PrintKnown): string {
-  const text = answer === null ? 'nothing' : print(answer, printKnown) || 'ok';
+  const text = answer === null ? 'nothing' : print(answer, printKnown) || printDenials(answer) || 'ok';
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+}
+
+/** Prints the fields that are false. If a message says nothing else, as `{ accepted: false }`, they are its answer. */
+function printDenials(answer: unknown): string {
+  return Object.entries(answer ?? {})
+    .flatMap(([name, value]) => (value === false ? `${name} false` : []))
+    .join(', ');
 }
 
 function print(value: unknown, printKnown?: PrintKnown): string {

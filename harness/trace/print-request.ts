@@ -3,7 +3,7 @@ import { describeResponse } from '#kit/mvcc/describe-responses';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 import type { TsoResponse } from '#kit/wire/scheduler';
 
-import { printAnswer } from './print-answer';
+import { printAnswer, printResult } from './print-answer';
 import type { Call } from './printers';
 
 /** Prints a request as one line. Transactional requests are described by their content. */
@@ -20,7 +20,7 @@ export function nameRequest(call: Call): string {
 export function printResponse({ method }: Pick<Call, 'method'>, response: unknown): string {
   if (method === 'tso') return tryTo(() => printAllocated(response as TsoResponse)) ?? printAnswer(response);
   const described = isDescribed(method) ? tryTo(() => describeResponse(method, response as never)) : undefined;
-  return described ?? printAnswer(response);
+  return described ?? printResult(response, method);
 }
 
 /** Prints the last of the timestamps that the scheduler has allocated. */

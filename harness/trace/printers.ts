@@ -17,8 +17,8 @@ export interface Printers {
   /** A short name for a request, to print beside its response. */
   requestName(call: Call): string;
   response(call: Call, response: unknown): string;
-  /** The result of a client's operation. */
-  answer(answer: unknown): string;
+  /** The result of a client's operation. `method` is given if the operation is a single call. */
+  answer(answer: unknown, method?: string): string;
   key(cf: string, key: Uint8Array): string;
   /** A key with its value. */
   record(cf: string, key: Uint8Array, value: Uint8Array): string;
@@ -30,7 +30,7 @@ export const PLAIN_PRINTERS: Printers = {
   request: ({ name }) => name,
   requestName: ({ name }) => name,
   response: (_, response) => printPlainAnswer(response),
-  answer: printPlainAnswer,
+  answer: (answer) => printPlainAnswer(answer),
   key: printKey,
   record: printRecord,
   batch: (batch) => batch.map(printOperation).join('; ') || 'nothing (an empty batch)',

@@ -1,4 +1,4 @@
-import { printAnswer } from '#harness/trace/print-answer';
+import { NO_RESPONSE, printAnswer } from '#harness/trace/print-answer';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import { type PrintTimestamp, describeRequest as describe } from '#kit/mvcc/describe-requests';
@@ -74,6 +74,7 @@ export function makeRequests(send: (name: RequestName, request: never) => Promis
 
 /** Describes the response to a request. A solution may have returned any value. */
 export function describeResponse(name: RequestName, response: unknown): string {
+  if (response === undefined) return NO_RESPONSE;
   try {
     return describeKnown(name, response as never) ?? printAnswer(response, Infinity);
   } catch {

@@ -3,7 +3,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import { type MethodTexts, tracedCalls } from '#harness/scenario/traced-calls';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { printAnswer } from '#harness/trace/print-answer';
+import { printResult } from '#harness/trace/print-answer';
 import { printBytes } from '#kit/bytes';
 import type { Engine, WriteBatch } from '#kit/engine';
 
@@ -63,19 +63,19 @@ export function tracedNode({ simulation }: ScenarioContext, store: RawStore): Ra
 const RAW_CALLS: MethodTexts<RawNode> = {
   rawGet: {
     call: ({ key, cf }) => `rawGet ${cf}/${printBytes(key)}`,
-    result: (response) => `returns ${printAnswer(response)}`,
+    result: (response) => `returns ${printResult(response, 'rawGet')}`,
   },
   rawPut: {
     call: ({ key, cf }) => `rawPut ${cf}/${printBytes(key)}`,
-    result: (response) => `returns ${printAnswer(response)}`,
+    result: (response) => `returns ${printResult(response, 'rawPut')}`,
   },
   rawDelete: {
     call: ({ key, cf }) => `rawDelete ${cf}/${printBytes(key)}`,
-    result: (response) => `returns ${printAnswer(response)}`,
+    result: (response) => `returns ${printResult(response, 'rawDelete')}`,
   },
   rawScan: {
     call: ({ startKey, limit, cf }) => `rawScan ${cf}/${printBytes(startKey)}, limit ${limit}`,
-    result: (response) => `returns ${printAnswer(response)}`,
+    result: (response) => `returns ${printResult(response, 'rawScan')}`,
   },
   stop: { call: () => 'stop', result: () => 'stop completes' },
   start: { call: () => 'start', result: () => 'start completes' },

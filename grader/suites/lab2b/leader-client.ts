@@ -41,6 +41,7 @@ export class LeaderClient {
     const send = (): Promise<CallResult<unknown>> => this.client.ask(store, method, method, whole as never, Infinity);
     const outcome = await this.client.operation(method, send, store.actor, {
       what: () => describeRequest(method, request),
+      method,
     });
     return outcome.kind === 'answered' && outcome.response !== 'unknown'
       ? (outcome.response as Response<Method>)

@@ -3,7 +3,7 @@
  * timestamps.
  */
 import type { StoreMethods } from '#cluster/services/store-methods';
-import { printAnswer } from '#harness/trace/print-answer';
+import { printResult } from '#harness/trace/print-answer';
 import { equalBytes, printBytes } from '#kit/bytes';
 import { decomposeTimestamp } from '#kit/timestamp';
 import type { KeyError, Mutation } from '#kit/wire/kvrpc';
@@ -56,9 +56,9 @@ function printKeys(keys: readonly Uint8Array[]): string {
 /** Describes a response: `locked`, or `refused, "x" has a lock of client 2`. A solution may have returned any value. */
 export function describeResponse({ method }: StoreCall, response: unknown, ownerOf: OwnerOf): string {
   try {
-    return RESPONSES[method]?.(response as never, ownerOf) ?? printAnswer(response);
+    return RESPONSES[method]?.(response as never, ownerOf) ?? printResult(response, method);
   } catch {
-    return printAnswer(response);
+    return printResult(response, method);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Reporting } from '#harness/simulation/simulation';
-import { printAnswer } from '#harness/trace/print-answer';
+import { printResult } from '#harness/trace/print-answer';
 import { nameRequest, printRequest, printResponse } from '#harness/trace/print-request';
 import { describeBatch, describeKey, describeRecord } from '#kit/store/describe-record';
 
@@ -11,7 +11,7 @@ export const DATABASE_REPORTING: Reporting = {
     request: printRequest,
     requestName: nameRequest,
     response: printResponse,
-    answer: printAnswer,
+    answer: printResult,
     key: describeKey,
     record: describeRecord,
     batch: describeBatch,
