@@ -40,6 +40,21 @@ const FIND_LAYOUT_PROBLEMS = `[...document.querySelectorAll('.story-figure')].fl
   return [...new Set(problems)].map((problem) => figure.parentElement.id + ': ' + problem);
 })`;
 
+/**
+ * Runs in the page. For each step of each figure, it scrolls the first message to the top of the screen, and
+ * returns a line if a button that continues the story is then out of view.
+ */
+const FIND_HIDDEN_BUTTONS = `[...document.querySelectorAll('.story-figure')].flatMap((figure) =>
+  [...figure.querySelectorAll('.story-dots i')].flatMap((_, step) => {
+    const first = figure.querySelector('.story-lane') ?? figure.querySelector('.story-machines');
+    const top = first.getBoundingClientRect().top - document.querySelector('.top').offsetHeight;
+    scrollBy({ top, behavior: 'instant' });
+    const button = [...figure.querySelectorAll('[data-choice]')].at(-1) ?? figure.querySelector('.story-main');
+    const isHidden = button.getBoundingClientRect().bottom > innerHeight;
+    button.click();
+    return isHidden ? [figure.parentElement.id + ', step ' + (step + 1)] : [];
+  }))`;
+
 describeInBrowser('the figures', () => {
   const complaints: string[] = [];
   let home: string;
@@ -77,6 +92,10 @@ describeInBrowser('the figures', () => {
     const page = await open('all.html');
     expect(await page.evaluate(FIND_LAYOUT_PROBLEMS)).toEqual([]);
     expect(await overflowOf(page)).toBe(0);
+  });
+
+  test('on a phone, the messages and the buttons of every step are visible together', async () => {
+    expect(await (await open('all.html')).evaluate(FIND_HIDDEN_BUTTONS)).toEqual([]);
   });
 
   test('the keyboard moves through the steps, but not past a question, whose answer nobody can read yet', async () => {

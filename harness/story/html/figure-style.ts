@@ -19,7 +19,7 @@ ${variable('bands', upTo(BANDS_MAX))}
 ${variable('from', upTo(BANDS_MAX))}
 ${variable('to', upTo(BANDS_MAX + 1))}
 
-.story-figure { container-type: inline-size; position: relative; overflow: hidden; margin-inline: 0; padding: 0;
+.story-figure { container-type: inline-size; position: relative; overflow: clip; margin-inline: 0; padding: 0;
   border: 1px solid var(--line); border-radius: var(--radius-card); background: var(--card); break-inside: avoid; }
 .story-figure figcaption { margin: 0; padding: 13px 20px; color: var(--ink); font-size: 18px; font-weight: 700;
   line-height: 24px; letter-spacing: -0.01em; text-align: left; }
@@ -150,40 +150,58 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 }
 @container (max-width: 520px) {
   .story-figure figcaption, .story-figure .story-footer { padding-inline: 14px; }
-  .story-stage { padding: 14px 8px; }
+  /* The messages at the top and the buttons at the bottom must fit on one screen, so everything is lower. */
+  .story-stage { padding: 8px; }
+  .story-stage .story-clients .story-actor { padding-block: 2px; }
+  .story-stage .story-gap { gap: 5px; height: 80px; }
+  .story-stage .story-gap:first-child { height: 68px; }
+  .story-shelf { padding-top: 3px; }
+  .story-shelf .story-label { margin-bottom: 1px; }
+  .story-slots { gap: 3px; }
+  .story-slot, .story-slot > :is(.story-cell, .story-empty), .story-data .story-cell { min-height: 22px; }
+  .story-ranges { margin-top: 3px; }
   .story-stage .story-scene { --between: 6px; }
   .story-numbered .story-scene { padding-left: 11px; }
-  .story-stage .story-actor { padding: 7px 4px; }
+  .story-stage .story-actor { padding: 4px; }
   .story-machines-5 .story-scene { --between: 4px; }
   .story-machines-5 .story-machines .story-actor { padding-inline: 2px; }
-  .story-stage .story-head { font-size: 14px; }
+  .story-stage .story-head { row-gap: 0; font-size: 14px; }
+  .story-stage .story-standing { padding-block: 0; }
   .story-stage :is(.story-standing, .story-detail, .story-label, .story-facts .story-cell b) { font-size: 12px; }
   .story-machines-5 .story-standing { padding-inline: 2px; font-size: 11px; }
   .story-machines-3 .story-machines .story-head { display: grid; grid-template-columns: minmax(0, 1fr);
     justify-items: center; text-align: center; }
-  .story-stage .story-lane p { padding-inline: 8px; font-size: 12px; }
+  .story-stage .story-lane p { padding: 3px 8px; font-size: 12px; }
   .story-stage .story-beliefs .story-cell b { font-size: 13px; }
   .story-slot > i { right: calc(100% + 8px); }
-  .story-slot .story-cell { padding-inline: 1px; }
-  .story-slot .story-cell b { font-size: 13px; }
-  .story-slot .story-cell small { font-size: 11px; }
+  .story-slot .story-cell { padding: 0 1px; }
+  .story-slot .story-cell b { font-size: 13px; line-height: 16px; }
+  .story-slot .story-cell small { font-size: 11px; line-height: 13px; }
   :is(.story-lock, .story-versions) .story-cell { padding-inline: 6px; }
   /* One or two machines have room for the sizes of a wide figure. */
   ${FEW} .story-scene { --between: 10px; }
-  ${FEW} .story-machines .story-actor { padding: 9px 8px; }
-  .story-figure.story-machines-1 .story-machines .story-actor { padding: 12px; }
+  ${FEW} .story-machines .story-actor { padding: 5px 8px; }
+  .story-figure.story-machines-1 .story-machines .story-actor { padding: 8px 12px; }
   ${FEW} .story-machines .story-head { font-size: 16px; }
   ${FEW} .story-machines :is(.story-standing, .story-label, .story-slot small) { font-size: 13px; }
   ${FEW} .story-slot .story-cell b { font-size: 15px; }
   .story-machines-1 :is(.story-lock, .story-versions) .story-cell { padding-inline: 10px; }
-  .story-region { padding-inline: 4px; font-size: 14px; }
+  .story-region { gap: 2px; padding: 1px 4px 3px; font-size: 14px; }
+  .story-facts { row-gap: 0; }
   .story-entries { gap: 3px; }
-  .story-entries > small { flex-basis: 100%; font-size: 12px; line-height: 14px; }
-  .story-entries .story-cell { padding-inline: 2px; }
+  .story-entries > small { font-size: 12px; line-height: 14px; }
+  .story-entries .story-cell { min-height: 20px; padding-inline: 2px; }
   .story-entries .story-cell b { font-size: 11.5px; }
-  .story-side { padding: 14px; }
-  .story-sentences .story-now { font-size: 16px; line-height: 23px; }
-  .story-figure:not(.story-auto) .story-text { min-height: 69px; }
+  .story-side { gap: 0; padding: 10px 10px 4px; }
+  .story-sentences .story-now { gap: 8px; font-size: 15px; line-height: 20px; }
+  .story-figure:not(.story-auto) .story-text { gap: 8px; min-height: 60px; }
+  .story .story-ask, .story .story-reply { padding: 8px 10px; font-size: 14px; line-height: 19px; }
+  .story-ask p { font-size: 15px; line-height: 20px; }
+  .story-ask div { gap: 6px; margin-top: 6px; }
+  .story .story-ask .story-button { flex-basis: 90px; padding-inline: 4px; font-size: 14px; line-height: 16px; }
+  .story-controls { padding-block: 6px; background: var(--card); }
+  /* The buttons stay in view below a long text, except during a question, whose choices they would cover. */
+  .story-side:not(:has(.story-ask)) .story-controls { position: sticky; bottom: 0; }
   .story-auto .story-side:has(.story-controls) { flex-direction: column; align-items: stretch; gap: 8px; }
   .story-auto .story-text { flex: none; min-height: 70px; }
   .story-auto .story .story-main { flex: 1; }
